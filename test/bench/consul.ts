@@ -12,13 +12,14 @@ const TOOLS = process.env['CORRAL_CONSUL'] ?? join(tmpdir(), 'corral-consul');
 const PORTS = { first: 26_100, last: 26_199 };
 
 export class Consul {
+  /** Of the HTTP port. */
+  readonly address: string;
   readonly #directory: string;
-  readonly #address: string;
   readonly #processes: ChildProcess[] = [];
 
   private constructor(directory: string, httpPort: number) {
     this.#directory = directory;
-    this.#address = `127.0.0.1:${httpPort}`;
+    this.address = `127.0.0.1:${httpPort}`;
   }
 
   /** Builds the programs if they are missing, which takes minutes. */
@@ -30,6 +31,8 @@ export class Consul {
     const settings = {
       ...{ server: true, bootstrap: true, bind_addr: '127.0.0.1', data_dir: 'consul-data', disable_update_check: true },
       ports: { http, server, serf_lan: serf, serf_wan: -1, dns: -1, grpc_tls: -1 },
+      // All clients of a benchmark have one address.
+      limits: { http_max_conns_per_client: 10_000 },
       // The setting that Consul recommends for production.
       performance: { raft_multiplier: 1 },
     };
@@ -49,15 +52,20 @@ export class Consul {
     }
   }
 
+  /** Of the server. */
+  get pid(): number {
+    return this.#processes[0]!.pid!;
+  }
+
   async put(path: string, body: string): Promise<void> {
-    const response = await fetch(`http://${this.#address}/v1/${path}`, { method: 'PUT', body });
+    const response = await fetch(`http://${this.address}/v1/${path}`, { method: 'PUT', body });
     const text = await response.text();
     if (!response.ok) throw new Error(`Consul answered ${response.status}: ${text}`);
   }
 
   /** Starts consul-template with its defaults. @returns its process id */
   render(template: string, file: string): number {
-    return this.#run('consul-template', [`-consul-addr=${this.#address}`, `-template=${template}:${file}`]).pid!;
+    return this.#run('consul-template', [`-consul-addr=${this.address}`, `-template=${template}:${file}`]).pid!;
   }
 
   async stop(): Promise<void> {

@@ -6,6 +6,10 @@ import {
   FAILOVER_ROW_NAME,
   LEASES_ROW_NAME,
   MILLION_ROW_NAME,
+  PEER_SYSTEMS,
+  PEERS_GROUP_NAME,
+  PEERS_ROW_NAMES,
+  type PeerSystem,
   ROW_GROUPS,
   ROW_NAMES,
   RUN_ROW_NAME,
@@ -32,6 +36,8 @@ export interface BenchOptions {
   readonly burnerCount: number | undefined;
   /** The servers to measure. */
   readonly servers: readonly ServerKind[];
+  /** The servers of the rows `peers`. */
+  readonly systems: readonly PeerSystem[];
   /** Where the servers keep their data while they run: must be a disk. */
   readonly directory: string;
   /** More arguments for the Corral process's `node`, such as `--cpu-prof`. */
@@ -52,7 +58,9 @@ ${Object.entries(ROW_GROUPS)
   .map(([group, rows]) => `                       ${group.padEnd(9)} ${rows.join(' ')}`)
   .join('\n')}
                        only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME}
+                       ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
+  --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all)
   --seconds N        seconds each load is measured for (default 5)
   --warmup N         seconds of the same load before that (default 4)
   --rounds N         measurements per row and server, in turn (default 3)
@@ -78,6 +86,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     options: {
       only: { type: 'string' },
       server: { type: 'string', default: 'both' },
+      systems: { type: 'string', default: PEER_SYSTEMS.join() },
       seconds: { type: 'string', default: '5' },
       warmup: { type: 'string', default: '4' },
       rounds: { type: 'string', default: '3' },
@@ -107,6 +116,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     contentionMinutes: whole('--contention', values.contention),
     burnerCount: values.burners === undefined ? undefined : whole('--burners', values.burners),
     servers: serversOf(values.server),
+    systems: systemsOf(values.systems),
     directory: values.dir,
     nodeArguments: words(values['node-args']),
     javaArguments: words(values['java-args']),
@@ -124,8 +134,9 @@ function membersOf(text: string): 1 | 3 {
 function rowsOf(only: string | undefined, members: 1 | 3): string[] {
   if (only === undefined) return [...(members === 3 ? ENSEMBLE_ROW_NAMES : ROW_NAMES)];
   // Database failover takes an hour and Consul has to be compiled, so these run only when they are named.
-  const known = members === 3 ? ENSEMBLE_ROW_NAMES : [...ROW_NAMES, RUN_ROW_NAME, FAILOVER_ROW_NAME];
-  const groups = members === 3 ? {} : ROW_GROUPS;
+  const known =
+    members === 3 ? ENSEMBLE_ROW_NAMES : [...ROW_NAMES, ...PEERS_ROW_NAMES, RUN_ROW_NAME, FAILOVER_ROW_NAME];
+  const groups: typeof ROW_GROUPS = members === 3 ? {} : { ...ROW_GROUPS, [PEERS_GROUP_NAME]: PEERS_ROW_NAMES };
   const wanted = only.split(',').flatMap((name) => groups[name] ?? name);
   for (const name of wanted) {
     if (known.includes(name)) continue;
@@ -138,6 +149,13 @@ function serversOf(server: string): ServerKind[] {
   if (server === 'both') return ['corral', 'apache'];
   if (server === 'corral' || server === 'apache') return [server];
   throw new BenchUsageError(`--server: "${server}" is none of corral, apache, both`);
+}
+
+function systemsOf(text: string): PeerSystem[] {
+  const wanted = text.split(',');
+  const systems = PEER_SYSTEMS.filter((system) => wanted.includes(system));
+  if (systems.length === new Set(wanted).size) return systems;
+  throw new BenchUsageError(`--systems: "${text}"; allowed: ${PEER_SYSTEMS.join(', ')}`);
 }
 
 function words(text: string): string[] {

@@ -178,13 +178,19 @@ export const REST_GOALS = {
 export const LEASES_ROW_NAME = 'leases';
 
 export const LEASE_GOALS = {
-  /** Beside etcd in the same run. The last two were set where etcd took 350 and 411 us: to 400 and 200. */
-  heartbeatCpu: { kind: 'ratio-at-most', bound: 1 },
-  registrationCpu: { kind: 'ratio-at-most', bound: 400 / 350 },
-  listCpu: { kind: 'ratio-at-most', bound: 200 / 411 },
   memoryMb: { kind: 'value-at-most', bound: 80 },
   pushMs: { kind: 'value-at-most', bound: 40 },
 } as const satisfies Record<string, Goal>;
+
+/** What `--only peers` stands for: the platform beside etcd and Consul. The goals are in `peers/run-peers.ts`. */
+export const PEERS_GROUP_NAME = 'peers';
+export const PEERS_ROW_NAMES: readonly string[] = ['leases', 'list', 'poll', 'grpc', 'sse'].map(
+  (load) => `peers-${load}`,
+);
+
+/** In the order of their turns. `node` is a bare Node server. */
+export const PEER_SYSTEMS = ['consul', 'etcd', 'corral', 'node'] as const;
+export type PeerSystem = (typeof PEER_SYSTEMS)[number];
 
 /** The name that `--only` takes for a release that changes what the demo does. */
 export const DEMO_ROW_NAME = 'demo';

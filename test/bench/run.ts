@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeEnvironment, type Environment } from './environment.js';
 import { BenchUsageError, parseOptions, USAGE, type BenchOptions } from './options.js';
+import { measurePeers } from './peers/run-peers.js';
 import { isInMemory } from './process-stats.js';
 import {
   CATCH_UP_GOAL,
@@ -77,6 +78,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(REGISTRY_ROW_NAME)) figures.push(...(await measureRegistry(options, progress)));
     if (options.rows.includes(REST_ROW_NAME)) figures.push(...(await measureRest(options, progress)));
     if (options.rows.includes(LEASES_ROW_NAME)) figures.push(...(await measureLeases(options, progress)));
+    figures.push(...(await measurePeers(options, progress)));
     if (options.rows.includes(XDS_ROW_NAME)) figures.push(...(await measureXds(options, progress)));
     if (options.rows.includes(STALLS_ROW_NAME)) figures.push(...(await measureStalls(options, progress)));
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));

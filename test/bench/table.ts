@@ -12,6 +12,9 @@ export interface Figure {
   readonly apache: number | undefined;
   /** For what etcd does, too, and ZooKeeper does not. */
   readonly etcd?: number | undefined;
+  readonly consul?: number | undefined;
+  /** A server that does only the unavoidable work. It shows what Node.js can reach, and is no peer. */
+  readonly bareNode?: number | undefined;
   /** Patroni, Sentinel or consul-template, as the title says. */
   readonly rival?: number | undefined;
   readonly goal: Goal | undefined;
@@ -66,19 +69,23 @@ export function goalMet(figure: Figure): boolean | undefined {
   return goal.kind === 'ratio-at-least' ? ratio >= goal.bound : ratio <= goal.bound;
 }
 
-/** What Corral's figure is divided by. */
-function peerOf({ apache, etcd, rival }: Figure): number | undefined {
-  return apache ?? etcd ?? rival;
+/** What Corral's figure is divided by. Where etcd and Consul both have a figure, it is a cost, and the lower one counts. */
+function peerOf({ apache, etcd, consul, rival }: Figure): number | undefined {
+  if (etcd !== undefined && consul !== undefined) return Math.min(etcd, consul);
+  return apache ?? etcd ?? consul ?? rival;
 }
 
 /** Renders the figures as a Markdown table whose columns line up for a person, too. */
 export function renderTable(figures: readonly Figure[]): string {
-  const header = ['', 'Corral', 'Apache 3.8', 'etcd or other', 'ratio', 'goal', 'met'];
+  const hasPeers = figures.some((figure) => 'bareNode' in figure);
+  const peerTitles = hasPeers ? ['Consul', 'bare Node'] : [];
+  const header = ['', 'Corral', 'Apache 3.8', 'etcd or other', ...peerTitles, 'ratio', 'goal', 'met'];
   const rows = figures.map((figure) => [
     figure.title,
     show(figure.corral, figure.unit),
     show(figure.apache, figure.unit),
     show(figure.etcd ?? figure.rival, figure.unit),
+    ...(hasPeers ? [show(figure.consul, figure.unit), show(figure.bareNode, figure.unit)] : []),
     ratioText(figure),
     goalText(figure),
     { true: 'yes', false: 'NO', undefined: '' }[`${goalMet(figure)}`],

@@ -12,9 +12,11 @@ export interface GrpcRequest {
   readonly message: Buffer;
 }
 
-/** A field of a protobuf message, of type string, bytes or a message, at most 127 bytes long. */
+/** A field of a protobuf message, of type string, bytes or a message, shorter than 16 KiB. */
 export function field(number: number, value: string | Buffer): Buffer {
-  return Buffer.concat([Buffer.from([(number << 3) | 2, value.length]), Buffer.from(value)]);
+  const bytes = Buffer.from(value);
+  const length = bytes.length < 128 ? [bytes.length] : [(bytes.length & 127) | 128, bytes.length >> 7];
+  return Buffer.concat([Buffer.from([(number << 3) | 2, ...length]), bytes]);
 }
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';

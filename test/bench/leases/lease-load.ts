@@ -1,16 +1,14 @@
 /**
- * What a registry costs its server: many instances with a lease each, their heartbeats, reads, and subscribers that are told of changes.
+ * What a registry costs its server: many instances with a lease each, their heartbeats, and subscribers that are told of changes.
  * Prints one line of JSON.
  *
- *   node test/dist/bench/leases/lease-load.js --api corral --http 127.0.0.1:8181 --grpc 127.0.0.1:8182 --pid 4711
+ *   node test/dist/bench/leases/lease-load.js --http 127.0.0.1:8181 --grpc 127.0.0.1:8182 --pid 4711
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { anonymousMemoryMb, cpuTimeUs } from '../process-stats.js';
 import { percentile } from '../statistics.js';
 import { corralApi } from './corral-api.js';
-import { etcdApi } from './etcd-api.js';
-import { GrpcConnection } from './grpc-connection.js';
 import { HttpPool, type JsonRequest } from './http-pool.js';
 import type { BenchInstance, RegistryApi } from './registry-api.js';
 import type { ServerAddresses, Subscribe } from './subscribers.js';
@@ -26,7 +24,6 @@ const PACE_MS = 2;
 const SUBSCRIBERS = 1_000;
 const CHANGES = 30;
 const CHANGE_EVERY_MS = 400;
-const LISTS = 5_000;
 
 /** What it costs to tell one subscriber, and how long after the request for the change half of them know. */
 export interface PushResult {
@@ -39,10 +36,9 @@ export interface LeaseLoadResult {
   readonly registrationCpuUs: number;
   readonly heartbeatCpuUs: number;
   /** The same when `BATCH` of them share a request. */
-  readonly batchedHeartbeatCpuUs: number | undefined;
+  readonly batchedHeartbeatCpuUs: number;
   /** Beyond the idle server. */
   readonly memoryMb: number;
-  readonly listCpuUs: number;
   /** By the kind of subscription. */
   readonly pushes: Readonly<Record<string, PushResult>>;
 }
@@ -80,23 +76,15 @@ async function beat({ http }: Target, heartbeats: readonly JsonRequest[], rounds
   await Promise.all(answers);
 }
 
-async function beatInBatches({ api, http, pid }: Target, all: readonly BenchInstance[]): Promise<number | undefined> {
-  const { renewMany } = api;
-  if (renewMany === undefined) return undefined;
+async function beatInBatches({ api, http, pid }: Target, all: readonly BenchInstance[]): Promise<number> {
   const batches = Array.from({ length: all.length / BATCH }, (_, index) =>
     all.slice(index * BATCH, (index + 1) * BATCH),
   );
-  const round = (): Promise<unknown> => Promise.all(batches.map((batch) => http.send(renewMany(batch))));
+  const round = (): Promise<unknown> => Promise.all(batches.map((batch) => http.send(api.renewMany(batch))));
   await round();
   return cpuUsEach(pid, BATCH_ROUNDS * all.length, async () => {
     for (let count = 0; count < BATCH_ROUNDS; count += 1) await round();
   });
-}
-
-async function list({ api, server }: Target, count: number): Promise<void> {
-  const connection = await GrpcConnection.open(server.grpc);
-  for (let index = 0; index < count; index += 1) await connection.unary(api.list(instanceOf(0).service));
-  connection.close();
 }
 
 async function push({ api, server, pid, http }: Target, subscribe: Subscribe): Promise<PushResult> {
@@ -145,21 +133,17 @@ async function measure(target: Target, instances: number): Promise<LeaseLoadResu
   report('heartbeatCpuUs', heartbeatCpuUs);
   report('memoryMb', memoryMb);
   const batchedHeartbeatCpuUs = await beatInBatches(target, all);
-  report('batchedHeartbeatCpuUs', batchedHeartbeatCpuUs ?? 0);
-  await list(target, LISTS);
-  const listCpuUs = await cpuUsEach(pid, LISTS, () => list(target, LISTS));
-  report('listCpuUs', listCpuUs);
+  report('batchedHeartbeatCpuUs', batchedHeartbeatCpuUs);
   const pushes: Record<string, PushResult> = {};
   for (const [kind, subscribe] of Object.entries(api.subscriptions(instanceOf(0).service))) {
     pushes[kind] = await push(target, subscribe);
     report(kind, pushes[kind]);
   }
-  return { registrationCpuUs, heartbeatCpuUs, batchedHeartbeatCpuUs, memoryMb, listCpuUs, pushes };
+  return { registrationCpuUs, heartbeatCpuUs, batchedHeartbeatCpuUs, memoryMb, pushes };
 }
 
 const { values } = parseArgs({
   options: {
-    api: { type: 'string', default: 'corral' },
     http: { type: 'string', default: '127.0.0.1:8181' },
     grpc: { type: 'string', default: '127.0.0.1:8182' },
     pid: { type: 'string', default: '' },
@@ -168,7 +152,6 @@ const { values } = parseArgs({
 });
 const server = { http: values.http, grpc: values.grpc };
 const http = await HttpPool.open(server.http, CONNECTIONS);
-const api = values.api === 'etcd' ? etcdApi : corralApi;
-const result = await measure({ api, server, pid: Number(values.pid), http }, Number(values.instances));
+const result = await measure({ api: corralApi, server, pid: Number(values.pid), http }, Number(values.instances));
 http.close();
 process.stdout.write(`${JSON.stringify(result)}\n`);

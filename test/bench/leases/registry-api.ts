@@ -21,12 +21,12 @@ export const INSTANCE_FIELDS = {
   metadata: { team: 'shop', commit: '5fca750' },
 } as const;
 
-/** The same work in the words of one registry. */
+/** The requests of the load. */
 export interface RegistryApi {
   /** Registers the instance under a lease of its own; resolves with the request that renews the lease. */
   register(http: HttpPool, instance: BenchInstance): Promise<JsonRequest>;
-  /** One request that renews the leases of many instances, where there is one. */
-  renewMany?(instances: readonly BenchInstance[]): JsonRequest;
+  /** One request that renews the leases of many instances. */
+  renewMany(instances: readonly BenchInstance[]): JsonRequest;
   /** Changes the instance, which every subscriber of the service is told. */
   change(http: HttpPool, instance: BenchInstance, value: string): Promise<unknown>;
   /** The instances of a service. */

@@ -1,0 +1,145 @@
+/**
+ * The least that Node.js needs for the loads of `peers`: Corral's routes and answers on `node:http` and `node:http2`, and one log that is
+ * synced before a write is acknowledged. It has no authentication, validation, limits, metrics, history or replication. Prints its two ports.
+ */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { fdatasync, openSync, writeSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
+import type { AddressInfo, Socket } from 'node:net';
+import { field } from '../leases/grpc-connection.js';
+
+interface Lease {
+  readonly instance: { readonly id: string };
+  readonly lease: { readonly leaseId: string; readonly ttlMs: number };
+  renewedAtMs: number;
+}
+
+const log = openSync('bare.log', 'a');
+let unsynced: { readonly record: string; readonly done: () => void }[] = [];
+let isSyncing = false;
+
+/** Records that arrive during one sync share the next. */
+function store(record: string, done: () => void): void {
+  unsynced.push({ record, done });
+  if (!isSyncing) sync();
+}
+
+function sync(): void {
+  const batch = unsynced;
+  unsynced = [];
+  isSyncing = batch.length > 0;
+  if (!isSyncing) return;
+  writeSync(log, batch.map(({ record }) => record).join('\n'));
+  fdatasync(log, (error) => {
+    if (error !== null) throw error;
+    for (const { done } of batch) done();
+    sync();
+  });
+}
+
+function answer(response: ServerResponse, body: Buffer | string, headers: string[] = []): void {
+  const length = String(Buffer.byteLength(body));
+  response.writeHead(200, ['Content-Type', 'application/json', 'Content-Length', length, ...headers]).end(body);
+}
+
+function grpcFrame(fields: readonly Buffer[]): Buffer {
+  const frame = Buffer.concat([Buffer.alloc(5), ...fields]);
+  frame.writeUInt32BE(frame.length - 5, 1);
+  return frame;
+}
+
+const services = new Map<string, Map<string, Lease>>();
+const lists = new Map<string, Buffer>();
+
+function register(service: string, body: string, response: ServerResponse): void {
+  const { ttlMs, ...fields } = JSON.parse(body) as { id: string; ttlMs: number };
+  const instance = { service, ...fields, status: 'UP', registeredAtMs: Date.now() };
+  const lease = { instance, lease: { leaseId: randomUUID(), ttlMs }, renewedAtMs: performance.now() };
+  const record = JSON.stringify(lease);
+  store(record, () => {
+    services.set(service, (services.get(service) ?? new Map<string, Lease>()).set(instance.id, lease));
+    lists.delete(service);
+    answer(response, record);
+  });
+}
+
+function heartbeat(service: string, id: string, response: ServerResponse): void {
+  const lease = services.get(service)!.get(id)!;
+  lease.renewedAtMs = performance.now();
+  answer(response, JSON.stringify(lease));
+}
+
+/** Encoded once. The generator only counts the instances, so their values stand in for their messages. */
+function listOf(service: string): Buffer {
+  const encode = ({ instance }: Lease): Buffer => field(3, JSON.stringify(Object.values(instance)));
+  if (!lists.has(service)) lists.set(service, grpcFrame([...services.get(service)!.values()].map(encode)));
+  return lists.get(service)!;
+}
+
+let release = 0;
+let encoded: Readonly<Record<'json' | 'event' | 'message', Buffer>>;
+let polls: ServerResponse[] = [];
+const eventStreams = new Set<Socket>();
+const grpcStreams = new Set<ServerHttp2Stream>();
+
+const answerPoll = (response: ServerResponse): void =>
+  answer(response, encoded.json, ['X-Corral-Index', String(release)]);
+
+function publish(body: string, response: ServerResponse): void {
+  const [change] = (JSON.parse(body) as { changes: [{ content: string }] }).changes;
+  store(body, () => {
+    release += 1;
+    const values: unknown = JSON.parse(change.content);
+    const json = JSON.stringify({ release, values, documents: [{ ...change, value: values }] });
+    encoded = {
+      json: Buffer.from(json),
+      event: Buffer.from(`id: ${release}\nevent: config\ndata: ${json}\n\n`),
+      message: grpcFrame([field(4, change.content), field(5, field(3, change.content))]),
+    };
+    answer(response, '{}');
+    for (const poll of polls) answerPoll(poll);
+    polls = [];
+    for (const socket of eventStreams) socket.write(encoded.event);
+    for (const stream of grpcStreams) stream.write(encoded.message);
+  });
+}
+
+function follow<Stream extends Socket | ServerHttp2Stream>(all: Set<Stream>, stream: Stream, first: Buffer): void {
+  all.add(stream);
+  stream.once('close', () => all.delete(stream));
+  stream.write(first);
+}
+
+const http = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+  const [path = '', query] = request.url!.split('?');
+  const [, , feature, , service = '', , id = '', resource] = path.split('/');
+  if (request.method === 'PUT') return heartbeat(service, id, response);
+  if (request.method === 'POST') {
+    let body = '';
+    request.on('data', (chunk: Buffer) => (body += chunk.toString()));
+    request.on('end', () => (feature === 'config' ? publish(body, response) : register(service, body, response)));
+  } else if (resource === 'watch') {
+    response.useChunkedEncodingByDefault = false;
+    response.writeHead(200, ['Content-Type', 'text/event-stream']).flushHeaders();
+    follow(eventStreams, request.socket, encoded.event);
+  } else if (query?.endsWith(`index=${release}`) === true) polls.push(response);
+  else answerPoll(response);
+});
+
+const grpc = createHttp2Server().on('stream', (stream, headers) => {
+  // A generator that ends resets its connections.
+  stream.on('error', () => undefined);
+  stream.once('data', (request: Buffer) => {
+    stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
+    if (headers[':path']!.endsWith('/Watch')) return follow(grpcStreams, stream, encoded.message);
+    stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 }));
+    // Five bytes of the frame, and the tag and length of the only field.
+    stream.end(listOf(request.toString('utf8', 7)));
+  });
+});
+
+const servers = [http, grpc].map((server) => server.listen(0, '127.0.0.1'));
+await Promise.all(servers.map((server) => once(server, 'listening')));
+process.stdout.write(`${servers.map((server) => (server.address() as AddressInfo).port).join(' ')}\n`);

@@ -1,0 +1,119 @@
+/** Corral beside etcd, Consul and a bare Node server. One generator in Go drives them in turn, each through its native client. */
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import type { BenchOptions } from '../options.js';
+import type { PeerSystem } from '../rows.js';
+import { median } from '../statistics.js';
+import type { Figure } from '../table.js';
+import { buildGo, type RunningSystem, START } from './systems.js';
+
+/** Corral returns the garbage of its start after 10 s. An earlier reading would hide some of the memory that the load adds. */
+const IDLE_MS = 12_000;
+
+interface Load {
+  readonly name: string;
+  /** The peers that have this kind of request, or the nearest to it. */
+  readonly peers: readonly PeerSystem[];
+  /** `key` names the figure in the generator's output. `goal` is the highest ratio to the better peer. */
+  readonly figures: readonly { key: string; title: string; unit: string; goal?: number }[];
+}
+
+const delivery = (name: string, peer: PeerSystem, subscribers: string, goal: number): Load => ({
+  name,
+  peers: [peer],
+  figures: [
+    { key: 'p50Ms', title: `configuration to 1,000 ${subscribers}: p50`, unit: 'ms', goal },
+    { key: 'p99Ms', title: 'the same: p99', unit: 'ms' },
+    { key: 'cpuUs', title: 'the same: server CPU per delivery', unit: 'us' },
+  ],
+});
+
+/** Leases come first, because they need a server that has done nothing yet. */
+const LOADS: readonly Load[] = [
+  {
+    name: 'leases',
+    peers: ['etcd', 'consul'],
+    figures: [
+      { key: 'heartbeatUs', title: 'server CPU per heartbeat, 2,000 a second', unit: 'us', goal: 0.8 },
+      { key: 'burstUs', title: 'the same at full speed', unit: 'us', goal: 0.8 },
+      { key: 'registrationUs', title: 'server CPU per registration', unit: 'us', goal: 1.2 },
+      { key: 'addedMb', title: 'memory added by 10,000 leased instances', unit: 'MB', goal: 1.3 },
+      { key: 'loadedMb', title: 'the same with the idle server', unit: 'MB' },
+    ],
+  },
+  {
+    name: 'list',
+    peers: ['etcd'],
+    figures: [{ key: 'listUs', title: 'server CPU per gRPC list of 100 instances', unit: 'us', goal: 0.9 }],
+  },
+  delivery('poll', 'consul', 'long polls', 0.7),
+  delivery('grpc', 'etcd', 'gRPC streams', 0.8),
+  delivery('sse', 'etcd', 'SSE streams (etcd: gRPC)', 0.5),
+];
+
+interface Sample {
+  readonly load: Load;
+  readonly system: PeerSystem;
+  readonly figures: Readonly<Record<string, number>>;
+}
+
+interface Run {
+  readonly generator: string;
+  readonly loads: readonly Load[];
+  readonly options: BenchOptions;
+  readonly progress: (line: string) => void;
+}
+
+const takesPart = (system: PeerSystem, { peers }: Load): boolean => ['corral', 'node', ...peers].includes(system);
+
+/** Starts all servers anew, and gives each load to one after the other. */
+async function measureRound({ generator, loads, options, progress }: Run): Promise<Sample[]> {
+  const home = mkdtempSync(join(options.directory, 'corral-bench-peers-'));
+  const running = new Map<PeerSystem, RunningSystem>();
+  const samples: Sample[] = [];
+  try {
+    for (const system of options.systems.filter((each) => loads.some((load) => takesPart(each, load)))) {
+      running.set(system, await START[system](mkdtempSync(join(home, system)), options.nodeArguments));
+    }
+    const idleAtMs = performance.now() + IDLE_MS;
+    for (const load of loads) {
+      for (const [system, { http, grpc, pid }] of running) {
+        if (!takesPart(system, load)) continue;
+        if (load.name === 'leases' && system === 'corral') await delay(Math.max(0, idleAtMs - performance.now()));
+        const flags = Object.entries({ system, load: load.name, http, grpc, pid }).map((flag) => `-${flag.join('=')}`);
+        const { stdout } = await promisify(execFile)(generator, flags);
+        progress(`${load.name} on ${system}: ${stdout.trim().replace(/(\.\d)\d+/g, '$1')}`);
+        samples.push({ load, system, figures: JSON.parse(stdout) as Sample['figures'] });
+      }
+    }
+    return samples;
+  } finally {
+    for (const system of running.values()) await system.stop();
+    rmSync(home, { recursive: true, force: true });
+  }
+}
+
+/** The medians over the rounds. */
+export async function measurePeers(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
+  const loads = LOADS.filter(({ name }) => options.rows.includes(`peers-${name}`));
+  if (loads.length === 0) return [];
+  const run = { generator: buildGo('generator', '.'), loads, options, progress };
+  const samples: Sample[] = [];
+  for (let round = 0; round < options.rounds; round += 1) samples.push(...(await measureRound(run)));
+  return loads.flatMap((load) =>
+    load.figures.map(({ key, title, unit, goal }): Figure => {
+      const of = (system: PeerSystem): number | undefined => {
+        const own = samples.filter((sample) => sample.load === load && sample.system === system);
+        return own.length === 0 ? undefined : median(own.map(({ figures }) => figures[key]!));
+      };
+      return {
+        ...{ title, unit, corral: of('corral'), apache: undefined },
+        ...{ etcd: of('etcd'), consul: of('consul'), bareNode: of('node') },
+        goal: goal === undefined ? undefined : { kind: 'ratio-at-most', bound: goal },
+      };
+    }),
+  );
+}

@@ -1,0 +1,102 @@
+/** The servers that `peers` compares. Each is one process with empty data, and syncs every write before it acknowledges it. */
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { until } from '../../e2e/until.js';
+import { takeFreePorts } from '../../interop/harness/free-ports.js';
+import { repositoryRoot } from '../../interop/harness/repository.js';
+import { Consul } from '../consul.js';
+import { corralProgram } from '../corral-program.js';
+import type { PeerSystem } from '../rows.js';
+
+const TOOLS = process.env['CORRAL_PEERS'] ?? join(tmpdir(), 'corral-peers');
+const ETCD_PORTS = { first: 26_200, last: 26_299 };
+
+/** All requests come from one caller. Its limits are counted, but out of reach. */
+const CORRAL_CONFIGURATION = `clients: { port: 0 }
+admin: { port: 0 }
+platform:
+  enabled: true
+  http: { port: 0 }
+  grpc: { port: 0 }
+  limits: { readsPerSecondMax: 1000000, writesPerSecondMax: 1000000 }
+`;
+
+export interface RunningSystem {
+  /** Both as `address:port`. */
+  readonly http: string;
+  readonly grpc: string;
+  readonly pid: number;
+  stop(): Promise<unknown>;
+}
+
+/** Builds a package of the generator's module, which takes minutes the first time. @returns the program */
+export function buildGo(name: string, goPackage: string): string {
+  const program = join(TOOLS, name);
+  execFileSync('go', ['build', '-buildvcs=false', '-ldflags=-s -w', '-o', program, goPackage], {
+    cwd: join(repositoryRoot(), 'test/bench/peers/generator'),
+    env: { ...process.env, CGO_ENABLED: '0' },
+    stdio: 'inherit',
+  });
+  return program;
+}
+
+async function kill(child: ChildProcess): Promise<void> {
+  if (child.kill('SIGKILL')) await once(child, 'exit');
+}
+
+/** The member and the platform share the process, so its figures cover both. */
+async function startCorral(directory: string, nodeArguments: readonly string[]): Promise<RunningSystem> {
+  writeFileSync(join(directory, 'corral.yaml'), CORRAL_CONFIGURATION);
+  const commandLine = ['serve', 'corral.yaml'];
+  const platform = await PlatformProcess.start({ commandLine, directory, nodeArguments, mainFile: corralProgram() });
+  const { url, grpcAddress: grpc, pid } = platform;
+  return { http: new URL(url).host, grpc, pid, stop: () => platform.stop() };
+}
+
+async function startBareNode(directory: string): Promise<RunningSystem> {
+  const program = join(import.meta.dirname, 'bare-server.js');
+  const child = spawn(process.execPath, [program], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
+  const ports = String(await once(child.stdout, 'data')).trim();
+  const [http = '', grpc = ''] = ports.split(' ').map((port) => `127.0.0.1:${port}`);
+  return { http, grpc, pid: child.pid!, stop: () => kill(child) };
+}
+
+async function startEtcd(directory: string): Promise<RunningSystem> {
+  const built = join(TOOLS, 'etcd');
+  const program = existsSync(built) ? built : buildGo('etcd', 'go.etcd.io/etcd/server/v3');
+  const [address = '', peerAddress] = (await takeFreePorts(ETCD_PORTS, 2)).map((port) => `127.0.0.1:${port}`);
+  const [client, peer] = [`http://${address}`, `http://${peerAddress}`];
+  const urls = ['--listen-client-urls', client, '--advertise-client-urls', client, '--listen-peer-urls', peer];
+  const member = ['--initial-advertise-peer-urls', peer, '--initial-cluster', `default=${peer}`];
+  // With a port of its own for HTTP, as etcd recommends for production, gRPC shares its port with nothing.
+  const http = `127.0.0.1:${(await takeFreePorts(ETCD_PORTS, 1)).join()}`;
+  const child = spawn(program, [...urls, ...member, '--listen-client-http-urls', `http://${http}`], {
+    cwd: directory,
+    stdio: 'ignore',
+  });
+  try {
+    await until(
+      'etcd is healthy',
+      () => fetch(`http://${http}/health`),
+      ({ ok }) => ok,
+    );
+  } catch (error) {
+    await kill(child);
+    throw error;
+  }
+  return { http, grpc: address, pid: child.pid!, stop: () => kill(child) };
+}
+
+async function startConsul(directory: string): Promise<RunningSystem> {
+  const consul = await Consul.start(directory);
+  return { http: consul.address, grpc: '', pid: consul.pid, stop: () => consul.stop() };
+}
+
+/** `nodeArguments` are for Corral alone. */
+export const START: Readonly<
+  Record<PeerSystem, (directory: string, nodeArguments: readonly string[]) => Promise<RunningSystem>>
+> = { corral: startCorral, node: startBareNode, etcd: startEtcd, consul: startConsul };
