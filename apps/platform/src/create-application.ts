@@ -44,7 +44,9 @@ export async function createApplication(
   const answers = application.get(UnreadAnswers);
   server.addHook('onRequest', answers.onRequest);
   config.tracing?.traceHttp(server);
-  server.addHook('onRequest', application.get(RequestEdge).handle);
+  const edge = application.get(RequestEdge);
+  server.addHook('onRequest', edge.handle);
+  server.addHook('preHandler', edge.awaitTurn);
   server.addHook('onSend', answers.onSend);
   serveDocs(application);
   serveConsole(application, config);

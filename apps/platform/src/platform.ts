@@ -5,6 +5,8 @@ import type { Server } from 'node:http';
 import type { Server as HttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
+import { OpenConnections } from './core/limits/open-connections.js';
+import { RequestQueue } from './core/limits/request-queue.js';
 import { PlatformMetrics } from './core/metrics/platform-metrics.js';
 import { PortTls } from './core/security/port-tls.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
@@ -14,7 +16,7 @@ import { PlatformModule } from './platform.module.js';
 import type { RunningDns } from './protocols/dns/start-dns.js';
 import { platformStartFailureOf } from './start-failure.js';
 import { connectGrpc } from './transport/grpc/connect-grpc.js';
-import { keepRoom } from './transport/http/keep-room.js';
+import { trackConnections } from './transport/http/track-connections.js';
 
 /** A request that has not sent its headers and body in this time never will. */
 const REQUEST_MS_MAX = 30_000;
@@ -91,7 +93,9 @@ function useCertificates(application: NestFastifyApplication, tls: PortTls | und
 
 async function listenHttp(application: NestFastifyApplication, config: PlatformConfig): Promise<number> {
   const server: Server = application.getHttpServer();
-  keepRoom(server, config.connectionsMax);
+  trackConnections(server, config.connectionsMax, application.get(OpenConnections));
+  const queue = application.get(RequestQueue);
+  server.on('connection', () => queue.connectionAccepted());
   server.requestTimeout = REQUEST_MS_MAX;
   server.headersTimeout = HEADERS_MS_MAX;
   await application.listen(config.httpPort, config.httpAddress);

@@ -26,6 +26,8 @@ export class PlatformProblemError extends PlatformError {
   constructor(
     readonly url: string,
     readonly problem: Problem,
+    /** From the `Retry-After` header. */
+    readonly retryAfterMs?: number,
   ) {
     super(problem.detail);
     this.kind = problem.type.replace('urn:corral:problem:', '') as KindOf<Problem['type']>;

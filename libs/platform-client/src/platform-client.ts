@@ -28,7 +28,7 @@ export interface RequestOptions {
 }
 
 /**
- * Calls the platforms of one ensemble. It stays with the platform that answered last, and moves on when that one fails.
+ * Calls the platforms of one ensemble. It stays with the platform that answered last, and moves on when that one fails or asks it to.
  *
  * ```ts
  * const platform = new PlatformClient({ urls: ['https://corral-1:8181', 'https://corral-2:8181'], token });
@@ -90,11 +90,12 @@ export class PlatformClient {
           if (response.headers['content-type']?.startsWith('text/event-stream') === true) return response;
           throw notAPlatform(response.resume());
         });
-        for await (const { data, event, id } of messagesIn(stream)) {
+        const source = this.#preferred;
+        for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source))) {
           if (id !== undefined) headers['last-event-id'] = id;
           yield { id, event, data: JSON.parse(data) as unknown } as EventOf<P>;
         }
-        await delay(RETRY_PAUSE_MS, undefined, { signal });
+        await delay(jittered(RETRY_PAUSE_MS), undefined, { signal });
       }
     } catch (error) {
       if (signal?.aborted !== true) throw error;
@@ -118,8 +119,10 @@ export class PlatformClient {
       const failures: { url: string; cause: Error }[] = [];
       for (const url of [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)]) {
         try {
-          const result = await read(await this.#send(url, exchange));
+          const response = await this.#send(url, exchange);
+          const result = await read(response);
           this.#preferred = this.#urls.indexOf(url);
+          if (response.headers['x-corral-rebalance'] !== undefined) this.#moveFrom(this.#preferred);
           return result;
         } catch (error) {
           signal?.throwIfAborted();
@@ -130,11 +133,18 @@ export class PlatformClient {
           failures.push({ url, cause });
         }
       }
-      const problem = failures.find(({ cause }) => cause instanceof PlatformProblemError)?.cause;
-      if (problem === undefined) throw new PlatformUnreachableError(failures);
-      if (performance.now() + RETRY_PAUSE_MS > endsAtMs) throw problem;
-      await delay(RETRY_PAUSE_MS, undefined, { signal }).catch(() => signal?.throwIfAborted());
+      const problems = failures.map(({ cause }) => cause).filter((cause) => cause instanceof PlatformProblemError);
+      if (problems[0] === undefined) throw new PlatformUnreachableError(failures);
+      const pauseMs = Math.min(...problems.map(pauseAfter));
+      if (performance.now() + pauseMs > endsAtMs) throw problems[0];
+      await delay(jittered(pauseMs), undefined, { signal }).catch(() => signal?.throwIfAborted());
     }
+  }
+
+  /** At random, so that the clients of one platform do not all go to the same other one. */
+  #moveFrom(index: number): void {
+    const { length } = this.#urls;
+    this.#preferred = (index + 1 + Math.floor(Math.random() * (length - 1))) % length;
   }
 
   /** Resolves with a successful response whose body has not been read. */
@@ -146,9 +156,22 @@ export class PlatformClient {
     const text = await textOf(response);
     if (statusCode < 300) throw new PlatformProblemError(url, staleProblem(url));
     if (headers['content-type']?.startsWith('application/problem+json') !== true) throw notAPlatform(response);
-    throw new PlatformProblemError(url, JSON.parse(text) as Schemas['Problem']);
+    const retryAfterMs = Number(headers['retry-after']) * 1000;
+    throw new PlatformProblemError(
+      url,
+      JSON.parse(text) as Schemas['Problem'],
+      retryAfterMs > 0 ? retryAfterMs : undefined,
+    );
   }
 }
+
+/** An election usually ends within half a second, so only a platform with too many requests gets the whole pause that it asks for. */
+function pauseAfter({ kind, retryAfterMs = RETRY_PAUSE_MS }: PlatformProblemError): number {
+  return kind === 'too-many-requests' ? retryAfterMs : RETRY_PAUSE_MS;
+}
+
+/** Clients that failed together must not return together. */
+const jittered = (ms: number): number => ms * (1 + Math.random() / 4);
 
 function mayRepeat(error: Error, isIdempotent: boolean): boolean {
   if (!(error instanceof PlatformProblemError)) return isIdempotent || error instanceof NotSentError;
@@ -169,9 +192,14 @@ const staleProblem = (url: string): Schemas['Problem'] => ({
 });
 
 /** Ends when the stream ends or breaks. */
-async function* messagesIn(stream: IncomingMessage): AsyncGenerator<EventSourceMessage> {
+async function* messagesIn(stream: IncomingMessage, onRebalance: () => void): AsyncGenerator<EventSourceMessage> {
   const messages: EventSourceMessage[] = [];
-  const parser = createParser({ onEvent: (message) => messages.push(message) });
+  const parser = createParser({
+    onEvent: (message) => messages.push(message),
+    onComment: (comment) => {
+      if (comment === 'rebalance') onRebalance();
+    },
+  });
   try {
     for await (const chunk of stream.setEncoding('utf8')) {
       parser.feed(chunk as string);

@@ -37,6 +37,16 @@ export class Queue<T> {
     return item;
   }
 
+  /** Removes and returns the newest item. */
+  pop(): T | undefined {
+    if (this.#size === 0) return undefined;
+    this.#size -= 1;
+    const at = (this.#head + this.#size) & (this.#ring.length - 1);
+    const item = this.#ring[at];
+    this.#ring[at] = undefined;
+    return item;
+  }
+
   /** Removes all items and returns them, oldest first. */
   drain(): T[] {
     const items = [...this];

@@ -55,3 +55,30 @@ it('does not take a stale state for the current one', async () => {
   const { read } = await behind(json(200, { names: ['old'] }, { 'x-corral-stale': 'true' }));
   expect(await read()).toEqual({ names: ['current'] });
 });
+
+it('moves to another platform when it is asked to', async () => {
+  const { read } = await behind(json(200, { names: ['busy'] }, { 'x-corral-rebalance': 'true' }));
+  expect([await read(), await read(), await read()].flatMap(({ names }) => names)).toEqual([
+    'busy',
+    'current',
+    'current',
+  ]);
+});
+
+it('does not return to an overloaded platform before its Retry-After', async () => {
+  let count = 0;
+  const overloaded = json(
+    429,
+    { type: 'urn:corral:problem:too-many-requests', detail: 'overloaded' },
+    { 'retry-after': '60' },
+  );
+  const server = createServer((request, reply) => ((count += 1), overloaded(request, reply))).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = new PlatformClient({ urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] });
+  closers.push(
+    () => client.close(),
+    () => server.close().closeAllConnections(),
+  );
+  await expect(client.request('get', '/v1/locks', {})).rejects.toMatchObject({ retryAfterMs: 60_000 });
+  expect(count).toBe(1);
+});

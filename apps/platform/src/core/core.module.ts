@@ -13,8 +13,11 @@ import { LOG, PLATFORM_CONFIG } from './core.tokens.js';
 import { ensembleTls } from './ensemble/ensemble-tls.js';
 import { DEFAULT_CONNECT, Ensemble } from './ensemble/ensemble.js';
 import { readCredentials } from './ensemble/read-credentials.js';
+import { OpenConnections } from './limits/open-connections.js';
 import { OpenStreams } from './limits/open-streams.js';
+import { Overload } from './limits/overload.js';
 import { RateLimits } from './limits/rate-limiter.js';
+import { RequestQueue } from './limits/request-queue.js';
 import { UnreadBytes } from './limits/unread-bytes.js';
 import { libraryLogger } from './logging/log.js';
 import { PlatformMetrics } from './metrics/platform-metrics.js';
@@ -27,6 +30,7 @@ import type { PlatformConfig } from './settings/load-platform-configuration.js';
 const JOURNAL_MS_MAX = 1_000;
 const MIB = 1_048_576;
 const UNREAD_LIMITS = { perConnectionBytesMax: 16 * MIB, bytesMax: 128 * MIB };
+const QUEUED_BYTES_MAX = 32 * MIB;
 
 function connectTo(config: PlatformConfig, log: Logger, auth: readonly AuthInfo[]): Ensemble {
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
@@ -54,9 +58,19 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     @Inject(SECRETS) private readonly secrets: Secrets,
     private readonly journal: Journal,
     metrics: PlatformMetrics,
+    queue: RequestQueue,
+    overload: Overload,
+    connections: OpenConnections,
   ) {
     metrics.gauge('ensemble_connected', 'Whether the ensemble is reached.', () => Number(ensemble.isConnected));
     metrics.gauge('streams_open', 'Watches, streams and long polls that are open.', () => streams.count);
+    metrics.gauge('connections_open', 'HTTP and gRPC connections of callers.', () => connections.count);
+    metrics.gauge('requests_queued', 'Requests that wait because the platform is busy.', () => queue.size);
+    metrics.counter(
+      'requests_shed_total',
+      'Requests that were rejected because the platform was overloaded.',
+      () => overload.rejectedCount,
+    );
   }
 
   /** Files are read before anything connects, so a start that fails for one of them leaves nothing open. @throws TokenFileError, KeyRingError */
@@ -73,14 +87,32 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
       { provide: SECRETS, useValue: secrets },
       { provide: Ensemble, useFactory: () => openEnsemble(config, log, auth) },
       { provide: Authenticator, inject: [SECRETS], useFactory: ({ tokens }: Secrets) => new Authenticator(tokens) },
+      { provide: Overload, inject: [Ensemble], useFactory: (ensemble: Ensemble) => new Overload(ensemble, log) },
+      {
+        provide: RequestQueue,
+        inject: [Overload],
+        useFactory: ({ reject }: Overload) => {
+          const { queuedMax, queuedMsMax } = config;
+          return new RequestQueue({ queuedMax, queuedMsMax, queuedBytesMax: QUEUED_BYTES_MAX }, reject);
+        },
+      },
       {
         provide: OpenStreams,
-        inject: [SECRETS],
-        useFactory: ({ tokens }: Secrets) => {
-          const streams = new OpenStreams(config, (caller) => tokens.isCurrent(caller));
+        inject: [SECRETS, RequestQueue],
+        useFactory: ({ tokens }: Secrets, queue: RequestQueue) => {
+          const streams = new OpenStreams(
+            config,
+            (caller) => tokens.isCurrent(caller),
+            (requester) => queue.finished(requester),
+          );
           tokens.onChange(() => streams.recheck());
           return streams;
         },
+      },
+      {
+        provide: OpenConnections,
+        inject: [OpenStreams],
+        useFactory: (streams: OpenStreams) => new OpenConnections(streams),
       },
       {
         provide: UnreadBytes,

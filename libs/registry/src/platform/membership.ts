@@ -59,7 +59,7 @@ export class PlatformMembership {
       this.#cache.onChange(({ type, path }) => {
         // An operator deleted it, or it belonged to an earlier session.
         if (type === 'removed' && path === this.#path) void this.#announce();
-        this.#tell();
+        if (type !== 'updated') this.#tell();
       });
       this.#cache.onState(() => {
         this.#tell();
@@ -82,6 +82,20 @@ export class PlatformMembership {
       this.#logger('debug', 'failed to delete platform; it is removed with its session', { cause: String(error) });
     });
     await whileConnected(this.#client, removed);
+  }
+
+  /** Publishes a small JSON value to the other platforms. It ends with this platform's session. */
+  async report(value: object): Promise<void> {
+    await this.#client.set(this.#path, JSON.stringify(value));
+  }
+
+  /** What a platform last reported; `undefined` if nothing readable. */
+  reportOf(id: string): unknown {
+    try {
+      return JSON.parse(String(this.#cache?.get(`${this.#layout.platforms}/${id}`)?.data));
+    } catch {
+      return undefined;
+    }
   }
 
   /** Calls the listener when platforms come or go; the function that comes back removes it. */

@@ -5,6 +5,20 @@ import { unauthenticated } from '../security/authenticator.js';
 /** When a caller without a free stream should come again. */
 const RETRY_MS = 5_000;
 
+/** Why a stream is ended for balance. It is of the kind that callers already answer by resuming the stream. */
+export const REBALANCING = new ProblemError(
+  'stopping',
+  'the platform has more than its share of connections; connect to another',
+);
+
+/** A request that may become a stream. */
+export interface StreamRequester extends Requester {
+  /** Its socket, or its HTTP/2 session. */
+  readonly connection?: object | undefined;
+  /** It cannot resume at another platform: a wait for a lock would lose its place in line. */
+  readonly isPinned?: boolean;
+}
+
 /** A stream that was let in. */
 export interface OpenStream {
   /** Aborts when the platform stops, and when the caller is not known any more. */
@@ -17,15 +31,21 @@ export interface OpenStream {
 class Entry implements OpenStream {
   readonly caller: Caller;
   readonly limitKey: string;
+  readonly requester: StreamRequester;
   readonly #streams: OpenStreams;
   readonly #onAbort: ((reason: Error) => void) | undefined;
   #controller: AbortController | undefined;
 
-  constructor(streams: OpenStreams, requester: Requester, onAbort?: (reason: Error) => void) {
+  constructor(streams: OpenStreams, requester: StreamRequester, onAbort?: (reason: Error) => void) {
+    this.requester = requester;
     this.caller = requester.caller;
     this.limitKey = limitKeyOf(requester);
     this.#streams = streams;
     this.#onAbort = onAbort;
+  }
+
+  get isLongPoll(): boolean {
+    return this.#onAbort !== undefined;
   }
 
   get signal(): AbortSignal {
@@ -59,9 +79,15 @@ export class OpenStreams {
   readonly #isKnown: (caller: Caller) => boolean;
   readonly #open = new Set<Entry>();
   readonly #openByCaller = new Map<string, number>();
+  readonly #onEnter: (requester: Requester) => void;
   #stopping = false;
 
-  constructor(limits: StreamLimits, isKnown: (caller: Caller) => boolean = () => true) {
+  constructor(
+    limits: StreamLimits,
+    isKnown: (caller: Caller) => boolean = () => true,
+    onEnter: (requester: Requester) => void = () => undefined,
+  ) {
+    this.#onEnter = onEnter;
     this.#limits = limits;
     this.#isKnown = isKnown;
   }
@@ -78,13 +104,14 @@ export class OpenStreams {
    * Counts a stream of an authenticated caller in; call `leave` at its end. When the platform ends it, `onAbort` is called, or `signal` aborts.
    * @throws ProblemError
    */
-  enter(requester: Requester, onAbort?: (reason: Error) => void): OpenStream {
+  enter(requester: StreamRequester, onAbort?: (reason: Error) => void): OpenStream {
     this.checkRoom(requester);
     // The token may have been taken back while the request was under way.
     if (!this.#isKnown(requester.caller)) throw revoked(requester.caller);
     const entry = new Entry(this, requester, onAbort);
     this.#open.add(entry);
     this.#openByCaller.set(entry.limitKey, this.#countOf(entry.limitKey) + 1);
+    this.#onEnter(requester);
     return entry;
   }
 
@@ -99,6 +126,19 @@ export class OpenStreams {
   /** Ends those whose callers are not known any more. */
   recheck(): void {
     for (const entry of this.#open) if (!this.#isKnown(entry.caller)) entry.abort(revoked(entry.caller));
+  }
+
+  pinnedConnections(): Set<unknown> {
+    const pinned = new Set<unknown>();
+    for (const { requester } of this.#open) if (requester.isPinned === true) pinned.add(requester.connection);
+    return pinned;
+  }
+
+  /** Ends the streams of these connections, so that their callers resume elsewhere. Long polls end by themselves. */
+  endOn(connections: ReadonlySet<unknown>): void {
+    for (const entry of this.#open) {
+      if (!entry.isLongPoll && connections.has(entry.requester.connection)) entry.abort(REBALANCING);
+    }
   }
 
   /** That another stream may come in, before anything is done for it. @throws ProblemError */

@@ -2,13 +2,15 @@ import { tooManyRequests } from '../errors/problem.js';
 import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
 
-/** How much callers may do in a second. Reads and writes count apart. */
+/** How much callers may do in a second. Reads, renewals and writes count apart. */
 export class RateLimits {
   readonly reads: RateLimiter;
+  readonly renewals: RateLimiter;
   readonly writes: RateLimiter;
 
   constructor({ readsPerSecondMax, writesPerSecondMax }: { readsPerSecondMax: number; writesPerSecondMax: number }) {
     this.reads = new RateLimiter(readsPerSecondMax);
+    this.renewals = new RateLimiter(readsPerSecondMax);
     this.writes = new RateLimiter(writesPerSecondMax);
   }
 

@@ -1,8 +1,11 @@
 import type { Feed, FeedEvent } from '../feeds/feed.js';
 import type { Requester, Subject } from '../security/access.js';
 
-/** Which limit of its caller a call counts against. `reads` includes heartbeats; they are logged and audited only on request. */
-export type RateClass = 'reads' | 'writes';
+/**
+ * Which limit of its caller a call counts against. `renewals` keep a lease alive, so they never wait in the queue, and no other traffic
+ * uses up their limit. Like `reads`, they are logged and audited only on request.
+ */
+export type RateClass = 'reads' | 'renewals' | 'writes';
 
 /** An authenticated HTTP request or gRPC call, as an operation sees it. */
 export interface Call extends Requester {

@@ -167,7 +167,7 @@ export class PlatformSettings {
   @IntegerSetting('limits.bodyBytesMax', { min: 1_024, max: 64 * MIB })
   bodyBytesMax = 10 * MIB;
 
-  /** Per token, or per address while authentication is off. 0: no limit. */
+  /** Per token, or per address while authentication is off. 0: no limit. Heartbeats have a separate limit of the same size. */
   @IntegerSetting('limits.readsPerSecondMax', { min: 0, max: 1_000_000 })
   readsPerSecondMax = 20_000;
 
@@ -184,6 +184,22 @@ export class PlatformSettings {
 
   @IntegerSetting('limits.connectionsMax', { min: 1, max: 1_000_000 })
   connectionsMax = 20_000;
+
+  /** Reads that may wait while the platform is busy, and as many writes. Further ones get status 429. Heartbeats never wait. */
+  @IntegerSetting('limits.queuedMax', { min: 1, max: 1_000_000 })
+  queuedMax = 10_000;
+
+  /** How long a request may wait. */
+  @IntegerSetting('limits.queuedMsMax', { min: 100, max: 600_000 })
+  queuedMsMax = 5_000;
+
+  /** After another platform has started, this one asks the connections above its share to reconnect. */
+  @FlagSetting('rebalance.enabled')
+  rebalanceEnabled = true;
+
+  /** Platforms share connections only within a group. Use one for each set of platforms that the same callers use, such as a region. */
+  @TextSetting('rebalance.group', NAME_PATTERN, 'a name: A-Z a-z 0-9 . _ - that begin with a letter or digit')
+  rebalanceGroup = 'default';
 
   @TextSetting('registry.root', ZNODE_PATH, 'the path of a znode, such as /services')
   registryRoot = '/services';

@@ -207,7 +207,8 @@ export class ConfigService {
   }
 
   @Operation(PUBLISHER)
-  publish({ caller }: Call, scope: Scope, input: PublishDto): Promise<ReleaseResult> {
+  publish(call: Call, scope: Scope, input: PublishDto): Promise<ReleaseResult> {
+    const { caller } = call;
     const { rollout, source, strategy, wait } = input;
     const request = {
       scope,
@@ -217,7 +218,11 @@ export class ConfigService {
       source,
       strategy,
     };
-    return this.#written(this.#releasing(wait, (signal) => this.store.publish(request, { wait, signal })));
+    return this.#written(
+      awaitingSubscribers(call, wait, () =>
+        this.#releasing(wait, (signal) => this.store.publish(request, { wait, signal })),
+      ),
+    );
   }
 
   /** The release that `publish` would make; nothing is written. */
@@ -241,7 +246,8 @@ export class ConfigService {
       withSchemas === true ? 'admin' : 'writer',
     on: itsNamespace,
   })
-  rollback({ caller }: Call, scope: Scope, release: number, input: RollbackDto): Promise<ReleaseResult> {
+  rollback(call: Call, scope: Scope, release: number, input: RollbackDto): Promise<ReleaseResult> {
+    const { caller } = call;
     const { rollout, strategy, wait, withSchemas } = input;
     const options = {
       ...noteOf(input, caller),
@@ -251,7 +257,9 @@ export class ConfigService {
       wait,
     };
     return this.#written(
-      this.#releasing(wait, (signal) => this.store.rollback(scope, release, { ...options, signal })),
+      awaitingSubscribers(call, wait, () =>
+        this.#releasing(wait, (signal) => this.store.rollback(scope, release, { ...options, signal })),
+      ),
     );
   }
 
@@ -330,4 +338,9 @@ export class ConfigService {
     const deadline = this.ensemble.deadline(RELEASE_MS_MAX + (wait?.timeoutMs ?? 0));
     return this.ensemble.allowingWork({ deadline }, release);
   }
+}
+
+/** A release that waits for its subscribers counts as a stream, so that it does not keep other writes out of the write window. */
+function awaitingSubscribers<T>(call: Call, wait: WaitDto | undefined, release: () => Promise<T>): Promise<T> {
+  return wait === undefined ? release() : call.whileConnected(release);
 }

@@ -66,7 +66,7 @@ export class CoordinationService {
   }
 
   /** The lease has its full time again. @throws ProblemError when it has ended */
-  @Operation({ role: 'writer', on: theLock, rate: 'reads' })
+  @Operation({ role: 'writer', on: theLock, rate: 'renewals' })
   async renew(_call: Call, holdable: Holdable, leaseId: string): Promise<HeldLease> {
     const askedAtMs = performance.now();
     try {

@@ -119,12 +119,12 @@ export class RegistryService {
     return HeldRegistration.open(this.leases, input, caller);
   }
 
-  @Operation({ role: 'writer', on: itsService, rate: 'reads' })
+  @Operation({ role: 'writer', on: itsService, rate: 'renewals' })
   heartbeat(_call: Call, registration: RegistrationRef): Lease | Promise<Lease> {
     return this.leases.heartbeat(registration);
   }
 
-  @Operation({ role: 'writer', on: theirServices, rate: 'reads' })
+  @Operation({ role: 'writer', on: theirServices, rate: 'renewals' })
   heartbeats(_call: Call, registrations: readonly RegistrationRef[]): Promise<HeartbeatsReport> {
     return this.leases.heartbeats(registrations);
   }

@@ -109,7 +109,7 @@ export class ShardingService {
     );
   }
 
-  @Operation({ role: 'writer', on: theGroup, rate: 'reads' })
+  @Operation({ role: 'writer', on: theGroup, rate: 'renewals' })
   report(
     _call: Call,
     group: string,

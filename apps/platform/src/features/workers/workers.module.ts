@@ -2,11 +2,12 @@ import { ConfigStore } from '@corral/live-config';
 import { createGates, RolloutController, SpringMirror } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
 import { HealthChecker, LeaseKeeper, networkProbes, VanishedInstanceProber } from '@corral/registry/internal';
-import { Module } from '@nestjs/common';
+import { Inject, Module } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { readCredentials } from '../../core/ensemble/read-credentials.js';
+import { OpenConnections } from '../../core/limits/open-connections.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
@@ -14,6 +15,7 @@ import { ConfigModule } from '../config/config.module.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { KeptZnodes } from './kept-znodes.js';
 import { ProbeGuard } from './probe-guard.js';
+import { Rebalancer } from './rebalancer.js';
 import { type Worker, Workers } from './workers.js';
 
 /** What a platform does without being asked: platforms share this work among themselves through the ensemble. */
@@ -85,10 +87,16 @@ import { type Worker, Workers } from './workers.js';
         readCredentials(config).length === 0 ? undefined : new KeptZnodes(client, libraryLogger(log, 'acls')),
     },
     {
+      provide: Rebalancer,
+      inject: [Registry, OpenConnections, PLATFORM_CONFIG, LOG],
+      useFactory: ({ membership }: Registry, connections: OpenConnections, config: PlatformConfig, log: Logger) =>
+        config.rebalanceEnabled ? new Rebalancer(membership, connections, config.rebalanceGroup, log) : undefined,
+    },
+    {
       provide: Workers,
       inject: [
         ...[Ensemble, LOG, RolloutController, LeaseKeeper, HealthChecker, VanishedInstanceProber, SpringMirror],
-        KeptZnodes,
+        ...[KeptZnodes, Rebalancer],
       ],
       useFactory: (ensemble: Ensemble, log: Logger, ...workers: (Worker | undefined)[]) =>
         new Workers(
@@ -101,7 +109,16 @@ import { type Worker, Workers } from './workers.js';
   exports: [ProbeGuard],
 })
 export class WorkersModule {
-  constructor(metrics: PlatformMetrics, rollouts: RolloutController) {
+  constructor(
+    metrics: PlatformMetrics,
+    rollouts: RolloutController,
+    @Inject(Rebalancer) rebalancer: Rebalancer | undefined,
+  ) {
+    metrics.counter(
+      'connections_moved_total',
+      'Connections that were asked to move to another platform.',
+      () => rebalancer?.movedCount ?? 0,
+    );
     metrics.counter(
       'config_znodes_repaired_total',
       'Deleted or overwritten znodes of the configuration that this platform has rebuilt.',

@@ -22,14 +22,14 @@ export class CallRecords {
 
   ended(call: GrpcCall): void {
     const { method, outcome: code, subject } = call;
-    const isRead = call.rate === 'reads';
+    const isRead = call.rate !== 'writes';
     this.metrics.grpcCall(method, code);
     if (this.audit.isEnabled) {
       const problem = code === 'OK' || code === 'cancelled' ? undefined : code;
       const path = subject && pathOf(subject);
       this.audit.record({ port: 'grpc', requester: call, operation: method, path, isRead, problem });
     }
-    const level = SERIOUS.has(code) ? 'warn' : isRead ? 'debug' : 'info';
+    const level = SERIOUS.has(code) ? 'warn' : isRead || code === 'too-many-requests' ? 'debug' : 'info';
     if (!this.log.isLevelEnabled(level)) return;
     const durationMs = Math.round((performance.now() - call.startedAtMs) * 10) / 10;
     this.log[level]({ requestId: call.requestId, caller: call.caller.name, method, code, durationMs }, 'call');

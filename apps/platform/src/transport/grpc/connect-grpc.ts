@@ -1,8 +1,11 @@
 import { ServerCredentials } from '@grpc/grpc-js';
 import type { INestApplication } from '@nestjs/common';
 import type { NestMicroservice } from '@nestjs/microservices';
+import type { Http2SecureServer } from 'node:http2';
+import { OpenConnections } from '../../core/limits/open-connections.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { RateLimits } from '../../core/limits/rate-limiter.js';
+import { RequestQueue } from '../../core/limits/request-queue.js';
 import { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { PortTls } from '../../core/security/port-tls.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
@@ -23,6 +26,7 @@ export async function connectGrpc(
   tls: PortTls | undefined,
 ): Promise<number> {
   const host = config.grpcAddress.includes(':') ? `[${config.grpcAddress}]` : config.grpcAddress;
+  const queue = application.get(RequestQueue);
   const strategy = new GrpcTransport(
     {
       package: PROTO_PACKAGES,
@@ -31,7 +35,7 @@ export async function connectGrpc(
       loader: PROTO_OPTIONS,
     },
     {
-      limits: { rates: application.get(RateLimits), streams: application.get(OpenStreams) },
+      limits: { rates: application.get(RateLimits), streams: application.get(OpenStreams), queue },
       records: application.get(CallRecords),
       channelOptions: {
         'grpc.max_receive_message_length': config.bodyBytesMax,
@@ -45,7 +49,11 @@ export async function connectGrpc(
       unread: application.get(UnreadBytes),
       tracing: config.tracing,
       credentials: tls?.grpcCredentials ?? ServerCredentials.createInsecure(),
-      guardTls: tls && ((server) => tls.guard(server, 'grpc')),
+      onServer: (server) => {
+        tls?.guard(server, 'grpc');
+        server.on('connection', () => queue.connectionAccepted());
+        trackSessions(server, application.get(OpenConnections));
+      },
     },
   );
   const microservice = application.connectMicroservice({ strategy }, { deferInitialization: true }) as NestMicroservice;
@@ -57,4 +65,14 @@ export async function connectGrpc(
   microservice.setIsInitHookCalled(true);
   await application.startAllMicroservices();
   return strategy.port ?? config.grpcPort;
+}
+
+function trackSessions(server: Http2SecureServer, connections: OpenConnections): void {
+  server.on('session', (session) => {
+    session.once('close', () => connections.closed(session));
+    // The caller closes it when its calls have ended. A session that is closed here could no longer send pings.
+    connections.opened(session, () => {
+      if (!session.destroyed) session.goaway();
+    });
+  });
 }

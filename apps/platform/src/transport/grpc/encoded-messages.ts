@@ -7,7 +7,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import { loadSync, type PackageDefinition, type ServiceDefinition as LoadedService } from '@grpc/proto-loader';
-import type { Server as TlsServer } from 'node:tls';
+import type { Http2SecureServer } from 'node:http2';
 import { checkMessageSize, type NestedFields } from '../../core/input/body-size.js';
 import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { Tracing } from '../../core/tracing.js';
@@ -52,7 +52,7 @@ export function encodeAnswer(path: string, message: object): Buffer {
 }
 
 /** A request that is decoded when this is called: a caller without a valid token costs no decoding. */
-export type EncodedRequest = () => object;
+export type EncodedRequest = (() => object) & { readonly bytes: number };
 
 /** What of the server is not Nest's. */
 export interface GrpcServerParts {
@@ -60,13 +60,13 @@ export interface GrpcServerParts {
   readonly unread: UnreadBytes;
   readonly tracing: Tracing | undefined;
   readonly credentials: ServerCredentials;
-  /** Gets the server of TLS connections. */
-  readonly guardTls?: ((server: TlsServer) => void) | undefined;
+  /** Gets the server of each port before it listens. */
+  readonly onServer: (server: Http2SecureServer) => void;
 }
 
 /** The part of grpc-js where it opens its ports. It shows their connections nowhere else. */
 interface ServerInternals {
-  createHttp2Server(credentials: ServerCredentials): TlsServer;
+  createHttp2Server(credentials: ServerCredentials): Http2SecureServer;
 }
 
 /** A server whose methods may answer with an encoded message, too. */
@@ -74,16 +74,15 @@ export class EncodedMessagesServer extends Server {
   readonly #unread: UnreadBytes;
   readonly #tracing: Tracing | undefined;
 
-  constructor({ channelOptions, guardTls, tracing, unread }: GrpcServerParts) {
+  constructor({ channelOptions, onServer, tracing, unread }: GrpcServerParts) {
     super(channelOptions);
     this.#unread = unread;
     this.#tracing = tracing;
-    if (guardTls === undefined) return;
     const internals = this as unknown as ServerInternals;
     const create = internals.createHttp2Server.bind(this);
     internals.createHttp2Server = (credentials) => {
       const server = create(credentials);
-      guardTls(server);
+      onServer(server);
       return server;
     };
   }
@@ -99,10 +98,11 @@ export class EncodedMessagesServer extends Server {
         checkMessageSize(bytes, nested);
         return method.requestDeserialize(bytes);
       };
-      const decodeLater =
-        (bytes: Buffer): EncodedRequest =>
-        () =>
-          decode(bytes);
+      const decodeLater = (bytes: Buffer): EncodedRequest => {
+        const request = (): object => decode(bytes);
+        request.bytes = bytes.length;
+        return request;
+      };
       methods[name] = {
         ...method,
         responseSerialize,

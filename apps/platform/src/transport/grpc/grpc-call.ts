@@ -2,9 +2,11 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { RateLimits } from '../../core/limits/rate-limiter.js';
+import type { RequestQueue } from '../../core/limits/request-queue.js';
 import type { Call, Follow, RateClass } from '../../core/operations/call.js';
 import { ANONYMOUS, type Caller, type Subject } from '../../core/security/access.js';
 import { requestIdOf } from '../request-id.js';
+import { streamOf } from './caller-session.js';
 import { StreamBrokenError } from './stream-aborts.js';
 
 /** A call of grpc-js. Unary calls have no more of it than metadata, peer and cancellation. */
@@ -14,6 +16,7 @@ export type CallStream = ServerDuplexStream<object, object>;
 export interface CallLimits {
   readonly rates: RateLimits;
   readonly streams: OpenStreams;
+  readonly queue: RequestQueue;
 }
 
 /** A gRPC call as a `Call`, with the ways of gRPC to answer from a feed. Controllers take it from `@Ctx()`. */
@@ -25,6 +28,7 @@ export class GrpcCall implements Call {
   rate: RateClass = 'writes';
   /** `OK`, `cancelled`, or the kind of the problem that ended it. */
   outcome = 'OK';
+  isPinned = false;
   readonly startedAtMs = performance.now();
   readonly address: string;
   readonly #limits: CallLimits;
@@ -38,6 +42,10 @@ export class GrpcCall implements Call {
   ) {
     this.address = addressIn(stream.getPeer());
     this.#limits = limits;
+  }
+
+  get connection(): object | undefined {
+    return streamOf(this.stream).session;
   }
 
   /** Most calls are neither logged nor fail, and need none. */
@@ -66,6 +74,7 @@ export class GrpcCall implements Call {
   }
 
   async whileConnected<T>(work: (signal: AbortSignal) => Promise<T>, undo?: (result: T) => void): Promise<T> {
+    this.isPinned = true;
     const result = await this.whileOpen(({ signal }) => work(signal));
     if (this.stream.cancelled) undo?.(result);
     return result;

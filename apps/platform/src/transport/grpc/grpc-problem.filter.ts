@@ -28,6 +28,12 @@ export class GrpcProblemFilter implements RpcExceptionFilter {
     const metadata = new Metadata();
     metadata.set('corral-problem-bin', Buffer.from(JSON.stringify(problem.toDocument(requestId))));
     metadata.set('x-request-id', requestId);
+    const retryAfter = problem.extras.headers?.['Retry-After'];
+    if (retryAfter !== undefined) {
+      metadata.set('retry-after', retryAfter);
+      // What gRPC's own retry policies wait for.
+      metadata.set('grpc-retry-pushback-ms', String(Number(retryAfter) * 1000));
+    }
     return throwError(() => ({ code: PROBLEMS[problem.kind].grpc, details: problem.detail, metadata }));
   }
 }

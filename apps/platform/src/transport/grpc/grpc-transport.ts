@@ -41,14 +41,18 @@ export class GrpcTransport extends ServerGrpc {
     const { limits, records } = this.#parts;
     return (stream: CallStream & { readonly request?: unknown }, callback?: sendUnaryData<unknown>): void => {
       const call = new GrpcCall(method, stream, limits);
-      const fail = (status: Error): void => {
+      const ended = (): void => {
+        if (call.rate === 'writes') limits.queue.finished(call);
         records.ended(call);
+      };
+      const fail = (status: Error): void => {
+        ended();
         if (callback !== undefined) callback(status);
         else if (!stream.cancelled) stream.emit('error', status);
       };
       (handler as Handler)(stream.request, call).then((result) => {
         if (isObservable(result)) return void result.subscribe({ error: fail });
-        records.ended(call);
+        ended();
         return callback === undefined ? void stream.end() : callback(null, result ?? {});
       }, fail);
     };

@@ -1,10 +1,12 @@
 import { type CanActivate, type ExecutionContext, Injectable, SetMetadata } from '@nestjs/common';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
+import { RequestQueue } from '../../core/limits/request-queue.js';
 import { Authenticator } from '../../core/security/authenticator.js';
 import { admissionOf, undeclared } from '../serves.decorator.js';
 import { streamOf } from './caller-session.js';
+import type { EncodedRequest } from './encoded-messages.js';
 import { GrpcCall } from './grpc-call.js';
-import { peekMessage } from './stream-aborts.js';
+import { peekMessage, StreamBrokenError } from './stream-aborts.js';
 
 type TokenReader = (message: never) => string | undefined;
 
@@ -15,7 +17,7 @@ export function TokenInFirstMessage(read: TokenReader): MethodDecorator {
   return SetMetadata(TOKEN_READER, read);
 }
 
-/** Authenticates and limits every gRPC call before its request is decoded. The operation authorizes it. */
+/** Authenticates, limits and queues every gRPC call before its request is decoded. The operation authorizes it. */
 @Injectable()
 export class GrpcGuard implements CanActivate {
   /** Reflection is slow enough to show in a heartbeat. */
@@ -24,7 +26,10 @@ export class GrpcGuard implements CanActivate {
     readToken: Reflect.getMetadata(TOKEN_READER, handler) as TokenReader | undefined,
   }));
 
-  constructor(private readonly authenticator: Authenticator) {}
+  constructor(
+    private readonly authenticator: Authenticator,
+    private readonly queue: RequestQueue,
+  ) {}
 
   canActivate(context: ExecutionContext): boolean | Promise<boolean> {
     const call = context.getArgByIndex<GrpcCall>(1);
@@ -37,13 +42,28 @@ export class GrpcGuard implements CanActivate {
   }
 
   #admit(call: GrpcCall, authorization: string | undefined): boolean | Promise<boolean> {
-    const identify = (): boolean => {
+    const identify = (): boolean | Promise<boolean> => {
       // Only a caller without a token is known by the certificate of its connection.
       const socket = authorization === undefined ? streamOf(call.stream).session?.socket : undefined;
       call.caller = this.authenticator.identify(authorization, call.address, socket);
       call.limit();
-      return true;
+      return this.#awaitTurn(call);
     };
     return this.authenticator.verify(authorization)?.then(identify) ?? identify();
+  }
+
+  #awaitTurn(call: GrpcCall): boolean | Promise<boolean> {
+    const { request } = call.stream as { readonly request?: EncodedRequest };
+    // A writer's stream holds a lease, which may be about to expire if the stream replaces a broken one.
+    if (request === undefined && call.rate === 'writes') return true;
+    if (this.queue.tryStart(call.rate, call)) return true;
+    return new Promise((resolve, reject) => {
+      const start = (): boolean => {
+        if (call.stream.cancelled) reject(new StreamBrokenError());
+        else resolve(true);
+        return !call.stream.cancelled;
+      };
+      this.queue.enqueue(call.rate, { requester: call, bytes: request?.bytes ?? 0, start, reject });
+    });
   }
 }

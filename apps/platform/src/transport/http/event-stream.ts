@@ -2,7 +2,7 @@
 import { ProblemError } from '../../core/errors/problem.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
-import type { OpenStreams } from '../../core/limits/open-streams.js';
+import { type OpenStreams, REBALANCING } from '../../core/limits/open-streams.js';
 import type { HttpReply } from './exchange.js';
 
 /** A comment now and then tells proxies and the watcher that the stream lives. */
@@ -54,7 +54,7 @@ export async function sendEvents(feed: Feed, { reply, streams, from, until }: Ev
     stream.leave();
     raw.off('close', gone);
     until?.removeEventListener('abort', over);
-    if (raw.headersSent) raw.end();
+    if (raw.headersSent) raw.end(stream.signal.reason === REBALANCING ? ': rebalance\n\n' : undefined);
   }
 }
 

@@ -3,6 +3,7 @@ import { type LongPollQuery, waitMsOf } from '../../core/input/long-poll.query.j
 import type { OpenStreams } from '../../core/limits/open-streams.js';
 import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.js';
 import { ANONYMOUS, type Caller, type Subject } from '../../core/security/access.js';
+import type { Admission } from '../serves.decorator.js';
 import { KEEPALIVE_MS, sendEvents, WatcherGoneError } from './event-stream.js';
 import type { HttpReply } from './exchange.js';
 import { waitForChange } from './long-poll.js';
@@ -22,6 +23,10 @@ export class HttpCall implements Call {
   /** Anonymous until `RequestEdge` has authenticated it. */
   caller: Caller = ANONYMOUS;
   subject: Subject | undefined;
+  /** Set by `RequestEdge`, from the route. */
+  admission: Admission | undefined;
+  bodyBytes = 0;
+  isPinned = false;
   readonly #reply: HttpReply;
   readonly #streams: OpenStreams;
 
@@ -34,8 +39,13 @@ export class HttpCall implements Call {
     return this.#reply.request.ip;
   }
 
+  get connection(): object {
+    return this.#reply.request.socket;
+  }
+
   async whileConnected<T>(work: (signal: AbortSignal) => Promise<T>, undo?: (result: T) => void): Promise<T> {
     const { raw } = this.#reply;
+    this.isPinned = true;
     const stream = this.#streams.enter(this);
     const gone = (): void => stream.abort(new WatcherGoneError());
     raw.once('close', gone);

@@ -10,6 +10,7 @@ const LARGE_CHARACTERS = 131_072;
 export function readJsonBodies(server: FastifyInstance): void {
   server.removeAllContentTypeParsers();
   server.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, (request, text: string, done) => {
+    request.call.bodyBytes = text.length;
     try {
       const body: unknown = text === '' ? undefined : parseJson(text);
       if (takesNoBody(request)) refuseFields(body);

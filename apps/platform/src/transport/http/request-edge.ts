@@ -5,6 +5,7 @@ import { problemOf } from '../../core/errors/problem-of.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { RateLimits } from '../../core/limits/rate-limiter.js';
+import { RequestQueue } from '../../core/limits/request-queue.js';
 import type { RateClass } from '../../core/operations/call.js';
 import { Authenticator } from '../../core/security/authenticator.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
@@ -19,13 +20,14 @@ import { sendProblem } from './send-problem.js';
 /** The documentation and the console have no controllers, and need no token. */
 const DOCS_ROUTES = /^\/(docs(\/|$)|openapi\.json$)/;
 
-/** What every request passes before its handler: an id, authentication, the rate limit. */
+/** What every request passes before its handler: an id, authentication, the rate limit, the queue. */
 @Injectable()
 export class RequestEdge {
   constructor(
     private readonly authenticator: Authenticator,
     private readonly limits: RateLimits,
     private readonly streams: OpenStreams,
+    private readonly queue: RequestQueue,
     private readonly records: RequestRecords,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
   ) {}
@@ -34,11 +36,12 @@ export class RequestEdge {
   readonly handle = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
     const startedAtMs = performance.now();
     request.call = reply.call = new HttpCall(reply, this.streams);
-    const admission = admissionFor(request);
+    const admission = (request.call.admission = admissionFor(request));
     reply.header('X-Request-Id', request.id);
-    reply.raw.once('close', () =>
-      this.records.ended(request, reply, admission !== 'writes', performance.now() - startedAtMs),
-    );
+    reply.raw.once('close', () => {
+      if (admission === 'writes') this.queue.finished(request.call);
+      this.records.ended(request, reply, admission !== 'writes', performance.now() - startedAtMs);
+    });
     const verification = this.authenticator.verify(request.headers.authorization);
     if (verification === undefined) this.#enter(request, reply, admission, next);
     else {
@@ -47,6 +50,23 @@ export class RequestEdge {
         admission === 'open' ? enter() : sendProblem(reply, problemOf(error)),
       );
     }
+  };
+
+  /** A hook of Fastify's, for when the body has been read: a caller that sends slowly must not occupy the write window. */
+  readonly awaitTurn = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
+    const { call, raw } = request;
+    const { admission } = call;
+    if (admission === undefined || admission === 'open' || this.queue.tryStart(admission, call)) return next();
+    this.queue.enqueue(admission, {
+      requester: call,
+      bytes: call.bodyBytes,
+      start: () => {
+        if (raw.socket.destroyed) return false;
+        next();
+        return true;
+      },
+      reject: (problem) => sendProblem(reply, problem),
+    });
   };
 
   #enter(request: HttpRequest, reply: HttpReply, admission: Admission | undefined, next: () => void): void {

@@ -29,7 +29,7 @@ export class RequestRecords {
         problem: request.problem,
       });
     }
-    const level = status >= 500 ? 'warn' : isRead ? 'debug' : 'info';
+    const level = status >= 500 ? 'warn' : isRead || status === 429 ? 'debug' : 'info';
     if (!log.isLevelEnabled(level)) return;
     log[level](
       {

@@ -1,0 +1,40 @@
+import type { OpenStreams } from './open-streams.js';
+
+/** The HTTP and gRPC connections of callers, with a way to ask each to reconnect. */
+export class OpenConnections {
+  readonly #streams: OpenStreams;
+  /** Oldest first. Those that have been asked to move are no longer here. */
+  readonly #open = new Map<object, () => void>();
+
+  constructor(streams: OpenStreams) {
+    this.#streams = streams;
+  }
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  /** `drain` tells the caller to send no more requests on this connection. */
+  opened(connection: object, drain: () => void): void {
+    this.#open.set(connection, drain);
+  }
+
+  closed(connection: object): void {
+    this.#open.delete(connection);
+  }
+
+  /** Asks up to `count` connections to reconnect, and returns how many. Requests under way complete; watches end, and resume elsewhere. */
+  move(count: number): number {
+    const pinned = this.#streams.pinnedConnections();
+    const moving = new Set<object>();
+    for (const [connection, drain] of this.#open) {
+      if (moving.size >= count) break;
+      if (pinned.has(connection)) continue;
+      moving.add(connection);
+      this.#open.delete(connection);
+      drain();
+    }
+    this.#streams.endOn(moving);
+    return moving.size;
+  }
+}

@@ -1,0 +1,169 @@
+import type { ProblemError } from '../errors/problem.js';
+import type { RateClass } from '../operations/call.js';
+import { limitKeyOf, type Requester } from '../security/access.js';
+import { FairQueue } from './fair-queue.js';
+import { WriteWindow } from './write-window.js';
+
+/** Reads, and as many writes. Between two turns of the event loop, renewals, session pings and timers run. */
+const STARTS_PER_TURN = 16;
+/** Node accepts one connection per turn, and a new connection may carry a renewal. While they come, one in this many turns starts a request. */
+const ACCEPTS_PER_START = 4;
+/** A lane is shedding for this long after it has rejected a request, and then no request waits longer than this. */
+const SHEDDING_MS = 1_000;
+const SWEEP_MS = 100;
+
+type Lane = Exclude<RateClass, 'renewals'>;
+const LANES: readonly Lane[] = ['reads', 'writes'];
+
+/** How many reads, and how many writes, may wait. */
+export interface QueueLimits {
+  readonly queuedMax: number;
+  readonly queuedBytesMax: number;
+  readonly queuedMsMax: number;
+}
+
+/** A request that waits. Exactly one of `start` and `reject` is called. */
+export interface QueuedRequest {
+  readonly requester: Requester;
+  /** The size of its body. */
+  readonly bytes: number;
+  /** Returns `false`, and starts nothing, if the caller is gone. */
+  start(): boolean;
+  reject(problem: ProblemError): void;
+}
+
+interface Waiting {
+  readonly request: QueuedRequest;
+  readonly sinceMs: number;
+}
+
+/**
+ * Keeps an overloaded platform responsive. Renewals never wait. Other requests start a few at a time, callers in turn, and are rejected
+ * before they have done anything once too many wait or one waits too long. While it sheds, the newest go first, since their callers are
+ * the least likely to have given up.
+ */
+export class RequestQueue {
+  readonly #limits: QueueLimits;
+  readonly #rejection: () => ProblemError;
+  readonly #window = new WriteWindow();
+  readonly #lanes = { reads: emptyLane(), writes: emptyLane() };
+  #acceptingTurns = 0;
+  #hasAccepted = false;
+  #turn: NodeJS.Immediate | undefined;
+  #sweep: NodeJS.Timeout | undefined;
+
+  /** `rejection` is called for each request that is rejected. */
+  constructor(limits: QueueLimits, rejection: () => ProblemError) {
+    this.#limits = limits;
+    this.#rejection = rejection;
+  }
+
+  get size(): number {
+    return this.#lanes.reads.waiting.size + this.#lanes.writes.waiting.size;
+  }
+
+  /** Whether the request may run now; otherwise, call `enqueue`. A write that has started requires a call of `finished`. */
+  tryStart(rate: RateClass, requester: Requester): boolean {
+    if (rate === 'renewals') return true;
+    if (this.#lanes[rate].waiting.size > 0 || !this.#hasRoom(rate)) return false;
+    this.#count(rate, requester);
+    return true;
+  }
+
+  enqueue(rate: RateClass, request: QueuedRequest): void {
+    const lane = this.#lanes[rate === 'writes' ? rate : 'reads'];
+    lane.waiting.push(limitKeyOf(request.requester), { request, sinceMs: performance.now() });
+    lane.bytes += request.bytes;
+    const { queuedBytesMax, queuedMax } = this.#limits;
+    while (lane.waiting.size > queuedMax || (lane.bytes > queuedBytesMax && lane.waiting.size > 1)) {
+      this.#reject(lane, lane.waiting.evict()!);
+    }
+    this.#sweep ??= setInterval(this.#rejectLate, SWEEP_MS).unref();
+    this.#scheduleTurn();
+  }
+
+  /** The request has ended, or has become a stream. Idempotent. */
+  finished(requester: Requester): void {
+    if (this.#window.finished(requester, performance.now()) && this.#lanes.writes.waiting.size > 0) {
+      this.#scheduleTurn();
+    }
+  }
+
+  connectionAccepted(): void {
+    this.#hasAccepted = true;
+    this.#scheduleTurn();
+  }
+
+  #hasRoom(name: Lane): boolean {
+    return this.#lanes[name].startsLeft > 0 && (name === 'reads' || this.#window.hasRoom(performance.now()));
+  }
+
+  #count(name: Lane, requester: Requester): void {
+    this.#lanes[name].startsLeft -= 1;
+    if (name === 'writes') this.#window.started(requester, performance.now());
+    this.#scheduleTurn();
+  }
+
+  #scheduleTurn(): void {
+    this.#turn ??= setImmediate(this.#nextTurn);
+  }
+
+  readonly #nextTurn = (): void => {
+    this.#turn = undefined;
+    this.#acceptingTurns = this.#hasAccepted ? this.#acceptingTurns + 1 : 0;
+    this.#hasAccepted = false;
+    const isBehind = this.#acceptingTurns > 1;
+    const starts = isBehind ? Number(this.#acceptingTurns % ACCEPTS_PER_START === 0) : STARTS_PER_TURN;
+    // Only a turn without a new connection shows that none is left.
+    if (this.#acceptingTurns > 0) this.#scheduleTurn();
+    for (const name of LANES) {
+      this.#lanes[name].startsLeft = starts;
+      this.#startWaiting(name);
+    }
+  };
+
+  #startWaiting(name: Lane): void {
+    const lane = this.#lanes[name];
+    while (lane.waiting.size > 0 && this.#hasRoom(name)) {
+      const { request } = lane.waiting.take(isShedding(lane) ? 'newest' : 'oldest')!;
+      lane.bytes -= request.bytes;
+      this.#count(name, request.requester);
+      if (!request.start()) this.finished(request.requester);
+    }
+  }
+
+  readonly #rejectLate = (): void => {
+    const { queuedMsMax } = this.#limits;
+    for (const lane of Object.values(this.#lanes)) {
+      const lateMs = performance.now() - (isShedding(lane) ? Math.min(SHEDDING_MS, queuedMsMax) : queuedMsMax);
+      for (const late of lane.waiting.takeWhile(({ sinceMs }) => sinceMs <= lateMs)) this.#reject(lane, late);
+    }
+    // The window also opens by time.
+    if (this.size > 0) return this.#scheduleTurn();
+    clearInterval(this.#sweep);
+    this.#sweep = undefined;
+  };
+
+  #reject(lane: LaneState, { request }: Waiting): void {
+    lane.shedsUntilMs = performance.now() + SHEDDING_MS;
+    lane.bytes -= request.bytes;
+    request.reject(this.#rejection());
+  }
+}
+
+interface LaneState {
+  readonly waiting: FairQueue<Waiting>;
+  /** Of the bodies of those that wait. */
+  bytes: number;
+  /** In this turn of the event loop. */
+  startsLeft: number;
+  shedsUntilMs: number;
+}
+
+function emptyLane(): LaneState {
+  return { waiting: new FairQueue(), bytes: 0, startsLeft: STARTS_PER_TURN, shedsUntilMs: -Infinity };
+}
+
+function isShedding({ shedsUntilMs }: LaneState): boolean {
+  return performance.now() < shedsUntilMs;
+}

@@ -1,0 +1,89 @@
+import type { Registry } from '@corral/registry';
+import type { Logger } from 'pino';
+import type { OpenConnections } from '../../core/limits/open-connections.js';
+import { CONNECTIONS_MIN, RebalanceRound } from './rebalance-round.js';
+
+/** Long enough for a moved caller to reconnect, and for its new platform to report it. */
+const STEP_MS = 2_000;
+const STEPS_PER_ROUND = 150;
+
+/** What a platform tells the others, in its membership znode. Platforms of earlier releases tell nothing, and take no part. */
+interface LoadReport {
+  readonly group: string;
+  readonly connections: number;
+}
+
+/**
+ * Spreads connections over the platforms of a group. After a rolling restart, they would otherwise stay on the platform that restarted
+ * first. It acts only for five minutes after a platform has joined, so a stable deployment sees neither moves nor writes.
+ */
+export class Rebalancer {
+  movedCount = 0;
+  readonly #membership: Registry['membership'];
+  readonly #connections: OpenConnections;
+  readonly #group: string;
+  readonly #log: Logger;
+  #known: readonly string[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #stopListening = (): void => undefined;
+
+  constructor(membership: Registry['membership'], connections: OpenConnections, group: string, log: Logger) {
+    this.#membership = membership;
+    this.#connections = connections;
+    this.#group = group;
+    this.#log = log;
+  }
+
+  start(): Promise<void> {
+    this.#stopListening = this.#membership.onChange(() => {
+      const { living } = this.#membership;
+      if (living.length > 1 && living.some((id) => !this.#known.includes(id))) this.#beginRound();
+      this.#known = living;
+    });
+    return this.#membership.start();
+  }
+
+  stop(): Promise<void> {
+    this.#stopListening();
+    clearInterval(this.#timer);
+    return this.#membership.stop();
+  }
+
+  #beginRound(): void {
+    const round = new RebalanceRound();
+    let steps = 0;
+    clearInterval(this.#timer);
+    this.#timer = setInterval(() => {
+      steps += 1;
+      if (steps > STEPS_PER_ROUND) clearInterval(this.#timer);
+      // At the first step, the reports of the others are still those of an earlier round.
+      else if (this.#membership.isCurrent) this.#step(steps > 1 ? round : undefined);
+    }, STEP_MS).unref();
+  }
+
+  #step(round: RebalanceRound | undefined): void {
+    const own = this.#connections.count;
+    const peers = this.#reports();
+    const reported = peers.get(this.#membership.id);
+    const matters = Math.max(own, ...peers.values()) >= CONNECTIONS_MIN;
+    peers.delete(this.#membership.id);
+    if (matters && own !== reported) {
+      const report: LoadReport = { group: this.#group, connections: own };
+      this.#membership.report(report).catch((err: unknown) => this.#log.debug({ err }, 'failed to report connections'));
+    }
+    const count = round?.step(own, peers) ?? 0;
+    if (count === 0) return;
+    const moved = this.#connections.move(count);
+    this.movedCount += moved;
+    this.#log.debug({ moved, own, others: [...peers.values()] }, 'asked connections to move to another platform');
+  }
+
+  #reports(): Map<string, number> {
+    const counts = new Map<string, number>();
+    for (const id of this.#membership.living) {
+      const { connections, group } = (this.#membership.reportOf(id) ?? {}) as Partial<LoadReport>;
+      if (group === this.#group && Number.isSafeInteger(connections)) counts.set(id, connections!);
+    }
+    return counts;
+  }
+}

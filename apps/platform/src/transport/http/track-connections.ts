@@ -1,0 +1,47 @@
+import { ConnectionRoom } from '@corral/primitives';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { OpenConnections } from '../../core/limits/open-connections.js';
+
+/** The sockets of an HTTPS server's requests are those after the handshake. */
+function eventOf(server: Server): 'connection' {
+  return ('setSecureContext' in server ? 'secureConnection' : 'connection') as 'connection';
+}
+
+/**
+ * Keeps the port open when there are too many connections: idle ones are closed for new ones. Streams are requests under way.
+ * A connection that is asked to move is closed after a response that says so; closing it while idle could race with a request.
+ */
+export function trackConnections(server: Server, connectionsMax: number, connections: OpenConnections): void {
+  const room = new ConnectionRoom<Socket>(connectionsMax);
+  const responses = new Map<Socket, ServerResponse>();
+  const draining = new Set<Socket>();
+  server.on(eventOf(server), (socket) => {
+    socket.once('close', () => {
+      room.closed(socket);
+      connections.closed(socket);
+      responses.delete(socket);
+      draining.delete(socket);
+    });
+    room.opened(socket);
+    connections.opened(socket, () => {
+      draining.add(socket);
+      const response = responses.get(socket);
+      if (response?.headersSent === false) askToMove(response);
+    });
+  });
+  // Before Fastify's listener, which may answer at once.
+  server.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+    room.requestBegan(socket);
+    responses.set(socket, response);
+    if (draining.has(socket)) askToMove(response);
+    response.once('close', () => {
+      room.requestEnded(socket);
+      if (responses.get(socket) === response) responses.delete(socket);
+    });
+  });
+}
+
+function askToMove(response: ServerResponse): void {
+  response.setHeader('Connection', 'close').setHeader('X-Corral-Rebalance', 'true');
+}
