@@ -234,6 +234,9 @@ export const RUN_GOALS = {
   cpuMsPerSecond: { kind: 'value-at-most', bound: 5 },
 } as const satisfies Record<string, Goal>;
 
+/** A platform at three times its capacity. */
+export const OVERLOAD_ROW_NAME = 'overload';
+
 export const STALLS_ROW_NAME = 'stalls';
 /** How CPU time and memory of a request grow with its size. */
 export const GROWTH_ROW_NAME = 'growth';
@@ -252,6 +255,7 @@ export const ROW_GROUPS: Readonly<Record<string, readonly string[]>> = {
     REST_ROW_NAME,
     LEASES_ROW_NAME,
     XDS_ROW_NAME,
+    OVERLOAD_ROW_NAME,
     STALLS_ROW_NAME,
     GROWTH_ROW_NAME,
     DEMO_ROW_NAME,

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeEnvironment, type Environment } from './environment.js';
 import { BenchUsageError, parseOptions, USAGE, type BenchOptions } from './options.js';
+import { measureOverload } from './overload/run-overload.js';
 import { measurePeers } from './peers/run-peers.js';
 import { isInMemory } from './process-stats.js';
 import {
@@ -19,6 +20,7 @@ import {
   LOAD_ROWS,
   LOCKS_ROW_NAME,
   MILLION_ROW_NAME,
+  OVERLOAD_ROW_NAME,
   PLAN_ROW_NAME,
   REGISTRY_ROW_NAME,
   RELEASE_ROW_NAME,
@@ -80,6 +82,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(LEASES_ROW_NAME)) figures.push(...(await measureLeases(options, progress)));
     figures.push(...(await measurePeers(options, progress)));
     if (options.rows.includes(XDS_ROW_NAME)) figures.push(...(await measureXds(options, progress)));
+    if (options.rows.includes(OVERLOAD_ROW_NAME)) figures.push(...(await measureOverload(zkload, options, progress)));
     if (options.rows.includes(STALLS_ROW_NAME)) figures.push(...(await measureStalls(options, progress)));
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));
     if (options.rows.includes(RUN_ROW_NAME)) figures.push(...(await measureTemplates(options, progress)));
