@@ -1,7 +1,7 @@
 /** Compiles and starts Java programs, against Debian's jars unless told otherwise. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { ProgramCommand } from './scripted-program.js';
 import { FOREIGN_DIRECTORY, JAR_DIRECTORY, buildDirectory } from './tools.js';
 
@@ -23,15 +23,20 @@ const JARS = [
 const CLASS_PATH = JARS.map((jar) => join(JAR_DIRECTORY, jar)).join(':');
 
 /** JVMs share two cores and little memory with the servers under test. */
-const JVM_FLAGS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Dfile.encoding=UTF-8'];
+const LOW_CPU_FLAGS = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+const JVM_FLAGS = ['-Xmx256m', ...LOW_CPU_FLAGS, '-Dfile.encoding=UTF-8'];
+
+/** A folder of `java/`, unless the path is absolute. */
+const sourceDirectory = (folder: string): string => resolve(FOREIGN_DIRECTORY, 'java', folder);
 
 /** The jars that `java/<folder>/pom.xml` names, as a class path; `versions` are instead of those in the file. */
 export function mavenClassPath(folder: string, versions: Readonly<Record<string, string>> = {}): string {
   const jars = buildDirectory('jars');
-  const pom = join(FOREIGN_DIRECTORY, 'java', folder, 'pom.xml');
+  const pom = join(sourceDirectory(folder), 'pom.xml');
   const chosen = Object.entries(versions).map(([name, version]) => `-D${name}=${version}`);
   const fetching = ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${jars}`, ...chosen];
-  execFileSync('mvn', fetching, { stdio: 'pipe' });
+  const env = { MAVEN_OPTS: LOW_CPU_FLAGS.join(' '), ...process.env };
+  execFileSync('mvn', fetching, { stdio: 'pipe', env });
   return join(jars, '*');
 }
 
@@ -39,11 +44,12 @@ export function mavenClassPath(folder: string, versions: Readonly<Record<string,
 export function compileJava(folders: readonly string[], classPath = CLASS_PATH): string {
   const classes = buildDirectory('java');
   const sources = folders.flatMap((folder) => {
-    const directory = join(FOREIGN_DIRECTORY, 'java', folder);
+    const directory = sourceDirectory(folder);
     const names = readdirSync(directory).filter((name) => name.endsWith('.java'));
     return names.map((name) => join(directory, name));
   });
-  execFileSync('javac', ['-J-Xmx256m', '-encoding', 'UTF-8', '-d', classes, '-cp', classPath, ...sources], {
+  const flags = JVM_FLAGS.map((flag) => `-J${flag}`);
+  execFileSync('javac', [...flags, '-encoding', 'UTF-8', '-d', classes, '-cp', classPath, ...sources], {
     stdio: 'pipe',
   });
   return classes;

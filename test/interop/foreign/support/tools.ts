@@ -31,6 +31,9 @@ export const needsJavaCompiler: Requirement = () => whyNotRuns('javac', ['-versi
 /** Needs Maven, and its registry within reach. */
 export const needsMaven: Requirement = () => whyNotRuns('mvn', ['-version'], 'maven');
 
+/** Needs Python's virtual environments, and pip's registry within reach. */
+export const needsPip: Requirement = () => whyNotRuns(PYTHON, ['-c', 'import ensurepip'], 'python3-venv');
+
 /** Needs Curator and its service discovery. */
 export const needsCurator: Requirement = () =>
   whyNoFile(join(JAR_DIRECTORY, 'curator-recipes.jar'), 'libcurator-recipes-java') ??
@@ -51,10 +54,18 @@ export const needsKazooWithKerberos: Requirement = () =>
   whyNotRuns(PYTHON, ['-c', 'import puresasl'], 'python3-pure-sasl') ??
   whyNotRuns(PYTHON, ['-c', 'import kerberos'], 'python3-kerberos');
 
+const buildDirectories: string[] = [];
+process.once('exit', removeBuildDirectories);
+
+/** Jest does not run a spec's exit handlers, so a suite that installs much calls this itself. */
+export function removeBuildDirectories(): void {
+  for (const directory of buildDirectories.splice(0)) rmSync(directory, { recursive: true, force: true });
+}
+
 /** A directory for what is compiled; removed when the test process exits. */
 export function buildDirectory(name: string): string {
   const directory = mkdtempSync(join(tmpdir(), `corral-${name}-`));
-  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+  buildDirectories.push(directory);
   return directory;
 }
 
