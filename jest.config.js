@@ -10,6 +10,9 @@ const unit = ['<rootDir>/libs/*/src/**/*.spec.ts', '<rootDir>/apps/*/src/**/*.sp
 /** Specs beside the code that try many damages or random schedules. They take minutes, so `npm test` leaves them to `npm run test:all`. */
 const EXHAUSTIVE = '(?:/znodes|/crash|-storm|-random|-model|plan-properties|-faults)\\.spec\\.ts$';
 
+/** Other projects' programs that CI has no time for: `npm run test:projects` and `npm run soak` run them. */
+const ON_DEMAND = 'interop/projects/on-demand';
+
 // A limit is there to end a test that hangs; it is far above what the test needs on a busy machine.
 const seconds = (count) => count * 1000;
 
@@ -36,7 +39,8 @@ export default {
     jestProject('e2e', inTest('e2e'), seconds(120)),
     jestProject('packages', inTest('packages'), seconds(300)),
     jestProject('scenarios', inTest('scenarios'), seconds(120)),
-    jestProject('interop', inTest('interop'), seconds(180)),
+    jestProject('interop', [...inTest('interop'), `!**/${ON_DEMAND}/**`], seconds(180)),
+    jestProject('on-demand', inTest(ON_DEMAND), seconds(300)),
     jestProject('databases', inTest('databases'), seconds(300)),
     jestProject('chaos', inTest('chaos'), seconds(600)),
   ],

@@ -31,6 +31,11 @@ const stepsOf = (seed: number): Step[] => [
   { project: 'exhaustive', pattern: 'releases-model', variables: { MODEL_SEED: seed, MODEL_SEEDS: 30 } },
   { project: 'scenarios', pattern: 'required-canary', variables: { CANARY_RELEASES: 50 } },
   { project: 'interop', pattern: 'any-process', variables: { WITH_SPRING: 1, DRAIN_MS: 5000 } },
+  ...['solr', 'baseplate', 'kafka-utils', 'exhibitor', 'aries'].map((name) => ({
+    project: 'on-demand',
+    pattern: `projects/on-demand/${name}`,
+    variables: {},
+  })),
   { project: 'fuzz', pattern: 'fuzz', variables: { FUZZ_SEED: seed } },
   { project: 'chaos', pattern: 'crash/kill-9', variables: { CHAOS_SEED: seed, CHAOS_CYCLES: 50 } },
   { project: 'chaos', pattern: 'ensemble/ensemble', variables: { CHAOS_SEED: seed, CHAOS_SECONDS: 120 } },
@@ -46,7 +51,8 @@ function run(command: string): string | undefined {
 
 function commandOf({ project, pattern, variables }: Step): string {
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
-  return `${assignments.join(' ')} npm run -s jest -- --forceExit --selectProjects ${project} --testPathPatterns '${pattern}'`;
+  const jest = `npm run -s jest -- --forceExit --selectProjects ${project} --testPathPatterns '${pattern}'`;
+  return [...assignments, jest].join(' ');
 }
 
 const { values } = parseArgs({
