@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import {
   ENSEMBLE_ROW_NAMES,
   FAILOVER_ROW_NAME,
+  FLEET_ROW_NAME,
   LEASES_ROW_NAME,
   MILLION_ROW_NAME,
   PEER_SYSTEMS,
@@ -30,6 +31,8 @@ export interface BenchOptions {
   readonly rounds: number;
   /** How many znodes the memory row loads. */
   readonly znodeCount: number;
+  /** The one size of the fleet row; by default it runs two. */
+  readonly instanceCount: number | undefined;
   /** Of the database rows: random faults per database, minutes of CPU contention, and the processes that cause it. */
   readonly faultCount: number;
   readonly contentionMinutes: number;
@@ -57,7 +60,7 @@ export const USAGE = `npm run bench -- [options]
 ${Object.entries(ROW_GROUPS)
   .map(([group, rows]) => `                       ${group.padEnd(9)} ${rows.join(' ')}`)
   .join('\n')}
-                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME}
+                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${FLEET_ROW_NAME}
                        ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
   --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all)
@@ -65,6 +68,7 @@ ${Object.entries(ROW_GROUPS)
   --warmup N         seconds of the same load before that (default 4)
   --rounds N         measurements per row and server, in turn (default 3)
   --znodes N         znodes of the row "${MILLION_ROW_NAME}" (default 1000000)
+  --instances N      one size for the row "${FLEET_ROW_NAME}", a multiple of 500 (default 10000, then 100000)
   --faults N         random faults per database in the row "failover" of one member (default 100)
   --contention N     its minutes of CPU contention (default 20)
   --burners N        its busy processes (default two per core)
@@ -91,6 +95,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       warmup: { type: 'string', default: '4' },
       rounds: { type: 'string', default: '3' },
       znodes: { type: 'string', default: '1000000' },
+      instances: { type: 'string' },
       faults: { type: 'string', default: '100' },
       contention: { type: 'string', default: '20' },
       burners: { type: 'string' },
@@ -112,6 +117,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     warmupSeconds: positive('--warmup', values.warmup),
     rounds: positive('--rounds', values.rounds),
     znodeCount: positive('--znodes', values.znodes),
+    instanceCount: values.instances === undefined ? undefined : fleetSize(values.instances),
     faultCount: whole('--faults', values.faults),
     contentionMinutes: whole('--contention', values.contention),
     burnerCount: values.burners === undefined ? undefined : whole('--burners', values.burners),
@@ -133,9 +139,9 @@ function membersOf(text: string): 1 | 3 {
 
 function rowsOf(only: string | undefined, members: 1 | 3): string[] {
   if (only === undefined) return [...(members === 3 ? ENSEMBLE_ROW_NAMES : ROW_NAMES)];
-  // Database failover takes an hour and Consul has to be compiled, so these run only when they are named.
+  // Database failover takes an hour, the fleet a quarter, and Consul has to be compiled, so these run only when they are named.
   const known =
-    members === 3 ? ENSEMBLE_ROW_NAMES : [...ROW_NAMES, ...PEERS_ROW_NAMES, RUN_ROW_NAME, FAILOVER_ROW_NAME];
+    members === 3 ? ENSEMBLE_ROW_NAMES : [...ROW_NAMES, ...PEERS_ROW_NAMES, RUN_ROW_NAME, FAILOVER_ROW_NAME, FLEET_ROW_NAME];
   const groups: typeof ROW_GROUPS = members === 3 ? {} : { ...ROW_GROUPS, [PEERS_GROUP_NAME]: PEERS_ROW_NAMES };
   const wanted = only.split(',').flatMap((name) => groups[name] ?? name);
   for (const name of wanted) {
@@ -165,6 +171,12 @@ function words(text: string): string[] {
 function whole(name: string, text: string): number {
   if (!/^\d+$/.test(text)) throw new BenchUsageError(`${name}: "${text}" is not a whole number`);
   return Number(text);
+}
+
+function fleetSize(text: string): number {
+  const size = positive('--instances', text);
+  if (size % 500 !== 0) throw new BenchUsageError(`--instances: "${text}" is not a multiple of 500`);
+  return size;
 }
 
 function positive(name: string, text: string): number {

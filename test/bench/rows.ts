@@ -237,6 +237,9 @@ export const RUN_GOALS = {
 /** A platform at three times its capacity. */
 export const OVERLOAD_ROW_NAME = 'overload';
 
+/** Three members and two platforms under 10,000 and 100,000 instances. */
+export const FLEET_ROW_NAME = 'fleet';
+
 export const STALLS_ROW_NAME = 'stalls';
 /** How CPU time and memory of a request grow with its size. */
 export const GROWTH_ROW_NAME = 'growth';

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeEnvironment, type Environment } from './environment.js';
+import { measureFleet } from './fleet/run-fleet.js';
 import { BenchUsageError, parseOptions, USAGE, type BenchOptions } from './options.js';
 import { measureOverload } from './overload/run-overload.js';
 import { measurePeers } from './peers/run-peers.js';
@@ -14,6 +15,7 @@ import {
   ENSEMBLE_LOAD_ROWS,
   FAILOVER_GOAL,
   FAILOVER_ROW_NAME,
+  FLEET_ROW_NAME,
   type Goal,
   GROWTH_ROW_NAME,
   LEASES_ROW_NAME,
@@ -86,6 +88,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(STALLS_ROW_NAME)) figures.push(...(await measureStalls(options, progress)));
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));
     if (options.rows.includes(RUN_ROW_NAME)) figures.push(...(await measureTemplates(options, progress)));
+    if (options.rows.includes(FLEET_ROW_NAME)) figures.push(...(await measureFleet(options, progress)));
     if (options.rows.includes(DEMO_ROW_NAME)) figures.push(...(await measureDemo(progress)));
     if (options.rows.includes(FAILOVER_ROW_NAME) && options.members === 1) {
       figures.push(...(await measureDatabases(options, progress)));

@@ -1,0 +1,72 @@
+/** Processes that hold locks for the whole run: some by a session of their own, some through a platform. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { Client } from '@corral/client';
+import { silentLogger } from '@corral/primitives';
+import { Mutex } from '@corral/recipes';
+import { Caller, requestOf } from './caller.js';
+import type { Network } from './route.js';
+
+/** Of each kind. */
+const HOLDERS = 6;
+
+export class LockHolders {
+  readonly #network: Network;
+  readonly #onLost: (lock: string) => void;
+  readonly #clients: Client[] = [];
+  readonly #callers: Caller[] = [];
+  /** When the last renewal that succeeded was begun, by lock. */
+  readonly #renewedAtMs = new Map<string, number>();
+
+  constructor(network: Network, onLost: (lock: string) => void) {
+    this.#network = network;
+    this.#onLost = onLost;
+  }
+
+  /** Resolves when all locks are held. A holder that loses its lock acquires another. */
+  async start(connect: string, sessionTimeoutMs: number, ttlMs: number): Promise<void> {
+    for (let index = 0; index < HOLDERS; index += 1) {
+      const client = await Client.connect({ connect, sessionTimeoutMs, logger: silentLogger });
+      const caller = new Caller(this.#network.route());
+      this.#clients.push(client);
+      this.#callers.push(caller);
+      await this.#holdBySession(client, `session-${index}`);
+      await this.#holdByLease(caller, `lease-${index}`, ttlMs);
+    }
+  }
+
+  /** Whether every lease has been renewed since then. */
+  areRenewedSince(atMs: number): boolean {
+    return [...this.#renewedAtMs.values()].every((renewedAtMs) => renewedAtMs >= atMs);
+  }
+
+  async close(): Promise<void> {
+    for (const caller of this.#callers) caller.close();
+    await Promise.all(this.#clients.map((client) => client.close()));
+  }
+
+  async #holdBySession(client: Client, name: string): Promise<void> {
+    const { signal } = await new Mutex(client, `/locks/${name}`).acquire();
+    signal.addEventListener('abort', () => {
+      if (this.#network.isClosed) return;
+      this.#onLost(name);
+      this.#holdBySession(client, `${name}-again`).catch(() => undefined);
+    });
+  }
+
+  async #holdByLease(caller: Caller, name: string, ttlMs: number): Promise<void> {
+    const { body } = await caller.send(requestOf('POST', `/v1/locks/${name}/leases`, { ttlMs }));
+    const { leaseId } = JSON.parse(body) as { leaseId: string };
+    const renewal = requestOf('PUT', `/v1/locks/${name}/leases/${leaseId}/heartbeat`);
+    const keep = async (): Promise<void> => {
+      for (let startMs = performance.now(); (await caller.send(renewal, 404)).status !== 404; ) {
+        this.#renewedAtMs.set(name, startMs);
+        await delay(ttlMs / 3, undefined, { ref: false });
+        startMs = performance.now();
+      }
+      this.#renewedAtMs.delete(name);
+      this.#onLost(name);
+      await this.#holdByLease(caller, `${name}-again`, ttlMs);
+    };
+    void keep();
+  }
+}

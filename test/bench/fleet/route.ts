@@ -1,0 +1,79 @@
+/** How a simulated client chooses a platform, and how long it waits after a failure. */
+
+const BACKOFF_MS_MIN = 250;
+const BACKOFF_MS_MAX = 2000;
+
+/** The start of an HTTP response. */
+export interface Head {
+  readonly status: number;
+  readonly retryAfterMs: number;
+  readonly bodyLength: number;
+  /** Where the body begins. */
+  readonly end: number;
+}
+
+/** `undefined` while part of it is missing. */
+export function headOf(response: string): Head | undefined {
+  const end = response.indexOf('\r\n\r\n');
+  if (end < 0) return undefined;
+  const text = response.slice(0, end);
+  return {
+    status: Number(text.slice(9, 12)),
+    retryAfterMs: 1000 * Number(/\r\nretry-after: (\d+)/i.exec(text)?.[1] ?? 0),
+    bodyLength: Number(/\r\ncontent-length: (\d+)/i.exec(text)?.[1] ?? 0),
+    end: end + 4,
+  };
+}
+
+/** What all clients of a fleet share. */
+export class Network {
+  /** Responses with 429 or 5xx. */
+  refusals = 0;
+  isClosed = false;
+  #routes = 0;
+
+  constructor(
+    readonly ports: readonly number[],
+    readonly random: () => number,
+    /** How long a client waits for a response. */
+    readonly timeoutMs: number,
+  ) {}
+
+  /** New clients take the platforms in turn. */
+  route(): Route {
+    return new Route(this, this.#routes++);
+  }
+}
+
+/** A client stays with its platform until that fails it. */
+export class Route {
+  #index: number;
+  #failures = 0;
+
+  constructor(
+    readonly network: Network,
+    index: number,
+  ) {
+    this.#index = index;
+  }
+
+  get port(): number {
+    return this.network.ports[this.#index % this.network.ports.length]!;
+  }
+
+  succeeded(): void {
+    this.#failures = 0;
+  }
+
+  moveOn(): void {
+    this.#index += 1;
+  }
+
+  /** Without `head` the connection failed. @returns how long to wait: `Retry-After`, plus an exponential backoff with full jitter */
+  failed(head: Head | undefined): number {
+    if (head !== undefined) this.network.refusals += 1;
+    if (head?.status !== 429) this.moveOn();
+    const backoffMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** this.#failures++);
+    return (head?.retryAfterMs ?? 0) + this.network.random() * backoffMs;
+  }
+}
