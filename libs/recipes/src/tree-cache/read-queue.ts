@@ -1,3 +1,5 @@
+import { ReadBudget } from './read-budget.js';
+
 /** Reads that are under way at once: enough to fill a connection, few enough to leave room for others. */
 const UNDER_WAY_MAX = 4000;
 
@@ -9,11 +11,13 @@ export class ReadQueue {
   readonly #read: (path: string) => Promise<() => void>;
   readonly #onIdle: () => void;
   readonly #failed: (error: unknown, path: string) => void;
+  readonly #budget: ReadBudget;
   readonly #waiting = new Set<string>();
   /** Paths under way, and how often they were asked for meanwhile. */
   readonly #underWay = new Map<string, { asked: number }>();
   /** Called when nothing about their path is under way any more. */
   readonly #waiters = new Map<string, (() => void)[]>();
+  #cursor: Iterator<string> | undefined;
   #isStopped = false;
 
   /** `read` gives what applies its result. `onIdle` is called whenever the last read is done. */
@@ -21,7 +25,9 @@ export class ReadQueue {
     read: (path: string) => Promise<() => void>,
     onIdle: () => void,
     failed: (error: unknown, path: string) => void,
+    budget = new ReadBudget(),
   ) {
+    this.#budget = budget;
     this.#read = read;
     this.#onIdle = onIdle;
     this.#failed = failed;
@@ -37,7 +43,15 @@ export class ReadQueue {
     const underWay = this.#underWay.get(path);
     if (underWay !== undefined) underWay.asked += 1;
     else if (this.#underWay.size < UNDER_WAY_MAX) void this.#run(path);
-    else this.#waiting.add(path);
+    else this.askInTurn(path);
+  }
+
+  /** Has the path read when the budget allows it: for reading a whole tree. */
+  askInTurn(path: string): void {
+    if (this.#underWay.has(path)) return this.ask(path);
+    if (this.#isStopped) return;
+    this.#waiting.add(path);
+    this.#budget.request(this.#readNext);
   }
 
   /**
@@ -73,6 +87,7 @@ export class ReadQueue {
 
   async #run(path: string, written?: Promise<(() => void) | undefined>): Promise<void> {
     const state = { asked: written === undefined ? 0 : -1 };
+    this.#waiting.delete(path);
     this.#underWay.set(path, state);
     let failure: { readonly error: unknown } | undefined;
     let first = written;
@@ -95,7 +110,6 @@ export class ReadQueue {
     this.#underWay.delete(path);
     if (failure !== undefined) this.#failed(failure.error, path);
     if (this.#waiters.size > 0 && !this.#underWay.has(path)) this.#wake(path);
-    this.#next();
     if (this.isIdle && !this.#isStopped) this.#onIdle();
   }
 
@@ -105,11 +119,10 @@ export class ReadQueue {
     for (const wake of waiters) wake();
   }
 
-  #next(): void {
-    for (const path of this.#waiting) {
-      if (this.#underWay.size >= UNDER_WAY_MAX) return;
-      this.#waiting.delete(path);
-      void this.#run(path);
-    }
-  }
+  readonly #readNext = (): Promise<void> | undefined => {
+    // An iterator that is kept does not skip the deleted entries again for each path.
+    let next = this.#cursor?.next();
+    if (next?.done !== false) next = (this.#cursor = this.#waiting.values()).next();
+    return next.done === true ? undefined : this.#run(next.value);
+  };
 }

@@ -14,6 +14,7 @@ import { checkClient, checkOptionNames, withinTimeout } from '@corral/client/int
 import { childPath, isSameOrBelow } from '@corral/model';
 import { type Logger, type Zxid, ZXID_ZERO } from '@corral/primitives';
 import { CachedTree, depthBelow, type TreeChange } from './cached-tree.js';
+import { ReadBudget } from './read-budget.js';
 import { ReadQueue } from './read-queue.js';
 import { TREE_CACHE_OPTIONS, type TreeCacheOptions } from './tree-cache-options.js';
 import { whenCaughtUp, whenReady } from './when-ready.js';
@@ -40,7 +41,7 @@ export class TreeCache {
   #state: TreeCacheState = 'filling';
   #revision: Zxid = ZXID_ZERO;
   #failure: Error | undefined;
-  #reads = this.#newReads();
+  #reads: ReadQueue;
   /** Whether every znode is watched by itself. */
   #isOneShot = false;
   /** Paths whose lists of children have to be read too. Where the recursive watch tells of every child, that is when all is read anew. */
@@ -51,6 +52,7 @@ export class TreeCache {
     const { keepsData, logger = () => undefined, maxDepth = Infinity } = checkOptionNames(options, TREE_CACHE_OPTIONS);
     const events = checkClient(client).watchEvents(root, { recursive: true, signal: this.#end.signal });
     this.#client = client;
+    this.#reads = this.#newReads();
     this.root = root;
     this.#maxDepth = maxDepth;
     if (!(maxDepth >= 0)) throw new InvalidOptionError('maxDepth', `must be a number from 0, not ${String(maxDepth)}`);
@@ -191,7 +193,7 @@ export class TreeCache {
 
   #readDeep(path: string): void {
     if (depthBelow(this.root, path) < this.#maxDepth) this.#deep.add(path);
-    this.#reads.ask(path);
+    this.#reads.askInTurn(path);
   }
 
   #newReads(): ReadQueue {
@@ -203,6 +205,7 @@ export class TreeCache {
       (error, path) => {
         this.#readFailed(error, path);
       },
+      ReadBudget.of(this.#client),
     );
   }
 
