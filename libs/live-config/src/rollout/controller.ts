@@ -10,6 +10,7 @@ import { describeScope, type Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { DamageScan } from '../store/damage-scan.js';
 import { Rollouts } from '../store/rollouts.js';
+import { ScopePasses } from '../store/scope-passes.js';
 import { Subscribers } from '../store/subscribers.js';
 import { stepWithCanaries } from './canaries.js';
 import type { StageSpec } from './spec.js';
@@ -62,8 +63,8 @@ export class RolloutController {
   readonly #clock: Clock;
   readonly #rounds: SingletonTask;
   readonly #damages: DamageScan;
-  #collectedAtMs = 0;
-  #repairedAtMs = 0;
+  readonly #repairs: ScopePasses;
+  readonly #collections: ScopePasses;
   #repairedCount = 0;
 
   /** @throws InvalidInputError */
@@ -76,6 +77,9 @@ export class RolloutController {
     this.#rollouts = new Rollouts(client, this.#reader, this.#clock);
     this.#subscribers = new Subscribers(client, this.#reader, this.#clock);
     this.#damages = new DamageScan(client, this.#reader, store);
+    const list = (signal: AbortSignal): Promise<Scope[]> => store.listScopes({ signal });
+    this.#repairs = new ScopePasses(list, REPAIR_EVERY_MS);
+    this.#collections = new ScopePasses(list, COLLECT_EVERY_MS);
     const { root } = this.#reader;
     this.#rounds = new SingletonTask(client, {
       path: controllerPath(root),
@@ -145,16 +149,12 @@ export class RolloutController {
   }
 
   async #repair(signal: AbortSignal): Promise<void> {
-    const nowMs = this.#clock.nowMs();
-    if (nowMs - this.#repairedAtMs < REPAIR_EVERY_MS) return;
-    this.#repairedAtMs = nowMs;
-    this.#repairedCount += await this.#damages.run(signal);
+    const slice = await this.#repairs.next(this.#clock.nowMs(), signal);
+    if (slice !== undefined) this.#repairedCount += await this.#damages.run(slice, signal);
   }
 
   async #collect(signal: AbortSignal): Promise<void> {
-    const nowMs = this.#clock.nowMs();
-    if (nowMs - this.#collectedAtMs < COLLECT_EVERY_MS) return;
-    this.#collectedAtMs = nowMs;
-    for (const scope of await this.#store.listScopes({ signal })) await this.#store.collect(scope, { signal });
+    const slice = await this.#collections.next(this.#clock.nowMs(), signal);
+    for (const scope of slice?.scopes ?? []) await this.#store.collect(scope, { signal });
   }
 }

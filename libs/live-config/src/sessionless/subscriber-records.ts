@@ -143,12 +143,17 @@ export class SubscriberRecords {
 
   /** A platform that holds a deleted record is told so, and hosts the subscriber anew. */
   async #check(): Promise<void> {
-    const before = [...this.#entries];
-    for (const parent of new Set(before.map(([path]) => parentPath(path)))) {
+    const byParent = new Map<string, [string, Entry][]>();
+    for (const held of this.#entries) {
+      const parent = parentPath(held[0]);
+      const siblings = byParent.get(parent) ?? [];
+      siblings.push(held);
+      byParent.set(parent, siblings);
+    }
+    for (const [parent, siblings] of byParent) {
       const names = new Set(await childrenOf(this.#client, parent));
-      for (const [path, entry] of before) {
-        const isGone = parentPath(path) === parent && !names.has(path.slice(parent.length + 1));
-        if (!isGone || this.#entries.get(path) !== entry) continue;
+      for (const [path, entry] of siblings) {
+        if (names.has(path.slice(parent.length + 1)) || this.#entries.get(path) !== entry) continue;
         entry.cancelTimer?.();
         this.#entries.delete(path);
         entry.lost.abort();
