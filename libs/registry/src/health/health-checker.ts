@@ -30,7 +30,6 @@ export interface HealthCheckerOptions {
 /** An instance that this platform checks. */
 interface Checked {
   instance: ServiceInstance;
-  readonly view: ServiceView;
   state: HealthState;
   timer: unknown;
   /** The check that is under way. */
@@ -102,10 +101,8 @@ export class HealthChecker {
     await this.#registry.membership.stop();
   }
 
-  /** Begins and ends checks as platforms come and go. */
+  /** Begins and ends checks as platforms come and go. Those of removed instances have ended with the change that removed them. */
   #divide(view: ServiceView): void {
-    const present = new Set(view.instances.map(({ id }) => keyOf(view, id)));
-    for (const [key, { view: its }] of this.#checked) if (its === view && !present.has(key)) this.#forget(key);
     this.#changed(view, { added: view.instances, updated: [], removed: [] });
   }
 
@@ -123,7 +120,7 @@ export class HealthChecker {
     const { check, preserved } = instance;
     const key = keyOf(view, instance.id);
     const isWanted = check !== undefined && preserved !== true && this.#probes[check.kind] !== undefined;
-    if (isWanted && membership.ownerOf(key) === membership.id) this.#adopt(key, instance, view);
+    if (isWanted && membership.ownerOf(key) === membership.id) this.#adopt(key, instance);
     else this.#forget(key);
     // The last result of a check that was removed would stay in force for ever.
     if (check === undefined && preserved !== true && instance.health !== 'unknown')
@@ -136,14 +133,14 @@ export class HealthChecker {
     removeRecord(this.#client, layout, { service: view.service, kind: 'health', id }).catch(() => undefined);
   }
 
-  #adopt(key: string, instance: ServiceInstance, view: ServiceView): void {
+  #adopt(key: string, instance: ServiceInstance): void {
     const known = this.#checked.get(key);
     if (known !== undefined) {
       known.instance = instance;
       return;
     }
     const state: HealthState = { health: instance.health, against: 0 };
-    const checked: Checked = { instance, view, state, timer: undefined, underWay: undefined, isForgotten: false };
+    const checked: Checked = { instance, state, timer: undefined, underWay: undefined, isForgotten: false };
     this.#checked.set(key, checked);
     // A new instance is checked soon, the others spread over the interval.
     const intervalMs = instance.check?.intervalMs ?? this.#intervalMs;

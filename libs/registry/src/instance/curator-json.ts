@@ -23,12 +23,7 @@ import { springPayload, springStatus, springUriSpec } from './spring-payload.js'
 /** `none` suits every Curator program; `spring` also tells Spring Cloud Zookeeper metadata, status and URI, and breaks Curator programs that lack its classes. */
 export type PayloadStyle = 'none' | 'spring';
 
-const SERVICE_TYPES: readonly string[] = [
-  'DYNAMIC',
-  'STATIC',
-  'PERMANENT',
-  'DYNAMIC_SEQUENTIAL',
-] satisfies ServiceType[];
+const SERVICE_TYPES: readonly ServiceType[] = ['DYNAMIC', 'STATIC', 'PERMANENT', 'DYNAMIC_SEQUENTIAL'];
 
 const PORT_MAX = 65_535;
 
@@ -91,34 +86,31 @@ export function encodeInstance(instance: RegisteredInstance, payload: PayloadSty
  * @throws InstanceFormatError when it is not a JSON object or has no address
  */
 export function decodeInstance(service: string, id: string, data: Uint8Array): RegisteredInstance {
-  const root = objectIn(data);
-  if (root === undefined) throw new InstanceFormatError('not a JSON object');
-  const address = root['address'];
+  return instanceFrom(service, id, objectIn(data));
+}
+
+/** The same for JSON that has been parsed. @throws InstanceFormatError */
+export function instanceFrom(service: string, id: string, root: unknown): RegisteredInstance {
+  if (!isObject(root)) throw new InstanceFormatError('not a JSON object');
+  const { address, port, sslPort, registrationTimeUTC, serviceType } = root;
   if (typeof address !== 'string' || address === '') throw new InstanceFormatError('`address` is not a text');
   const corral = objectOr(root['corral']);
+  const { zone, weight, version } = corral;
   const metadata = textsOf((isObject(root['corral']) ? corral : objectOr(root['payload']))['metadata']);
-  const weight = corral['weight'];
-  const registeredAtMs = root['registrationTimeUTC'];
-  const serviceType = root['serviceType'];
-  return {
-    service,
-    id,
-    address,
-    ...portOf('port', root['port']),
-    ...portOf('sslPort', root['sslPort']),
-    metadata,
-    ...tagsOf(corral['tags']),
-    ...textOf('zone', corral['zone']),
-    weight: typeof weight === 'number' && weight >= 0 && Number.isFinite(weight) ? weight : 1,
-    ...textOf('version', corral['version']),
-    status: statusOf(corral['status'] ?? springStatus(metadata), root['enabled']),
-    registeredAtMs: typeof registeredAtMs === 'number' ? registeredAtMs : 0,
-    serviceType:
-      typeof serviceType === 'string' && SERVICE_TYPES.includes(serviceType) ? (serviceType as ServiceType) : 'DYNAMIC',
-    ...checkOf(corral['check']),
-    ...leaseOf(corral['lease']),
-    ...uriSpecOf(root['uriSpec']),
-  };
+  // Field by field, which is several times faster than spreads. Revisions hash the JSON of instances, so the order must stay.
+  const instance: { -readonly [Key in keyof RegisteredInstance]?: RegisteredInstance[Key] } = { service, id, address };
+  if (isPort(port)) instance.port = port;
+  if (isPort(sslPort)) instance.sslPort = sslPort;
+  instance.metadata = metadata;
+  Object.assign(instance, tagsOf(corral['tags']));
+  if (typeof zone === 'string') instance.zone = zone;
+  instance.weight = typeof weight === 'number' && weight >= 0 && Number.isFinite(weight) ? weight : 1;
+  if (typeof version === 'string') instance.version = version;
+  instance.status = statusOf(corral['status'] ?? springStatus(metadata), root['enabled']);
+  instance.registeredAtMs = typeof registrationTimeUTC === 'number' ? registrationTimeUTC : 0;
+  instance.serviceType = SERVICE_TYPES.find((each) => each === serviceType) ?? 'DYNAMIC';
+  Object.assign(instance, checkOf(corral['check']), leaseOf(corral['lease']), uriSpecOf(root['uriSpec']));
+  return instance as RegisteredInstance;
 }
 
 /** The JSON object in the data of a znode; `undefined` when there is none. */
@@ -165,20 +157,16 @@ function uriSpecOf(value: unknown): { uriSpec?: UriSpec } {
   };
 }
 
-function portOf<Key extends string>(key: Key, value: unknown): Partial<Record<Key, number>> {
-  const isPort = Number.isInteger(value) && (value as number) >= 0 && (value as number) <= PORT_MAX;
-  return isPort ? ({ [key]: value } as Record<Key, number>) : {};
+function isPort(value: unknown): value is number {
+  return Number.isInteger(value) && (value as number) >= 0 && (value as number) <= PORT_MAX;
 }
 
-function textOf<Key extends string>(key: Key, value: unknown): Partial<Record<Key, string>> {
-  return typeof value === 'string' ? ({ [key]: value } as Record<Key, string>) : {};
-}
-
+/** The entries whose values are strings. The object comes from `JSON.parse`, so it needs no copy if all are. */
 function textsOf(value: unknown): Record<string, string> {
-  const entries = Object.entries(objectOr(value)).filter(
-    (entry): entry is [string, string] => typeof entry[1] === 'string',
-  );
-  return Object.fromEntries(entries);
+  const object = objectOr(value);
+  const isText = (each: unknown): boolean => typeof each === 'string';
+  if (Object.values(object).every(isText)) return object as Record<string, string>;
+  return Object.fromEntries(Object.entries(object).filter(([, each]) => isText(each))) as Record<string, string>;
 }
 
 function objectOr(value: unknown): Record<string, unknown> {

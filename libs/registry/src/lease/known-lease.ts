@@ -1,5 +1,7 @@
 import { LeaseNotFoundError } from '../errors.js';
-import type { LeaseRecord } from './lease-record.js';
+import { encodeInstance } from '../instance/curator-json.js';
+import type { ServiceInstance } from '../instance/instance.js';
+import { copyRecord, type LeaseRecord } from './lease-record.js';
 
 /** What a platform knows of a lease, its own or another's. Times are those of this platform's own clock. */
 export interface KnownLease {
@@ -20,6 +22,10 @@ export interface KnownLease {
   isListed: boolean;
   /** Writes of this platform that are under way. Their events come before their answers, and say nothing new. */
   writes: number;
+  /** Its takeover or its end waits in the work queue. */
+  isQueued: boolean;
+  /** When another platform last took it from this one. */
+  movedAtMs: number | undefined;
   /** Its end is being written, because it was not renewed in time. */
   isEnding: boolean;
   /** Pending after its record was deleted, until it is known whether the lease was ended or its record has been restored. */
@@ -29,15 +35,18 @@ export interface KnownLease {
 /** A lease that was unknown. */
 export function newLease(record: LeaseRecord, version: number, nowMs: number): KnownLease {
   const drainedAtMs = record.drainGraceMs === undefined ? undefined : nowMs;
-  const times = { renewedAtMs: nowMs, writtenAtMs: nowMs, drainedAtMs };
   return {
     record,
     version,
     newestVersion: Math.max(version, 0),
-    ...times,
+    renewedAtMs: nowMs,
+    writtenAtMs: nowMs,
+    drainedAtMs,
     isHeld: false,
     isListed: false,
     writes: 0,
+    isQueued: false,
+    movedAtMs: undefined,
     isEnding: false,
     verdict: undefined,
   };
@@ -55,6 +64,14 @@ export function updateRecord(lease: KnownLease, record: LeaseRecord, nowMs: numb
     lease.drainedAtMs = record.drainGraceMs === undefined ? undefined : nowMs;
   }
   lease.record = record;
+}
+
+/** Lets the record use the listed instance if that is equal to its own, which saves a fifth of the memory of a leased instance. */
+export function shareInstance(lease: KnownLease, listed: ServiceInstance | undefined): void {
+  const { record } = lease;
+  if (listed === undefined || listed.preserved === true || listed === record.instance) return;
+  if (encodeInstance(listed) === encodeInstance(record.instance))
+    lease.record = copyRecord(record, record.keeper, listed);
 }
 
 /** When the lease ends unless it is renewed. */

@@ -108,7 +108,7 @@ describe('a lease', () => {
     expect(await idsOf(stage, heir)).toEqual(['a']);
   });
 
-  it('stays where it went when its first keeper comes back', async () => {
+  it('stays where it went when its first keeper comes back, until it is renewed there', async () => {
     const stage = new RegistryStage();
     const [keeper, heir] = [await platformOn(stage), await platformOn(stage)];
     const { leaseId } = await stage.result(keeper.leases.grant(spec, TTL_MS));
@@ -116,13 +116,15 @@ describe('a lease', () => {
     stage.ensemble.expire(keeper.client);
     await stage.ensemble.settle();
     stage.ensemble.heal(keeper.client);
-    for (let i = 0; i < 10; i += 1) {
-      await stage.ensemble.pass(3000);
-      await stage.result(keeper.leases.renew(leaseId));
+    for (const platform of [heir, keeper]) {
+      for (let i = 0; i < 10; i += 1) {
+        await stage.ensemble.pass(3000);
+        await stage.result(platform.leases.renew(leaseId));
+      }
+      const { data } = await stage.result(heir.client.get(`/corral/registry/leases/${leaseId}`));
+      expect(JSON.parse(data.toString())).toMatchObject({ keeper: platform.registry.membership.id });
+      expect(await idsOf(stage, heir)).toEqual(['a']);
     }
-    const { data } = await stage.result(heir.client.get(`/corral/registry/leases/${leaseId}`));
-    expect(JSON.parse(data.toString())).toMatchObject({ keeper: heir.registry.membership.id });
-    expect(await idsOf(stage, heir)).toEqual(['a']);
   });
 
   it('is not called renewed by a platform that has no session, because another may have ended it', async () => {

@@ -36,7 +36,8 @@ export interface GrantOptions {
 /**
  * Keeps instances of services without a session, which renew a lease at any platform. The platform that granted the lease is its keeper and
  * deletes the instance when the lease ends; instance and record are persistent znodes. When the keeper dies, another platform takes the lease
- * over at once, with its full time. A renewal at the keeper costs no write, one at another platform at most three in the lease's time.
+ * over at once, with its full time. A renewal at the keeper costs no write. One at another platform costs at most three in the lease's time,
+ * and usually moves the lease there, so that a client that has changed its platform costs one write.
  */
 export class LeaseKeeper {
   readonly #registry: Registry;
@@ -45,6 +46,8 @@ export class LeaseKeeper {
   readonly #timers: Timers;
   readonly #wallClockMs: () => number;
   readonly #upkeep: LeaseUpkeep;
+  /** Renewals that need the ensemble, by lease. A client that repeats its request joins the first one. */
+  readonly #renewals = new Map<string, Promise<Lease>>();
   #started: Promise<void> | undefined;
 
   constructor(client: Client, registry: Registry, options: LeaseKeeperOptions = {}) {
@@ -77,7 +80,7 @@ export class LeaseKeeper {
     checkTtl(ttlMs);
     const { leases } = this.#upkeep;
     const leaseId = randomUUID();
-    const instance = { ...newInstance(spec, randomUUID, this.#wallClockMs()), lease: { leaseId, ttlMs } };
+    const instance = newInstance(spec, randomUUID, this.#wallClockMs(), { leaseId, ttlMs });
     const record: LeaseRecord = { instance, ttlMs, keeper: this.#platformId, owner };
     const lease = newLease(record, -1, this.#timers.nowMs());
     leases.set(leaseId, lease);
@@ -101,9 +104,32 @@ export class LeaseKeeper {
    */
   renewHeld(registration: RegistrationRef): Lease | undefined {
     const held = this.#upkeep.leases.heldFor(registration);
-    if (held === undefined || held.lease.verdict !== undefined) return undefined;
-    held.lease.renewedAtMs = this.#timers.nowMs();
-    return leaseOf(held.leaseId, held.lease.record);
+    return held && this.#extend(held.lease, this.#timers.nowMs())
+      ? leaseOf(held.leaseId, held.lease.record)
+      : undefined;
+  }
+
+  /** `renewHeld` for many instances. @returns those that it has not renewed */
+  renewAllHeld(registrations: readonly RegistrationRef[]): RegistrationRef[] {
+    const nowMs = this.#timers.nowMs();
+    return registrations.filter((each) => !this.#extend(this.#upkeep.leases.heldFor(each)?.lease, nowMs));
+  }
+
+  #extend(lease: KnownLease | undefined, nowMs: number): boolean {
+    if (lease?.isHeld !== true || lease.isEnding || lease.verdict !== undefined) return false;
+    lease.renewedAtMs = nowMs;
+    return true;
+  }
+
+  /** Resolves when `listedLeaseId` knows the instances that existed at the start. */
+  async loaded(): Promise<void> {
+    await this.start();
+    await this.#upkeep.services?.loaded;
+  }
+
+  /** The lease with which an instance is listed here. It may have ended. */
+  listedLeaseId({ service, id }: RegistrationRef): string | undefined {
+    return this.#upkeep.services?.get(service)?.instance(id)?.lease?.leaseId;
   }
 
   /** The lease as it is, without a renewal. @throws LeaseNotFoundError */
@@ -117,7 +143,18 @@ export class LeaseKeeper {
   }
 
   /** The lease has its full time again, and is answered as it is. Waits while this platform has no session. @throws LeaseNotFoundError */
-  async renew(leaseId: string): Promise<Lease> {
+  renew(leaseId: string): Promise<Lease> {
+    const known = this.#upkeep.leases.get(leaseId);
+    if (this.#extend(known, this.#timers.nowMs())) return Promise.resolve(leaseOf(leaseId, known!.record));
+    let renewal = this.#renewals.get(leaseId);
+    if (renewal === undefined) {
+      renewal = this.#upkeep.work.urgent(() => this.#renew(leaseId)).finally(() => this.#renewals.delete(leaseId));
+      this.#renewals.set(leaseId, renewal);
+    }
+    return renewal;
+  }
+
+  async #renew(leaseId: string): Promise<Lease> {
     await this.#upkeep.leases.get(leaseId)?.verdict;
     let lease = await this.#find(leaseId);
     // After a lost session others may have taken the lease over or ended it, and its end may be on its way: only the ensemble knows.
@@ -128,7 +165,7 @@ export class LeaseKeeper {
     if (lease.record.keeper === this.#platformId) return leaseOf(leaseId, lease.record);
     if (nowMs - lease.writtenAtMs < lease.record.ttlMs / WRITES_PER_TTL) return leaseOf(leaseId, lease.record);
     lease.writtenAtMs = nowMs;
-    return this.#write(leaseId, ({ record, version }) => this.#writes.touch(leaseId, record, version));
+    return this.#write(leaseId, (known) => this.#upkeep.renewForeign(leaseId, known));
   }
 
   /** Changes the instance; that renews the lease. Another status ends a drain. @throws LeaseNotFoundError, InvalidInstanceError */
@@ -184,6 +221,6 @@ export class LeaseKeeper {
 
   async #find(leaseId: string): Promise<KnownLease> {
     await this.start();
-    return this.#upkeep.leases.get(leaseId) ?? found(leaseId, await this.#upkeep.sync(leaseId));
+    return this.#upkeep.leases.get(leaseId) ?? found(leaseId, await this.#upkeep.load(leaseId));
   }
 }

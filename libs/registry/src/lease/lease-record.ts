@@ -4,7 +4,7 @@ import type { InstancePatch } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { newInstance, specOf } from '../registration/new-instance.js';
 import type { Lease } from '../types.js';
-import { decodeInstance, encodeInstance, type RegisteredInstance, withHealth } from '../instance/curator-json.js';
+import { encodeInstance, instanceFrom, type RegisteredInstance, withHealth } from '../instance/curator-json.js';
 
 /** What the ensemble keeps of a lease, so that any platform can go on with it. */
 export interface LeaseRecord {
@@ -20,16 +20,29 @@ export interface LeaseRecord {
   readonly replaced?: string | undefined;
 }
 
+const LEASE_ID = /^[\w-]{1,64}$/u;
+
+/** Whether the text can name the znode of a record. */
+export function isLeaseId(text: string): boolean {
+  return LEASE_ID.test(text);
+}
+
 /** What a patch makes of a lease. A grace is that of a drain that begins; the drain goes on as long as the status says so. @throws InvalidInstanceError */
 export function changedRecord(record: LeaseRecord, patch: InstancePatch, graceMs = record.drainGraceMs): LeaseRecord {
   const { instance } = record;
   const spec = { ...specOf(instance), ...patch, service: instance.service, id: instance.id };
-  const changed = newInstance(spec, () => instance.id, instance.registeredAtMs);
+  const changed = newInstance(spec, () => instance.id, instance.registeredAtMs, instance.lease);
   return {
     ...record,
-    instance: { ...changed, ...(instance.lease && { lease: instance.lease }) },
+    instance: changed,
     drainGraceMs: changed.status === 'DRAINING' ? graceMs : undefined,
   };
+}
+
+/** The same record with another keeper, or an equal instance. A spread would give each record a hidden class of its own. */
+export function copyRecord(record: LeaseRecord, keeper: string, instance = record.instance): LeaseRecord {
+  const { ttlMs, drainGraceMs, owner, replaced } = record;
+  return { instance, ttlMs, keeper, drainGraceMs, owner, replaced };
 }
 
 /** `instanceJson`: what `encodeInstance` makes of the instance, if the caller has it. */
@@ -47,12 +60,14 @@ export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
     const { service, id, ttlMs, keeper, drainGraceMs, owner, replaced } = record;
     if (typeof service !== 'string' || typeof id !== 'string') return undefined;
     if (typeof ttlMs !== 'number' || typeof keeper !== 'string') return undefined;
-    const instance = decodeInstance(service, id, Buffer.from(JSON.stringify(record['instance'])));
+    const instance = instanceFrom(service, id, record['instance']);
     return {
-      ...{ instance, ttlMs, keeper },
-      ...(typeof drainGraceMs === 'number' && { drainGraceMs }),
-      ...(typeof owner === 'string' && { owner }),
-      ...(typeof replaced === 'string' && { replaced }),
+      instance,
+      ttlMs,
+      keeper,
+      drainGraceMs: typeof drainGraceMs === 'number' ? drainGraceMs : undefined,
+      owner: typeof owner === 'string' ? owner : undefined,
+      replaced: typeof replaced === 'string' ? replaced : undefined,
     };
   } catch {
     return undefined;

@@ -17,9 +17,14 @@ export interface HeldLease {
 /** The leases that a platform knows of. Those whose instance it holds are also found by the instance. */
 export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
   readonly #leases = new Map<string, KnownLease>();
-  readonly #heldIds = new Map<string, string>();
+  /** By service and instance. */
+  readonly #heldIds = new Map<string, Map<string, string>>();
   /** No lease ends before. */
   endsAtMs = 0;
+
+  get size(): number {
+    return this.#leases.size;
+  }
 
   get(leaseId: string): KnownLease | undefined {
     return this.#leases.get(leaseId);
@@ -27,7 +32,7 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
 
   /** The lease that this platform holds for an instance. */
   heldFor({ service, id, leaseId }: RegistrationRef): HeldLease | undefined {
-    const heldId = this.#heldIds.get(`${service}/${id}`);
+    const heldId = this.#heldIds.get(service)?.get(id);
     if (heldId === undefined || heldId !== (leaseId ?? heldId)) return undefined;
     const lease = this.#leases.get(heldId);
     return lease?.isHeld === true && !lease.isEnding ? { leaseId: heldId, lease } : undefined;
@@ -47,6 +52,7 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
   learn(leaseId: string, record: LeaseRecord, version: number, nowMs: number): KnownLease {
     const lease = this.#leases.get(leaseId) ?? newLease(record, version, nowMs);
     const isHeld = lease.isHeld && record.keeper === lease.record.keeper;
+    if (lease.isHeld && !isHeld) lease.movedAtMs = nowMs;
     updateRecord(lease, record, nowMs);
     const newestVersion = Math.max(version, lease.newestVersion);
     Object.assign(lease, { version, newestVersion, renewedAtMs: nowMs, writtenAtMs: nowMs, isHeld });
@@ -58,15 +64,21 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
   hold(leaseId: string, lease: KnownLease): void {
     lease.isHeld = true;
     lease.isListed = false;
-    this.#heldIds.set(instanceKey(lease), leaseId);
+    const { service, id } = lease.record.instance;
+    const ids = this.#heldIds.get(service) ?? new Map<string, string>();
+    this.#heldIds.set(service, ids.set(id, leaseId));
   }
 
   delete(leaseId: string): void {
     const lease = this.#leases.get(leaseId);
     if (lease === undefined) return;
     this.#leases.delete(leaseId);
+    const { service, id } = lease.record.instance;
+    const ids = this.#heldIds.get(service);
     // The instance may have registered again, under another lease.
-    if (this.#heldIds.get(instanceKey(lease)) === leaseId) this.#heldIds.delete(instanceKey(lease));
+    if (ids?.get(id) !== leaseId) return;
+    ids.delete(id);
+    if (ids.size === 0) this.#heldIds.delete(service);
   }
 
   clear(): void {
@@ -77,8 +89,4 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
   [Symbol.iterator](): Iterator<readonly [string, KnownLease]> {
     return this.#leases[Symbol.iterator]();
   }
-}
-
-function instanceKey({ record: { instance } }: KnownLease): string {
-  return `${instance.service}/${instance.id}`;
 }

@@ -4,12 +4,15 @@ import { AllServices } from '../platform/all-services.js';
 import type { Registry } from '../registry.js';
 import type { ServiceChange } from '../watch/history.js';
 import type { ServiceView } from '../watch/service-view.js';
-import { endOf, type KnownLease } from './known-lease.js';
-import { decodeLeaseRecord } from './lease-record.js';
+import { ExpiryGrace } from './expiry-grace.js';
+import { endOf, endsAtMs, type KnownLease, shareInstance } from './known-lease.js';
+import { copyRecord, decodeLeaseRecord, isLeaseId, type LeaseRecord } from './lease-record.js';
 import { type HeldLease, LeaseTable } from './lease-table.js';
 import type { LeaseWrites, WriteOutcome } from './lease-writes.js';
+import { adoptOrphans } from './orphans.js';
 import { watchRecords } from './record-watch.js';
 import { SweepTimer } from './sweep-timer.js';
+import { WorkQueue } from './work-queue.js';
 
 /** What the upkeep of leases works with. */
 export interface UpkeepParts {
@@ -21,10 +24,9 @@ export interface UpkeepParts {
 }
 
 /** Reads that are under way at once. */
-const BATCH = 1000;
+const BATCH = 500;
 /** All leases are compared with the list of instances at least this often. */
 const REVIEW_MS = 10_000;
-const LEASE_ID = /^[\w-]{1,64}$/u;
 
 /**
  * Holds the instances of this platform's leases, takes over those of dead platforms, and ends those that ran out. Of leases that living
@@ -32,13 +34,21 @@ const LEASE_ID = /^[\w-]{1,64}$/u;
  */
 export class LeaseUpkeep {
   readonly leases = new LeaseTable();
+  readonly work = new WorkQueue();
   readonly #parts: UpkeepParts;
+  readonly #grace = new ExpiryGrace();
   readonly #sweeps: SweepTimer;
   readonly #stops: (() => void)[] = [];
   #services: AllServices | undefined;
   /** Leases without a readable record, as the last comparisons found them. */
   readonly #unreadable = new Set<string>();
+  /** Whether any service may have instances without a record. */
   #mayHaveOrphans = false;
+  /** Services that have appeared since the last look for such instances. */
+  readonly #newViews = new Set<ServiceView>();
+  #isLoaded = false;
+  /** The comparison that has not begun yet. Those that are asked for meanwhile join it. */
+  #nextComparison: { all: boolean } | undefined;
   /** One comparison with the ensemble after the other. */
   #comparisons: Promise<void> = Promise.resolve();
 
@@ -47,10 +57,15 @@ export class LeaseUpkeep {
     this.#sweeps = new SweepTimer(parts.timers, (stallMs) => this.#sweep(stallMs));
   }
 
+  get services(): AllServices | undefined {
+    return this.#services;
+  }
+
   async start(): Promise<void> {
     const { client, logger, registry } = this.#parts;
     await registry.membership.start();
     this.#services = new AllServices(registry, logger, (view, change) => this.#instancesChanged(view, change));
+    void this.#services.loaded.then(() => (this.#isLoaded = this.#mayHaveOrphans = true));
     const listener = {
       onChanged: (leaseId: string) => this.#recordChanged(leaseId),
       onDeleted: (leaseId: string) => this.#recordDeleted(leaseId),
@@ -58,6 +73,7 @@ export class LeaseUpkeep {
     };
     this.#stops.push(
       registry.membership.onChange(() => {
+        this.#beginGrace();
         for (const [leaseId] of this.leases) this.#review(leaseId);
         this.#compare(false);
       }),
@@ -71,6 +87,8 @@ export class LeaseUpkeep {
     this.#sweeps.stop();
     for (const stop of this.#stops.splice(0)) stop();
     this.#services?.close();
+    this.#isLoaded = false;
+    this.#newViews.clear();
     this.leases.clear();
     await this.#parts.registry.membership.stop();
   }
@@ -95,9 +113,29 @@ export class LeaseUpkeep {
     }
   }
 
+  /** Writes the renewal of a lease that another platform keeps, and takes the lease if its next renewals can then do without a write. */
+  async renewForeign(leaseId: string, lease: KnownLease): Promise<WriteOutcome> {
+    const { client, registry, timers, writes } = this.#parts;
+    const { record, version, movedAtMs = -Infinity } = lease;
+    // A keeper without a connection confirms renewals until its session ends, unaware of the move. The TTL must outlast that.
+    const isSafe = record.ttlMs >= client.sessionTimeoutMs && registry.membership.isCurrent;
+    // Renewals that alternate between platforms would all become writes, and a drain would begin anew.
+    const isUseful = timers.nowMs() - movedAtMs > record.ttlMs && record.drainGraceMs === undefined;
+    const moved = copyRecord(record, registry.membership.id);
+    const outcome = isSafe && isUseful ? await writes.claim(leaseId, moved, version) : undefined;
+    if (outcome === 'done') this.#held(leaseId, lease, moved, version);
+    return outcome ?? writes.touch(leaseId, record, version);
+  }
+
+  /** A lease that is not known here. Events report its later changes, so only its absence needs a `sync`. */
+  async load(leaseId: string): Promise<KnownLease | undefined> {
+    if (!isLeaseId(leaseId)) return undefined;
+    return (await this.#read(leaseId)) ?? this.sync(leaseId);
+  }
+
   /** The lease as the ensemble has it now. An id that cannot be a path is no lease. */
   async sync(leaseId: string): Promise<KnownLease | undefined> {
-    if (!LEASE_ID.test(leaseId)) return undefined;
+    if (!isLeaseId(leaseId)) return undefined;
     const { client, registry } = this.#parts;
     await client.sync(registry.layout.leases);
     return this.#read(leaseId);
@@ -161,15 +199,30 @@ export class LeaseUpkeep {
     if (state !== 'connected' && state !== 'reconnected') return;
     // Renewals at other platforms may have gone unseen: no lease ends because this platform was away.
     const nowMs = this.#parts.timers.nowMs();
+    this.#beginGrace();
     for (const [leaseId, lease] of this.leases) {
       lease.renewedAtMs = nowMs;
       this.#review(leaseId);
     }
   }
 
+  #beginGrace(): void {
+    this.#grace.begin(this.#parts.timers.nowMs(), this.leases.size);
+  }
+
   /** Reads the leases that may have lost their keeper, and if `all`, those that are known here. */
   #compare(all: boolean): void {
-    this.#enqueue(() => this.#compareNow(all));
+    // Without the list of platforms no lease can be taken over; its arrival brings the next comparison.
+    if (!all && !this.#parts.registry.membership.isCurrent) return;
+    if (this.#nextComparison !== undefined) {
+      this.#nextComparison.all ||= all;
+      return;
+    }
+    const comparison = (this.#nextComparison = { all });
+    this.#enqueue(() => {
+      this.#nextComparison = undefined;
+      return this.#compareNow(comparison.all);
+    });
   }
 
   #enqueue(comparison: () => Promise<void>): void {
@@ -185,33 +238,33 @@ export class LeaseUpkeep {
     const present = new Set(listed);
     if (all) for (const [leaseId] of this.leases) if (!present.has(leaseId)) this.#recordDeleted(leaseId);
     const { membership } = registry;
-    const wanted = listed.filter((leaseId) => {
+    const isWanted = (leaseId: string): boolean => {
       if (this.leases.get(leaseId) !== undefined) return all;
       return membership.isCurrent && membership.ownerOf(leaseId) === membership.id;
-    });
-    for (let start = 0; start < wanted.length; start += BATCH) {
-      await Promise.all(wanted.slice(start, start + BATCH).map((leaseId) => this.#adopt(leaseId)));
+    };
+    for (let start = 0; start < listed.length; start += BATCH) {
+      const wanted = listed.slice(start, start + BATCH).filter(isWanted);
+      await Promise.all(wanted.map((leaseId) => this.#adopt(leaseId)));
     }
     this.#mayHaveOrphans = true;
   }
 
-  /** Only its record ends a leased instance. If the record was deleted or damaged while no keeper could rewrite it, it is rebuilt. */
-  async #adoptOrphans(): Promise<void> {
+  /** A new service costs reads of its own leases only; all records are listed only after a comparison. */
+  #lookForOrphans(): void {
     const { logger, registry, writes } = this.#parts;
     const { membership } = registry;
-    const recorded = new Set(await this.#listRecords());
-    for (const leaseId of this.#unreadable) recorded.delete(leaseId);
-    for (const { instances } of this.#services?.views ?? []) {
-      for (const { id, lease, service } of instances) {
-        if (lease === undefined || recorded.has(lease.leaseId) || !LEASE_ID.test(lease.leaseId)) continue;
-        const { leaseId } = lease;
-        if (membership.ownerOf(leaseId) !== membership.id || this.leases.get(leaseId)?.isHeld === true) continue;
-        if (!(await writes.rebuild(leaseId, service, id, membership.id))) continue;
-        logger('warn', 'rebuilt missing or invalid lease record from its instance', { leaseId, service, id });
-        await this.#adopt(leaseId);
-      }
-    }
-    this.#unreadable.clear();
+    if (!this.#isLoaded || !membership.isCurrent || (!this.#mayHaveOrphans && this.#newViews.size === 0)) return;
+    const newViews = this.#mayHaveOrphans ? undefined : [...this.#newViews];
+    this.#mayHaveOrphans = false;
+    this.#newViews.clear();
+    const dependencies = { membership, leases: this.leases, writes, logger, adopt: (id: string) => this.#adopt(id) };
+    this.#enqueue(async () => {
+      if (newViews !== undefined) return adoptOrphans(newViews, new Set(), dependencies);
+      const recorded = new Set(await this.#listRecords());
+      for (const leaseId of this.#unreadable) recorded.delete(leaseId);
+      await adoptOrphans(this.#services?.views ?? [], recorded, dependencies);
+      this.#unreadable.clear();
+    });
   }
 
   #listRecords(): Promise<string[]> {
@@ -226,38 +279,68 @@ export class LeaseUpkeep {
     const isNew = this.leases.get(leaseId) === undefined;
     const lease = await this.#read(leaseId);
     if (lease === undefined) this.#unreadable.add(leaseId);
-    const { id, living } = this.#parts.registry.membership;
-    const isKept = lease !== undefined && lease.record.keeper !== id && living.includes(lease.record.keeper);
-    if (isNew && isKept) this.leases.delete(leaseId);
+    // A renewal that has found the lease meanwhile is writing it.
+    if (isNew && lease?.writes === 0 && this.#isKeptElsewhere(lease)) this.leases.delete(leaseId);
     else this.#review(leaseId);
+  }
+
+  #isKeptElsewhere({ record: { keeper } }: KnownLease): boolean {
+    const { id, living } = this.#parts.registry.membership;
+    return keeper !== id && living.includes(keeper);
   }
 
   /** Holds what is this platform's to hold: its own leases, and those of the dead that fall to it. */
   #review(leaseId: string): void {
-    const { registry, timers, writes } = this.#parts;
-    const { membership } = registry;
     const lease = this.leases.get(leaseId);
-    if (lease === undefined || lease.writes > 0 || lease.isHeld || !membership.isCurrent) return;
-    const { id, living } = membership;
-    const { keeper } = lease.record;
-    if (keeper !== id && (living.includes(keeper) || membership.ownerOf(leaseId) !== id)) return;
-    const record = { ...lease.record, keeper: id };
-    void this.#act(leaseId, lease, async () => {
-      const { version } = lease;
-      const outcome = await writes.hold(leaseId, record, version);
-      if (outcome === 'done') {
-        const newest = Math.max(lease.version, version);
-        this.leases.hold(leaseId, this.leases.learn(leaseId, record, newest, timers.nowMs()));
-      }
-      return outcome;
+    if (lease === undefined || lease.writes > 0 || !this.#isToHold(leaseId, lease)) return;
+    this.#later(leaseId, lease, async () => {
+      if (!this.#isToHold(leaseId, lease)) return;
+      const { registry, writes } = this.#parts;
+      if (lease.record.keeper !== registry.membership.id) this.#beginGrace();
+      const record = copyRecord(lease.record, registry.membership.id);
+      await this.#act(leaseId, lease, async () => {
+        const { version } = lease;
+        const outcome = await writes.hold(leaseId, record, version);
+        if (outcome === 'done') this.#held(leaseId, lease, record, version);
+        return outcome;
+      });
+    });
+  }
+
+  #isToHold(leaseId: string, lease: KnownLease): boolean {
+    const { membership } = this.#parts.registry;
+    if (lease.isHeld || !membership.isCurrent) return false;
+    if (lease.record.keeper === membership.id) return true;
+    return !this.#isKeptElsewhere(lease) && membership.ownerOf(leaseId) === membership.id;
+  }
+
+  /** This platform has written itself into the record that had `version`. */
+  #held(leaseId: string, lease: KnownLease, record: LeaseRecord, version: number): void {
+    const newest = Math.max(lease.version, version);
+    this.leases.hold(leaseId, this.leases.learn(leaseId, record, newest, this.#parts.timers.nowMs()));
+    shareInstance(lease, this.#services?.get(record.instance.service)?.instance(record.instance.id));
+  }
+
+  /** The task must check again whether it is needed: renewals go first. */
+  #later(leaseId: string, lease: KnownLease, task: () => Promise<void>): void {
+    if (lease.isQueued) return;
+    lease.isQueued = true;
+    void this.work.background(async () => {
+      lease.isQueued = false;
+      if (this.leases.get(leaseId) === lease) await task();
     });
   }
 
   /** An instance that was removed, or replaced by another session, is no longer held. */
-  #instancesChanged({ service }: ServiceView, change: ServiceChange | undefined): void {
+  #instancesChanged(view: ServiceView, change: ServiceChange | undefined): void {
+    const { service } = view;
     if (change === undefined) {
-      this.#mayHaveOrphans = true;
+      if (this.#isLoaded) this.#newViews.add(view);
       return;
+    }
+    for (const instance of change.added) {
+      const held = this.leases.heldFor({ service, id: instance.id });
+      if (held !== undefined) shareInstance(held.lease, instance);
     }
     for (const id of change.removed) this.#lost(this.leases.heldFor({ service, id }));
     for (const { preserved, id, lease } of change.updated) {
@@ -276,33 +359,49 @@ export class LeaseUpkeep {
 
   /** Ends leases of this platform that have drained or ran out, unless the record shows that they were renewed elsewhere. */
   #sweep(stallMs: number): void {
-    const { client, registry, timers, writes } = this.#parts;
+    const { client, timers } = this.#parts;
     if (!isConnected(client.state)) return;
-    if (this.#mayHaveOrphans && registry.membership.isCurrent) {
-      this.#mayHaveOrphans = false;
-      this.#enqueue(() => this.#adoptOrphans());
-    }
+    this.#lookForOrphans();
     const nowMs = timers.nowMs();
     if (stallMs === 0 && nowMs < this.leases.endsAtMs) return;
     this.leases.endsAtMs = nowMs + REVIEW_MS;
     for (const [leaseId, lease] of this.leases) {
       // Renewals may have arrived during a stall, so it does not count.
       lease.renewedAtMs += stallMs;
-      const isOwn = lease.isHeld || lease.record.keeper === registry.membership.id;
-      const end = isOwn ? endOf(lease, nowMs) : undefined;
-      if (end === undefined) {
-        if (isOwn) this.leases.mayEnd(lease);
+      if (this.#isOwn(lease)) this.leases.mayEnd(lease);
+      if (this.#endOf(lease, nowMs) !== undefined) this.#later(leaseId, lease, () => this.#end(leaseId, lease));
+      else if (this.#isUnused(lease, nowMs)) this.leases.delete(leaseId);
+      else {
         if (this.#isMissing(lease, nowMs)) lease.isHeld = false;
-        this.#review(leaseId);
-        continue;
+        if (!lease.isHeld) this.#review(leaseId);
       }
-      void this.#act(leaseId, lease, async () => {
-        lease.isEnding = true;
-        const outcome = await writes.end(leaseId, lease.record, lease.version, end === 'drained');
-        if (outcome === 'done') this.leases.delete(leaseId);
-        return outcome;
-      });
     }
+  }
+
+  #isOwn(lease: KnownLease): boolean {
+    return lease.isHeld || lease.record.keeper === this.#parts.registry.membership.id;
+  }
+
+  /** Why this platform has to end the lease now, if it has to. */
+  #endOf(lease: KnownLease, nowMs: number): ReturnType<typeof endOf> {
+    const end = this.#isOwn(lease) ? endOf(lease, nowMs) : undefined;
+    return end === 'expired' && this.#grace.covers(endsAtMs(lease), nowMs) ? undefined : end;
+  }
+
+  async #end(leaseId: string, lease: KnownLease): Promise<void> {
+    const end = this.#endOf(lease, this.#parts.timers.nowMs());
+    if (end === undefined) return;
+    await this.#act(leaseId, lease, async () => {
+      lease.isEnding = true;
+      const outcome = await this.#parts.writes.end(leaseId, lease.record, lease.version, end === 'drained');
+      if (outcome === 'done') this.leases.delete(leaseId);
+      return outcome;
+    });
+  }
+
+  /** Whether it is another platform's lease that has not been asked for or written for its whole time, such as one that has moved there. */
+  #isUnused(lease: KnownLease, nowMs: number): boolean {
+    return lease.writes === 0 && nowMs - lease.renewedAtMs > lease.record.ttlMs && this.#isKeptElsewhere(lease);
   }
 
   /** Whether the instance is not listed although it was written a while ago. An instance that is removed at once may cause no event. */
@@ -325,7 +424,7 @@ export class LeaseUpkeep {
       this.#parts.logger('warn', 'failed to keep lease, will retry', { leaseId, cause: String(error) });
     } finally {
       lease.isEnding = false;
-      if (!lease.isHeld) this.leases.endsAtMs = 0;
+      if (!lease.isHeld && this.leases.get(leaseId) === lease) this.leases.endsAtMs = 0;
     }
   }
 }

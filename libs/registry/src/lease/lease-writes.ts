@@ -113,8 +113,20 @@ export class LeaseWrites {
     throw error;
   }
 
+  /** Writes a record with a new keeper, in the usual case. `undefined`: nothing was written, because the instance is missing, foreign or ephemeral. */
+  async claim(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome | undefined> {
+    const path = this.instancePath(record);
+    const znode = await this.#client.getOrUndefined(path);
+    if (znode?.stat.ephemeralOwner !== NO_SESSION || leaseIdIn(record, znode.data) !== leaseId) return undefined;
+    const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
+    const error = await this.#multi([said, ops.check(path, znode.stat.version)], record);
+    return indexOf(error) === 1 ? undefined : outcomeOf(error);
+  }
+
   /** This platform keeps the lease from now on, and the record says so: after a take-over, or with the same keeper in a new session. */
   async hold(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
+    const claimed = await this.claim(leaseId, record, version);
+    if (claimed !== undefined) return claimed;
     const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
     const error = await this.#multi([said, this.#create(record)], record);
     if (indexOf(error) !== 1 || !(error?.cause instanceof NodeExistsError)) return outcomeOf(error);
@@ -178,14 +190,35 @@ export class LeaseWrites {
 
   /** Ends the lease and its instance. `isWanted`: the instance deregisters, so consumers do not keep it. */
   async end(leaseId: string, record: LeaseRecord, version: number, isWanted: boolean): Promise<WriteOutcome> {
-    const { service, id } = record.instance;
     const ended = ops.delete(this.recordPath(leaseId), version);
-    const departure = this.#layout.departure(service, id);
-    if (isWanted) await this.#client.ensurePath(departure).catch(() => undefined);
-    const error = await this.#multi([ended, ops.delete(this.instancePath(record))], record);
-    if (isWanted) await this.#client.delete(departure).catch(() => undefined);
+    const removed = ops.delete(this.instancePath(record));
+    const outcome = isWanted ? await this.#depart(ended, removed, record) : undefined;
+    if (outcome !== undefined) return outcome;
+    const error = await this.#multi([ended, removed], record);
     if (indexOf(error) === 1) return outcomeOf(await this.#multi([ended], record));
     return outcomeOf(error);
+  }
+
+  /** Ends a lease in one write that also signals the departure. `undefined`: the signal cannot be written, or the instance is missing. */
+  async #depart(
+    ended: MultiOperation,
+    removed: MultiOperation,
+    record: LeaseRecord,
+  ): Promise<WriteOutcome | undefined> {
+    const { service, id } = record.instance;
+    const departure = this.#layout.departure(service, id);
+    const changes = [ended, ops.create(departure), removed, ops.delete(departure)];
+    for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
+      const error = await this.#multi(changes, record);
+      if ((indexOf(error) ?? 0) === 0) return outcomeOf(error);
+      if (indexOf(error) !== 1) return undefined;
+      const repair =
+        error?.cause instanceof NodeExistsError
+          ? this.#client.deleteRecursive(departure)
+          : this.#client.ensurePath(this.#layout.departures(service));
+      await repair.catch(() => undefined);
+    }
+    return undefined;
   }
 
   #create(record: LeaseRecord): MultiOperation {
@@ -210,7 +243,9 @@ export class LeaseWrites {
       } catch (error) {
         if (error instanceof ConnectionLossError) return error;
         if (!(error instanceof MultiError)) throw error;
-        const isParentMissing = error.cause instanceof NoNodeError && changes[error.index]?.type === 'create';
+        // A multi that ends a lease creates only the signal of a departure, whose parent is another.
+        const isEnd = changes[0]?.type === 'delete';
+        const isParentMissing = !isEnd && error.cause instanceof NoNodeError && changes[error.index]?.type === 'create';
         if (!isParentMissing || tries === TRIES_MAX) return error;
         await this.#client.ensurePath(this.#layout.leases, { mode: 'persistent', parents: 'persistent' });
         await this.#client.ensurePath(this.#layout.service(instance.service));

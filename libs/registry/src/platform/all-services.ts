@@ -32,6 +32,10 @@ export class AllServices {
     return [...this.#views.values()].filter(({ isReady }) => isReady);
   }
 
+  get size(): number {
+    return this.#views.size;
+  }
+
   get(service: string): ServiceView | undefined {
     return this.#views.get(service);
   }

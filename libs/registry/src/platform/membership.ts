@@ -18,6 +18,9 @@ export class PlatformMembership {
   readonly #listeners = new Set<() => void>();
   #users = 0;
   #cache: TreeCache | undefined;
+  /** Asked for once for each lease and check, so it is sorted once for each change. */
+  #living: readonly string[] | undefined;
+  readonly #path: string;
   #stopListening = (): void => undefined;
 
   constructor(client: Client, layout: Layout, id: string, logger: Logger) {
@@ -25,11 +28,12 @@ export class PlatformMembership {
     this.#layout = layout;
     this.id = id;
     this.#logger = logger;
+    this.#path = `${layout.platforms}/${id}`;
   }
 
   /** The ids of the platforms that are alive, sorted. */
   get living(): readonly string[] {
-    return this.#cache?.children(this.#layout.platforms) ?? [];
+    return (this.#living ??= this.#cache?.children(this.#layout.platforms) ?? []);
   }
 
   /** Whether the list of platforms is current and has this one: only then may it take over the work of others. */
@@ -78,6 +82,7 @@ export class PlatformMembership {
     this.#stopListening();
     this.#cache?.close();
     this.#cache = undefined;
+    this.#living = undefined;
     const removed = this.#client.delete(this.#path).catch((error: unknown) => {
       this.#logger('debug', 'failed to delete platform; it is removed with its session', { cause: String(error) });
     });
@@ -106,11 +111,8 @@ export class PlatformMembership {
     };
   }
 
-  get #path(): string {
-    return `${this.#layout.platforms}/${this.id}`;
-  }
-
   #tell(): void {
+    this.#living = undefined;
     for (const listener of [...this.#listeners]) listener();
   }
 

@@ -1,9 +1,14 @@
 import { checkInstanceSpec } from '../instance/check-instance.js';
 import type { RegisteredInstance } from '../instance/curator-json.js';
-import type { InstanceSpec } from '../instance/instance.js';
+import type { InstanceLease, InstanceSpec } from '../instance/instance.js';
 
 /** A new instance as it will be registered: what was left out has its default. @throws InvalidInstanceError */
-export function newInstance(spec: InstanceSpec, id: () => string, registeredAtMs: number): RegisteredInstance {
+export function newInstance(
+  spec: InstanceSpec,
+  id: () => string,
+  registeredAtMs: number,
+  lease?: InstanceLease,
+): RegisteredInstance {
   const checked = checkInstanceSpec(spec);
   // Each field by its name: a spread with new fields takes as long as all the checks.
   return {
@@ -21,7 +26,7 @@ export function newInstance(spec: InstanceSpec, id: () => string, registeredAtMs
     registeredAtMs: Math.round(registeredAtMs),
     serviceType: 'DYNAMIC',
     check: checked.check,
-    lease: undefined,
+    lease,
     uriSpec: checked.uriSpec,
   };
 }

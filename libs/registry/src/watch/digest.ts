@@ -1,26 +1,20 @@
 import { hash64 } from '../hash.js';
-import type { ServiceInstance } from '../instance/instance.js';
 
 /**
  * The digest of a set of instances: the sum of the hashes of its members, so that it is kept current by adding and subtracting, and does
  * not depend on the order in which they came. 64 bits, as two halves.
  */
 export class Digest {
-  readonly #hashes = new Map<string, readonly [number, number]>();
   #low = 0;
   #high = 0;
 
-  /** The instance is as it is now; `undefined`: it is gone. */
-  put(id: string, instance: ServiceInstance | undefined): void {
-    const previous = this.#hashes.get(id);
-    if (previous !== undefined) this.#add(-previous[0], -previous[1]);
-    if (instance === undefined) {
-      this.#hashes.delete(id);
-      return;
+  /** An instance has changed. `undefined`: it was not there, or is gone. Hashing the previous one again costs less than keeping its hash. */
+  replace(previousJson: string | undefined, json: string | undefined): void {
+    if (previousJson !== undefined) {
+      const [low, high] = hash64(previousJson);
+      this.#add(-low, -high);
     }
-    const hashes = hash64(JSON.stringify(instance));
-    this.#hashes.set(id, hashes);
-    this.#add(...hashes);
+    if (json !== undefined) this.#add(...hash64(json));
   }
 
   #add(low: number, high: number): void {

@@ -16,6 +16,9 @@ interface Entry {
   readonly known: readonly string[];
 }
 
+/** A small service keeps this many changes; a larger one has one for every four instances. Beyond that, a full update costs little more. */
+const ENTRIES_MIN = 32;
+
 const NO_IDS: readonly string[] = [];
 
 /** The latest changes of a service, as far back as they are few enough, for watches that resume. */
@@ -30,14 +33,15 @@ export class History {
     this.#instancesMax = instancesMax;
   }
 
-  push(before: string, change: ServiceChange): void {
+  push(before: string, change: ServiceChange, instanceCount: number): void {
     const added = change.added.length === 0 ? NO_IDS : change.added.map(idOf);
     const known =
       change.updated.length + change.removed.length === 0 ? NO_IDS : [...change.updated.map(idOf), ...change.removed];
     const entry = { before, added, known };
     this.#entries.push(entry);
     this.#size += sizeOf(entry);
-    while (this.#entries.length > this.#entriesMax || this.#size > this.#instancesMax) {
+    const entriesMax = Math.min(this.#entriesMax, Math.max(ENTRIES_MIN, instanceCount / 4));
+    while (this.#entries.length > entriesMax || this.#size > this.#instancesMax) {
       this.#size -= sizeOf(this.#entries.shift()!);
     }
   }

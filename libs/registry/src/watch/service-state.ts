@@ -156,22 +156,23 @@ export class ServiceState {
     for (const id of this.#touched) {
       const previous = this.#visible.get(id);
       const instance = this.#current(id);
+      const [previousJson, json] = [previous && JSON.stringify(previous), instance && JSON.stringify(instance)];
+      if (previousJson === json) continue;
       if (instance === undefined) {
-        if (previous !== undefined) change.removed.push(id);
+        change.removed.push(id);
         this.#visible.delete(id);
       } else {
-        if (previous !== undefined && JSON.stringify(previous) === JSON.stringify(instance)) continue;
         (previous === undefined ? change.added : change.updated).push(instance);
         this.#visible.set(id, instance);
       }
-      this.#digest.put(id, instance);
+      this.#digest.replace(previousJson, json);
     }
     this.#touched.clear();
     const preservationChanged = this.#wasPreserving !== this.isPreserving;
     this.#wasPreserving = this.isPreserving;
     if (change.added.length + change.updated.length + change.removed.length === 0)
       return preservationChanged ? change : undefined;
-    this.#history.push(before, change);
+    this.#history.push(before, change, this.#visible.size);
     return change;
   }
 

@@ -34,6 +34,11 @@ export class ServiceView {
     return this.#instances;
   }
 
+  /** The instance with this id, as `instances` has it. */
+  instance(id: string): ServiceInstance | undefined {
+    return this.#cache.isReady ? this.#cache.instances.get(id) : undefined;
+  }
+
   get revision(): Revision {
     return this.#cache.revision;
   }

@@ -16,6 +16,11 @@ export abstract class DeltaFeed implements Feed {
   /** The whole state as JSON. */
   protected abstract textOf(revision: string): string;
 
+  /** How many changes are kept. */
+  protected get changesMax(): number {
+    return CHANGES_MAX;
+  }
+
   /** The whole state as an event; `undefined` until the first has come. */
   get full(): FeedEvent | undefined {
     return this.#revision === undefined ? undefined : this.#fullEvent(this.#revision);
@@ -51,7 +56,7 @@ export abstract class DeltaFeed implements Feed {
     } else if (revision !== before) {
       if (this.#changes.length === 0) this.#changesFrom = before ?? '';
       this.#changes.push({ revision, kind: 'delta', text: change() });
-      if (this.#changes.length > CHANGES_MAX) this.#changesFrom = this.#changes.shift()?.revision ?? '';
+      while (this.#changes.length > this.changesMax) this.#changesFrom = this.#changes.shift()?.revision ?? '';
     }
     if (revision === before) return;
     this.#revision = revision;

@@ -22,6 +22,8 @@ export interface FeedPoolOptions {
 /** Feeds by key, opened when first asked for and closed when unused for long. */
 export class FeedPool<F extends Closeable> {
   readonly #entries = new Map<string, Entry<F>>();
+  /** The keys of feeds without users, the longest unused first. */
+  readonly #idle = new Set<string>();
   readonly #open: (key: string) => F;
   readonly #options: FeedPoolOptions;
 
@@ -41,18 +43,21 @@ export class FeedPool<F extends Closeable> {
 
   /** The feed for a moment: to be used before the caller next waits. @throws ProblemError when there are too many. */
   get(key: string): F {
-    return this.#entry(key).feed;
+    const entry = this.#entry(key);
+    this.#used(key, entry);
+    return entry.feed;
   }
 
   /** The feed for as long as `use` runs. @throws ProblemError when there are too many. */
   async during<T>(key: string, use: (feed: F) => Promise<T>): Promise<T> {
     const entry = this.#entry(key);
     entry.users += 1;
+    this.#idle.delete(key);
     try {
       return await use(entry.feed);
     } finally {
       entry.users -= 1;
-      entry.usedAtMs = this.#options.nowMs();
+      this.#used(key, entry);
     }
   }
 
@@ -75,35 +80,36 @@ export class FeedPool<F extends Closeable> {
   }
 
   #entry(key: string): Entry<F> {
-    const nowMs = this.#options.nowMs();
     const known = this.#entries.get(key);
-    if (known !== undefined) {
-      known.usedAtMs = nowMs;
-      return known;
-    }
+    if (known !== undefined) return known;
     if (this.#entries.size >= this.#options.feedsMax) this.#makeRoom();
-    const entry = { feed: this.#open(key), users: 0, usedAtMs: nowMs };
+    const entry = { feed: this.#open(key), users: 0, usedAtMs: 0 };
     this.#entries.set(key, entry);
     return entry;
   }
 
   #makeRoom(): void {
-    const idle = [...this.#entries].filter(([, { users }]) => users === 0);
-    const oldest = idle.reduce<(typeof idle)[number] | undefined>(
-      (best, next) => (best === undefined || next[1].usedAtMs < best[1].usedAtMs ? next : best),
-      undefined,
-    );
-    if (oldest === undefined) {
+    const [key] = this.#idle;
+    if (key === undefined) {
       throw new ProblemError(
         'too-many-requests',
         `${this.#options.feedsMax} services or configurations are watched, and that is the limit`,
       );
     }
-    this.#drop(...oldest);
+    this.#drop(key, this.#entries.get(key)!);
+  }
+
+  /** Puts the feed behind all others that are unused, unless it has users. */
+  #used(key: string, entry: Entry<F>): void {
+    entry.usedAtMs = this.#options.nowMs();
+    if (entry.users > 0 || this.#entries.get(key) !== entry) return;
+    this.#idle.delete(key);
+    this.#idle.add(key);
   }
 
   #drop(key: string, entry: Entry<F>): void {
     this.#entries.delete(key);
+    this.#idle.delete(key);
     entry.feed.close();
   }
 }

@@ -68,6 +68,7 @@ class SubscribedFeed extends ConfigFeed {
   }
 }
 
+/** Each subscriber that names its instance has a feed, so a higher limit on streams raises this one. */
 const FEEDS_MAX = 10_000;
 const IDLE_MS = 600_000;
 const SWEEP_MS = 30_000;
@@ -81,7 +82,11 @@ export class ConfigFeeds {
   readonly #ensemble: Ensemble;
   #writes = 0;
 
-  constructor(ensemble: Ensemble, options: { root: string; keys: KeyRing | undefined; logger: Logger }) {
+  constructor(
+    ensemble: Ensemble,
+    options: { root: string; keys: KeyRing | undefined; logger: Logger },
+    streamsMax = 0,
+  ) {
     this.#ensemble = ensemble;
     this.#pool = new FeedPool(
       (key) => {
@@ -104,7 +109,7 @@ export class ConfigFeeds {
         );
         return feed;
       },
-      { feedsMax: FEEDS_MAX, idleMs: IDLE_MS, nowMs: () => performance.now() },
+      { feedsMax: Math.max(FEEDS_MAX, streamsMax), idleMs: IDLE_MS, nowMs: () => performance.now() },
     );
     this.#sweeper = setInterval(() => this.#pool.sweep(), SWEEP_MS).unref();
   }

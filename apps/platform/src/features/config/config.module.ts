@@ -76,7 +76,7 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
       provide: ConfigFeeds,
       inject,
       useFactory: (ensemble: Ensemble, ...from: Parameters<typeof optionsOf>) =>
-        new ConfigFeeds(ensemble, optionsOf(...from)),
+        new ConfigFeeds(ensemble, optionsOf(...from), from[0].streamsMax),
     },
     SpringLayout,
     ConfigService,

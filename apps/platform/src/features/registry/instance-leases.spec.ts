@@ -8,7 +8,8 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { InstanceLeases } from './instance-leases.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
-const TTL_MS = 15_000;
+/** Shorter than a session, so that a heartbeat does not move the lease. */
+const TTL_MS = 5000;
 const OTHERS = ['b', 'c'];
 
 describe('a heartbeat', () => {

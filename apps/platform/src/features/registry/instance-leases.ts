@@ -38,8 +38,17 @@ export class InstanceLeases {
 
   /** Keeps many instances alive for another while. Heartbeats for instances that are gone fail no others. */
   async heartbeats(registrations: readonly RegistrationRef[]): Promise<HeartbeatsReport> {
+    const others = this.leases.renewAllHeld(registrations);
+    // One deadline for all: after the loss of a platform, every heartbeat of every batch comes here.
+    const gone = others.length === 0 ? [] : await this.ensemble.within(this.#renewAll(others));
+    return { renewed: registrations.length - gone.length, gone };
+  }
+
+  /** Goes on after the deadline, so that the caller's next attempt finds the leases here. */
+  async #renewAll(registrations: readonly RegistrationRef[]): Promise<GoneInstance[]> {
+    await this.leases.loaded();
     const gone: GoneInstance[] = [];
-    const renew = async (registration: RegistrationRef): Promise<void> => {
+    const lookUp = async (registration: RegistrationRef): Promise<void> => {
       try {
         await this.heartbeat(registration);
       } catch (error) {
@@ -48,8 +57,16 @@ export class InstanceLeases {
         gone.push({ service: registration.service, id: registration.id, reason: detail });
       }
     };
+    const renew = (registration: RegistrationRef): Promise<unknown> => {
+      const listed = this.leases.listedLeaseId(registration);
+      if (listed === undefined || listed !== (registration.leaseId ?? listed)) return lookUp(registration);
+      return this.leases.renew(listed).catch((error: unknown) => {
+        if (!(error instanceof LeaseNotFoundError)) throw error;
+        return lookUp(registration);
+      });
+    };
     await Promise.all(registrations.map(renew));
-    return { renewed: registrations.length - gone.length, gone };
+    return gone;
   }
 
   /** Changes an instance in place. Status and weight are open to every writer, as they are for operators. @throws ProblemError */

@@ -68,11 +68,14 @@ describe("a service's feed", () => {
     expect(feed.since('2').map(({ kind }) => kind)).toEqual(['full']);
   });
 
-  it('keeps a bounded number of changes', () => {
-    const feed = feedWith(full('0', 'a'));
+  it.each([
+    [1, 32],
+    [1000, 256],
+  ])('of %i instances keeps %i changes', (size, kept) => {
+    const feed = feedWith(full('0', 'a', ...Array.from({ length: size - 1 }, (_, index) => `other-${index}`)));
     for (let i = 1; i <= 300; i += 1) feed.accept(delta(String(i), { updated: [instance('a')] }));
-    expect(feed.since('43')).toHaveLength(1);
-    expect(feed.since('44')).toHaveLength(256);
+    expect(feed.since(String(299 - kept))).toHaveLength(1);
+    expect(feed.since(String(300 - kept))).toHaveLength(kept);
     expect(feed.since('299')).toHaveLength(1);
   });
 

@@ -4,6 +4,8 @@ import type { InstanceChanges, InstanceList } from './dto/service-response.dto.j
 
 /** Instances that are gone whose leases are remembered. */
 const GONE_MAX = 1000;
+/** A small service keeps so many changes and gone instances, and a larger one in proportion: there may be thousands of services. */
+const KEPT_MIN = 32;
 
 /** What is known of a service. */
 export interface ServiceState {
@@ -21,6 +23,7 @@ export class ServiceFeed extends DeltaFeed {
   /** The last lease of instances that are gone, by instance. */
   readonly #goneLeaseIds = new Map<string, string>();
   #state: ServiceState | undefined;
+  #peakSize = 0;
 
   constructor(service: string) {
     super();
@@ -69,11 +72,17 @@ export class ServiceFeed extends DeltaFeed {
 
   #remove(id: string): void {
     const leaseId = this.#instances.get(id)?.lease?.leaseId;
+    this.#peakSize = Math.max(this.#peakSize, this.#instances.size);
     this.#instances.delete(id);
     this.#goneLeaseIds.delete(id);
     if (leaseId !== undefined) this.#goneLeaseIds.set(id, leaseId);
+    const goneMax = Math.min(GONE_MAX, KEPT_MIN + this.#peakSize);
     const [oldest] = this.#goneLeaseIds.keys();
-    if (oldest !== undefined && this.#goneLeaseIds.size > GONE_MAX) this.#goneLeaseIds.delete(oldest);
+    if (oldest !== undefined && this.#goneLeaseIds.size > goneMax) this.#goneLeaseIds.delete(oldest);
+  }
+
+  protected override get changesMax(): number {
+    return Math.min(super.changesMax, Math.max(KEPT_MIN, this.#instances.size / 2));
   }
 
   protected textOf(revision: string): string {

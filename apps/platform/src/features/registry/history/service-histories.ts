@@ -8,8 +8,8 @@ import type { ServiceSummary } from '../dto/summary-response.dto.js';
 import { stateOf } from './instance-state.js';
 import { type InstanceEvent, ServiceHistory } from './service-history.js';
 
-/** Histories are kept of so many services; more than that are still summarized. */
-const SERVICES_MAX = 2_000;
+/** Every service that exists has a history, and so do this many that are gone. */
+const GONE_SERVICES_MAX = 200;
 /** So long a service without instances is still shown, since that is seldom what its owners want. */
 const LOST_MS_MAX = 3_600_000;
 
@@ -85,9 +85,14 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
   #begin(service: string): ServiceHistory {
     const history = new ServiceHistory();
     this.#histories.set(service, history);
-    const [oldest] = this.#histories.keys();
-    if (this.#histories.size > SERVICES_MAX && oldest !== undefined) this.#histories.delete(oldest);
+    if (this.#histories.size > (this.#services?.size ?? 0) + GONE_SERVICES_MAX) this.#forgetOldestGone();
     return history;
+  }
+
+  #forgetOldestGone(): void {
+    const gone = [...this.#histories].filter(([service]) => this.#services?.get(service) === undefined);
+    gone.sort(([, a], [, b]) => b.changedAtMs - a.changedAtMs);
+    for (const [service] of gone.slice(GONE_SERVICES_MAX)) this.#histories.delete(service);
   }
 }
 

@@ -1,0 +1,125 @@
+import { describe, expect, it, jest } from '@jest/globals';
+import type { Client } from '@corral/client';
+import { type Actor, RegistryStage } from '../registry-stage.fake.js';
+import { ExpiryGrace } from './expiry-grace.js';
+import { LeaseKeeper } from './lease-keeper.js';
+
+const TTL_MS = 10_000;
+const LEASES = '/corral/registry/leases';
+
+interface Platform extends Actor {
+  readonly leases: LeaseKeeper;
+}
+
+async function platformOn(stage: RegistryStage): Promise<Platform> {
+  const actor = await stage.actor();
+  const leases = new LeaseKeeper(actor.client, actor.registry, { timers: stage.ensemble.timers });
+  await stage.result(leases.loaded());
+  return { ...actor, leases };
+}
+
+async function grant(stage: RegistryStage, { leases }: Platform, count: number, ttlMs = TTL_MS): Promise<string[]> {
+  const one = (index: number) =>
+    leases.grant({ service: `web-${index % 10}`, id: `i${index}`, address: '127.0.0.1', port: 80 }, ttlMs);
+  const granted = await stage.result(Promise.all(Array.from({ length: count }, (_, index) => one(index))));
+  return granted.map(({ leaseId }) => leaseId);
+}
+
+/** Counts the client's calls of a method, and how many were under way at once. */
+function observe(client: Client, method: 'multi' | 'getOrUndefined'): { calls: number; peak: number } {
+  const original = client[method].bind(client) as (...args: unknown[]) => Promise<never>;
+  const seen = { calls: 0, peak: 0 };
+  let underWay = 0;
+  jest.spyOn(client, method).mockImplementation((...args: unknown[]) => {
+    seen.calls += 1;
+    seen.peak = Math.max(seen.peak, (underWay += 1));
+    return original(...args).finally(() => (underWay -= 1));
+  });
+  return seen;
+}
+
+function kill({ ensemble }: RegistryStage, { client }: Actor): void {
+  ensemble.cut(client);
+  ensemble.expire(client);
+}
+
+describe('renewals at another platform', () => {
+  async function writesOf(ttlMs: number, choose: (beat: number) => 0 | 1): Promise<number> {
+    const stage = new RegistryStage();
+    const platforms = [await platformOn(stage), await platformOn(stage)] as const;
+    const [leaseId] = await grant(stage, platforms[0], 1, ttlMs);
+    for (let beat = 0; beat < 12; beat += 1) {
+      await stage.ensemble.pass(ttlMs * 0.35);
+      await stage.result(platforms[choose(beat)].leases.renew(leaseId!));
+    }
+    return (await stage.result(platforms[0].client.get(`${LEASES}/${leaseId}`))).stat.version;
+  }
+
+  it('cost one write if the client stays there', async () => {
+    expect(await writesOf(TTL_MS, () => 1)).toBe(1);
+  });
+
+  it('do not all become writes if the client alternates', async () => {
+    expect(await writesOf(TTL_MS, (beat) => (beat % 2 === 0 ? 1 : 0))).toBeLessThanOrEqual(8);
+  });
+
+  it('leave a lease with its keeper if it is shorter than a session', async () => {
+    expect(await writesOf(3000, () => 1)).toBe(12);
+  });
+
+  it('cost one write for each lease, a few hundred at a time, however often clients repeat them', async () => {
+    const stage = new RegistryStage({ memberCount: 1 });
+    const [keeper, other] = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await grant(stage, keeper, 600);
+    const [writes, reads] = [observe(other.client, 'multi'), observe(other.client, 'getOrUndefined')];
+    await stage.result(Promise.all([...leaseIds, ...leaseIds].map((leaseId) => other.leases.renew(leaseId))));
+    expect([writes.calls, reads.calls]).toEqual([600, 1200]);
+    expect(writes.peak).toBeLessThanOrEqual(256);
+  });
+});
+
+describe('a platform with many leases', () => {
+  it('takes over with one write for each, a few hundred at a time, and waits longer for their clients', async () => {
+    const stage = new RegistryStage({ memberCount: 1 });
+    const [keeper, heir] = [await platformOn(stage), await platformOn(stage)];
+    await grant(stage, keeper, 1600, 1000);
+    const writes = observe(heir.client, 'multi');
+    const count = async (): Promise<number> => (await stage.result(heir.client.children(LEASES))).length;
+    kill(stage, keeper);
+    await stage.ensemble.pass(1400);
+    expect([writes.calls, await count()]).toEqual([1600, 1600]);
+    await stage.ensemble.pass(700);
+    expect(await count()).toBe(0);
+    expect(writes.peak).toBeLessThanOrEqual(256);
+  });
+
+  it('does not list all leases when a service appears', async () => {
+    const stage = new RegistryStage();
+    const platform = await platformOn(stage);
+    await stage.ensemble.pass(1000);
+    const children = jest.spyOn(platform.client, 'children');
+    await grant(stage, platform, 3);
+    await stage.ensemble.pass(1000);
+    expect(children.mock.calls.filter(([path]) => path === LEASES)).toEqual([]);
+  });
+
+  it('deregisters an instance in one write', async () => {
+    const stage = new RegistryStage();
+    const platform = await platformOn(stage);
+    const leaseIds = await grant(stage, platform, 11);
+    await stage.result(platform.leases.revoke(leaseIds[0]!));
+    const lastZxid = async (): Promise<number> => (await stage.result(platform.client.get(LEASES))).stat.pzxid;
+    const before = await lastZxid();
+    await stage.result(platform.leases.revoke(leaseIds[10]!));
+    expect(await lastZxid()).toBe(before + 1);
+  });
+});
+
+describe('the grace before expiry', () => {
+  it('is given once to a lease, however often it begins again', () => {
+    const grace = new ExpiryGrace();
+    grace.begin(0, 1_000_000);
+    grace.begin(50_000, 1_000_000);
+    expect([grace.covers(5000, 64_000), grace.covers(5000, 65_000)]).toEqual([true, false]);
+  });
+});
