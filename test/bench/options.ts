@@ -141,7 +141,9 @@ function rowsOf(only: string | undefined, members: 1 | 3): string[] {
   if (only === undefined) return [...(members === 3 ? ENSEMBLE_ROW_NAMES : ROW_NAMES)];
   // Database failover takes an hour, the fleet a quarter, and Consul has to be compiled, so these run only when they are named.
   const known =
-    members === 3 ? ENSEMBLE_ROW_NAMES : [...ROW_NAMES, ...PEERS_ROW_NAMES, RUN_ROW_NAME, FAILOVER_ROW_NAME, FLEET_ROW_NAME];
+    members === 3
+      ? ENSEMBLE_ROW_NAMES
+      : [...ROW_NAMES, ...PEERS_ROW_NAMES, RUN_ROW_NAME, FAILOVER_ROW_NAME, FLEET_ROW_NAME];
   const groups: typeof ROW_GROUPS = members === 3 ? {} : { ...ROW_GROUPS, [PEERS_GROUP_NAME]: PEERS_ROW_NAMES };
   const wanted = only.split(',').flatMap((name) => groups[name] ?? name);
   for (const name of wanted) {

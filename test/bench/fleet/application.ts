@@ -37,7 +37,9 @@ export class Subscriber {
   ) {
     const { path } = application;
     this.stream = new EventStream(network.route(), `${path}/watch?instance=${id}&acknowledge=true`, () => {
-      const request = requestOf('POST', `${path}/subscribers/${id}/acknowledgement`, { revision: this.stream.revision });
+      const request = requestOf('POST', `${path}/subscribers/${id}/acknowledgement`, {
+        revision: this.stream.revision,
+      });
       this.#unacknowledged += 1;
       // 404: its stream has broken, and the next one brings the release again.
       void send(request, 404).then(() => (this.#unacknowledged -= 1));

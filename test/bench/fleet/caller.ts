@@ -88,6 +88,7 @@ export class Caller {
     const head = headOf(this.#received);
     if (head === undefined || this.#received.length < head.end + head.bodyLength) return;
     if (/\r\nconnection: close/i.test(this.#received)) this.close();
+    if (/\r\nx-corral-rebalance:/i.test(this.#received)) this.#route.moveOn();
     this.#settle({ ...head, body: this.#received.slice(head.end) });
   }
 }

@@ -73,7 +73,7 @@ async function measure({ cluster, network, options }: Fleet, subject: Subject): 
   await delay(windowMs);
   const quietUs = cpuUsOf(cluster.servers);
   const latenciesMs: number[] = [];
-  for (const endMs = performance.now() + windowMs; performance.now() < endMs; ) latenciesMs.push(await changeOnce());
+  for (const endMs = performance.now() + windowMs; performance.now() < endMs;) latenciesMs.push(await changeOnce());
   const changesUs = cpuUsOf(cluster.servers) - quietUs - (quietUs - startUs);
   for (const stream of streams) stream.close();
   return { latencyMs: median(latenciesMs), cpuMs: changesUs / 1000 / latenciesMs.length };

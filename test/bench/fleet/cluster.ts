@@ -95,7 +95,13 @@ export class Cluster {
     this.platforms = ports.slice(9).map((port, index) => {
       const commandLine = [...corral, 'platform', '--connect', this.connect];
       const environment = platformSettings(port, sessionTimeoutMs);
-      return new Server(`platform ${index + 1}`, port, join(directory, `platform${index + 1}`), commandLine, environment);
+      return new Server(
+        `platform ${index + 1}`,
+        port,
+        join(directory, `platform${index + 1}`),
+        commandLine,
+        environment,
+      );
     });
   }
 

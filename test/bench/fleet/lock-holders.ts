@@ -58,7 +58,7 @@ export class LockHolders {
     const { leaseId } = JSON.parse(body) as { leaseId: string };
     const renewal = requestOf('PUT', `/v1/locks/${name}/leases/${leaseId}/heartbeat`);
     const keep = async (): Promise<void> => {
-      for (let startMs = performance.now(); (await caller.send(renewal, 404)).status !== 404; ) {
+      for (let startMs = performance.now(); (await caller.send(renewal, 404)).status !== 404;) {
         this.#renewedAtMs.set(name, startMs);
         await delay(ttlMs / 3, undefined, { ref: false });
         startMs = performance.now();

@@ -17,6 +17,7 @@ const SIZES = [10_000, 100_000];
 const TIMES = { ttlMs: 15_000, sessionTimeoutMs: 10_000 };
 const IDLE_SECONDS = 10;
 const STEADY_SECONDS = 20;
+const SIGNIFICANT = 0.5;
 const NONE: Goal = { kind: 'value-at-most', bound: 0 };
 const LINEAR: Goal = { kind: 'value-at-most', bound: 12 };
 /** A cost that does not depend on the fleet, with room for noise. */
@@ -51,7 +52,8 @@ export async function measureFleet(options: BenchOptions, progress: (line: strin
   }
   const [small = [], large = []] = runs;
   for (const [index, { title, value, growthGoal: goal }] of large.entries()) {
-    const corral = value / small[index]!.value;
+    // Members use no more CPU for a quiet fleet than when idle, and a ratio of two such differences is noise.
+    const corral = small[index]!.value < SIGNIFICANT ? undefined : value / small[index]!.value;
     if (goal) figures.push({ title: `ten times the fleet: ${title}`, unit: 'times', corral, apache: undefined, goal });
   }
   return figures;
@@ -87,7 +89,10 @@ async function measureSteadyState(fleet: Fleet, progress: (line: string) => void
   await delay(TIMES.ttlMs);
   const steady = await measureUsage(cluster, STEADY_SECONDS);
   for (const role of ROLES) {
-    for (const [key, what, unit] of [['cpuPercent', 'CPU', '% of a core'], ['memoryMb', 'memory', 'MB']] as const) {
+    for (const [key, what, unit] of [
+      ['cpuPercent', 'CPU', '% of a core'],
+      ['memoryMb', 'memory', 'MB'],
+    ] as const) {
       const value = steady[role][key];
       report({ title: `${role}, ${what}`, value, unit, growthGoal: LINEAR });
       report({ title: `${role}, ${what} above idle`, value: value - idle[role][key], unit, growthGoal: LINEAR });
@@ -99,7 +104,10 @@ async function measureSteadyState(fleet: Fleet, progress: (line: string) => void
 }
 
 async function measureChanges(fleet: Fleet, report: Report): Promise<void> {
-  for (const [what, measure] of [['an instance', measureInstanceChange], ['a release', measureRelease]] as const) {
+  for (const [what, measure] of [
+    ['an instance', measureInstanceChange],
+    ['a release', measureRelease],
+  ] as const) {
     const { cpuMs, latencyMs } = await measure(fleet);
     const title = `${what} to ${CHANGE_SUBSCRIBERS} subscribers`;
     report({ title: `${title}, CPU`, value: cpuMs, unit: 'ms', growthGoal: CONSTANT });
@@ -114,7 +122,8 @@ async function measureStorms(fleet: Fleet, report: Report): Promise<void> {
   for (const storm of [KILL_LEADER, REDEPLOY, KILL_PLATFORM, RESTART_ALL]) {
     const { name } = storm;
     const result = await runStorm(fleet, storm, TIMES.ttlMs + (storm === KILL_PLATFORM ? TIMES.sessionTimeoutMs : 0));
-    report({ title: `${name}, converged after`, value: result.convergedMs / 1000, unit: 's' });
+    report({ title: `${name}, consumers current after`, value: result.consumersMs / 1000, unit: 's' });
+    report({ title: `${name}, all leases renewed after`, value: result.convergedMs / 1000, unit: 's' });
     report({ title: `${name}, live instances lost by watchers`, value: result.disappeared, unit: '', goal: NONE });
     report({ title: `${name}, live leases expired`, value: result.expired, unit: '', goal: NONE });
     report({ title: `${name}, locks lost`, value: result.lostLocks, unit: '', goal: NONE });

@@ -12,7 +12,9 @@ export interface Storm {
 }
 
 export interface StormResult {
-  /** From the start of the storm until the fleet has converged. */
+  /** From the start of the storm until all watchers and subscribers are connected and current. */
+  readonly consumersMs: number;
+  /** Until every lease has also been renewed, which takes at least one heartbeat interval. */
   readonly convergedMs: number;
   readonly disappeared: number;
   readonly expired: number;
@@ -54,7 +56,9 @@ export const REDEPLOY: Storm = {
   async strike(fleet) {
     const redeployed = new Set(fleet.services.filter((_, index) => index % 5 === 0));
     const old = fleet.hosts
-      .flatMap((host) => [...host.instances].map(([id, service]) => ({ host, id, service, order: fleet.options.random() })))
+      .flatMap((host) =>
+        [...host.instances].map(([id, service]) => ({ host, id, service, order: fleet.options.random() })),
+      )
       .filter(({ service }) => redeployed.has(service))
       .sort((a, b) => a.order - b.order);
     const startMs = performance.now();
@@ -78,6 +82,8 @@ export async function runStorm(fleet: Fleet, storm: Storm, observeMs: number): P
   const published = everyHundredth(fleet.applications).map((each) => each.publish(fleet.caller, each.release));
   const replaced = everyHundredth(fleet.hosts).map((host) => fleet.replace(host, [...host.instances.keys()][0]!));
   await Promise.all([...published, ...replaced]);
+  await fleet.converged(0);
+  const consumersMs = performance.now() - startMs;
   await fleet.converged(sinceMs);
   const convergedMs = performance.now() - startMs;
   await delay(observeMs);
@@ -85,6 +91,7 @@ export async function runStorm(fleet: Fleet, storm: Storm, observeMs: number): P
   await fleet.converged(performance.now());
   const after = countsOf(fleet);
   return {
+    consumersMs,
     convergedMs,
     disappeared: after.disappeared - before.disappeared,
     expired: after.expired - before.expired,
@@ -97,7 +104,7 @@ function everyHundredth<T>(items: readonly T[]): T[] {
   return items.filter((_, index) => index % 100 === 0);
 }
 
-function countsOf({ faults, network: { refusals } }: Fleet): Omit<StormResult, 'convergedMs'> {
+function countsOf({ faults, network: { refusals } }: Fleet): Omit<StormResult, 'consumersMs' | 'convergedMs'> {
   const { disappeared, expired, lostLocks } = faults;
   return { disappeared: disappeared.length, expired: expired.length, lostLocks: lostLocks.length, refusals };
 }
