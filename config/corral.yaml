@@ -35,7 +35,8 @@ clients:
   connectionsMax: 0
   # Maximum request size, which also limits znode data. [jute.maxbuffer]
   frameBytesMax: 1048575
-  # Outstanding requests per connection before reading pauses. [globalOutstandingLimit]
+  # Outstanding requests per connection before reading pauses. While a member has four times as many in all,
+  # each connection may have only 16 writes. [globalOutstandingLimit]
   outstandingRequestsMax: 1000
   # Rate limits per user or anonymous session; 0 for no limit. Excess requests get ThrottledOp. [corral.requestsPerSecondMax, corral.bytesPerSecondMax]
   requestsPerSecondMax: 0

@@ -62,6 +62,27 @@ describe('a connection with unanswered requests', () => {
     expect([busy.paused, calm.paused]).toEqual([true, false]);
   });
 
+  it('gets a small share while the member is flooded, and all its answers in order', () => {
+    const stage = new StandaloneStage(new MemoryTransactionLog(), new MemoryTreeStore(), {
+      outstandingRequestsMax: 50,
+    });
+    const flooders = Array.from({ length: 6 }, () => stage.newSession());
+    const calm = stage.newSession();
+    for (const client of flooders) client.turn(...creates(client, 50), client.frame('exists', readOf('/missing')));
+    calm.ask('create', createOf('/calm'));
+    stage.endTurn();
+    stage.completeSync();
+    expect(calm.heard()).toHaveLength(1);
+    const first = flooders.map((client) => client.heard());
+    expect(first.map(({ length }) => length)).toEqual([51, 51, 51, 51, 16, 16]);
+    stage.settle();
+    for (const [at, client] of flooders.entries()) {
+      const xids = [...first[at]!, ...client.heard()].map((answer) => Number.parseInt(answer));
+      expect(xids).toEqual(Array.from({ length: 51 }, (_, index) => xids[0]! + index));
+      expect(client.paused).toBe(false);
+    }
+  });
+
   it('is read from again when all of them came with the handshake', () => {
     const stage = newStage();
     const client = stage.connect();

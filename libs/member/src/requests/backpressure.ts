@@ -1,10 +1,20 @@
 import type { Connection, Frame } from '../connections/connection.js';
 import type { RequestContext } from './request-context.js';
 
+/**
+ * With this many times a connection's limit of requests pending, the member is flooded, and each connection gets only a small window of writes. Otherwise a few hundred
+ * connections could queue seconds of work ahead of other sessions' pings, and ahead of the members' own.
+ */
+const FLOODED_FACTOR = 4;
+const FLOODED_WINDOW = 16;
+const NONE: readonly Connection[] = [];
+
 /** Pauses connections, so that what waits for an answer is bounded. */
 export class Backpressure {
   readonly #context: Pick<RequestContext, 'options' | 'pendingRequests' | 'statistics'>;
   readonly #paused = new Set<Connection>();
+  /** Each has writes in flight, so another batch will end and release it. */
+  readonly #overWindow = new Set<Connection>();
 
   constructor(context: RequestContext) {
     this.#context = context;
@@ -36,7 +46,28 @@ export class Backpressure {
     for (const connection of this.#paused) this.unthrottle(connection);
   }
 
-  /** Keeps a frame for the next leader. The rest waits in the socket. */
+  isOverWindow({ writesInFlight }: Connection): boolean {
+    if (writesInFlight < FLOODED_WINDOW) return false;
+    const { options, pendingRequests } = this.#context;
+    return pendingRequests.size >= FLOODED_FACTOR * options.outstandingRequestsMax;
+  }
+
+  /** Keeps a write until the connection's window has room. */
+  holdForWindow(connection: Connection, frame: Frame): void {
+    this.hold(connection, frame);
+    this.#paused.add(connection);
+    this.#overWindow.add(connection);
+  }
+
+  /** The connections whose held frames can be handled now. */
+  takeReleased(): readonly Connection[] {
+    if (this.#overWindow.size === 0) return NONE;
+    const released = [...this.#overWindow].filter(({ writesInFlight }) => writesInFlight <= FLOODED_WINDOW / 2);
+    for (const connection of released) this.#overWindow.delete(connection);
+    return released;
+  }
+
+  /** Keeps a frame for the next leader, or behind one that is kept. The rest waits in the socket. */
   hold(connection: Connection, frame: Frame): void {
     connection.heldFrames.push(frame);
     connection.paused = true;
@@ -50,6 +81,7 @@ export class Backpressure {
 
   /** The connection is closed. */
   forget(connection: Connection): void {
+    this.#overWindow.delete(connection);
     this.#paused.delete(connection);
   }
 }

@@ -90,6 +90,10 @@ export class ClientRequests {
       this.#backpressure.hold(connection, { buffer, start, end });
       return;
     }
+    if (this.#backpressure.isOverWindow(connection) && isWrite(type)) {
+      this.#backpressure.holdForWindow(connection, { buffer, start, end });
+      return;
+    }
     const fault = this.#admission === undefined ? ErrorCode.ok : this.#admission.check(connection, type);
     if (fault !== ErrorCode.ok) {
       this.#turnAway(connection, xid, fault);
@@ -159,9 +163,18 @@ export class ClientRequests {
 
   /** All requests of a committed batch are answered. */
   endBatch(): void {
+    for (const connection of this.#backpressure.takeReleased()) this.#release(connection);
     this.#turn.end();
     this.#backpressure.unthrottleAll();
     this.#context.ports.flushConnections();
+  }
+
+  /** Handles the frames that waited for the window. The client's pings are behind them, so this counts as a sign of life. */
+  #release(connection: Connection): void {
+    this.#turn.begin();
+    if (connection.session !== undefined) this.#context.sessions.touch(connection.session, this.#turn.nowMs);
+    this.#dispatchHeld(connection, connection.heldFrames.splice(0));
+    if (!connection.closed) this.#continue(connection);
   }
 
   /** The connection is closed. */
