@@ -74,6 +74,7 @@ platform:
   limits:
     bodyBytesMax: 10485760
     # Per caller: a token, or an address while authentication is off. 0: no limit.
+    # Heartbeats have a separate limit of the same size as reads.
     readsPerSecondMax: 20000
     writesPerSecondMax: 2000
     # Concurrent watches, streams and long polls.
@@ -81,6 +82,16 @@ platform:
     # The same, per caller.
     streamsPerCallerMax: 5000
     connectionsMax: 20000
+    # Reads that may wait while the platform is busy, and as many writes. Further ones get status 429. Heartbeats never wait.
+    queuedMax: 10000
+    # How long a request may wait.
+    queuedMsMax: 5000
+
+  # After another platform has started, ask the connections above this platform's share to reconnect.
+  rebalance:
+    enabled: true
+    # Platforms share connections only within a group, such as a region.
+    group: default
 
   registry:
     # Curator's and Spring Cloud's default.

@@ -4,7 +4,8 @@ import { connect, type Socket } from 'node:net';
 /** A status of 0 means that the connection broke. */
 export interface Outcome {
   readonly status: number;
-  readonly hasRetryAfter: boolean;
+  /** 0 without the header. */
+  readonly retryAfterMs: number;
   readonly latencyMs: number;
 }
 
@@ -12,7 +13,8 @@ type Done = (outcome: Outcome) => void;
 
 const READ_BUFFER = Buffer.alloc(65_536);
 
-class Connection {
+/** One request at a time. */
+export class Connection {
   readonly socket: Socket;
   #done: Done | undefined;
   #sentAtMs = 0;
@@ -47,8 +49,8 @@ class Connection {
   #end(status: number): void {
     const done = this.#done;
     this.#done = undefined;
-    const hasRetryAfter = status >= 429 && /retry-after: \d/i.test(this.#head);
-    done?.({ status, hasRetryAfter, latencyMs: performance.now() - this.#sentAtMs });
+    const retryAfterMs = status < 429 ? 0 : 1000 * Number(/retry-after: (\d+)/i.exec(this.#head)?.[1] ?? 0);
+    done?.({ status, retryAfterMs, latencyMs: performance.now() - this.#sentAtMs });
   }
 }
 
@@ -73,16 +75,6 @@ export class Callers {
       done(outcome);
     });
     return connection !== undefined;
-  }
-
-  /** Opens connections ahead of a measurement, slowly enough for the server's backlog. */
-  async prepare(count: number, request: string): Promise<void> {
-    const idle = this.#idle.splice(0);
-    while (this.#all.size < count) {
-      await Promise.all(Array.from({ length: 200 }, () => new Promise((resolve) => this.send(request, resolve))));
-      idle.push(...this.#idle.splice(0));
-    }
-    this.#idle.push(...idle);
   }
 
   close(): void {

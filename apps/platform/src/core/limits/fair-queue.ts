@@ -41,6 +41,12 @@ export class FairQueue<Item> {
     return items.shift();
   }
 
+  /** Whether any caller's oldest item matches. */
+  someOldest(matches: (item: Item) => boolean): boolean {
+    for (const items of this.#byCaller.values()) if (matches(items.first!)) return true;
+    return false;
+  }
+
   /** Removes each caller's oldest items for as long as they match. */
   takeWhile(matches: (item: Item) => boolean): Item[] {
     const taken: Item[] = [];

@@ -8,8 +8,8 @@ import { WriteWindow } from './write-window.js';
 const STARTS_PER_TURN = 16;
 /** Node accepts one connection per turn, and a new connection may carry a renewal. While they come, one in this many turns starts a request. */
 const ACCEPTS_PER_START = 4;
-/** A lane is shedding for this long after it has rejected a request, and then no request waits longer than this. */
-const SHEDDING_MS = 1_000;
+/** Once a request has waited this long, its lane is congested until it is empty. */
+const CONGESTED_MS = 1_000;
 const SWEEP_MS = 100;
 
 type Lane = Exclude<RateClass, 'renewals'>;
@@ -39,8 +39,9 @@ interface Waiting {
 
 /**
  * Keeps an overloaded platform responsive. Renewals never wait. Other requests start a few at a time, callers in turn, and are rejected
- * before they have done anything once too many wait or one waits too long. While it sheds, the newest go first, since their callers are
- * the least likely to have given up.
+ * before they have done anything once too many wait or one waits too long. Under congestion the newest go first, since their callers
+ * are the least likely to have given up. The others are not rejected sooner: a rejection costs half as much as a read, and a caller that
+ * waits sends nothing.
  */
 export class RequestQueue {
   readonly #limits: QueueLimits;
@@ -125,27 +126,30 @@ export class RequestQueue {
   #startWaiting(name: Lane): void {
     const lane = this.#lanes[name];
     while (lane.waiting.size > 0 && this.#hasRoom(name)) {
-      const { request } = lane.waiting.take(isShedding(lane) ? 'newest' : 'oldest')!;
+      const { request } = lane.waiting.take(lane.isCongested ? 'newest' : 'oldest')!;
       lane.bytes -= request.bytes;
       this.#count(name, request.requester);
       if (!request.start()) this.finished(request.requester);
     }
+    if (lane.waiting.size === 0) lane.isCongested = false;
   }
 
   readonly #rejectLate = (): void => {
-    const { queuedMsMax } = this.#limits;
+    const nowMs = performance.now();
+    const lateMs = nowMs - this.#limits.queuedMsMax;
     for (const lane of Object.values(this.#lanes)) {
-      const lateMs = performance.now() - (isShedding(lane) ? Math.min(SHEDDING_MS, queuedMsMax) : queuedMsMax);
+      lane.isCongested ||= lane.waiting.someOldest(({ sinceMs }) => nowMs - sinceMs >= CONGESTED_MS);
       for (const late of lane.waiting.takeWhile(({ sinceMs }) => sinceMs <= lateMs)) this.#reject(lane, late);
     }
     // The window also opens by time.
-    if (this.size > 0) return this.#scheduleTurn();
+    this.#scheduleTurn();
+    if (this.size > 0) return;
     clearInterval(this.#sweep);
     this.#sweep = undefined;
   };
 
   #reject(lane: LaneState, { request }: Waiting): void {
-    lane.shedsUntilMs = performance.now() + SHEDDING_MS;
+    lane.isCongested = true;
     lane.bytes -= request.bytes;
     request.reject(this.#rejection());
   }
@@ -157,13 +161,9 @@ interface LaneState {
   bytes: number;
   /** In this turn of the event loop. */
   startsLeft: number;
-  shedsUntilMs: number;
+  isCongested: boolean;
 }
 
 function emptyLane(): LaneState {
-  return { waiting: new FairQueue(), bytes: 0, startsLeft: STARTS_PER_TURN, shedsUntilMs: -Infinity };
-}
-
-function isShedding({ shedsUntilMs }: LaneState): boolean {
-  return performance.now() < shedsUntilMs;
+  return { waiting: new FairQueue(), bytes: 0, startsLeft: STARTS_PER_TURN, isCongested: false };
 }
