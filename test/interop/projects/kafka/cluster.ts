@@ -11,6 +11,9 @@ export const BROKER_IDS = [1, 2];
 /** Kafka creates this znode and keeps its own below it. */
 export const CHROOT = '/kafka';
 
+/** On a busy machine, three JVMs that start together can take more than a minute. */
+const START_TIMEOUT_MS = 360_000;
+
 export interface KafkaCluster {
   readonly brokers: ReadonlyMap<number, ProjectProcess>;
   readonly addresses: readonly string[];
@@ -49,6 +52,6 @@ export async function startKafka(stage: Stage): Promise<KafkaCluster> {
     brokers.set(id, stage.own(startJava('kafka.Kafka', [settings])));
   }
   const driver = stage.own(startJava('projects.KafkaDriver', [addresses.join(',')]));
-  await stage.expectAnswer(driver, 'brokers', BROKER_IDS);
+  await stage.expectAnswer(driver, 'brokers', BROKER_IDS, START_TIMEOUT_MS);
   return { brokers, addresses, driver };
 }

@@ -81,8 +81,8 @@ export class Stage {
   }
 
   /** Repeats the step until it no longer throws. At the time limit, its error includes the programs' logs. */
-  async eventually<T>(step: () => Promise<T>): Promise<T> {
-    const deadlineMs = performance.now() + WAIT_MS_MAX;
+  async eventually<T>(step: () => Promise<T>, timeoutMs = WAIT_MS_MAX): Promise<T> {
+    const deadlineMs = performance.now() + timeoutMs;
     for (;;) {
       try {
         return await step();
@@ -96,8 +96,8 @@ export class Stage {
   }
 
   /** Repeats a command until its result is the expected one. */
-  async expectAnswer(program: ProjectProcess, command: string, expected: unknown): Promise<void> {
-    await this.eventually(async () => expect(await program.ask(command)).toEqual(expected));
+  async expectAnswer(program: ProjectProcess, command: string, expected: unknown, timeoutMs?: number): Promise<void> {
+    await this.eventually(async () => expect(await program.ask(command)).toEqual(expected), timeoutMs);
   }
 
   async close(): Promise<void> {
