@@ -15,6 +15,7 @@ import {
 } from '@corral/wire';
 import { plainAddress } from './peer-endpoint.js';
 import type { PeerLimits } from './peer-limits.js';
+import { Silence } from './silence.js';
 
 /** The longest hello of ZooKeeper is shorter. */
 const HELLO_BYTES_MAX = 4096;
@@ -35,6 +36,7 @@ export class ElectionLink {
   /** Whether this side closed the connection. */
   wasClosedHere = false;
   readonly remoteHost: string;
+  readonly silence = new Silence();
   readonly #socket: Socket;
   readonly #handler: ElectionLinkHandler;
   readonly #splitter: FrameSplitter;
@@ -98,6 +100,7 @@ export class ElectionLink {
       if (!this.isOpen) return;
       const notification = readNotification(this.#reader.reset(buffer, start, end));
       this.wasHeard = true;
+      this.silence.heard();
       this.#handler.onNotification(this, notification);
     });
   }

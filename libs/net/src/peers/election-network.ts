@@ -113,6 +113,10 @@ export class ElectionNetwork {
   send(to: ServerId, notification: Notification): void {
     const peer = this.#peers.get(to);
     if (peer === undefined) return;
+    if (peer.link?.isOpen === true && notification.state === 'looking' && peer.link.silence.asked(performance.now())) {
+      this.#report(peer, new Error('it does not answer on the open connection'));
+      peer.link.destroy();
+    }
     if (peer.link?.isOpen === true) {
       peer.link.send(notification);
       return;
