@@ -1,5 +1,5 @@
 import { type Acl, OpCode, type PathRequest, type Stat } from '@corral/model';
-import { NO_SESSION, type SessionId, type Zxid } from '@corral/primitives';
+import { NO_SESSION, type SessionId, silentLogger, type Zxid } from '@corral/primitives';
 import type { ClientInfo } from '@corral/wire';
 import {
   type CallOptions,
@@ -31,6 +31,7 @@ import type { AuthInfo } from './session/credentials.js';
 import { addAuth } from './session/add-auth.js';
 import { SessionDriver } from './session/session-driver.js';
 import { SessionLifetime } from './session/session-lifetime.js';
+import { StaleReads } from './session/stale-reads.js';
 import { untilConnected } from './session/until-connected.js';
 import { watchEvents, type WatchEventsOptions } from './streams/watch-events.js';
 import { watchChildren, watchData } from './streams/watch-value.js';
@@ -47,6 +48,7 @@ const CONNECT_TIMEOUT_MS = 15_000;
 export class Client {
   readonly #driver: SessionDriver;
   readonly #context: Context;
+  readonly #staleReads: StaleReads<Client> | undefined;
   /** How long the session lives at least. */
   readonly lifetime: SessionLifetime;
 
@@ -55,6 +57,9 @@ export class Client {
     this.#driver = new SessionDriver(resolveOptions(target));
     this.#context = registerContext(this, new Context(this.#driver));
     this.lifetime = new SessionLifetime(this.#driver);
+    if (typeof target === 'string' || target.staleReads !== true) return;
+    const reader = { ...target, staleReads: false, readOnly: true, logger: silentLogger };
+    this.#staleReads = new StaleReads(this.#driver, () => new Client(reader).start());
   }
 
   /**
@@ -212,6 +217,18 @@ export class Client {
   /** Afterwards, reads see everything that was acknowledged to any client before the call. */
   async sync(path = '/', call?: CallOptions): Promise<void> {
     return this.#ask(operations.sync, path, call);
+  }
+
+  /**
+   * Waits until this client is disconnected and a member without a quorum answers, and calls `read` with a client of that member, which has the
+   * credentials of the option `auth`. The result may be stale. Resolves with `undefined` when the signal aborts or the client closes first, and
+   * at once without the option `staleReads`.
+   */
+  async readStale<T>(
+    read: (reader: Client, signal: AbortSignal) => Promise<T>,
+    { signal }: { readonly signal: AbortSignal },
+  ): Promise<T | undefined> {
+    return this.#staleReads?.read(read, signal);
   }
 
   /** The identities of this connection. Since ZooKeeper 3.7. @throws UnimplementedError */

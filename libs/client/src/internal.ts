@@ -18,6 +18,7 @@ export { endSession, readSessions, readWatchers } from './operations/session-adm
 export { readFamilies, readHotPaths } from './operations/read-usage.js';
 export { openSnapshot, readTransactions, type SnapshotStream } from './operations/backup.js';
 export { transferLeadership } from './operations/transfer-leadership.js';
+export { isCurrent } from './session/connection-state.js';
 export { parseCredentials } from './session/parse-credentials.js';
 export { type Deadline, withDeadline } from './deadline.js';
 export { type LinkedSignal, linkSignals, onAbort, pause, unlessAborted } from './on-abort.js';

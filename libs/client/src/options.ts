@@ -38,6 +38,11 @@ export interface ClientOptions {
    */
   readonly readOnly?: boolean;
   /**
+   * Whether registries and configuration subscriptions that start during an outage may read their first state from a member without a quorum.
+   * They report it as stale. Unlike with `readOnly`, the client itself stays disconnected, and its requests wait. Default: false.
+   */
+  readonly staleReads?: boolean;
+  /**
    * Credentials that are sent first on every connection: a list, or the text of a file or an environment variable with a line such as
    * `digest:user:password` for each.
    */
@@ -81,6 +86,7 @@ export const CLIENT_OPTIONS: OptionNames<ClientOptions> = {
   sessionTimeoutMs: true,
   connectTimeoutMs: true,
   readOnly: true,
+  staleReads: true,
   auth: true,
   defaultAcl: true,
   tls: true,

@@ -15,6 +15,11 @@ export function isConnected(state: ConnectionState): boolean {
   return state === 'connected' || state === 'reconnected' || state === 'read-only';
 }
 
+/** Whether the client hears of changes in this state: a read-only server answers, but its data may be old. */
+export function isCurrent(state: ConnectionState): boolean {
+  return state === 'connected' || state === 'reconnected';
+}
+
 /** Unread changes beyond this limit are dropped, the oldest first. */
 const UNREAD_STATES_MAX = 64;
 

@@ -71,9 +71,9 @@ export class TreeCache {
     return this.#state;
   }
 
-  /** Whether what is kept may be older than what the server has. */
+  /** Whether what is kept may be older than what the ensemble has. */
   get isStale(): boolean {
-    return this.#state !== 'current';
+    return this.#state !== 'current' || this.#client.state === 'read-only';
   }
 
   /** The newest transaction that any of the znodes read so far has shown. */
