@@ -1,9 +1,43 @@
-import { ops } from '@corral/client';
+import { type MultiOperation, ops } from '@corral/client';
 import { type EncodedContent, splitContent } from '../layout/content.js';
 import type { ScopePaths } from '../layout/paths.js';
 import { type ConfigClient, withSignal } from './client-port.js';
 import { childrenOf, createIfAbsent } from './ensure-znodes.js';
 import { partPath } from './scope-reader.js';
+
+/** What a create adds to a request besides its path and data: the header and a usual ACL. */
+const CREATE_BYTES = 512;
+
+/**
+ * Returns the operations by which a release's multi makes sure of its contents. New ones are created in that multi as far as they fit into
+ * `roomBytes`, which saves a round trip to a quorum for each. The others are written now, and the multi checks that they are still there.
+ */
+export async function prepareContents(
+  client: ConfigClient,
+  paths: ScopePaths,
+  contents: readonly EncodedContent[],
+  roomBytes: number,
+  signal?: AbortSignal,
+): Promise<MultiOperation[]> {
+  const byPath = [...new Map(contents.map((content) => [`${paths.contents}/${content.ref.hash}`, content]))];
+  const stats = await Promise.all(byPath.map(([path]) => client.exists(path, withSignal(signal))));
+  const operations: MultiOperation[] = [];
+  let bytesLeft = roomBytes;
+  for (const [index, [path, content]] of byPath.entries()) {
+    const { bytes, ref } = content;
+    const stat = stats[index];
+    const sizeBytes = bytes.length + path.length + CREATE_BYTES;
+    if (ref.parts === 1 && stat === undefined && sizeBytes <= bytesLeft) {
+      bytesLeft -= sizeBytes;
+      operations.push(ops.create(path, bytes));
+      continue;
+    }
+    const isIntact = ref.parts === 1 && stat?.version === 0 && stat.dataLength === bytes.length;
+    if (!isIntact) await writeContents(client, paths, [content], signal);
+    operations.push(ops.check(path, 0));
+  }
+  return operations;
+}
 
 /**
  * Writes contents that are not there yet, and replaces damaged ones. They are named by their hash and never changed, so writing one twice,

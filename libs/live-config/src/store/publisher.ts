@@ -99,6 +99,7 @@ export class Publisher {
       },
       alsoWrite: approval?.writes,
       isRehearsal,
+      isSynced: !isEmergency,
       signal,
     };
     if (policy.requireApproval && approval === undefined && !isRehearsal) return this.#propose(commit, options);

@@ -3,7 +3,7 @@ import type { Clock } from '../clock.js';
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, parentPath } from '@corral/model';
 import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../ensemble/client-port.js';
-import { writeContents } from '../ensemble/content-writer.js';
+import { prepareContents } from '../ensemble/content-writer.js';
 import { childrenOf, ensureScope, ensureZnode } from '../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../ensemble/current-release-recovery.js';
 import type { ScopeReader, CurrentZnode } from '../ensemble/scope-reader.js';
@@ -54,12 +54,14 @@ export interface Commit {
   readonly validate: (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[]>;
   /** Everything but the writing: for a look at what would come of it. */
   readonly isRehearsal?: boolean;
+  /** The member has caught up since the call began, as when the policy was read. Each sync is a round trip to a quorum. */
+  readonly isSynced?: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
 /**
- * Makes releases. The order of writes is what keeps them whole: first contents, which nothing refers to yet, then, in one multi, the
- * record and the current release. A publisher that dies in between leaves the old release, and some contents for the collector.
+ * Makes releases. The order of writes is what keeps them whole: first large contents, which nothing refers to yet, then, in one multi,
+ * small contents, the record and the current release. A publisher that dies in between leaves the old release, and some contents for the collector.
  */
 export class ReleaseWriter {
   readonly #client: ConfigClient;
@@ -84,7 +86,7 @@ export class ReleaseWriter {
     let firstBase: ReleaseRecord | undefined;
     for (let attempt = 0; ; attempt += 1) {
       // The member at hand may lag behind, and would show another release than the one that stands.
-      await this.#reader.sync(scope, signal);
+      if (attempt > 0 || commit.isSynced !== true) await this.#reader.sync(scope, signal);
       const from = await this.#reader.current(scope, signal);
       const { current } = from;
       // After the current release was read: a write that goes through in between would be taken for another publisher's.
@@ -184,15 +186,16 @@ export class ReleaseWriter {
       await nextCurrentRelease(commit, from.current, record, draft, encoded),
       from.version,
     );
-    checkSize(writes, encoded);
+    const sizeBytes = checkedSize(writes, encoded);
     await ensureScope(this.#client, paths, signal);
     for (const { path, version } of preconditions) {
       if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
     }
-    if (!(await this.#areWritten(paths, draft, signal))) return false;
+    const contents = await this.#prepare(paths, draft, limits.znodeBytesMax - sizeBytes, signal);
+    if (contents === undefined) return false;
     const operations = [
       // Contents that the collector took meanwhile, and releases that went over the retention, must not be built on.
-      ...draft.contents.map(({ ref }) => ops.check(`${paths.contents}/${ref.hash}`, 0)),
+      ...contents,
       ...(draft.sources ?? []).map((release) => ops.check(releasePath(paths, release), 0)),
       ...preconditions.map(operationOf),
       // A release of the defaults that did not know of this application is checked anew.
@@ -213,13 +216,17 @@ export class ReleaseWriter {
     }
   }
 
-  /** Returns false when the collector or another publisher changed a content meanwhile. */
-  async #areWritten(paths: ScopePaths, { contents }: Draft, signal: AbortSignal | undefined): Promise<boolean> {
+  /** Returns nothing when the collector or another publisher changed a content meanwhile. */
+  async #prepare(
+    paths: ScopePaths,
+    { contents }: Draft,
+    roomBytes: number,
+    signal: AbortSignal | undefined,
+  ): Promise<MultiOperation[] | undefined> {
     try {
-      await writeContents(this.#client, paths, contents, signal);
-      return true;
+      return await prepareContents(this.#client, paths, contents, roomBytes, signal);
     } catch (error) {
-      if (isRace(error)) return false;
+      if (isRace(error)) return undefined;
       throw error;
     }
   }
@@ -230,11 +237,12 @@ function isFirstOfApplication({ application }: Scope, { lastRelease }: CurrentRe
 }
 
 /** The current release is written together with the record. What it holds beside bounded contents is the stages of a gradual release. */
-function checkSize(writes: readonly MultiOperation[], { bytes }: EncodedContent): void {
+function checkedSize(writes: readonly MultiOperation[], { bytes }: EncodedContent): number {
   const sizesBytes = writes.map((write) => ('data' in write ? (write.data?.length ?? 0) : 0));
   const sizeBytes = sizesBytes.reduce((sum, size) => sum + size, bytes.length);
   if (sizeBytes > limits.znodeBytesMax)
     throw new TooLargeError('size of rollout in bytes', sizeBytes, limits.znodeBytesMax);
+  return sizeBytes;
 }
 
 const RACES = [ErrorCode.badVersion, ErrorCode.nodeExists, ErrorCode.noNode, ErrorCode.notEmpty];
