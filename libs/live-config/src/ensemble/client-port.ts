@@ -18,7 +18,8 @@ export type ConfigClient = Pick<
   | 'multi'
   | 'multiRead'
   | 'watchData'
->;
+> &
+  Partial<Pick<Client, 'readStale'>>;
 
 /** Whether an error is the server's (or the client's) refusal with this code. */
 export function hasCode(error: unknown, code: ErrorCode): boolean {

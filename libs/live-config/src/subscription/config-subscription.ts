@@ -1,3 +1,4 @@
+import { isCurrent } from '@corral/client/internal';
 import { Backoff } from '@corral/primitives';
 import { pause } from '../clock.js';
 import { type ConfigClient, isConnectionLost } from '../ensemble/client-port.js';
@@ -21,6 +22,7 @@ import { DamageTracker } from './damage-tracker.js';
 import { ReloadSchedule } from './reload-schedule.js';
 import { SnapshotStream } from './snapshot-stream.js';
 import { SoakTimers } from './soak-timers.js';
+import { chooseStale, type StaleStart } from './stale-start.js';
 import { type SubscriptionSettings, subscriptionSettings } from './subscription-settings.js';
 import type {
   ConfigSnapshot,
@@ -36,7 +38,8 @@ const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 30_000;
 /** How often an instance that skipped a release looks whether the others still reject it. */
 const DEFERRAL_CHECK_MS = 5000;
-const CONNECTED: readonly string[] = ['connected', 'reconnected', 'read-only'];
+/** Without a reason, each abort would create an exception. */
+const STARTED = 'the start is over';
 
 /**
  * Keeps the configuration of an application current. It always shows one release whole, and the last valid one when a newer one cannot be
@@ -54,6 +57,9 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
   readonly #applier: Applier | undefined;
   readonly #stream = new SnapshotStream();
   readonly #abort = new AbortController();
+  /** Aborts when there is a first configuration, or none is wanted any more. */
+  readonly #starting = new AbortController();
+  readonly #staleStart: StaleStart;
   readonly #damage: DamageTracker;
   readonly #peers: Peers | undefined;
   readonly #soaks: SoakTimers;
@@ -113,6 +119,11 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     this.#isStableOnly = view?.isStableOnly ?? false;
     this.#soaks = new SoakTimers(clock, () => this.#report());
     this.#chooser = new ReleaseChooser({ reader, scope: own, keys, listeners, peers, masksSecrets, signal });
+    this.#staleStart = {
+      ...{ root: reader.root, scope: own, keys, listeners, masksSecrets, signal: this.#starting.signal },
+      identity: this.#isStableOnly ? undefined : identity,
+      consultsPeers: peers !== undefined,
+    };
     this.#schedule = new ReloadSchedule(() => this.#inTurn(() => this.#reload()), settings.debounceMs, clock);
     const name = ackName(own.profiles, identity.instanceId);
     if (settings.acknowledge) this.#acks = new AckWriter({ client, acks, name, spreadMs, clock, random, logger });
@@ -125,6 +136,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     const { scope } = this.#settings;
     this.#copies?.startTimer(() => void this.#useLocalCopy());
     this.#acks?.start();
+    void this.#useReadOnlyMember();
     void this.#follow({ namespace: scope.namespace }, 'defaults');
     void this.#follow(scope, 'own');
     if (this.#acks !== undefined) void this.#answerPreflights();
@@ -155,9 +167,9 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.current.get<T>(path);
   }
 
-  /** Whether what is shown may be out of date: it is the local copy, there is no connection, or the ensemble has lost the configuration. */
+  /** Whether what is shown may be out of date: it is a copy, there is no connection to a quorum, or the ensemble has lost the configuration. */
   get isStale(): boolean {
-    return this.#current?.source !== 'ensemble' || !CONNECTED.includes(this.#client.state) || this.#damage.isLost;
+    return this.#current?.source !== 'ensemble' || !isCurrent(this.#client.state) || this.#damage.isLost;
   }
 
   /** Which znode of the configuration is damaged, and how. The last state stays; nothing when all is well. */
@@ -240,6 +252,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
   async close(): Promise<void> {
     this.#stopListening?.();
     this.#abort.abort();
+    this.#starting.abort(STARTED);
     this.#schedule.close();
     this.#soaks.close();
     this.#copies?.stopTimer();
@@ -426,6 +439,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     const previous = this.#current;
     const numbers = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease };
     this.#copies?.stopTimer();
+    this.#starting.abort(STARTED);
     this.#current = snapshot;
     // There is nothing to return to from the first snapshot, so it is served whatever the handlers say.
     if (previous === undefined) this.#show(snapshot, rejected);
@@ -491,15 +505,34 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     if (copy === undefined || this.#current !== undefined || this.#abort.signal.aborted) return;
     try {
       const snapshot = await this.#chooser.snapshot(copy.state, { source: 'local-copy', savedAtMs: copy.savedAtMs });
-      if (this.#current !== undefined || this.#abort.signal.aborted) return;
-      const outcome = this.#applier && (await this.#applier.apply(snapshot));
-      if (outcome?.kind === 'failed') throw new Error(outcome.error);
-      if (outcome?.kind === 'superseded') return;
-      await this.#take(snapshot, this.#failure);
-      // The rejection that led here was reported as that of an instance without any release.
-      if (outcome !== undefined && this.#judged !== undefined) this.#report();
+      await this.#startOn(snapshot);
     } catch (error) {
       this.#settings.logger('warn', 'rejected local copy of the configuration', { error: errorText(error) });
     }
+  }
+
+  async #useReadOnlyMember(): Promise<void> {
+    try {
+      const snapshot = await chooseStale(this.#client, this.#staleStart);
+      if (snapshot === undefined) return;
+      // This process may have seen a newer release at another member.
+      const { defaults, own } = (await this.#copies?.load())?.state ?? {};
+      const isOlder = snapshot.release < (own?.release ?? 0) || snapshot.defaultsRelease < (defaults?.release ?? 0);
+      if (isOlder) await this.#useLocalCopy();
+      await this.#inTurn(() => this.#startOn(snapshot));
+    } catch (error) {
+      this.#settings.logger('warn', 'failed to start from a read-only member', { error: errorText(error) });
+    }
+  }
+
+  /** Takes a stale snapshot as the first one, unless there is one by now. @throws Error if it cannot be applied */
+  async #startOn(snapshot: ConfigSnapshot): Promise<void> {
+    if (this.#current !== undefined || this.#abort.signal.aborted) return;
+    const outcome = this.#applier && (await this.#applier.apply(snapshot));
+    if (outcome?.kind === 'failed') throw new Error(outcome.error);
+    if (outcome?.kind === 'superseded') return;
+    await this.#take(snapshot, this.#failure);
+    // The rejection that led here was reported as that of an instance without any release.
+    if (outcome !== undefined && this.#judged !== undefined) this.#report();
   }
 }

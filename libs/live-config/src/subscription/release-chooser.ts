@@ -8,7 +8,7 @@ import { errorText, type Listeners } from './listeners.js';
 import type { Objection, Peers } from './peers.js';
 import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 import { maskedSnapshotOf, type Origin, snapshotOf, type SubscriberState, withSecretsAhead } from './snapshot.js';
-import type { ConfigSnapshot, SubscriptionFailure } from './types.js';
+import type { ConfigSnapshot, SnapshotSource, SubscriptionFailure } from './types.js';
 
 /** What a `ReleaseChooser` works with. */
 export interface ReleaseChooserInputs {
@@ -20,6 +20,8 @@ export interface ReleaseChooserInputs {
   readonly peers: Peers | undefined;
   readonly masksSecrets: boolean;
   readonly signal: AbortSignal;
+  /** Where the reader reads; `ensemble` by default. */
+  readonly source?: SnapshotSource;
 }
 
 /** The releases to take, if any is acceptable, and what was rejected before them: the current one first. */
@@ -128,10 +130,10 @@ export class ReleaseChooser {
     releases: Releases,
     rejections: SubscriptionFailure[],
   ): Promise<Choice['accepted']> {
-    const { reader, scope, signal } = this.#in;
+    const { reader, scope, signal, source = 'ensemble' } = this.#in;
     const state = knownState(scope, current, releases) ?? (await loadState(reader, scope, current, releases, signal));
     try {
-      return { releases, state, snapshot: await this.snapshot(state, { source: 'ensemble' }) };
+      return { releases, state, snapshot: await this.snapshot(state, { source }) };
     } catch (error) {
       rejections.push({ ...numbersOf(releases), error: errorText(error) });
       return undefined;

@@ -5,8 +5,8 @@ import type { KeyRing } from '../encryption/key-ring.js';
 import type { Target } from '../names.js';
 import type { ConfigValue } from '../values/tree.js';
 
-/** Where a snapshot came from. */
-export type SnapshotSource = 'ensemble' | 'local-copy';
+/** Where a snapshot came from. `read-only-member`: a member without a quorum, with the client's option `staleReads`. */
+export type SnapshotSource = 'ensemble' | 'local-copy' | 'read-only-member';
 
 /** What a subscriber sees: one release, whole. Never changes; a new release is a new snapshot. */
 export interface ConfigSnapshot extends EffectiveConfig {

@@ -52,6 +52,8 @@ export async function subscribe(
   const { release, source } = subscription.current;
   if (source === 'local-copy')
     log('warn', 'starting with the local copy of the configuration', { release, connection: client.state });
+  if (source === 'read-only-member')
+    log('warn', 'starting with a stale configuration from a read-only member', { release, connection: client.state });
   return subscription;
 }
 

@@ -1,4 +1,5 @@
-import { Client, isConnected } from '@corral/client';
+import { Client } from '@corral/client';
+import { isCurrent } from '@corral/client/internal';
 import type { SubscriptionFailure } from '@corral/live-config';
 import { Injectable } from '@nestjs/common';
 import { LiveConfigService } from '../config/live-config.service.js';
@@ -46,7 +47,7 @@ export class CorralHealthIndicator {
   ): CorralHealthResult<Key> {
     const health = this.health();
     const isDegraded =
-      !isConnected(this.client.state) ||
+      !isCurrent(this.client.state) ||
       (health.registration !== undefined && health.registration !== 'registered') ||
       health.config?.isStale === true;
     const result = { status: isDegraded && strict ? 'down' : 'up', isDegraded, ...health };
