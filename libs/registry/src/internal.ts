@@ -1,5 +1,7 @@
 /** For Corral's own packages: it may change in any release. */
 
+export { readServices } from './watch/watch-services.js';
+export { preferRegion, regionOf } from './instance/region.js';
 export { ADDRESS_RULE, isAddress } from './instance/check-address.js';
 export {
   checkInstanceId,

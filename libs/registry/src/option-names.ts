@@ -11,6 +11,7 @@ export const REGISTRY_OPTIONS: OptionNames<RegistryOptions> = {
   payload: true,
   selfPreservation: true,
   localCopy: true,
+  region: true,
   onBadInstance: true,
   logger: true,
   timers: true,

@@ -1,13 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import {
-  type CallOptions,
-  type Client,
-  isConnected,
-  NoNodeError,
-  systemTimers,
-  type Timers,
-  type Znode,
-} from '@corral/client';
+import { type CallOptions, type Client, isConnected, systemTimers, type Timers, type Znode } from '@corral/client';
 import { checkClient, logWarnings } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import {
@@ -18,11 +10,13 @@ import {
   checkPoolOptions,
   checkRoot,
 } from './check-options.js';
+import { text } from './check-value.js';
 import { RegistryClosedError } from './errors.js';
 import { checkInstanceId, checkServiceName } from './instance/check-instance.js';
 import { type PayloadStyle, withHealth } from './instance/curator-json.js';
 import type { InstanceSpec, ServiceInstance } from './instance/instance.js';
 import { matchesFilter } from './instance/instance-filter.js';
+import { inRegion } from './instance/region.js';
 import { Layout } from './layout.js';
 import { InstanceCopies } from './local-copy/instance-copies.js';
 import { checkInstanceFields, checkOptionNames, REGISTRY_OPTIONS } from './option-names.js';
@@ -46,7 +40,7 @@ import { type CacheParts, ServiceCache } from './watch/service-cache.js';
 import type { ServicesUpdate, ServiceUpdate } from './watch/service-update.js';
 import { ServiceView } from './watch/service-view.js';
 import { watchService } from './watch/watch-service.js';
-import { watchServices } from './watch/watch-services.js';
+import { readServices, watchServices } from './watch/watch-services.js';
 
 /** Services register themselves here and find each other. Use one for each client; closing it leaves the client open. */
 export class Registry {
@@ -58,6 +52,8 @@ export class Registry {
   readonly payload: PayloadStyle;
   /** How long self-preservation keeps an instance of which nothing was found out. */
   readonly preserveMs: number;
+  /** See `RegistryOptions.region`. */
+  readonly region: string | undefined;
   readonly #client: Client;
   readonly #options: RegistryOptions;
   readonly #timers: Timers;
@@ -79,6 +75,7 @@ export class Registry {
       checkRoot('root', options.root ?? '/services'),
       checkRoot('stateRoot', options.stateRoot ?? options.notesRoot ?? '/corral/registry'),
     );
+    this.region = options.region === undefined ? undefined : text('region', options.region);
     this.#timers = options.timers ?? systemTimers;
     this.#random = options.random ?? Math.random;
     const logger = options.logger ?? logWarnings;
@@ -92,6 +89,7 @@ export class Registry {
       client,
       layout: this.layout,
       selfPreservation,
+      region: this.region,
       timers: this.#timers,
       logger,
       localCopy: options.localCopy === undefined ? undefined : this.#localCopy(options.localCopy, logger),
@@ -117,11 +115,13 @@ export class Registry {
     checkInstanceFields(spec);
     const nowMs = this.#options.wallClockMs?.() ?? Date.now();
     const { logger } = this.#parts;
-    const registration: SessionRegistration = new SessionRegistration(newInstance(spec, randomUUID, nowMs), {
+    const instance = newInstance(inRegion(spec, this.region), randomUUID, nowMs);
+    const registration: SessionRegistration = new SessionRegistration(instance, {
       client: this.#client,
       layout: this.layout,
       parents: this.#parents,
       payload: this.payload,
+      region: this.region,
       timers: this.#timers,
       logger,
       onLeft: () => this.#registrations.delete(registration),
@@ -149,13 +149,8 @@ export class Registry {
   }
 
   /** The names of all services, sorted; also of those whose last instance has just gone. */
-  async services(call?: CallOptions): Promise<string[]> {
-    try {
-      return await this.#client.children(this.layout.root, call);
-    } catch (error) {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    }
+  services(call?: CallOptions): Promise<string[]> {
+    return readServices(this.#client, this.layout.root, call);
   }
 
   /** The instances of a service: from a view of it when there is one, from the ensemble otherwise. */
@@ -220,7 +215,8 @@ export class Registry {
   /** The names of the services, and again whenever one comes or goes. */
   watchServices(call: Pick<CallOptions, 'signal'> = {}): AsyncIterable<ServicesUpdate> {
     this.#checkOpen();
-    return { [Symbol.asyncIterator]: () => watchServices(this.#client, this.layout.root, call, this.#end.signal) };
+    const parts = { client: this.#client, root: this.layout.root, timers: this.#timers, region: this.region };
+    return { [Symbol.asyncIterator]: () => watchServices(parts, call, this.#end.signal) };
   }
 
   /**
@@ -230,7 +226,7 @@ export class Registry {
   pool(service: string, options: PoolOptions = {}): InstancePool {
     this.#checkOpen();
     const checked = checkPoolOptions(options);
-    const parts = { timers: this.#timers, random: this.#random, closed: this.#end.signal };
+    const parts = { timers: this.#timers, random: this.#random, closed: this.#end.signal, region: this.region };
     return this.#pools.open(JSON.stringify([service, checked]), () => new ViewPool(this.view(service), checked, parts));
   }
 

@@ -23,6 +23,11 @@ export interface RegistryOptions {
   readonly guard?: SelfPreservationOptions;
   /** Keeps the instances of the services that this process follows on disk, for a start during an outage. */
   readonly localCopy?: LocalCopyOptions | undefined;
+  /**
+   * The region of this process. Its registrations get it as the metadata `region`, its pools prefer instances of it, and after a long outage
+   * these stay listed while they register again.
+   */
+  readonly region?: string | undefined;
   /** Called for damaged znodes; they are ignored. */
   readonly onBadInstance?: (bad: BadInstance) => void;
   /** Gets log lines; by default, warnings go to standard error. */

@@ -7,6 +7,7 @@ export interface MeshInstance {
   /** An IP address: proxies resolve no names of endpoints. */
   readonly address: string;
   readonly port: number;
+  readonly region?: string | undefined;
   readonly zone: string;
   readonly version: string | undefined;
   /** Its share of the load beside the others; 0 is none. */
@@ -21,6 +22,10 @@ export interface ZoneOrder {
   readonly balancing: BalancingPolicy | undefined;
   /** Where the proxy is. */
   readonly ownZone: string;
+  /** With it, the zones of this region come before all others. */
+  readonly ownRegion?: string | undefined;
+  /** Whether the other regions may be unreachable. */
+  readonly isCutOff?: boolean;
 }
 
 /** The sum of the weights of a zone must fit into 32 bits. */
@@ -34,24 +39,39 @@ const UNMIGRATED_METADATA: Message = { filterMetadata: { 'envoy.transport_socket
 export function loadAssignment(name: string, instances: readonly MeshInstance[], order: ZoneOrder): Message {
   const zones = new Map<string, MeshInstance[]>();
   const weightOf = weights(instances);
-  for (const instance of distinct(instances)) {
-    const { zone } = instance;
-    const others = zones.get(zone);
-    if (others === undefined) zones.set(zone, [instance]);
+  const hasRegions = order.ownRegion !== undefined;
+  for (const instance of reachable(distinct(instances), order)) {
+    const key = hasRegions ? JSON.stringify([instance.region, instance.zone]) : instance.zone;
+    const others = zones.get(key);
+    if (others === undefined) zones.set(key, [instance]);
     else others.push(instance);
   }
-  const priorities = priorityOf([...zones.keys()], order);
-  const localities = [...zones].sort(([a], [b]) => (a < b ? -1 : 1));
+  const localities = [...zones]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, members]) => ({ region: members[0]!.region, zone: members[0]!.zone, members }));
+  const ranks = localities.map((locality) => rankOf(locality, order));
+  // Priorities have no gaps from 0.
+  const priorities = [...new Set(ranks)].sort((a, b) => a - b);
   return {
     clusterName: name,
-    endpoints: localities.map(([zone, members]) => ({
-      locality: { zone },
-      priority: priorities.get(zone),
+    endpoints: localities.map(({ members, region, zone }, index) => ({
+      locality: hasRegions && region !== undefined ? { region, zone } : { zone },
+      priority: priorities.indexOf(ranks[index]!),
       // gRPC leaves out a zone without a weight.
       loadBalancingWeight: { value: Math.max(1, sum(members.filter(takesWork).map(weightOf))) },
       lbEndpoints: members.map((member) => endpoint(member, weightOf(member))),
     })),
   };
+}
+
+/**
+ * Envoy sends a part of the load to the next priority when a part of the endpoints is unhealthy. While the region is cut off that would be
+ * lost, so the other regions are left out. They stay as long as nothing spills over, so that an election changes no endpoints.
+ */
+function reachable(instances: MeshInstance[], { isCutOff, ownRegion }: ZoneOrder): MeshInstance[] {
+  if (isCutOff !== true || ownRegion === undefined) return instances;
+  const own = instances.filter(({ region }) => region === ownRegion);
+  return own.some(takesWork) && !own.every(takesWork) ? own : instances;
 }
 
 /** Each address once, in order: gRPC rejects a list that names one twice. Of two registrations the one that takes work counts. */
@@ -91,14 +111,11 @@ function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** The priority of each zone, without gaps from 0. */
-function priorityOf(zones: readonly string[], { balancing, ownZone }: ZoneOrder): ReadonlyMap<string, number> {
-  const { ownZoneFirst = false, zones: inOrder = [] } = balancing ?? {};
-  const rank = (zone: string): number => {
-    if (ownZoneFirst && zone === ownZone) return -1;
-    const place = inOrder.indexOf(zone);
-    return place < 0 ? inOrder.length : place;
-  };
-  const ranks = [...new Set(zones.map(rank))].sort((a, b) => a - b);
-  return new Map(zones.map((zone) => [zone, ranks.indexOf(rank(zone))]));
+/** The lowest comes first: the own region before the others, and within each the own zone, the named zones, and the rest. */
+function rankOf({ region, zone }: Pick<MeshInstance, 'region' | 'zone'>, order: ZoneOrder): number {
+  const { ownZoneFirst = false, zones: inOrder = [] } = order.balancing ?? {};
+  const isNear = order.ownRegion === undefined || region === order.ownRegion;
+  if (isNear && ownZoneFirst && zone === order.ownZone) return -1;
+  const place = inOrder.indexOf(zone);
+  return (isNear ? 0 : inOrder.length + 1) + (place < 0 ? inOrder.length : place);
 }

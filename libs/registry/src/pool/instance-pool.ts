@@ -3,6 +3,7 @@ import { keyText } from '@corral/primitives';
 import type { Balancer, Candidate } from '../balancing/balancer.js';
 import { Ejector } from '../balancing/ejection.js';
 import { makeBalancer } from '../balancing/make-balancer.js';
+import { RegionFirst } from '../balancing/region-first.js';
 import type { checkPoolOptions } from '../check-options.js';
 import { NoInstanceError, RegistryClosedError } from '../errors.js';
 import { type ServiceInstance, takesWork } from '../instance/instance.js';
@@ -18,6 +19,8 @@ export interface PoolParts {
   readonly random: () => number;
   /** Aborted when the registry is closed. */
   readonly closed: AbortSignal;
+  /** The region of the consumer. */
+  readonly region?: string | undefined;
 }
 
 /** A pool over a view: works out the candidates when something changes, and leaves each choice to the balancer. */
@@ -40,12 +43,16 @@ export class ViewPool implements InstancePool {
   #isClosed = false;
 
   /** `options`: with nothing left open. */
-  constructor(view: ServiceView, options: ReturnType<typeof checkPoolOptions>, { closed, random, timers }: PoolParts) {
+  constructor(view: ServiceView, options: ReturnType<typeof checkPoolOptions>, parts: PoolParts) {
+    const { closed, random, region, timers } = parts;
     this.#view = view;
     this.#filter = options.filter;
     this.#timers = timers;
     this.#registryClosed = closed;
-    this.#balancer = makeBalancer(options.strategy, random, options.zone);
+    const near = makeBalancer(options.strategy, random, options.zone);
+    // A zone of another region is not the consumer's, even if it has the same name.
+    this.#balancer =
+      region === undefined ? near : new RegionFirst(region, near, makeBalancer(options.strategy, random));
     this.#ejector = options.ejection === false ? undefined : new Ejector(options.ejection);
     this.#stopListening = view.onChange(() => {
       this.#isOutdated = true;

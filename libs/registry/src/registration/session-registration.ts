@@ -19,6 +19,7 @@ import { RegistryClosedError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
 import { encodeInstance, type PayloadStyle, type RegisteredInstance } from '../instance/curator-json.js';
 import type { InstancePatch, ServiceInstance } from '../instance/instance.js';
+import { inRegion } from '../instance/region.js';
 import type { Layout } from '../layout.js';
 import type { Registration } from '../types.js';
 import { checkInstanceFields } from '../option-names.js';
@@ -33,6 +34,7 @@ export interface RegistrationParts {
   readonly layout: Layout;
   readonly parents: ServiceParents;
   readonly payload: PayloadStyle;
+  readonly region?: string | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
   /** Called when it has deregistered. */
@@ -91,7 +93,7 @@ export class SessionRegistration implements Registration {
     checkInstanceFields(patch);
     const { service, id } = this.#instance;
     const spec = { ...specOf(this.#instance), ...patch, service, id };
-    this.#instance = newInstance(spec, () => id, this.#instance.registeredAtMs);
+    this.#instance = newInstance(inRegion(spec, this.#parts.region), () => id, this.#instance.registeredAtMs);
     await this.#write(call);
   }
 

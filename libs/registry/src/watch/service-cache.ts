@@ -20,12 +20,16 @@ export interface CacheParts {
   readonly client: Client;
   readonly layout: Layout;
   readonly selfPreservation: SelfPreservationOptions;
+  readonly region?: string | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
   readonly onBadInstance: (bad: BadInstance) => void;
   /** `waitMs`: how long a new cache waits for the ensemble before it shows the copy. */
   readonly localCopy?: { readonly copies: InstanceCopies; waitMs(): number } | undefined;
 }
+
+/** Without a reason, each abort would create an exception. */
+const NO_COPY_NEEDED = 'no copy is needed';
 
 /** Keeps the state of one service current: its instances, the records of platforms about them, and which of them deregister. */
 export class ServiceCache {
@@ -41,8 +45,11 @@ export class ServiceCache {
   #flushIsDue = false;
   #expiryTimer: unknown;
   #copyTimer: unknown;
-  /** Resolves only if the local copy is shown. */
-  readonly #copyShown: Promise<void> | undefined;
+  /** Aborts when the ensemble has given the first state, so that no copy is needed. */
+  readonly #filled = new AbortController();
+  #onCopyShown = (): void => undefined;
+  /** Resolves only if a copy is shown: the local one, or that of a member without a quorum. */
+  readonly #copyShown = new Promise<void>((resolve) => (this.#onCopyShown = resolve));
 
   constructor(service: string, parts: CacheParts) {
     this.service = service;
@@ -60,10 +67,9 @@ export class ServiceCache {
     this.#instances.onState(() => this.#flushLater());
     void this.#watchDepartures();
     const { localCopy, timers } = parts;
+    void this.#showMemberCopy();
     if (localCopy === undefined) return;
-    this.#copyShown = new Promise((resolve) => {
-      this.#copyTimer = timers.setTimeout(() => void this.#showCopy(localCopy.copies, resolve), localCopy.waitMs());
-    });
+    this.#copyTimer = timers.setTimeout(() => void this.#showLocalCopy(localCopy.copies), localCopy.waitMs());
   }
 
   get instances(): ReadonlyMap<string, ServiceInstance> {
@@ -109,7 +115,7 @@ export class ServiceCache {
   async ready(call?: CallOptions): Promise<void> {
     try {
       const filled = Promise.all([this.#instances.ready(call), this.#records.ready(call)]);
-      await (this.#copyShown === undefined ? filled : Promise.race([filled, this.#copyShown]));
+      await Promise.race([filled, this.#copyShown]);
     } catch (error) {
       throw this.#end.signal.aborted ? new RegistryClosedError(`the view of ${this.service}`) : error;
     }
@@ -140,6 +146,7 @@ export class ServiceCache {
 
   close(): void {
     this.#end.abort();
+    this.#filled.abort(NO_COPY_NEEDED);
     this.#parts.timers.clearTimeout(this.#expiryTimer);
     this.#parts.timers.clearTimeout(this.#copyTimer);
     this.#instances.close();
@@ -147,14 +154,39 @@ export class ServiceCache {
     this.#listeners.clear();
   }
 
-  async #showCopy(copies: InstanceCopies, onShown: () => void): Promise<void> {
-    const instances = await copies.read(this.service);
+  async #showLocalCopy(copies: InstanceCopies): Promise<void> {
+    if (!this.#isReady) this.#showCopy(await copies.read(this.service));
+  }
+
+  async #showMemberCopy(): Promise<void> {
+    const { client, logger } = this.#parts;
+    const read = async (reader: Client, signal: AbortSignal): Promise<ServiceInstance[]> => {
+      const cache = new ServiceCache(this.service, { ...this.#parts, client: reader, localCopy: undefined });
+      try {
+        await cache.ready({ signal });
+        return [...cache.instances.values()];
+      } finally {
+        cache.close();
+      }
+    };
+    try {
+      this.#showCopy(await client.readStale(read, { signal: this.#filled.signal }));
+    } catch (error) {
+      logger('warn', 'failed to read instances from a read-only member', {
+        service: this.service,
+        cause: String(error),
+      });
+    }
+  }
+
+  #showCopy(instances: readonly ServiceInstance[] | undefined): void {
     if (instances === undefined || this.#isReady || this.#end.signal.aborted) return;
     this.#state.showCopy(instances);
     this.#state.begin();
     this.#isReady = true;
     this.#isStale = true;
-    onShown();
+    if (this.#parts.region !== undefined) this.#state.cutOff(this.#parts.region, -Infinity);
+    this.#onCopyShown();
   }
 
   #instanceChanged(change: TreeChange): void {
@@ -232,10 +264,12 @@ export class ServiceCache {
     const states = [this.#instances.state, ...this.#records.states];
     if (states.includes('filling') || (this.#state.showsCopy && states.includes('closed'))) return;
     this.#parts.timers.clearTimeout(this.#copyTimer);
+    this.#filled.abort(NO_COPY_NEEDED);
     this.#state.dropCopy();
     if (!this.#isReady) this.#state.begin();
-    const change = this.#state.settle();
     const isStale = this.#instances.isStale || this.#records.isStale;
+    if (isStale !== this.#isStale) this.#staleChanged(isStale);
+    const change = this.#state.settle();
     const isNews = change !== undefined || isStale !== this.#isStale;
     this.#isStale = isStale;
     this.#setExpiryTimer();
@@ -248,6 +282,13 @@ export class ServiceCache {
       }
     }
     this.#isReady = true;
+  }
+
+  #staleChanged(isStale: boolean): void {
+    const { region, timers } = this.#parts;
+    if (region === undefined) return;
+    if (isStale) this.#state.cutOff(region, timers.nowMs());
+    else this.#state.rejoined(timers.nowMs());
   }
 
   /** A listener is the caller's code: an error there must not keep the change from other listeners. */

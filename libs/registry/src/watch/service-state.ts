@@ -1,7 +1,9 @@
+import { RejoinGrace } from '../self-preservation/rejoin-grace.js';
 import { SelfPreservation, type SelfPreservationOptions } from '../self-preservation/self-preservation.js';
 import type { VanishedRecord } from '../self-preservation/vanished-record.js';
 import { type RegisteredInstance, withHealth } from '../instance/curator-json.js';
-import type { InstanceHealth, ServiceInstance } from '../instance/instance.js';
+import { type InstanceHealth, type ServiceInstance, takesWork } from '../instance/instance.js';
+import { regionOf } from '../instance/region.js';
 import { Digest } from './digest.js';
 import { type ServiceChange, History } from './history.js';
 
@@ -14,6 +16,8 @@ export class ServiceState {
   readonly #registered = new Map<string, ServiceInstance>();
   readonly #health = new Map<string, InstanceHealth>();
   readonly #preservation: SelfPreservation;
+  /** The instances of the consumer's region that were healthy before an outage. */
+  readonly #grace = new RejoinGrace<ServiceInstance>();
   readonly #visible = new Map<string, ServiceInstance>();
   readonly #touched = new Set<string>();
   /** Those that deregister, and are still registered. */
@@ -43,7 +47,18 @@ export class ServiceState {
 
   /** When `expire` has something to do. */
   get expiresAtMs(): number | undefined {
-    return this.#preservation.expiresAtMs;
+    const [preserved, graced] = [this.#preservation.expiresAtMs, this.#grace.expiresAtMs];
+    return preserved === undefined || graced === undefined ? (preserved ?? graced) : Math.min(preserved, graced);
+  }
+
+  /** An outage has begun: the healthy instances of the region stay listed until `rejoined`, and for a while after it. */
+  cutOff(region: string, sinceMs: number): void {
+    const own = [...this.#visible].filter(([, instance]) => regionOf(instance) === region && takesWork(instance));
+    this.#grace.cutOff(own, sinceMs);
+  }
+
+  rejoined(nowMs: number): void {
+    for (const id of this.#grace.rejoined(nowMs)) this.#touched.add(id);
   }
 
   registered(instance: RegisteredInstance): void {
@@ -64,6 +79,7 @@ export class ServiceState {
 
   /** It has deregistered, or is about to. */
   departed(id: string): void {
+    this.#grace.forget(id);
     if (this.#registered.has(id)) this.#leaving.add(id);
     else this.#settlePreserved(id);
   }
@@ -99,6 +115,7 @@ export class ServiceState {
   expire(nowMs: number): void {
     this.#touchKept();
     this.#preservation.expire(nowMs);
+    for (const id of this.#grace.expire(nowMs)) this.#touched.add(id);
   }
 
   #settlePreserved(id: string): void {
@@ -120,9 +137,13 @@ export class ServiceState {
   #current(id: string): ServiceInstance | undefined {
     if (this.#copy !== undefined) return this.#copy.get(id);
     const registered = this.#registered.get(id);
-    if (registered !== undefined) return this.#seen(registered);
-    const kept = this.#preservation.kept.get(id);
-    return kept === undefined ? undefined : { ...kept.instance, preserved: true, guarded: true };
+    const graced = this.#grace.kept.get(id);
+    if (registered !== undefined) {
+      // Platforms beyond the cut could not reach it. Without a result, the next check comes at once.
+      return graced !== undefined && this.#health.get(id) === 'failing' ? registered : this.#seen(registered);
+    }
+    const kept = graced ?? this.#preservation.kept.get(id)?.instance;
+    return kept === undefined ? undefined : { ...kept, preserved: true, guarded: true };
   }
 
   /** Consumers see these instances until `dropCopy`. */

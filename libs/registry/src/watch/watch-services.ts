@@ -1,31 +1,67 @@
-import { type CallOptions, type Client, isConnected } from '@corral/client';
-import { AsyncQueue, linkSignals } from '@corral/client/internal';
+import { type CallOptions, type Client, NoNodeError, type Timers } from '@corral/client';
+import { AsyncQueue, isCurrent, linkSignals } from '@corral/client/internal';
+import { RejoinGrace } from '../self-preservation/rejoin-grace.js';
 import type { ServicesUpdate } from './service-update.js';
+
+/** Where the names are, and how they are followed. */
+export interface NamesParts {
+  readonly client: Client;
+  readonly root: string;
+  readonly timers: Timers;
+  /** With a region, names outlast a long outage as its instances do: a service's znode is deleted after its last instance. */
+  readonly region: string | undefined;
+}
+
+/** The names of all services, sorted. */
+export async function readServices(client: Client, root: string, call?: CallOptions): Promise<string[]> {
+  try {
+    return await client.children(root, call);
+  } catch (error) {
+    if (error instanceof NoNodeError) return [];
+    throw error;
+  }
+}
 
 /** The names of the znodes below the root, whenever they change or become stale or current again. `closed`: the registry is. */
 export function watchServices(
-  client: Client,
-  root: string,
+  { client, region, root, timers }: NamesParts,
   call: Pick<CallOptions, 'signal'>,
   closed: AbortSignal,
 ): AsyncQueue<ServicesUpdate> {
   const left = new AbortController();
+  const hasNames = new AbortController();
   const wanted = linkSignals(closed, call.signal);
   const { signal, release } = linkSignals(left.signal, wanted.signal);
-  let services: readonly string[] | undefined;
-  let told = false;
+  const grace = new RejoinGrace<true>();
+  let listed: readonly string[] | undefined;
+  let told: ServicesUpdate | undefined;
+  let timer: unknown;
   const tell = (): void => {
-    const stale = !isConnected(client.state);
-    if (services === undefined || queue.isEnded) return;
-    told = stale;
-    queue.push({ services, stale });
+    if (listed === undefined || queue.isEnded) return;
+    const nowMs = timers.nowMs();
+    const stale = !isCurrent(client.state) || !hasNames.signal.aborted;
+    if (!stale) grace.rejoined(nowMs);
+    grace.expire(nowMs);
+    const services = grace.kept.size === 0 ? listed : [...new Set([...listed, ...grace.kept.keys()])].sort();
+    if (stale && region !== undefined) {
+      const known = services.map((name) => [name, true] as const);
+      grace.cutOff(known, told === undefined ? -Infinity : nowMs);
+    }
+    timers.clearTimeout(timer);
+    if (grace.expiresAtMs !== undefined) timer = timers.setTimeout(tell, Math.ceil(grace.expiresAtMs - nowMs));
+    // The root came into being, say: only names are news.
+    if (told?.stale === stale && told.services.join('/') === services.join('/')) return;
+    told = { services, stale };
+    queue.push(told);
   };
   const stopListening = client.onState((state) => {
-    if (state !== 'closed' && isConnected(state) === told) tell();
+    if (state !== 'closed') tell();
   });
   const queue = new AsyncQueue<ServicesUpdate>({
     onEnd: () => {
       stopListening();
+      timers.clearTimeout(timer);
+      hasNames.abort();
       left.abort();
       release();
       wanted.release();
@@ -33,13 +69,18 @@ export function watchServices(
   });
   const follow = async (): Promise<void> => {
     for await (const list of client.watchChildren(root, { signal })) {
-      const names = list?.children ?? [];
-      // The root came into being, say: only names are news.
-      if (services?.join('/') === names.join('/')) continue;
-      services = names;
+      hasNames.abort();
+      listed = list?.children ?? [];
       tell();
     }
   };
+  const startStale = async (): Promise<void> => {
+    const names = await client.readStale((reader) => readServices(reader, root), { signal: hasNames.signal });
+    listed ??= names;
+    tell();
+  };
+  // The watch reports the same error when the ensemble is back.
+  startStale().catch(() => undefined);
   follow().then(
     () => {
       queue.end();
