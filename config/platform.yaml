@@ -13,6 +13,8 @@ platform:
   #   certFile: /etc/corral/platform.pem
   #   keyFile: /etc/corral/platform.key
   sessionTimeoutMs: 10000
+  # The region that this platform serves; see docs/regions.md.
+  # region: eu
 
   http:
     # Any address but loopback requires auth.tokenFile.

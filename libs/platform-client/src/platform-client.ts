@@ -27,6 +27,11 @@ export interface RequestOptions {
   readonly idempotent?: boolean | undefined;
 }
 
+export interface WatchOptions {
+  /** Called before each event, and when the platform loses or regains the ensemble: whether the last event may be out of date. */
+  readonly onStale?: ((isStale: boolean) => void) | undefined;
+}
+
 /**
  * Calls the platforms of one ensemble. It stays with the platform that answered last, and moves on when that one fails or asks it to.
  *
@@ -78,7 +83,7 @@ export class PlatformClient {
    */
   async *events<P extends PathWith<'get'>>(
     path: P,
-    input: RequestInput<'get', P> & Pick<RequestOptions, 'signal'>,
+    input: RequestInput<'get', P> & Pick<RequestOptions, 'signal'> & WatchOptions,
   ): AsyncGenerator<EventOf<P>> {
     const { signal } = input;
     const target = requestTarget(path, input as TargetInput);
@@ -91,7 +96,7 @@ export class PlatformClient {
           throw notAPlatform(response.resume());
         });
         const source = this.#preferred;
-        for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source))) {
+        for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source), input.onStale)) {
           if (id !== undefined) headers['last-event-id'] = id;
           yield { id, event, data: JSON.parse(data) as unknown } as EventOf<P>;
         }
@@ -192,12 +197,22 @@ const staleProblem = (url: string): Schemas['Problem'] => ({
 });
 
 /** Ends when the stream ends or breaks. */
-async function* messagesIn(stream: IncomingMessage, onRebalance: () => void): AsyncGenerator<EventSourceMessage> {
+async function* messagesIn(
+  stream: IncomingMessage,
+  onRebalance: () => void,
+  onStale: WatchOptions['onStale'],
+): AsyncGenerator<EventSourceMessage> {
   const messages: EventSourceMessage[] = [];
+  let isStale = false;
   const parser = createParser({
-    onEvent: (message) => messages.push(message),
+    onEvent: (message) => {
+      onStale?.(isStale);
+      messages.push(message);
+    },
     onComment: (comment) => {
       if (comment === 'rebalance') onRebalance();
+      if (comment === 'stale' || comment === 'current') isStale = comment === 'stale';
+      onStale?.(isStale);
     },
   });
   try {

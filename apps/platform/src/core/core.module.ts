@@ -38,6 +38,7 @@ function connectTo(config: PlatformConfig, log: Logger, auth: readonly AuthInfo[
   return Ensemble.open({
     connect,
     sessionTimeoutMs,
+    staleReads: true,
     auth,
     logger,
     tracer: tracing?.tracer,

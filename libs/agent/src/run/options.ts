@@ -61,6 +61,8 @@ export interface RunOptions {
   /** Absent for a sidecar. */
   readonly command?: readonly string[] | undefined;
   readonly companions?: readonly Companion[] | undefined;
+  /** Templates list only the healthy instances of this region, if it has any. */
+  readonly region?: string | undefined;
   /** What to register. */
   readonly instance?: (InstanceSpec & { readonly id: string }) | undefined;
   /** Without one, the process is healthy while it runs. */

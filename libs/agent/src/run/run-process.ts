@@ -33,12 +33,12 @@ export async function runProcess(options: RunOptions): Promise<number> {
   }
 }
 
-async function backendOf({ connection, logger }: RunOptions): Promise<Backend> {
+async function backendOf({ connection, logger, region }: RunOptions): Promise<Backend> {
   if ('platform' in connection) {
     return (await import('./backends/platform-backend.js')).platformBackend(connection.platform, logger);
   }
   const { ensembleBackend } = await import('./backends/ensemble-backend.js');
-  return ensembleBackend(connection.client, connection.keyFile, logger);
+  return ensembleBackend(connection.client, connection.keyFile, logger, region);
 }
 
 function withCompanions(check: Probe | undefined, companions: readonly Companion[]): Probe | undefined {

@@ -13,6 +13,7 @@ export const withFlags = (command: Command) =>
     .option('--once', 'deliver the configuration once; do not subscribe')
     .option('--local-copy <dir>', 'keep what a start during an outage needs')
     .option('--wait <ms>', 'how long a start waits for Corral; 30000', wholeNumber)
+    .option('--region <name>', 'register in this region, and prefer its instances')
     .optionsGroup('Registration:')
     .option('--service <name>', 'register as an instance of this service')
     .option('--port <port>', 'the port that the program listens on', wholeNumber)

@@ -53,9 +53,11 @@ export function runOptionsOf(
   const host = (flags.address ?? place.hostname).replaceAll(/[^\w.-]/g, '-').replace(/^[^a-z\d]+/i, '');
   const id = flags.id ?? `${host.slice(0, 100)}-${port ?? place.pid}`;
   const details = Object.entries({ port, tags, version, weight, zone }).filter(([, value]) => value !== undefined);
-  const metadata = pairsOf('--metadata', flags.metadata);
+  const { region } = flags;
+  const metadata = { ...(region !== undefined && { region }), ...pairsOf('--metadata', flags.metadata) };
   return {
     command,
+    region,
     instance:
       service === undefined
         ? undefined

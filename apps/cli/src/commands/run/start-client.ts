@@ -8,7 +8,7 @@ import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 export function startClient(options: ConnectionOptions, logger: Logger): Client {
   const warnings: Logger = (level, message, fields) => (level === 'info' ? undefined : logger(level, message, fields));
   try {
-    return new Client({ ...connectOptionsOf(options), logger: warnings }).start();
+    return new Client({ ...connectOptionsOf(options), staleReads: true, logger: warnings }).start();
   } catch (error) {
     throw error instanceof InvalidOptionError ? new UsageError(error.message.replace(/^connect/, '--server')) : error;
   }

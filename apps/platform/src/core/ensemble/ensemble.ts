@@ -9,6 +9,8 @@ export const DEFAULT_CONNECT = '127.0.0.1:2181';
 /** How long a caller waits for the ensemble before the answer is that it is away. */
 const ANSWER_MS_MAX = 5_000;
 const PROBE_MS_MAX = 3_000;
+/** Less than the usual timeout of a readiness probe. */
+const STALE_MS_MAX = 800;
 const EXTENSIONS_MAX = 6;
 
 /** The connection to the ensemble, that everything in this platform shares. */
@@ -16,12 +18,19 @@ export class Ensemble {
   readonly client: Client;
   /** How the client connects. */
   readonly options: ClientOptions;
+  readonly #listeners = new Set<() => void>();
   readonly #answers = new SharedDeadlines(ANSWER_MS_MAX, () => timeoutError(this.isConnected));
 
   constructor(client: Client, log: Logger, options: ClientOptions = { connect: DEFAULT_CONNECT }) {
     this.client = client;
     this.options = options;
-    client.onState((state) => log(isConnected(state) ? 'info' : 'warn', `connection to the ensemble: ${state}`));
+    let wasConnected = isConnected(client.state);
+    client.onState((state) => {
+      log(isConnected(state) ? 'info' : 'warn', `connection to the ensemble: ${state}`);
+      if (isConnected(state) === wasConnected || state === 'closed') return;
+      wasConnected = !wasConnected;
+      for (const listener of [...this.#listeners]) listener();
+    });
   }
 
   /** Begins to connect; it may take until the ensemble is there. */
@@ -35,6 +44,25 @@ export class Ensemble {
 
   get isConnected(): boolean {
     return isConnected(this.client.state);
+  }
+
+  /** Calls the listener whenever `isConnected` changes. The returned function removes it. */
+  onConnection(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /**
+   * Waits for a connection; `undefined` if there is one. Work that takes no signal begins after this: otherwise a long outage would queue every
+   * retry of every caller, and run them all at its end. @throws DOMException TimeoutError
+   */
+  connected(ms = ANSWER_MS_MAX): Promise<void> | undefined {
+    return this.isConnected ? undefined : this.client.connected({ signal: this.deadline(ms) });
+  }
+
+  /** Reads from a member without a quorum; `undefined` if the ensemble is connected, or no such member answers in time. */
+  async readStale<T>(read: (reader: Client) => Promise<T>): Promise<T | undefined> {
+    return this.isConnected ? undefined : this.client.readStale(read, { signal: this.deadline(STALE_MS_MAX) });
   }
 
   /** A signal for one answer: it aborts when the ensemble takes too long. */

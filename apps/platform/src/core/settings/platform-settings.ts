@@ -49,6 +49,10 @@ export class PlatformSettings {
   @IntegerSetting('sessionTimeoutMs', { min: 1_000, max: 600_000 })
   sessionTimeoutMs = 10_000;
 
+  /** The region that the platform serves. DNS and xDS prefer its instances, and the platform stays ready while the region is cut off. */
+  @TextSetting('region', NAME_PATTERN, 'a name such as eu-west')
+  region: string | undefined = undefined;
+
   @AddressSetting('http.address')
   httpAddress = '127.0.0.1';
 
@@ -197,9 +201,9 @@ export class PlatformSettings {
   @FlagSetting('rebalance.enabled')
   rebalanceEnabled = true;
 
-  /** Platforms share connections only within a group. Use one for each set of platforms that the same callers use, such as a region. */
+  /** Platforms share connections only within a group. Use one for each set of platforms that the same callers use. By default it is the region. */
   @TextSetting('rebalance.group', NAME_PATTERN, 'a name: A-Z a-z 0-9 . _ - that begin with a letter or digit')
-  rebalanceGroup = 'default';
+  rebalanceGroup: string | undefined = undefined;
 
   @TextSetting('registry.root', ZNODE_PATH, 'the path of a znode, such as /services')
   registryRoot = '/services';

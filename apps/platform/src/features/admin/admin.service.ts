@@ -1,10 +1,12 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
+import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import type { Call } from '../../core/operations/call.js';
 import { anyGrant, everything, Operation } from '../../core/operations/operation.decorator.js';
 import { ANONYMOUS, type Grant, mayDo } from '../../core/security/access.js';
+import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import type { Readiness } from './health/health-response.dto.js';
 
 /** The caller and its roles. */
@@ -22,6 +24,7 @@ export class AdminService {
   constructor(
     private readonly ensemble: Ensemble,
     private readonly streams: OpenStreams,
+    @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
   ) {}
 
   @Operation({ role: 'reader', on: anyGrant })
@@ -31,8 +34,11 @@ export class AdminService {
   }
 
   /** Not an operation: load balancers have no token. @throws ProblemError */
-  readiness(): Readiness {
+  async readiness(): Promise<Readiness> {
     if (this.streams.isStopping) throw new ProblemError('stopping', 'the platform is stopping');
+    // All platforms of a region are cut off together, and a load balancer must not remove them all.
+    const servesStale = this.config.region !== undefined && (await this.ensemble.readStale(async () => true));
+    if (servesStale === true) return { status: 'ready', ensemble: 'read-only' };
     const { state } = this.ensemble;
     if (!this.ensemble.isConnected) {
       throw new ProblemError('ensemble-away', `the ensemble is not reached: the connection is ${state}`);

@@ -41,6 +41,7 @@ import type { SubscriberList } from './dto/subscriber-response.dto.js';
 import { WaitDto } from './dto/wait.dto.js';
 import { FallbackFeed } from './fallback-feed.js';
 import { acknowledgementOf, instanceOf, POLLER_LINGER_MS } from './hosted-watch.js';
+import { registerUnlessOutage } from './outage-registration.js';
 import { changeOf, contentOf, noteOf, rolloutOf } from './release-request.js';
 import { SpringLayout } from './spring-layout.js';
 
@@ -152,10 +153,11 @@ export class ConfigService {
   }
 
   @Operation(READER)
-  acknowledge({ caller }: Call, scope: Scope, instanceId: string, input: AcknowledgementDto): Promise<void> {
+  async acknowledge({ caller }: Call, scope: Scope, instanceId: string, input: AcknowledgementDto): Promise<void> {
     authorizeReader(caller, itsNamespace(scope), 'acknowledge releases');
     const { error, profiles = [], revision } = input;
     const subscriber = { instanceId, profiles, owner: ownerOf(caller) };
+    if (!this.ensemble.isConnected) await this.ensemble.connected();
     return this.ensemble.within(this.hosted.acknowledge(scope, subscriber, acknowledgementOf(revision, error)));
   }
 
@@ -305,15 +307,17 @@ export class ConfigService {
   }
 
   /** `checkSubscriber` has seen that the target names its instance. */
-  #host({ caller }: Call, { instanceId, labels, profiles, ...scope }: FeedTarget): Promise<SubscriberRegistration> {
+  #host({ caller }: Call, target: FeedTarget): Promise<SubscriberRegistration> {
+    const { instanceId, labels, profiles, ...scope } = target;
     authorizeReader(caller, itsNamespace(scope), 'subscribe');
-    return this.ensemble.within(
+    return registerUnlessOutage(this.ensemble, target, () =>
       this.hosted.host(scope, { instanceId: instanceId!, labels, profiles, owner: ownerOf(caller) }),
     );
   }
 
   /** What a new subscriber starts on, if running instances have rejected what the feed shows. */
   async #fallback(target: FeedTarget, feed: ConfigFeed): Promise<ConfigSnapshot | undefined> {
+    if (!this.ensemble.isConnected) return undefined;
     const { revision } = feed.event!;
     const options = { masksSecrets: target.masksSecrets === true, ...this.#inTime() };
     // The feed keeps its last state when znodes are damaged, and a start must not fail where it does not.

@@ -27,6 +27,8 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
       const next = await unlessAborted(messages.next(), signal);
       if (next.done === true) return;
       call.limit();
+      // An acknowledgement waits for the end of an outage: its failure would end a stream that still serves.
+      await call.untilConnected(signal);
       const { revision, error } = validateMessage(AppliedInput, next.value).applied;
       await config.acknowledge(call, target, target.instanceId!, { revision, error, profiles });
     }

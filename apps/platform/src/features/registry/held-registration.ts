@@ -51,6 +51,8 @@ export class HeldRegistration {
 
   /** Rejects with the reason when the lease is over. */
   async renew(): Promise<void> {
+    // Renewals would only queue up. The first one after the outage finds out what became of the lease.
+    if (!this.#instances.isConnected) return;
     try {
       await this.#instances.leases.renew(this.#lease.leaseId);
     } catch (error) {

@@ -24,8 +24,13 @@ export class InstanceLeases {
     private readonly feeds: RegistryFeeds,
   ) {}
 
+  get isConnected(): boolean {
+    return this.ensemble.isConnected;
+  }
+
   /** Registers an instance under a lease. @throws InvalidInstanceError, InstanceExistsError */
   async register(service: string, { ttlMs, ...fields }: RegisterDto, options: GrantOptions): Promise<Lease> {
+    if (!this.isConnected) await this.ensemble.connected();
     const granted = this.leases.grant({ ...fields, service }, ttlMs ?? TTL_MS_DEFAULT, options);
     return this.shown(await this.ensemble.within(granted));
   }
@@ -126,6 +131,7 @@ export class InstanceLeases {
   /** Does something with the lease of an instance. The one known here may be over, because another platform has registered the instance anew. */
   async #withLease(registration: RegistrationRef, work: (leaseId: string) => Promise<Lease>): Promise<Lease> {
     const { service, id, leaseId } = registration;
+    if (!this.isConnected) await this.ensemble.connected();
     const known = this.feeds.get(service).leaseIdOf(id);
     if (known !== undefined && known === (leaseId ?? known)) {
       try {
@@ -140,6 +146,7 @@ export class InstanceLeases {
   /** The lease that the instance has in the ensemble now. @throws ProblemError */
   async #currentLeaseId({ service, id, leaseId }: RegistrationRef): Promise<string> {
     const { client } = this.ensemble;
+    if (!this.isConnected) await this.ensemble.connected();
     const instance = await this.feeds.during(service, this.ensemble.deadline(), async () => {
       await this.ensemble.within(client.sync(this.registry.layout.root));
       return this.ensemble.within(this.registry.caughtUp(service, id));

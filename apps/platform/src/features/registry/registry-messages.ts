@@ -54,6 +54,11 @@ export const watchResponseOf = onceForEach((event: FeedEvent) =>
   encodeAnswer('/corral.registry.v1.Registry/Watch', watchResponse(event)),
 );
 
+/** The same during an outage. */
+export const staleWatchResponseOf = onceForEach((event: FeedEvent) =>
+  encodeAnswer('/corral.registry.v1.Registry/Watch', { ...watchResponse(event), stale: true }),
+);
+
 function watchResponse({ kind, text }: FeedEvent): proto.WatchResponse {
   const {
     revision,

@@ -7,7 +7,13 @@ import { HeartbeatDto, HeartbeatsDto } from './dto/heartbeats.dto.js';
 import { DeregisterStaticInput, ListInput, RegisterStaticInput, ServiceWatchInput } from './dto/registry.input.js';
 import type * as proto from './dto/registry.proto-types.js';
 import { serveRegistration } from './registration-stream.js';
-import { instanceMessage, listResponseOf, watchResponseOf, withoutAnswerFields } from './registry-messages.js';
+import {
+  instanceMessage,
+  listResponseOf,
+  staleWatchResponseOf,
+  watchResponseOf,
+  withoutAnswerFields,
+} from './registry-messages.js';
 import { RegistryService } from './registry.service.js';
 
 const SERVICE = 'corral.registry.v1.Registry';
@@ -65,6 +71,7 @@ export class RegistryGrpcController {
   @GrpcMethod(SERVICE, 'Watch')
   @Serves(RegistryService, 'watch')
   watch(@Message() { service, revision, ...filter }: ServiceWatchInput, @Ctx() call: GrpcCall): Promise<void> {
-    return this.registry.watch(call, service, call.messages(revision, watchResponseOf), filter);
+    const follow = call.messages(revision, (event) => (call.isStale ? staleWatchResponseOf : watchResponseOf)(event));
+    return this.registry.watch(call, service, follow, filter);
   }
 }

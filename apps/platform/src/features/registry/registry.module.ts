@@ -39,8 +39,13 @@ const STOP_MS_MAX = 1_000;
     {
       provide: Registry,
       inject: [Ensemble, PLATFORM_CONFIG, LOG],
-      useFactory: ({ client }: Ensemble, { registryRoot, registryPayload }: PlatformConfig, log: Logger) =>
-        new Registry(client, { root: registryRoot, payload: registryPayload, logger: libraryLogger(log, 'registry') }),
+      useFactory: ({ client }: Ensemble, { region, registryRoot, registryPayload }: PlatformConfig, log: Logger) =>
+        new Registry(client, {
+          root: registryRoot,
+          payload: registryPayload,
+          region,
+          logger: libraryLogger(log, 'registry'),
+        }),
     },
     {
       provide: LeaseKeeper,

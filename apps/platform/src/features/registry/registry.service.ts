@@ -1,6 +1,6 @@
 import { Journal, type JournalAct } from '@corral/recipes/internal';
 import { type InstanceSpec, type Lease, Registry, type ServiceInstance } from '@corral/registry';
-import { changeAvailability, type RegistrationRef } from '@corral/registry/internal';
+import { changeAvailability, readServices, type RegistrationRef } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
@@ -55,9 +55,11 @@ export class RegistryService {
   ) {}
 
   @Operation({ role: 'reader', on: anyGrant })
-  async services({ caller }: Call): Promise<ServiceList> {
-    const services = await this.registry.services({ signal: this.ensemble.deadline() });
-    return { services: services.filter((service) => mayDo(caller, 'reader', theService(service))) };
+  async services({ caller }: Call): Promise<ServiceList & { readonly isStale: boolean }> {
+    const stale = await this.ensemble.readStale((reader) => readServices(reader, this.registry.layout.root));
+    const all = stale ?? (await this.registry.services({ signal: this.ensemble.deadline() }));
+    const services = all.filter((service) => mayDo(caller, 'reader', theService(service)));
+    return { services, isStale: stale !== undefined };
   }
 
   @Operation({ role: 'reader', on: theService })

@@ -1,6 +1,6 @@
-import { Controller, Get, Req } from '@nestjs/common';
+import { Controller, Get, Res } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
-import type { HttpRequest } from '../../transport/http/exchange.js';
+import type { HttpReply } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { type ServiceList, serviceList } from './dto/service-response.dto.js';
@@ -16,7 +16,9 @@ export class ServicesController {
   @Serves(RegistryService, 'services')
   @ApiOperation({ summary: 'List services' })
   @RespondsWith(200, serviceList, 'Names')
-  list(@Req() { call }: HttpRequest): Promise<ServiceList> {
-    return this.registry.services(call);
+  async list(@Res({ passthrough: true }) reply: HttpReply): Promise<ServiceList> {
+    const { isStale, services } = await this.registry.services(reply.call);
+    if (isStale) void reply.header('X-Corral-Stale', 'true');
+    return { services };
   }
 }

@@ -90,7 +90,9 @@ import { type Worker, Workers } from './workers.js';
       provide: Rebalancer,
       inject: [Registry, OpenConnections, PLATFORM_CONFIG, LOG],
       useFactory: ({ membership }: Registry, connections: OpenConnections, config: PlatformConfig, log: Logger) =>
-        config.rebalanceEnabled ? new Rebalancer(membership, connections, config.rebalanceGroup, log) : undefined,
+        config.rebalanceEnabled
+          ? new Rebalancer(membership, connections, config.rebalanceGroup ?? config.region ?? 'default', log)
+          : undefined,
     },
     {
       provide: Workers,

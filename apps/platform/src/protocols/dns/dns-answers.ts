@@ -75,10 +75,11 @@ export class DnsAnswers {
       const options = { name, domain: this.#domain, ttlS: this.#ttlS };
       const found = await this.#records(subject, type, options);
       const records = found === undefined ? await this.#parent(labels) : await this.#withAliasResolved(found, type);
+      const isStale = !this.#sources.ensemble.isConnected;
       if (records === undefined)
-        return { rcode: 'no such name', isAuthoritative: true, authorities: [this.#authority()] };
+        return { rcode: 'no such name', isAuthoritative: true, isStale, authorities: [this.#authority()] };
       const authorities = records.answers.length === 0 ? [this.#authority()] : [];
-      return { rcode: 'ok', isAuthoritative: true, ...records, authorities };
+      return { rcode: 'ok', isAuthoritative: true, isStale, ...records, authorities };
     } catch {
       // Nothing was ever read of it, and the ensemble is away.
       return { rcode: 'server failure' };
@@ -134,9 +135,9 @@ export class DnsAnswers {
   }
 
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
-    const { services, ensemble } = this.#sources;
+    const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
-      const instances = chooseInstances(state?.instances.values() ?? [], subject, Math.random);
+      const instances = chooseInstances(state?.instances.values() ?? [], subject, Math.random, registry.region);
       if (type === 'SRV') return serviceRecords(instances, subject.portName, options);
       if (subject.portName !== undefined) return { answers: [] };
       const addresses = instances.map(({ address }) => address);

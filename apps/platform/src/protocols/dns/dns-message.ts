@@ -36,7 +36,17 @@ const EDNS: OptAnswer = {
   options: [],
 };
 
-const EDNS_BYTES = encodingLength({ additionals: [EDNS] }) - HEADER_BYTES;
+/** Extended DNS Errors (RFC 8914), which may accompany any answer. */
+const EXTENDED_ERROR = 15;
+const STALE_ANSWER = 3;
+const STALE_NXDOMAIN_ANSWER = 19;
+
+function ednsOf({ isStale, rcode }: DnsReply): OptAnswer {
+  if (isStale !== true) return EDNS;
+  const data = Buffer.of(0, rcode === 'no such name' ? STALE_NXDOMAIN_ANSWER : STALE_ANSWER);
+  // The types of dns-packet list only the options that it can decode.
+  return { ...EDNS, options: [{ code: EXTENDED_ERROR, data } as unknown as OptAnswer['options'][number]] };
+}
 
 /** How a query ended. */
 export const RCODES = {
@@ -63,6 +73,8 @@ export interface DnsQuery {
 export interface DnsReply {
   readonly rcode: Rcode;
   readonly isAuthoritative?: boolean;
+  /** It is the last known state: the ensemble is unreachable. */
+  readonly isStale?: boolean;
   readonly answers?: readonly Answer[];
   readonly authorities?: readonly Answer[];
   readonly additionals?: readonly Answer[];
@@ -105,7 +117,7 @@ function refusal(query: Buffer, rcode: number, ...additionals: OptAnswer[]): Buf
 /** The answer as bytes. What does not fit is left out, and the caller is told to ask again over TCP. */
 export function writeReply(query: DnsQuery, reply: DnsReply, transport: 'udp' | 'tcp'): Buffer {
   const { id, question, isRecursive, udpBytesMax } = query;
-  const edns = udpBytesMax === undefined ? [] : [EDNS];
+  const edns = udpBytesMax === undefined ? [] : [ednsOf(reply)];
   const bytesMax =
     transport === 'tcp' ? TCP_BYTES_MAX : Math.min(UDP_BYTES_MAX, Math.max(UDP_BYTES_MIN, udpBytesMax ?? 0));
   const flags =
@@ -114,7 +126,7 @@ export function writeReply(query: DnsQuery, reply: DnsReply, transport: 'udp' | 
     (isRecursive ? RECURSION_DESIRED : 0);
   const { answers = [], authorities = [], additionals = [] } = reply;
   const writer = new RecordWriter(encode({ id, type: 'response', flags, questions: [question] }));
-  const room = bytesMax - edns.length * EDNS_BYTES;
+  const room = bytesMax - (encodingLength({ additionals: edns }) - HEADER_BYTES);
   const answerCount = writer.append(answers, room);
   const isWhole = answerCount === answers.length;
   const authorityCount = isWhole ? writer.append(authorities, room) : 0;

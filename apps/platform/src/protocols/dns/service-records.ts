@@ -1,5 +1,5 @@
 import type { ServiceInstance } from '@corral/registry';
-import { takesWork } from '@corral/registry/internal';
+import { preferRegion, takesWork } from '@corral/registry/internal';
 import type { Answer } from 'dns-packet';
 import { isIPv4, isIPv6 } from 'node:net';
 import type { SubjectFilter } from './dns-name.js';
@@ -23,13 +23,14 @@ export interface Records {
   readonly additionals?: readonly Answer[];
 }
 
-/** The instances that take work, fit the subject and have a weight, in random order. `random`: from 0 to below 1. */
+/** The instances that take work, fit the subject and have a weight, in random order; only those of the region, if it has any. `random`: from 0 to below 1. */
 export function chooseInstances(
   instances: Iterable<ServiceInstance>,
   { version, zone, tags = [], metadata = [] }: SubjectFilter,
   random: () => number,
+  region?: string,
 ): ServiceInstance[] {
-  const fitting = [...instances].filter(
+  const all = [...instances].filter(
     (instance) =>
       takesWork(instance) &&
       instance.weight !== 0 &&
@@ -38,6 +39,7 @@ export function chooseInstances(
       metadata.every(([key, value]) => hasEntry(instance, key, value)) &&
       (version === undefined || isVersion(instance.version, version)),
   );
+  const fitting = preferRegion(all, region);
   const count = Math.min(fitting.length, INSTANCES_MAX);
   for (let index = 0; index < count; index += 1) {
     const other = index + Math.floor(random() * (fitting.length - index));

@@ -1,5 +1,6 @@
 import { type EndpointsTarget, hasRules, type InboundPolicy, type MeshInstance } from '@corral/mesh';
 import type { ServiceInstance } from '@corral/registry';
+import { regionOf } from '@corral/registry/internal';
 import { isIP } from 'node:net';
 
 /** Where the active of a failover group is. */
@@ -24,7 +25,7 @@ export function meshInstance(instance: ServiceInstance, target: EndpointsTarget,
   if (port === undefined || isIP(address) === 0) return [];
   const state = health === 'failing' || status === 'DOWN' ? 'unhealthy' : status === 'UP' ? 'healthy' : 'draining';
   const isMutualTls = mutualTls === 'preferred' ? meshPort !== undefined : undefined;
-  return [{ address, port, zone, version, weight, health: state, isMutualTls }];
+  return [{ address, port, region: regionOf(instance), zone, version, weight, health: state, isMutualTls }];
 }
 
 function otherPort(instance: ServiceInstance, isTls: boolean): number | undefined {

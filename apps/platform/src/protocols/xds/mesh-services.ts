@@ -88,8 +88,9 @@ export class MeshServices {
   endpoints(cluster: string, { balancing }: ServiceTraffic, ownZone: string, isStrict = false): EncodedResource {
     const target = clusterTarget(cluster);
     const { service, version } = target;
-    const order = { balancing, ownZone: balancing?.ownZoneFirst === true ? ownZone : '' };
     const { assignments, view } = this.#follow(service);
+    const place = { ownRegion: this.#registry.region, isCutOff: view.isStale };
+    const order = { balancing, ownZone: balancing?.ownZoneFirst === true ? ownZone : '', ...place };
     const ofCluster = assignments.get(cluster) ?? new Map<string, EncodedResource>();
     const key = JSON.stringify([order.ownZone, balancing?.ownZoneFirst, balancing?.zones, isStrict]);
     const known = ofCluster.get(key);

@@ -2,6 +2,7 @@ import { ServerCredentials } from '@grpc/grpc-js';
 import type { INestApplication } from '@nestjs/common';
 import type { NestMicroservice } from '@nestjs/microservices';
 import type { Http2SecureServer } from 'node:http2';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { OpenConnections } from '../../core/limits/open-connections.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { RateLimits } from '../../core/limits/rate-limiter.js';
@@ -35,7 +36,13 @@ export async function connectGrpc(
       loader: PROTO_OPTIONS,
     },
     {
-      limits: { rates: application.get(RateLimits), streams: application.get(OpenStreams), queue },
+      limits: {
+        rates: application.get(RateLimits),
+        streams: application.get(OpenStreams),
+        queue,
+        ensemble: application.get(Ensemble),
+        reportsOutages: config.region !== undefined,
+      },
       records: application.get(CallRecords),
       channelOptions: {
         'grpc.max_receive_message_length': config.bodyBytesMax,

@@ -1,5 +1,6 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import { type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
+import type { Ensemble } from '../../core/ensemble/ensemble.js';
+import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { RateLimits } from '../../core/limits/rate-limiter.js';
 import type { RequestQueue } from '../../core/limits/request-queue.js';
@@ -17,6 +18,9 @@ export interface CallLimits {
   readonly rates: RateLimits;
   readonly streams: OpenStreams;
   readonly queue: RequestQueue;
+  readonly ensemble: Ensemble;
+  /** Whether watches repeat their state when it becomes stale or current. Elsewhere, watchers expect a message only for a change. */
+  readonly reportsOutages: boolean;
 }
 
 /** A gRPC call as a `Call`, with the ways of gRPC to answer from a feed. Controllers take it from `@Ctx()`. */
@@ -80,12 +84,35 @@ export class GrpcCall implements Call {
     return result;
   }
 
+  /** Whether what the platform knows may be out of date. */
+  get isStale(): boolean {
+    return !this.#limits.ensemble.isConnected;
+  }
+
+  /** Waits for the end of an outage, however long. @throws the signal's reason */
+  async untilConnected(signal: AbortSignal): Promise<void> {
+    if (this.isStale) await this.#limits.ensemble.client.connected({ signal });
+  }
+
   /** Messages after the revision that the watcher has, no faster than it reads. A watch ends well when the watcher hangs up. */
   messages(from: string | undefined, encode: (event: FeedEvent) => object): Follow {
     return (feed) =>
-      this.whileOpen(({ signal }) => sendFeed(feed, this.stream, { from, encode, signal })).catch((error: unknown) => {
+      this.whileOpen(({ signal }) =>
+        sendFeed(feed, this.stream, { from, encode, signal }).finally(this.#reportOutages(feed, encode)),
+      ).catch((error: unknown) => {
         if (!this.stream.cancelled) throw error;
       });
+  }
+
+  /** Sends the whole state again, with its mark, whenever an outage begins or ends. The returned function stops that. */
+  #reportOutages(feed: Feed, encode: (event: FeedEvent) => object): (() => void) | undefined {
+    const { ensemble, reportsOutages } = this.#limits;
+    if (!reportsOutages) return undefined;
+    return ensemble.onConnection(() => {
+      const [state] = feed.since(undefined);
+      // A slow watcher still has older changes to read.
+      if (state !== undefined && !this.stream.writableNeedDrain) this.stream.write(encode(state));
+    });
   }
 }
 

@@ -1,4 +1,5 @@
 /** Server-sent events. */
+import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
@@ -19,6 +20,7 @@ const RETRY_MS = 1_000;
 export interface EventStream {
   readonly reply: HttpReply;
   readonly streams: OpenStreams;
+  readonly ensemble: Pick<Ensemble, 'isConnected' | 'onConnection'>;
   /** The last revision that the watcher has; without it, the stream begins with the whole state. */
   readonly from: string | undefined;
   /** Aborts when the session that the watcher is registered by is lost: the stream ends, and the watcher connects again. */
@@ -26,7 +28,8 @@ export interface EventStream {
 }
 
 /** Sends the events of a feed until the watcher goes or the platform stops. A problem before the first event is thrown. */
-export async function sendEvents(feed: Feed, { reply, streams, from, until }: EventStream): Promise<void> {
+export async function sendEvents(feed: Feed, events: EventStream): Promise<void> {
+  const { reply, streams, ensemble, from, until } = events;
   const stream = streams.enter(reply.call);
   const gone = (): void => stream.abort(new WatcherGoneError());
   const over = (): void => stream.abort(sessionLost());
@@ -35,6 +38,7 @@ export async function sendEvents(feed: Feed, { reply, streams, from, until }: Ev
   until?.addEventListener('abort', over, { once: true });
   if (until?.aborted === true) over();
   let heartbeat: NodeJS.Timeout | undefined;
+  let stopMarks: (() => void) | undefined;
   try {
     await feed.ready(stream.signal);
     begin(reply);
@@ -46,11 +50,16 @@ export async function sendEvents(feed: Feed, { reply, streams, from, until }: Ev
       // Events that wait for a slow watcher show that the stream lives.
       if (!sink.writableNeedDrain) sink.write(': alive\n\n');
     }, HEARTBEAT_MS);
+    // Comments, because watchers of earlier releases take every event for a state.
+    const mark = (): void => void sink.write(ensemble.isConnected ? ': current\n\n' : ': stale\n\n');
+    if (!ensemble.isConnected) mark();
+    stopMarks = ensemble.onConnection(mark);
     await sendFeed(feed, sink, { from, encode: bytesOf, signal: stream.signal });
   } catch (error) {
     if (!raw.headersSent) throw error;
   } finally {
     clearInterval(heartbeat);
+    stopMarks?.();
     stream.leave();
     raw.off('close', gone);
     until?.removeEventListener('abort', over);

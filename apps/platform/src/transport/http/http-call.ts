@@ -1,3 +1,4 @@
+import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { Feed } from '../../core/feeds/feed.js';
 import { type LongPollQuery, waitMsOf } from '../../core/input/long-poll.query.js';
 import type { OpenStreams } from '../../core/limits/open-streams.js';
@@ -29,8 +30,10 @@ export class HttpCall implements Call {
   isPinned = false;
   readonly #reply: HttpReply;
   readonly #streams: OpenStreams;
+  readonly #ensemble: Ensemble;
 
-  constructor(reply: HttpReply, streams: OpenStreams) {
+  constructor(reply: HttpReply, streams: OpenStreams, ensemble: Ensemble) {
+    this.#ensemble = ensemble;
     this.#reply = reply;
     this.#streams = streams;
   }
@@ -87,7 +90,7 @@ export class HttpCall implements Call {
   }
 
   sendEvents(feed: Feed, from: string | undefined, until?: AbortSignal): Promise<void> {
-    return sendEvents(feed, { reply: this.#reply, streams: this.#streams, from, until });
+    return sendEvents(feed, { reply: this.#reply, streams: this.#streams, ensemble: this.#ensemble, from, until });
   }
 
   send({ event, isCurrent }: FeedState): void {

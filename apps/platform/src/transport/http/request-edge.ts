@@ -1,3 +1,4 @@
+import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { isForeignWrite, isOwnHost } from '@corral/primitives';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -30,12 +31,13 @@ export class RequestEdge {
     private readonly queue: RequestQueue,
     private readonly records: RequestRecords,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
+    private readonly ensemble: Ensemble,
   ) {}
 
   /** A hook of Fastify's, for when a request has found its route. */
   readonly handle = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
     const startedAtMs = performance.now();
-    request.call = reply.call = new HttpCall(reply, this.streams);
+    request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble);
     const admission = (request.call.admission = admissionFor(request));
     reply.header('X-Request-Id', request.id);
     reply.raw.once('close', () => {

@@ -2,15 +2,22 @@ import { CallTimeoutError, type Client, ConnectionLossError, isConnected, Sessio
 import type { Logger } from '@corral/primitives';
 import type { Backend } from '../backend.js';
 import type { EnsembleRegistry } from './ensemble-registry.js';
+import { stalenessLog } from './staleness-log.js';
 
 /** Each module is loaded when the run first uses it, through a file of its own: the bundle then leaves out the rest of its package. */
-export function ensembleBackend(client: Client, keyFile: string | undefined, logger: Logger): Backend {
+export function ensembleBackend(client: Client, keyFile: string | undefined, logger: Logger, region?: string): Backend {
+  const onStale = stalenessLog(logger);
+  client.onState((state) => {
+    if (state !== 'closed') onStale(!isConnected(state));
+  });
   let opened: Promise<EnsembleRegistry> | undefined;
   const registry = (): Promise<EnsembleRegistry> =>
-    (opened ??= import('./ensemble-registry.js').then(({ ensembleRegistry }) => ensembleRegistry(client, logger)));
+    (opened ??= import('./ensemble-registry.js').then(({ ensembleRegistry }) =>
+      ensembleRegistry({ client, logger, onStale, region }),
+    ));
   return {
     followConfig: async (request, target) =>
-      (await import('./ensemble-config.js')).followOnEnsemble({ client, keyFile, logger }, request, target),
+      (await import('./ensemble-config.js')).followOnEnsemble({ client, keyFile, logger, onStale }, request, target),
     async *instances(service, signal) {
       yield* (await registry()).instances(service, signal);
     },

@@ -11,10 +11,11 @@ interface EnsembleAccess {
   readonly client: Client;
   readonly keyFile: string | undefined;
   readonly logger: Logger;
+  readonly onStale: (isStale: boolean) => void;
 }
 
 export async function followOnEnsemble(
-  { client, keyFile, logger }: EnsembleAccess,
+  { client, keyFile, logger, onStale }: EnsembleAccess,
   { application, instanceId, labels, localCopy, namespace, once, profiles }: ConfigRequest,
   target: ReleaseTarget,
 ): Promise<ConfigFollower> {
@@ -36,6 +37,7 @@ export async function followOnEnsemble(
       validators: [(snapshot) => target.validate(releaseOf(snapshot)).catch((error) => rethrow(error, snapshot))],
       apply: (snapshot, superseded) => {
         if (snapshot.source === 'local-copy') logger('warn', 'using the local copy of the configuration');
+        if (snapshot.source === 'read-only-member') onStale(true);
         return target.apply(releaseOf(snapshot), superseded).catch((error: unknown) => {
           if (error === superseded.reason) throw error;
           rethrow(error, snapshot);

@@ -1,4 +1,4 @@
-import type { Client } from '@corral/client';
+import { type Client, isConnected } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { type Registration, Registry } from '@corral/registry';
 import type { Backend, ListedInstance } from '../backend.js';
@@ -7,12 +7,22 @@ import { applyUpdate } from './instance-updates.js';
 
 export type EnsembleRegistry = Pick<Backend, 'instances' | 'instanceWriter'>;
 
-export function ensembleRegistry(client: Client, logger: Logger): EnsembleRegistry {
-  const registry = new Registry(client, { logger });
+interface RegistryAccess {
+  readonly client: Client;
+  readonly logger: Logger;
+  readonly onStale: (isStale: boolean) => void;
+  readonly region: string | undefined;
+}
+
+export function ensembleRegistry({ client, logger, onStale, region }: RegistryAccess): EnsembleRegistry {
+  const registry = new Registry(client, { logger, region });
   return {
     async *instances(service, signal) {
       const known = new Map<string, ListedInstance>();
-      for await (const update of registry.watch(service, { signal })) yield applyUpdate(known, update);
+      for await (const update of registry.watch(service, { signal })) {
+        if (update.stale && !isConnected(client.state)) onStale(true);
+        yield applyUpdate(known, update);
+      }
     },
     instanceWriter: async (spec) => {
       let registration: Registration | undefined;

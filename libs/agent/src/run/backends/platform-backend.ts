@@ -7,6 +7,7 @@ import { applyUpdate } from './instance-updates.js';
 import { PlatformConfigFollower } from './platform-config.js';
 import { isProblem, isTransient } from './platform-problems.js';
 import { platformReleases } from './platform-releases.js';
+import { stalenessLog } from './staleness-log.js';
 
 const INSTANCES = '/v1/registry/services/{service}/instances';
 const LEASE = '/v1/locks/{name}/leases/{leaseId}';
@@ -16,12 +17,13 @@ const HEARTBEAT_MS = 5000;
 
 export function platformBackend(platform: PlatformClient, logger: Logger): Backend {
   let follower: PlatformConfigFollower | undefined;
+  const onStale = stalenessLog(logger);
   return {
     followConfig: async (request, target) =>
-      (follower = new PlatformConfigFollower(platformReleases(platform, request), target, logger)),
+      (follower = new PlatformConfigFollower(platformReleases(platform, request, onStale), target, logger)),
     async *instances(service, signal) {
       const known = new Map<string, ListedInstance>();
-      const events = platform.events('/v1/registry/services/{service}/watch', { path: { service }, signal });
+      const events = platform.events('/v1/registry/services/{service}/watch', { path: { service }, signal, onStale });
       for await (const { data } of events) yield applyUpdate(known, data);
     },
     async *active(group, signal) {

@@ -18,7 +18,11 @@ export interface ReleaseSource {
   readonly copy: Pick<JsonCopy<Release>, 'read' | 'write'> | undefined;
 }
 
-export function platformReleases(platform: PlatformClient, request: ConfigRequest): ReleaseSource {
+export function platformReleases(
+  platform: PlatformClient,
+  request: ConfigRequest,
+  onStale?: (isStale: boolean) => void,
+): ReleaseSource {
   const { application, instanceId: instance, localCopy, namespace, once } = request;
   const path = { namespace, application };
   const profiles = request.profiles.length === 0 ? undefined : request.profiles;
@@ -34,7 +38,7 @@ export function platformReleases(platform: PlatformClient, request: ConfigReques
   return {
     async *watch(signal) {
       const query = { profiles, ...(!once && subscriber) };
-      for await (const { data } of platform.events(`${APPLICATION}/watch`, { path, query, signal })) {
+      for await (const { data } of platform.events(`${APPLICATION}/watch`, { path, query, signal, onStale })) {
         yield releaseOf(data);
       }
     },

@@ -25,7 +25,7 @@ interface Watch {
 /** Watches the services and groups that templates use, and keeps a local copy of them. */
 export class Discovery {
   readonly #backend: Pick<Backend, 'active' | 'instances' | 'isTransient' | 'outage'>;
-  readonly #options: Pick<RunOptions, 'localCopy' | 'logger' | 'timing'>;
+  readonly #options: Pick<RunOptions, 'localCopy' | 'logger' | 'region' | 'timing'>;
   readonly #onChange: () => void;
   readonly #copy: JsonCopy<Record<string, unknown>> | undefined;
   readonly #watches = new Map<Subject, Watch>();
@@ -35,7 +35,7 @@ export class Discovery {
 
   constructor(
     backend: Pick<Backend, 'active' | 'instances' | 'isTransient' | 'outage'>,
-    options: Pick<RunOptions, 'localCopy' | 'logger' | 'timing'>,
+    options: Pick<RunOptions, 'localCopy' | 'logger' | 'region' | 'timing'>,
     onChange: () => void,
   ) {
     const { localCopy } = options;
@@ -102,7 +102,9 @@ export class Discovery {
       try {
         if (subject.startsWith('groups/')) {
           for await (const active of this.#backend.active(name, signal)) this.#set(watch, groupView(active));
-        } else for await (const all of this.#backend.instances(name, signal)) this.#set(watch, serviceView(all));
+        } else
+          for await (const all of this.#backend.instances(name, signal))
+            this.#set(watch, serviceView(all, this.#options.region));
       } catch (error) {
         if (signal.aborted) return;
         const isNews = watch.error === undefined && watch.value !== undefined;
@@ -132,16 +134,24 @@ export class Discovery {
   }
 }
 
-/** The healthy instances in a stable order, so that a file changes only when they do. */
-export const serviceView = (instances: readonly ListedInstance[]): object[] =>
-  instances
-    .filter(({ health, status, weight }) => status === 'UP' && health !== 'failing' && weight > 0)
+/** The healthy instances in a stable order, so that a file changes only when they do. Of a region that has any, only those. */
+export const serviceView = (instances: readonly ListedInstance[], region?: string): object[] =>
+  nearest(
+    instances.filter(({ health, status, weight }) => status === 'UP' && health !== 'failing' && weight > 0),
+    region,
+  )
     .sort((a, b) => (a.id < b.id ? -1 : 1))
     .map(({ address, id, metadata, port, sslPort, tags = [], version, weight, zone }) => {
       const host = address.includes(':') ? `[${address}]` : address;
       const endpoint = (port ?? sslPort) === undefined ? host : `${host}:${port ?? sslPort}`;
       return { id, address, port, sslPort, endpoint, zone, version, weight, tags, metadata };
     });
+
+/** The registry's `preferRegion`, without loading that package into a run that only talks to platforms. */
+function nearest(instances: ListedInstance[], region: string | undefined): ListedInstance[] {
+  const own = instances.filter(({ metadata, zone }) => region !== undefined && (metadata['region'] ?? zone) === region);
+  return own.length > 0 ? own : instances;
+}
 
 const groupView = (active: ActiveCandidate | undefined): object => ({
   active: active === undefined ? null : { id: active.id, address: active.address, token: active.token },

@@ -23,7 +23,7 @@ export class HealthController {
   @OpenToAll()
   @ApiOperation({ summary: 'Readiness check: the ensemble is reachable and the platform is not shutting down' })
   @RespondsWith(200, readiness, 'The platform is ready')
-  ready(): Readiness {
+  ready(): Promise<Readiness> {
     return this.admin.readiness();
   }
 }

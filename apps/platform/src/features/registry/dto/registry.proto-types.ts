@@ -81,5 +81,6 @@ export interface WatchResponse {
   full?: Full | null;
   delta?: Delta | null;
   guarded?: boolean;
+  stale?: boolean;
   change?: 'full' | 'delta';
 }
