@@ -240,6 +240,13 @@ export const OVERLOAD_ROW_NAME = 'overload';
 /** Three members and two platforms under 10,000 and 100,000 instances. */
 export const FLEET_ROW_NAME = 'fleet';
 
+/** A release across three regions. */
+export const REGIONS_ROW_NAME = 'regions';
+export const REGIONS_GOALS = {
+  roundTrips: { kind: 'value-at-most', bound: 3 },
+  copies: { kind: 'value-at-most', bound: 1.1 },
+} as const satisfies Record<string, Goal>;
+
 export const STALLS_ROW_NAME = 'stalls';
 /** How CPU time and memory of a request grow with its size. */
 export const GROWTH_ROW_NAME = 'growth';
@@ -258,6 +265,7 @@ export const ROW_GROUPS: Readonly<Record<string, readonly string[]>> = {
     REST_ROW_NAME,
     LEASES_ROW_NAME,
     XDS_ROW_NAME,
+    REGIONS_ROW_NAME,
     OVERLOAD_ROW_NAME,
     STALLS_ROW_NAME,
     GROWTH_ROW_NAME,

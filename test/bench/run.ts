@@ -24,6 +24,7 @@ import {
   MILLION_ROW_NAME,
   OVERLOAD_ROW_NAME,
   PLAN_ROW_NAME,
+  REGIONS_ROW_NAME,
   REGISTRY_ROW_NAME,
   RELEASE_ROW_NAME,
   REST_ROW_NAME,
@@ -45,6 +46,7 @@ import { measureLoad } from './run-load.js';
 import { measureLocks } from './run-locks.js';
 import { measureMillion, type MillionFigures } from './run-million.js';
 import { measurePlan } from './run-plan.js';
+import { measureRegions } from './run-regions.js';
 import { measureRegistry } from './run-registry.js';
 import { measureRelease } from './run-release.js';
 import { measureRest } from './run-rest.js';
@@ -85,6 +87,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     figures.push(...(await measurePeers(options, progress)));
     if (options.rows.includes(XDS_ROW_NAME)) figures.push(...(await measureXds(options, progress)));
     if (options.rows.includes(OVERLOAD_ROW_NAME)) figures.push(...(await measureOverload(zkload, options, progress)));
+    if (options.rows.includes(REGIONS_ROW_NAME)) figures.push(...(await measureRegions(options, progress)));
     if (options.rows.includes(STALLS_ROW_NAME)) figures.push(...(await measureStalls(options, progress)));
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));
     if (options.rows.includes(RUN_ROW_NAME)) figures.push(...(await measureTemplates(options, progress)));

@@ -39,6 +39,8 @@ const stepsOf = (seed: number): Step[] => [
   { project: 'fuzz', pattern: 'fuzz', variables: { FUZZ_SEED: seed } },
   { project: 'chaos', pattern: 'crash/kill-9', variables: { CHAOS_SEED: seed, CHAOS_CYCLES: 50 } },
   { project: 'chaos', pattern: 'ensemble/ensemble', variables: { CHAOS_SEED: seed, CHAOS_SECONDS: 120 } },
+  // Long enough for the znodes of empty services to be deleted.
+  { project: 'chaos', pattern: 'regions/regions', variables: { REGIONS_CUT_SECONDS: 180, REGIONS_HOME: seed % 2 } },
 ];
 
 /** Returns the command if it failed. */

@@ -13,6 +13,8 @@ import { DEFAULT_PORT_RANGE, type ServerOptions } from './server-options.js';
 export interface EnsembleTestOptions {
   /** One for each member, the first of which is member 1. */
   readonly kinds: readonly ServerKind[];
+  /** The members that do not vote. */
+  readonly observers?: readonly number[];
   readonly ports?: PortRange;
   /** Lines added to every member's `zoo.cfg`. */
   readonly configLines?: readonly string[];
@@ -110,7 +112,8 @@ export class TestEnsemble {
 
   async #serverLine(from: number, to: MemberPorts): Promise<string> {
     const path = from === to.id ? to : ((await this.#options.pathTo?.(from, to)) ?? to);
-    return `server.${to.id}=127.0.0.1:${path.quorumPort}:${path.electionPort}`;
+    const role = this.#options.observers?.includes(to.id) === true ? ':observer' : '';
+    return `server.${to.id}=127.0.0.1:${path.quorumPort}:${path.electionPort}${role}`;
   }
 
   async #start(member: Member): Promise<void> {
