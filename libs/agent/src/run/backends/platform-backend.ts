@@ -74,11 +74,18 @@ class LeasedInstance implements InstanceWriter {
   }
 
   async #renew(status: InstanceStatus, signal: AbortSignal): Promise<void> {
-    if (status !== this.#status) {
-      this.#status = undefined;
-      await this.#platform.request('patch', `${INSTANCES}/{id}`, { ...this.#own(signal), body: { status } });
+    const own = this.#own(signal);
+    const heartbeat = (): Promise<unknown> => this.#platform.request('put', `${INSTANCES}/{id}/heartbeat`, own);
+    await heartbeat();
+    if (status === this.#status) return;
+    this.#status = undefined;
+    // An overloaded platform delays a change, but not a heartbeat.
+    const heartbeats = setInterval(() => void heartbeat().catch(() => undefined), this.renewMs);
+    try {
+      await this.#platform.request('patch', `${INSTANCES}/{id}`, { ...own, body: { status } });
+    } finally {
+      clearInterval(heartbeats);
     }
-    await this.#platform.request('put', `${INSTANCES}/{id}/heartbeat`, this.#own(signal));
   }
 
   #own(signal: AbortSignal) {
