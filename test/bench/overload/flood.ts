@@ -68,15 +68,25 @@ async function closedLoop(duration: number): Promise<number> {
 async function flood(peak: number, honoursRetryAfter: boolean): Promise<Phase> {
   let tally = { useful: [] as number[], rejected: 0, unexplained: 0 };
   let memoryMb = 0;
+  // Demand that finds no idle caller is dropped, beyond what bridges two ticks of the timer.
+  let due = 0;
+  const sendDue = (): void => {
+    for (; due > 0 && idle.length > 0; due -= 1) {
+      const caller = idle.pop()!;
+      caller.send(next(), (outcome) => answered(caller, outcome));
+    }
+  };
+  const answered = (caller: Connection, { latencyMs, retryAfterMs, status }: Outcome): void => {
+    if (retryAfterMs > 0) tally.rejected += 1;
+    else if (status !== 200) tally.unexplained += 1;
+    else if (latencyMs <= PATIENCE_MS) tally.useful.push(latencyMs);
+    if (honoursRetryAfter && retryAfterMs > 0) setTimeout(() => idle.push(caller), retryAfterMs);
+    else idle.push(status === 0 ? new Connection(Number(port)) : caller);
+    sendDue();
+  };
   const stop = atRate(peak * FACTOR, () => {
-    const caller = idle.pop();
-    caller?.send(next(), ({ latencyMs, retryAfterMs, status }) => {
-      if (retryAfterMs > 0) tally.rejected += 1;
-      else if (status !== 200) tally.unexplained += 1;
-      else if (latencyMs <= PATIENCE_MS) tally.useful.push(latencyMs);
-      if (honoursRetryAfter && retryAfterMs > 0) setTimeout(() => idle.push(caller), retryAfterMs);
-      else idle.push(status === 0 ? new Connection(Number(port)) : caller);
-    });
+    due = Math.min(due + 1, PEAK_CALLERS);
+    sendDue();
   });
   const sampling = setInterval(() => (memoryMb = Math.max(memoryMb, anonymousMemoryMb(Number(pid)))), 500);
   await delay(SETTLE_MS);
@@ -84,6 +94,7 @@ async function flood(peak: number, honoursRetryAfter: boolean): Promise<Phase> {
   const duration = Number(seconds) * FACTOR;
   await delay(duration * 1000);
   stop();
+  due = 0;
   clearInterval(sampling);
   const { rejected, unexplained, useful } = tally;
   return {
@@ -100,5 +111,5 @@ await connectUpTo(PEAK_CALLERS);
 await closedLoop(Number(warmupSeconds));
 const peak = await closedLoop(Number(seconds));
 await connectUpTo(CALLERS);
-const result: FloodResult = { peak, phases: [await flood(peak, true), await flood(peak, false)] };
+const result: FloodResult = { peak, phases: [await flood(peak, false), await flood(peak, true)] };
 process.stdout.write(`${JSON.stringify(result)}\n`, () => process.exit());
