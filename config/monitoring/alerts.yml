@@ -52,7 +52,7 @@ groups:
           summary: 'writes at {{ $labels.instance }} take {{ $value | humanizeDuration }}'
           action: 'See docs/monitoring.md#slow-writes.'
       - alert: CorralRequestsPileUp
-        expr: 'corral_outstanding_requests > 5000'
+        expr: 'corral_outstanding_requests > 3000'
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -117,6 +117,13 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} fail'
           action: 'Its log has a line for each of them with the reason.'
+      - alert: CorralPlatformOverloaded
+        expr: 'rate(corral_platform_requests_shed_total[2m]) > 0'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the platform {{ $labels.instance }} is overloaded and rejects requests'
+          action: 'Add platforms. If only writes are rejected, check the latency of the ensemble.'
       - alert: CorralConfigurationDamaged
         expr: 'corral_platform_configurations_damaged > 0'
         for: 5m
