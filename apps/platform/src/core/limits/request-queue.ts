@@ -50,7 +50,7 @@ export class RequestQueue {
   readonly #lanes = { reads: emptyLane(), writes: emptyLane() };
   #acceptingTurns = 0;
   #hasAccepted = false;
-  #turn: NodeJS.Immediate | undefined;
+  #isTurnScheduled = false;
   #sweep: NodeJS.Timeout | undefined;
 
   /** `rejection` is called for each request that is rejected. */
@@ -106,11 +106,13 @@ export class RequestQueue {
   }
 
   #scheduleTurn(): void {
-    this.#turn ??= setImmediate(this.#nextTurn);
+    if (this.#isTurnScheduled) return;
+    this.#isTurnScheduled = true;
+    setImmediate(this.#nextTurn);
   }
 
   readonly #nextTurn = (): void => {
-    this.#turn = undefined;
+    this.#isTurnScheduled = false;
     this.#acceptingTurns = this.#hasAccepted ? this.#acceptingTurns + 1 : 0;
     this.#hasAccepted = false;
     const isBehind = this.#acceptingTurns > 1;
