@@ -1,4 +1,5 @@
 /** A platform that gets more requests than its queue holds. It is frozen while they are sent, so they arrive together on any machine. */
+import type { ServiceError } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
@@ -79,8 +80,8 @@ it('over HTTP, every heartbeat succeeds, and a rejected write has changed nothin
   expect(new Set(rejected.map(({ retryAfter }) => retryAfter))).toEqual(new Set(['1', '2', '3']));
 
   const accepted = writes.flatMap(({ status }, index) => (status === 201 ? [`new-${index}`] : []));
-  const { instances } = (await api.get(INSTANCES)).body;
-  expect(instances.map(({ id }: { id: string }) => id).sort()).toEqual(['kept', ...accepted].sort());
+  const instances: { id: string }[] = (await api.get(INSTANCES)).body.instances;
+  expect(instances.map(({ id }) => id).sort()).toEqual(['kept', ...accepted].sort());
   expect((await api.get('/metrics')).body).toContain(`corral_platform_requests_shed_total ${rejected.length}\n`);
   await platform.untilOutput(/the platform is overloaded/);
 });
@@ -94,7 +95,7 @@ it('over gRPC, every heartbeat succeeds, and a rejected call says when to return
         times(FLOOD, () =>
           grpc.call('List', { service: 'pricing' }).then(
             () => undefined,
-            (error) => error,
+            (error: ServiceError) => error,
           ),
         ),
         times(50, () => grpc.call('Heartbeat', { service: 'pricing', id: 'kept' })),
