@@ -1,5 +1,6 @@
 /** The rows of a release across three regions: its time in round trips, and its bytes on the links. */
 import { randomBytes } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@corral/client';
 import { type ConfigSubscription, publish, subscribe } from '@corral/live-config';
@@ -34,6 +35,7 @@ class Audience {
   constructor(readonly application: string) {}
 
   async join(world: ThreeRegions, count: number, acknowledge: boolean): Promise<void> {
+    setMaxListeners(0, this.#closed.signal);
     const arrived = (): void => void this.#arrivalsMs.push(performance.now());
     const one = async (region: Region): Promise<void> => {
       const [client, platform] = [world.client(region), new PlatformClient({ urls: [world.platform(region).url] })];

@@ -78,3 +78,22 @@ it('puts the own zone first if it is to be so, then zones in their order, withou
   expect(zones({ balancing: { ownZoneFirst: true, zones: ['d', 'x', 'a'] }, ownZone: 'c' })).toBe('a:2 b:3 c:0 d:1');
   expect(zones({ balancing: { ownZoneFirst: true }, ownZone: 'elsewhere' })).toBe('a:0 b:0 c:0 d:0');
 });
+
+const EU: ZoneOrder = { balancing: { ownZoneFirst: true }, ownZone: 'a', ownRegion: 'eu' };
+const IN_REGIONS = [
+  instance(1, { region: 'eu' }),
+  instance(2, { region: 'eu', zone: 'b' }),
+  instance(3, { region: 'us' }),
+];
+
+it('puts the own zone first, then the own region, then a zone of the same name elsewhere', () => {
+  expect(shown(IN_REGIONS, EU)).toEqual(['a:0 1=HEALTHY*1', 'b:1 2=HEALTHY*1', 'a:2 3=HEALTHY*1']);
+});
+
+it('leaves other regions out during a cut, if load would spill over to them', () => {
+  const cutOff = { ...EU, isCutOff: true };
+  expect(shown(IN_REGIONS, cutOff)).toHaveLength(3);
+  const draining = instance(4, { region: 'eu', health: 'draining' });
+  expect(shown([...IN_REGIONS, draining], cutOff)).toEqual(['a:0 1=HEALTHY*1 4=DRAINING*1', 'b:1 2=HEALTHY*1']);
+  expect(shown([IN_REGIONS[2]!, draining], cutOff)).toEqual(['a:0 4=DRAINING*1', 'a:1 3=HEALTHY*1']);
+});
