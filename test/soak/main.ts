@@ -1,11 +1,13 @@
 /**
  * Long fault runs with fresh seeds: `npm run soak -- [--minutes 60] [--seed N] [--only TEXT] [--faults 28]`. Rounds repeat until the
  * time is over; one always runs. Each step prints the command that repeats it, and `--only` selects the steps whose command contains the text.
+ * `--only fleet [--instances 10000] [--pace 1]` runs one fleet under churn for the whole time instead, and is not part of the rounds.
  */
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { repositoryRoot } from '../interop/harness/repository.js';
+import { soakFleet } from './fleet/soak-fleet.js';
 
 interface Step {
   readonly project: string;
@@ -63,11 +65,22 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     only: { type: 'string', default: '' },
     faults: { type: 'string', default: '28' },
+    instances: { type: 'string', default: '10000' },
+    pace: { type: 'string', default: '1' },
   },
 });
 if (![values.minutes, values.faults, values.seed ?? '0'].every((text) => /^\d+$/.test(text))) {
   console.error('soak: --minutes, --faults and --seed require a whole number');
   process.exit(2);
+}
+if (values.only === 'fleet') {
+  const [minutes, instances, pace] = [Number(values.minutes), Number(values.instances), Number(values.pace)];
+  if (!(minutes > 0 && instances > 0 && instances % 500 === 0 && pace > 0)) {
+    console.error('soak: --minutes and --pace must be above 0, and --instances a multiple of 500');
+    process.exit(2);
+  }
+  const seed = Number(values.seed ?? randomInt(SEED_MAX));
+  process.exit((await soakFleet({ minutes, instances, pace, seed })) ? 0 : 1);
 }
 const endMs = performance.now() + Number(values.minutes) * 60_000;
 const failed: string[] = [];

@@ -68,7 +68,7 @@ async function measure({ cluster, network, options }: Fleet, subject: Subject): 
   while (round < WARM_UP_CHANGES) await changeOnce();
 
   // Both windows span whole heartbeat intervals, so they contain the same background work.
-  const windowMs = (options.ttlMs * 2) / 3;
+  const windowMs = options.heartbeatMs * 2;
   const startUs = cpuUsOf(cluster.servers);
   await delay(windowMs);
   const quietUs = cpuUsOf(cluster.servers);

@@ -5,7 +5,7 @@ import { Caller, type Response } from './caller.js';
 import type { Cluster } from './cluster.js';
 import { Host } from './host.js';
 import { LockHolders } from './lock-holders.js';
-import { Network } from './route.js';
+import { type LeaseTimes, Network } from './route.js';
 import { Service } from './service.js';
 
 const INSTANCES_PER = { host: 100, service: 50, application: 20, subscriber: 10, namespace: 2000 };
@@ -13,11 +13,9 @@ const INSTANCES_PER = { host: 100, service: 50, application: 20, subscriber: 10,
 const BUILDERS = 64;
 const POLL_MS = 100;
 
-export interface FleetOptions {
+export interface FleetOptions extends LeaseTimes {
   /** A multiple of 500; all other counts follow from it. */
   readonly instances: number;
-  /** Of instances and of locks through a platform. */
-  readonly ttlMs: number;
   readonly sessionTimeoutMs: number;
   readonly random: () => number;
 }
@@ -59,8 +57,8 @@ export class Fleet {
   }
 
   async build(progress: (line: string) => void): Promise<void> {
-    const { instances, sessionTimeoutMs, ttlMs } = this.options;
-    await this.#locks.start(this.cluster.connect, sessionTimeoutMs, ttlMs);
+    const { instances, sessionTimeoutMs } = this.options;
+    await this.#locks.start(this.cluster.connect, sessionTimeoutMs, this.options);
     const namespaces = Math.ceil(instances / INSTANCES_PER.namespace);
     progress(`publishing ${instances / INSTANCES_PER.application} applications`);
     await inParallel(instances / INSTANCES_PER.application, async (index) => {
@@ -94,7 +92,7 @@ export class Fleet {
   }
 
   newHost(): Host {
-    const host = new Host(this.network, this.options.ttlMs, (id) => this.faults.expired.push(id));
+    const host = new Host(this.network, this.options, (id) => this.faults.expired.push(id));
     this.hosts.push(host);
     void host.run();
     return host;

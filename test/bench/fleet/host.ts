@@ -1,7 +1,7 @@
 /** The agent of a host: it registers the host's instances, and renews all their leases in one request. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Caller, requestOf } from './caller.js';
-import type { Network } from './route.js';
+import type { LeaseTimes, Network } from './route.js';
 import type { Service } from './service.js';
 
 /** Platforms probe what vanishes, so the address is this machine's own. */
@@ -20,20 +20,20 @@ export class Host {
   /** When the last heartbeat that succeeded was begun. */
   renewedAtMs = 0;
   readonly #network: Network;
-  readonly #ttlMs: number;
+  readonly #times: LeaseTimes;
   readonly #onExpired: (id: string) => void;
   #heartbeat: string | undefined;
 
   /** `onExpired` is called when a platform says that the lease of a live instance is over. */
-  constructor(network: Network, ttlMs: number, onExpired: (id: string) => void) {
+  constructor(network: Network, times: LeaseTimes, onExpired: (id: string) => void) {
     this.#network = network;
-    this.#ttlMs = ttlMs;
+    this.#times = times;
     this.#onExpired = onExpired;
     this.caller = new Caller(network.route());
   }
 
   async register(service: Service, id: string): Promise<void> {
-    await this.caller.send(requestOf('POST', `${service.path}/instances`, { id, ...FIELDS, ttlMs: this.#ttlMs }));
+    await this.caller.send(requestOf('POST', `${service.path}/instances`, { id, ...FIELDS, ttlMs: this.#times.ttlMs }));
     service.live.add(id);
     this.instances.set(id, service);
     this.#heartbeat = undefined;
@@ -54,9 +54,9 @@ export class Host {
     return service;
   }
 
-  /** Sends three heartbeats per TTL, until the network is closed. */
+  /** Sends heartbeats until the network is closed. */
   async run(): Promise<void> {
-    const intervalMs = this.#ttlMs / 3;
+    const intervalMs = this.#times.heartbeatMs;
     await delay(this.#network.random() * intervalMs, undefined, { ref: false });
     while (!this.#network.isClosed) {
       const startMs = performance.now();

@@ -4,7 +4,7 @@ import { Client } from '@corral/client';
 import { silentLogger } from '@corral/primitives';
 import { Mutex } from '@corral/recipes';
 import { Caller, requestOf } from './caller.js';
-import type { Network } from './route.js';
+import type { LeaseTimes, Network } from './route.js';
 
 /** Of each kind. */
 const HOLDERS = 6;
@@ -23,14 +23,14 @@ export class LockHolders {
   }
 
   /** Resolves when all locks are held. A holder that loses its lock acquires another. */
-  async start(connect: string, sessionTimeoutMs: number, ttlMs: number): Promise<void> {
+  async start(connect: string, sessionTimeoutMs: number, times: LeaseTimes): Promise<void> {
     for (let index = 0; index < HOLDERS; index += 1) {
       const client = await Client.connect({ connect, sessionTimeoutMs, logger: silentLogger });
       const caller = new Caller(this.#network.route());
       this.#clients.push(client);
       this.#callers.push(caller);
       await this.#holdBySession(client, `session-${index}`);
-      await this.#holdByLease(caller, `lease-${index}`, ttlMs);
+      await this.#holdByLease(caller, `lease-${index}`, times);
     }
   }
 
@@ -53,19 +53,19 @@ export class LockHolders {
     });
   }
 
-  async #holdByLease(caller: Caller, name: string, ttlMs: number): Promise<void> {
-    const { body } = await caller.send(requestOf('POST', `/v1/locks/${name}/leases`, { ttlMs }));
+  async #holdByLease(caller: Caller, name: string, times: LeaseTimes): Promise<void> {
+    const { body } = await caller.send(requestOf('POST', `/v1/locks/${name}/leases`, { ttlMs: times.ttlMs }));
     const { leaseId } = JSON.parse(body) as { leaseId: string };
     const renewal = requestOf('PUT', `/v1/locks/${name}/leases/${leaseId}/heartbeat`);
     const keep = async (): Promise<void> => {
       for (let startMs = performance.now(); (await caller.send(renewal, 404)).status !== 404;) {
         this.#renewedAtMs.set(name, startMs);
-        await delay(ttlMs / 3, undefined, { ref: false });
+        await delay(times.heartbeatMs, undefined, { ref: false });
         startMs = performance.now();
       }
       this.#renewedAtMs.delete(name);
       this.#onLost(name);
-      await this.#holdByLease(caller, `${name}-again`, ttlMs);
+      await this.#holdByLease(caller, `${name}-again`, times);
     };
     void keep();
   }

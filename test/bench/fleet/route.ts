@@ -25,6 +25,12 @@ export function headOf(response: string): Head | undefined {
   };
 }
 
+/** Of the leases of instances and of locks. */
+export interface LeaseTimes {
+  readonly ttlMs: number;
+  readonly heartbeatMs: number;
+}
+
 /** What all clients of a fleet share. */
 export class Network {
   /** Responses with 429 or 5xx. */

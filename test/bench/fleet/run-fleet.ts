@@ -14,7 +14,7 @@ import { measureUsage, ROLES } from './usage.js';
 
 const SIZES = [10_000, 100_000];
 /** The defaults of platforms and clients. */
-const TIMES = { ttlMs: 15_000, sessionTimeoutMs: 10_000 };
+const TIMES = { ttlMs: 15_000, heartbeatMs: 5000, sessionTimeoutMs: 10_000 };
 const IDLE_SECONDS = 10;
 const STEADY_SECONDS = 20;
 const SIGNIFICANT = 0.5;
