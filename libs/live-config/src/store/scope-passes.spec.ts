@@ -3,13 +3,13 @@ import { ScopePasses } from './scope-passes.js';
 
 describe('passes over all scopes', () => {
   it('visit each scope once, in slices of a fixed size, and rest for the remainder of their interval', async () => {
-    const all = Array.from({ length: 450 }, (_, index) => ({ namespace: 'shop', application: `a${index}` }));
+    const all = Array.from({ length: 250 }, (_, index) => ({ namespace: 'shop', application: `a${index}` }));
     const passes = new ScopePasses(() => Promise.resolve([...all]), 5000);
     const slices = [];
     for (let nowMs = 5000; nowMs <= 10_000; nowMs += 1000) {
       slices.push(await passes.next(nowMs, new AbortController().signal));
     }
-    expect(slices.map((slice) => slice?.scopes.length)).toEqual([200, 200, 50, undefined, undefined, 200]);
+    expect(slices.map((slice) => slice?.scopes.length)).toEqual([100, 100, 50, undefined, undefined, 100]);
     expect(slices.map((slice) => slice?.beginsPass === true)).toEqual([true, false, false, false, false, true]);
     expect(slices.slice(0, 3).flatMap((slice) => slice!.scopes)).toEqual(all);
   });

@@ -1,7 +1,7 @@
 import type { Scope } from '../names.js';
 
 /** Rollouts advance between two slices, so their pace does not depend on the number of applications. */
-export const SLICE_SCOPES_MAX = 200;
+export const SLICE_SCOPES_MAX = 100;
 
 /** Part of a pass. */
 export interface ScopeSlice {
