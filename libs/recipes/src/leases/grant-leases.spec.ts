@@ -46,6 +46,18 @@ async function acquired(): Promise<GrantLease> {
 const waits = (): Promise<Outcome<Grant>> => stage.begin(new Mutex(waiter, PATH, { id: 'waiter' }).acquire());
 
 describe('a lease', () => {
+  it('is ended up to a minute later by a process whose renewals wait', async () => {
+    for (const { leases } of processes) leases.stop();
+    const { client } = processes[0]!;
+    processes[0] = { client, leases: new GrantLeases(client, { isBehind: () => true }) };
+    processes[0].leases.start();
+    await acquired();
+    await stage.ensemble.pass(TTL_MS + 59_000);
+    expect(processes[0].leases.expiredCount).toBe(0);
+    await stage.ensemble.pass(2000 + LATE_MS_MAX);
+    expect(processes[0].leases.expiredCount).toBe(1);
+  });
+
   it('holds until it is released, and then the next in line does, with a higher token', async () => {
     const lease = await acquired();
     const next = await waits();

@@ -21,6 +21,7 @@ import { LeaseWrites, ORPHANED_MS } from './lease-writes.js';
 const REPLY_MS_MAX = 1_000;
 /** A timer that is so late shows that this process was stopped. Renewals may have waited for it. */
 const STALL_MS = 1_000;
+const POSTPONED_MS_MAX = 60_000;
 
 /** Every process keeps all leases in memory. */
 const LEASES_MAX = 100_000;
@@ -30,9 +31,11 @@ export interface GrantLeasesOptions {
   /** The znode below which the records of leases are; `/corral/leases` by default. */
   readonly root?: string;
   readonly logger?: Logger;
+  /** Whether renewals may be waiting for this process, unread. It then ends leases up to a minute later. */
+  readonly isBehind?: () => boolean;
 }
 
-const OPTIONS: OptionNames<GrantLeasesOptions> = { root: true, logger: true };
+const OPTIONS: OptionNames<GrantLeasesOptions> = { root: true, logger: true, isBehind: true };
 
 /** What the znode of a holder is to have. */
 export interface HolderData {
@@ -67,6 +70,7 @@ export class GrantLeases {
   readonly #client: Client;
   readonly #root: string;
   readonly #logger: Logger;
+  readonly #isBehind: () => boolean;
   readonly #writes: LeaseWrites;
   readonly #known = new Map<string, KnownLease>();
   #expiredCount = 0;
@@ -74,10 +78,11 @@ export class GrantLeases {
 
   /** @throws InvalidOptionError */
   constructor(client: Client, options: GrantLeasesOptions = {}) {
-    const { root = '/corral/leases', logger = silentLogger } = checkOptionNames(options, OPTIONS);
+    const { root = '/corral/leases', logger = silentLogger, isBehind = () => false } = checkOptionNames(options, OPTIONS);
     this.#client = client;
     this.#root = root;
     this.#logger = logger;
+    this.#isBehind = isBehind;
     this.#writes = new LeaseWrites(client, root);
   }
 
@@ -241,8 +246,13 @@ export class GrantLeases {
     const dueAtMs = timers.nowMs() + delayMs;
     lease.deadline = timers.setTimeout(() => {
       if (timers.nowMs() > dueAtMs + STALL_MS) this.#restart(leaseId, lease);
-      else void this.#end(leaseId, lease);
+      else this.#endUnlessBehind(leaseId, lease, dueAtMs + POSTPONED_MS_MAX);
     }, delayMs);
+  }
+
+  #endUnlessBehind(leaseId: string, lease: KnownLease, latestMs: number): void {
+    if (!this.#isBehind() || this.#timers.nowMs() >= latestMs) void this.#end(leaseId, lease);
+    else lease.deadline = this.#timers.setTimeout(() => this.#endUnlessBehind(leaseId, lease, latestMs), STALL_MS);
   }
 
   async #end(leaseId: string, lease: KnownLease): Promise<void> {

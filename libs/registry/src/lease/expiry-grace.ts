@@ -14,6 +14,10 @@ export class ExpiryGrace {
     this.#untilMs = nowMs + this.#lengthMs;
   }
 
+  isActive(nowMs: number): boolean {
+    return nowMs < this.#untilMs;
+  }
+
   /** Whether a lease that ran out at that time stays. No lease gets more than one grace, even while a platform keeps crashing. */
   covers(expiredAtMs: number, nowMs: number): boolean {
     return nowMs < Math.min(this.#untilMs, expiredAtMs + this.#lengthMs);

@@ -5,6 +5,7 @@ import { copyRecord, type LeaseRecord } from './lease-record.js';
 
 /** What a platform knows of a lease, its own or another's. Times are those of this platform's own clock. */
 export interface KnownLease {
+  readonly leaseId: string;
   record: LeaseRecord;
   /** The version of the record that is known. */
   version: number;
@@ -33,9 +34,10 @@ export interface KnownLease {
 }
 
 /** A lease that was unknown. */
-export function newLease(record: LeaseRecord, version: number, nowMs: number): KnownLease {
+export function newLease(leaseId: string, record: LeaseRecord, version: number, nowMs: number): KnownLease {
   const drainedAtMs = record.drainGraceMs === undefined ? undefined : nowMs;
   return {
+    leaseId,
     record,
     version,
     newestVersion: Math.max(version, 0),

@@ -2,7 +2,9 @@ import { describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { type Actor, RegistryStage } from '../registry-stage.fake.js';
 import { ExpiryGrace } from './expiry-grace.js';
+import { takeoverDelayMs } from './lease-comparisons.js';
 import { LeaseKeeper } from './lease-keeper.js';
+import { WorkQueue } from './work-queue.js';
 
 const TTL_MS = 10_000;
 const LEASES = '/corral/registry/leases';
@@ -73,7 +75,7 @@ describe('renewals at another platform', () => {
     const leaseIds = await grant(stage, keeper, 600);
     const [writes, reads] = [observe(other.client, 'multi'), observe(other.client, 'getOrUndefined')];
     await stage.result(Promise.all([...leaseIds, ...leaseIds].map((leaseId) => other.leases.renew(leaseId))));
-    expect([writes.calls, reads.calls]).toEqual([600, 1200]);
+    expect([writes.calls, reads.calls]).toEqual([600, 600]);
     expect(writes.peak).toBeLessThanOrEqual(256);
   });
 });
@@ -91,6 +93,24 @@ describe('a platform with many leases', () => {
     await stage.ensemble.pass(700);
     expect(await count()).toBe(0);
     expect(writes.peak).toBeLessThanOrEqual(256);
+  });
+
+  it('confirms a renewal behind a backlog before it is written, after a change of the platforms', async () => {
+    const stage = new RegistryStage({ memberCount: 1 });
+    const [keeper, other] = [await platformOn(stage), await platformOn(stage)];
+    const [early, late, ...leaseIds] = await grant(stage, keeper, 1300);
+    await stage.result(other.leases.renew(early!));
+    // A change of the platforms begins the grace.
+    await stage.result((await stage.actor()).registry.membership.start());
+    const registration = { service: 'web-1', id: 'i1' };
+    expect(other.leases.renewBehind(registration)).toBeUndefined();
+
+    for (const leaseId of leaseIds) void other.leases.renew(leaseId);
+    expect(other.leases.renewBehind(registration)).toMatchObject({ leaseId: late });
+    expect(other.leases.renewBehind({ ...registration, leaseId: 'another' })).toBeUndefined();
+    expect(other.leases.renewBehind({ ...registration, id: 'unknown' })).toBeUndefined();
+    await stage.ensemble.settle();
+    expect(other.leases.renewHeld(registration)).toMatchObject({ leaseId: late });
   });
 
   it('does not list all leases when a service appears', async () => {
@@ -112,6 +132,23 @@ describe('a platform with many leases', () => {
     const before = await lastZxid();
     await stage.result(platform.leases.revoke(leaseIds[10]!));
     expect(await lastZxid()).toBe(before + 1);
+  });
+});
+
+describe('the work on leases', () => {
+  it('starts only a few tasks while connections wait, and renewals first', async () => {
+    const work = new WorkQueue(() => true);
+    const started: string[] = [];
+    const task = (name: string) => async () => void started.push(name);
+    const all = Array.from({ length: 10 }, () => work.background(task('takeover')));
+    all.push(work.urgent(task('renewal')));
+    expect(started).toHaveLength(8);
+    await Promise.all(all);
+    expect(started.slice(8)).toEqual(['renewal', 'takeover', 'takeover']);
+  });
+
+  it('delays the takeover of a large fleet only', () => {
+    expect([10_000, 20_000, 1_000_000].map(takeoverDelayMs)).toEqual([0, 3000, 30_000]);
   });
 });
 

@@ -3,7 +3,7 @@ import { type Client, systemTimers, type Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { LeaseNotFoundError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
-import type { InstancePatch, InstanceSpec } from '../instance/instance.js';
+import type { InstancePatch, InstanceSpec, ServiceInstance } from '../instance/instance.js';
 import { newInstance } from '../registration/new-instance.js';
 import type { Registry } from '../registry.js';
 import type { Lease } from '../types.js';
@@ -16,6 +16,10 @@ import { LeaseWrites, type WriteOutcome } from './lease-writes.js';
 /** A platform that is not the keeper writes a renewal at most so often in the lease's time. */
 const WRITES_PER_TTL = 3;
 const TRIES_MAX = 8;
+/** With so many renewals waiting for their write, a caller would wait a second or more. */
+const BACKLOG_MIN = 1000;
+/** Writes count as succeeding for so long after one has. */
+const PROGRESS_MS = 2000;
 
 /** Options of `LeaseKeeper`. */
 export interface LeaseKeeperOptions {
@@ -23,6 +27,8 @@ export interface LeaseKeeperOptions {
   readonly timers?: Timers;
   /** The wall clock, for `registeredAtMs`: milliseconds since 1970. */
   readonly wallClockMs?: () => number;
+  /** Whether connections wait to be accepted by this process. Work on leases then yields to them. */
+  readonly isAccepting?: () => boolean;
 }
 
 /** Whose a new lease is, and what it may replace. */
@@ -48,6 +54,7 @@ export class LeaseKeeper {
   readonly #upkeep: LeaseUpkeep;
   /** Renewals that need the ensemble, by lease. A client that repeats its request joins the first one. */
   readonly #renewals = new Map<string, Promise<Lease>>();
+  #renewalWrittenAtMs = -Infinity;
   #started: Promise<void> | undefined;
 
   constructor(client: Client, registry: Registry, options: LeaseKeeperOptions = {}) {
@@ -57,7 +64,7 @@ export class LeaseKeeper {
     this.#timers = options.timers ?? systemTimers;
     this.#wallClockMs = options.wallClockMs ?? Date.now;
     const logger = options.logger ?? (() => undefined);
-    this.#upkeep = new LeaseUpkeep({ client, registry, writes: this.#writes, timers: this.#timers, logger });
+    this.#upkeep = new LeaseUpkeep({ client, registry, writes: this.#writes, timers: this.#timers, logger }, options.isAccepting);
   }
 
   /** Begins to keep leases; those of platforms that have died, too. Starting again is no error. */
@@ -82,13 +89,13 @@ export class LeaseKeeper {
     const leaseId = randomUUID();
     const instance = newInstance(spec, randomUUID, this.#wallClockMs(), { leaseId, ttlMs });
     const record: LeaseRecord = { instance, ttlMs, keeper: this.#platformId, owner };
-    const lease = newLease(record, -1, this.#timers.nowMs());
+    const lease = newLease(leaseId, record, -1, this.#timers.nowMs());
     leases.set(leaseId, lease);
     try {
       await this.#upkeep.write(leaseId, lease, async () => {
         const onCreated = this.#registry.expect(instance.service, instance.id);
         lease.record = await this.#writes.grant(leaseId, record, { mayReplace, onCreated }).finally(onCreated);
-        leases.hold(leaseId, lease);
+        leases.hold(lease);
         return 'done';
       });
     } catch (error) {
@@ -103,22 +110,37 @@ export class LeaseKeeper {
    * platform does not hold it, or under another lease than the one that is meant; `renew` finds out.
    */
   renewHeld(registration: RegistrationRef): Lease | undefined {
-    const held = this.#upkeep.leases.heldFor(registration);
-    return held && this.#extend(held.lease, this.#timers.nowMs())
-      ? leaseOf(held.leaseId, held.lease.record)
-      : undefined;
+    const lease = this.#upkeep.leases.heldFor(registration);
+    return lease && this.#extend(lease, this.#timers.nowMs()) ? leaseOf(lease.leaseId, lease.record) : undefined;
   }
 
   /** `renewHeld` for many instances. @returns those that it has not renewed */
   renewAllHeld(registrations: readonly RegistrationRef[]): RegistrationRef[] {
     const nowMs = this.#timers.nowMs();
-    return registrations.filter((each) => !this.#extend(this.#upkeep.leases.heldFor(each)?.lease, nowMs));
+    return registrations.filter((each) => !this.#extend(this.#upkeep.leases.heldFor(each), nowMs));
   }
 
   #extend(lease: KnownLease | undefined, nowMs: number): boolean {
     if (lease?.isHeld !== true || lease.isEnding || lease.verdict !== undefined) return false;
     lease.renewedAtMs = nowMs;
     return true;
+  }
+
+  /**
+   * After a takeover, queues the renewal of a listed instance and confirms it before it is written. A caller that waited for the backlog
+   * would time out and queue the same work at the next platform. It is safe while writes succeed and platforms delay expiry.
+   * `undefined`: nothing was queued, and the caller must use `renew`.
+   */
+  renewBehind(registration: RegistrationRef): Lease | undefined {
+    const { grace, work } = this.#upkeep;
+    const nowMs = this.#timers.nowMs();
+    if (work.backlog < BACKLOG_MIN || !grace.isActive(nowMs) || nowMs - this.#renewalWrittenAtMs > PROGRESS_MS) return undefined;
+    const instance = this.#listed(registration);
+    if (instance?.lease === undefined || instance.preserved === true) return undefined;
+    const { leaseId, ttlMs } = instance.lease;
+    if (leaseId !== (registration.leaseId ?? leaseId)) return undefined;
+    if (!this.#renewals.has(leaseId)) this.renew(leaseId).catch(() => undefined);
+    return { leaseId, ttlMs, instance };
   }
 
   /** Resolves when `listedLeaseId` knows the instances that existed at the start. */
@@ -128,8 +150,12 @@ export class LeaseKeeper {
   }
 
   /** The lease with which an instance is listed here. It may have ended. */
-  listedLeaseId({ service, id }: RegistrationRef): string | undefined {
-    return this.#upkeep.services?.get(service)?.instance(id)?.lease?.leaseId;
+  listedLeaseId(registration: RegistrationRef): string | undefined {
+    return this.#listed(registration)?.lease?.leaseId;
+  }
+
+  #listed({ service, id }: RegistrationRef): ServiceInstance | undefined {
+    return this.#upkeep.services?.get(service)?.instance(id);
   }
 
   /** The lease as it is, without a renewal. @throws LeaseNotFoundError */
@@ -158,14 +184,20 @@ export class LeaseKeeper {
     await this.#upkeep.leases.get(leaseId)?.verdict;
     let lease = await this.#find(leaseId);
     // After a lost session others may have taken the lease over or ended it, and its end may be on its way: only the ensemble knows.
-    if (lease.record.keeper === this.#platformId && (!lease.isHeld || lease.isEnding))
+    if (lease.record.keeper === this.#platformId && (!lease.isHeld || lease.isEnding)) {
       lease = found(leaseId, await this.#upkeep.sync(leaseId));
+      // Left to the background, it would wait behind renewals like this one, which all need the ensemble until it is done.
+      await this.#upkeep.hold(lease);
+      if (lease.isHeld) this.#renewalWrittenAtMs = this.#timers.nowMs();
+    }
     const nowMs = this.#timers.nowMs();
     lease.renewedAtMs = nowMs;
     if (lease.record.keeper === this.#platformId) return leaseOf(leaseId, lease.record);
     if (nowMs - lease.writtenAtMs < lease.record.ttlMs / WRITES_PER_TTL) return leaseOf(leaseId, lease.record);
     lease.writtenAtMs = nowMs;
-    return this.#write(leaseId, (known) => this.#upkeep.renewForeign(leaseId, known));
+    const renewed = await this.#write(leaseId, (known) => this.#upkeep.renewForeign(leaseId, known));
+    this.#renewalWrittenAtMs = this.#timers.nowMs();
+    return renewed;
   }
 
   /** Changes the instance; that renews the lease. Another status ends a drain. @throws LeaseNotFoundError, InvalidInstanceError */

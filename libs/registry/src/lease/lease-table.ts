@@ -8,17 +8,11 @@ export interface RegistrationRef {
   readonly leaseId?: string | undefined;
 }
 
-/** A lease with its id. */
-export interface HeldLease {
-  readonly leaseId: string;
-  readonly lease: KnownLease;
-}
-
 /** The leases that a platform knows of. Those whose instance it holds are also found by the instance. */
 export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
   readonly #leases = new Map<string, KnownLease>();
   /** By service and instance. */
-  readonly #heldIds = new Map<string, Map<string, string>>();
+  readonly #held = new Map<string, Map<string, KnownLease>>();
   /** No lease ends before. */
   endsAtMs = 0;
 
@@ -31,11 +25,10 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
   }
 
   /** The lease that this platform holds for an instance. */
-  heldFor({ service, id, leaseId }: RegistrationRef): HeldLease | undefined {
-    const heldId = this.#heldIds.get(service)?.get(id);
-    if (heldId === undefined || heldId !== (leaseId ?? heldId)) return undefined;
-    const lease = this.#leases.get(heldId);
-    return lease?.isHeld === true && !lease.isEnding ? { leaseId: heldId, lease } : undefined;
+  heldFor({ service, id, leaseId }: RegistrationRef): KnownLease | undefined {
+    const lease = this.#held.get(service)?.get(id);
+    if (lease?.isHeld !== true || lease.isEnding) return undefined;
+    return leaseId === undefined || leaseId === lease.leaseId ? lease : undefined;
   }
 
   set(leaseId: string, lease: KnownLease): void {
@@ -50,7 +43,7 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
 
   /** The record of a lease was read or written. */
   learn(leaseId: string, record: LeaseRecord, version: number, nowMs: number): KnownLease {
-    const lease = this.#leases.get(leaseId) ?? newLease(record, version, nowMs);
+    const lease = this.#leases.get(leaseId) ?? newLease(leaseId, record, version, nowMs);
     const isHeld = lease.isHeld && record.keeper === lease.record.keeper;
     if (lease.isHeld && !isHeld) lease.movedAtMs = nowMs;
     updateRecord(lease, record, nowMs);
@@ -61,12 +54,13 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
   }
 
   /** From now on this platform keeps the lease and its instance. */
-  hold(leaseId: string, lease: KnownLease): void {
+  hold(lease: KnownLease): void {
+    if (this.#leases.get(lease.leaseId) !== lease) return;
     lease.isHeld = true;
     lease.isListed = false;
     const { service, id } = lease.record.instance;
-    const ids = this.#heldIds.get(service) ?? new Map<string, string>();
-    this.#heldIds.set(service, ids.set(id, leaseId));
+    const ids = this.#held.get(service) ?? new Map<string, KnownLease>();
+    this.#held.set(service, ids.set(id, lease));
   }
 
   delete(leaseId: string): void {
@@ -74,16 +68,16 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
     if (lease === undefined) return;
     this.#leases.delete(leaseId);
     const { service, id } = lease.record.instance;
-    const ids = this.#heldIds.get(service);
+    const ids = this.#held.get(service);
     // The instance may have registered again, under another lease.
-    if (ids?.get(id) !== leaseId) return;
+    if (ids?.get(id) !== lease) return;
     ids.delete(id);
-    if (ids.size === 0) this.#heldIds.delete(service);
+    if (ids.size === 0) this.#held.delete(service);
   }
 
   clear(): void {
     this.#leases.clear();
-    this.#heldIds.clear();
+    this.#held.clear();
   }
 
   [Symbol.iterator](): Iterator<readonly [string, KnownLease]> {

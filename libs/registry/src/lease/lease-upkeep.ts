@@ -1,4 +1,5 @@
-import { type Client, type ConnectionState, isConnected, NoNodeError, type Timers } from '@corral/client';
+import { type Client, type ConnectionState, isConnected, type Timers } from '@corral/client';
+import type { Stat } from '@corral/model';
 import type { Logger } from '@corral/primitives';
 import { AllServices } from '../platform/all-services.js';
 import type { Registry } from '../registry.js';
@@ -6,10 +7,10 @@ import type { ServiceChange } from '../watch/history.js';
 import type { ServiceView } from '../watch/service-view.js';
 import { ExpiryGrace } from './expiry-grace.js';
 import { endOf, endsAtMs, type KnownLease, shareInstance } from './known-lease.js';
+import { LeaseComparisons } from './lease-comparisons.js';
 import { copyRecord, decodeLeaseRecord, isLeaseId, type LeaseRecord } from './lease-record.js';
-import { type HeldLease, LeaseTable } from './lease-table.js';
+import { LeaseTable } from './lease-table.js';
 import type { LeaseWrites, WriteOutcome } from './lease-writes.js';
-import { adoptOrphans } from './orphans.js';
 import { watchRecords } from './record-watch.js';
 import { SweepTimer } from './sweep-timer.js';
 import { WorkQueue } from './work-queue.js';
@@ -23,8 +24,6 @@ export interface UpkeepParts {
   readonly logger: Logger;
 }
 
-/** Reads that are under way at once. */
-const BATCH = 500;
 /** All leases are compared with the list of instances at least this often. */
 const REVIEW_MS = 10_000;
 
@@ -34,25 +33,18 @@ const REVIEW_MS = 10_000;
  */
 export class LeaseUpkeep {
   readonly leases = new LeaseTable();
-  readonly work = new WorkQueue();
+  readonly work: WorkQueue;
+  readonly grace = new ExpiryGrace();
   readonly #parts: UpkeepParts;
-  readonly #grace = new ExpiryGrace();
   readonly #sweeps: SweepTimer;
   readonly #stops: (() => void)[] = [];
   #services: AllServices | undefined;
-  /** Leases without a readable record, as the last comparisons found them. */
-  readonly #unreadable = new Set<string>();
-  /** Whether any service may have instances without a record. */
-  #mayHaveOrphans = false;
-  /** Services that have appeared since the last look for such instances. */
-  readonly #newViews = new Set<ServiceView>();
+  #comparisons: LeaseComparisons | undefined;
+  /** Whether the services that existed at the start have been read. */
   #isLoaded = false;
-  /** The comparison that has not begun yet. Those that are asked for meanwhile join it. */
-  #nextComparison: { all: boolean } | undefined;
-  /** One comparison with the ensemble after the other. */
-  #comparisons: Promise<void> = Promise.resolve();
 
-  constructor(parts: UpkeepParts) {
+  constructor(parts: UpkeepParts, isAccepting?: () => boolean) {
+    this.work = new WorkQueue(isAccepting);
     this.#parts = parts;
     this.#sweeps = new SweepTimer(parts.timers, (stallMs) => this.#sweep(stallMs));
   }
@@ -65,17 +57,25 @@ export class LeaseUpkeep {
     const { client, logger, registry } = this.#parts;
     await registry.membership.start();
     this.#services = new AllServices(registry, logger, (view, change) => this.#instancesChanged(view, change));
-    void this.#services.loaded.then(() => (this.#isLoaded = this.#mayHaveOrphans = true));
+    void this.#services.loaded.then(() => (this.#isLoaded = true));
+    const comparisons = (this.#comparisons = new LeaseComparisons({
+      ...this.#parts,
+      leases: this.leases,
+      work: this.work,
+      adopt: (leaseId) => this.#adopt(leaseId),
+      onMissing: (leaseId) => this.#recordDeleted(leaseId),
+      onCounted: () => this.#beginGrace(),
+    }));
     const listener = {
       onChanged: (leaseId: string) => this.#recordChanged(leaseId),
       onDeleted: (leaseId: string) => this.#recordDeleted(leaseId),
-      onResync: () => this.#compare(true),
+      onResync: () => comparisons.compare(true),
     };
     this.#stops.push(
       registry.membership.onChange(() => {
         this.#beginGrace();
         for (const [leaseId] of this.leases) this.#review(leaseId);
-        this.#compare(false);
+        comparisons.compare(false);
       }),
       client.onState((state) => this.#stateChanged(state)),
       watchRecords(client, registry.layout.leases, listener, this.#parts),
@@ -85,10 +85,10 @@ export class LeaseUpkeep {
 
   async stop(): Promise<void> {
     this.#sweeps.stop();
+    this.#comparisons?.stop();
     for (const stop of this.#stops.splice(0)) stop();
     this.#services?.close();
     this.#isLoaded = false;
-    this.#newViews.clear();
     this.leases.clear();
     await this.#parts.registry.membership.stop();
   }
@@ -122,7 +122,7 @@ export class LeaseUpkeep {
     // Renewals that alternate between platforms would all become writes, and a drain would begin anew.
     const isUseful = timers.nowMs() - movedAtMs > record.ttlMs && record.drainGraceMs === undefined;
     const moved = copyRecord(record, registry.membership.id);
-    const outcome = isSafe && isUseful ? await writes.claim(leaseId, moved, version) : undefined;
+    const outcome = isSafe && isUseful ? await writes.claim(leaseId, moved, version, this.#listedStat(lease)) : undefined;
     if (outcome === 'done') this.#held(leaseId, lease, moved, version);
     return outcome ?? writes.touch(leaseId, record, version);
   }
@@ -207,81 +207,17 @@ export class LeaseUpkeep {
   }
 
   #beginGrace(): void {
-    this.#grace.begin(this.#parts.timers.nowMs(), this.leases.size);
+    this.grace.begin(this.#parts.timers.nowMs(), Math.max(this.leases.size, this.#comparisons?.recordCount ?? 0));
   }
 
-  /** Reads the leases that may have lost their keeper, and if `all`, those that are known here. */
-  #compare(all: boolean): void {
-    // Without the list of platforms no lease can be taken over; its arrival brings the next comparison.
-    if (!all && !this.#parts.registry.membership.isCurrent) return;
-    if (this.#nextComparison !== undefined) {
-      this.#nextComparison.all ||= all;
-      return;
-    }
-    const comparison = (this.#nextComparison = { all });
-    this.#enqueue(() => {
-      this.#nextComparison = undefined;
-      return this.#compareNow(comparison.all);
-    });
-  }
-
-  #enqueue(comparison: () => Promise<void>): void {
-    this.#comparisons = this.#comparisons.then(comparison).catch((error: unknown) => {
-      // After a lost connection the next one brings the next comparison.
-      this.#parts.logger('debug', 'failed to compare leases', { cause: String(error) });
-    });
-  }
-
-  async #compareNow(all: boolean): Promise<void> {
-    const { registry } = this.#parts;
-    const listed = await this.#listRecords();
-    const present = new Set(listed);
-    if (all) for (const [leaseId] of this.leases) if (!present.has(leaseId)) this.#recordDeleted(leaseId);
-    const { membership } = registry;
-    const isWanted = (leaseId: string): boolean => {
-      if (this.leases.get(leaseId) !== undefined) return all;
-      return membership.isCurrent && membership.ownerOf(leaseId) === membership.id;
-    };
-    for (let start = 0; start < listed.length; start += BATCH) {
-      const wanted = listed.slice(start, start + BATCH).filter(isWanted);
-      await Promise.all(wanted.map((leaseId) => this.#adopt(leaseId)));
-    }
-    this.#mayHaveOrphans = true;
-  }
-
-  /** A new service costs reads of its own leases only; all records are listed only after a comparison. */
-  #lookForOrphans(): void {
-    const { logger, registry, writes } = this.#parts;
-    const { membership } = registry;
-    if (!this.#isLoaded || !membership.isCurrent || (!this.#mayHaveOrphans && this.#newViews.size === 0)) return;
-    const newViews = this.#mayHaveOrphans ? undefined : [...this.#newViews];
-    this.#mayHaveOrphans = false;
-    this.#newViews.clear();
-    const dependencies = { membership, leases: this.leases, writes, logger, adopt: (id: string) => this.#adopt(id) };
-    this.#enqueue(async () => {
-      if (newViews !== undefined) return adoptOrphans(newViews, new Set(), dependencies);
-      const recorded = new Set(await this.#listRecords());
-      for (const leaseId of this.#unreadable) recorded.delete(leaseId);
-      await adoptOrphans(this.#services?.views ?? [], recorded, dependencies);
-      this.#unreadable.clear();
-    });
-  }
-
-  #listRecords(): Promise<string[]> {
-    const { client, registry } = this.#parts;
-    return client.children(registry.layout.leases).catch((error: unknown) => {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    });
-  }
-
-  async #adopt(leaseId: string): Promise<void> {
+  /** @returns whether the record is readable */
+  async #adopt(leaseId: string): Promise<boolean> {
     const isNew = this.leases.get(leaseId) === undefined;
     const lease = await this.#read(leaseId);
-    if (lease === undefined) this.#unreadable.add(leaseId);
     // A renewal that has found the lease meanwhile is writing it.
     if (isNew && lease?.writes === 0 && this.#isKeptElsewhere(lease)) this.leases.delete(leaseId);
     else this.#review(leaseId);
+    return lease !== undefined;
   }
 
   #isKeptElsewhere({ record: { keeper } }: KnownLease): boolean {
@@ -293,17 +229,21 @@ export class LeaseUpkeep {
   #review(leaseId: string): void {
     const lease = this.leases.get(leaseId);
     if (lease === undefined || lease.writes > 0 || !this.#isToHold(leaseId, lease)) return;
-    this.#later(leaseId, lease, async () => {
-      if (!this.#isToHold(leaseId, lease)) return;
-      const { registry, writes } = this.#parts;
-      if (lease.record.keeper !== registry.membership.id) this.#beginGrace();
-      const record = copyRecord(lease.record, registry.membership.id);
-      await this.#act(leaseId, lease, async () => {
-        const { version } = lease;
-        const outcome = await writes.hold(leaseId, record, version);
-        if (outcome === 'done') this.#held(leaseId, lease, record, version);
-        return outcome;
-      });
+    this.#later(leaseId, lease, () => this.hold(lease));
+  }
+
+  /** Writes that this platform keeps the lease, if that is for it to do. */
+  async hold(lease: KnownLease): Promise<void> {
+    const { registry, writes } = this.#parts;
+    const { leaseId } = lease;
+    if (!this.#isToHold(leaseId, lease)) return;
+    if (lease.record.keeper !== registry.membership.id) this.#beginGrace();
+    const record = copyRecord(lease.record, registry.membership.id);
+    await this.#act(leaseId, lease, async () => {
+      const { version } = lease;
+      const outcome = await writes.hold(leaseId, record, version, this.#listedStat(lease));
+      if (outcome === 'done') this.#held(leaseId, lease, record, version);
+      return outcome;
     });
   }
 
@@ -314,10 +254,16 @@ export class LeaseUpkeep {
     return !this.#isKeptElsewhere(lease) && membership.ownerOf(leaseId) === membership.id;
   }
 
+  /** The stat of the lease's instance, if a current view lists it with this lease. */
+  #listedStat({ leaseId, record: { instance } }: KnownLease): Stat | undefined {
+    const view = this.#services?.get(instance.service);
+    return view?.instance(instance.id)?.lease?.leaseId === leaseId ? view.statOf(instance.id) : undefined;
+  }
+
   /** This platform has written itself into the record that had `version`. */
   #held(leaseId: string, lease: KnownLease, record: LeaseRecord, version: number): void {
     const newest = Math.max(lease.version, version);
-    this.leases.hold(leaseId, this.leases.learn(leaseId, record, newest, this.#parts.timers.nowMs()));
+    this.leases.hold(this.leases.learn(leaseId, record, newest, this.#parts.timers.nowMs()));
     shareInstance(lease, this.#services?.get(record.instance.service)?.instance(record.instance.id));
   }
 
@@ -335,12 +281,12 @@ export class LeaseUpkeep {
   #instancesChanged(view: ServiceView, change: ServiceChange | undefined): void {
     const { service } = view;
     if (change === undefined) {
-      if (this.#isLoaded) this.#newViews.add(view);
+      this.#comparisons?.serviceAppeared(view);
       return;
     }
     for (const instance of change.added) {
       const held = this.leases.heldFor({ service, id: instance.id });
-      if (held !== undefined) shareInstance(held.lease, instance);
+      if (held !== undefined) shareInstance(held, instance);
     }
     for (const id of change.removed) this.#lost(this.leases.heldFor({ service, id }));
     for (const { preserved, id, lease } of change.updated) {
@@ -349,9 +295,9 @@ export class LeaseUpkeep {
     }
   }
 
-  #lost(held: HeldLease | undefined): void {
+  #lost(held: KnownLease | undefined): void {
     if (held === undefined) return;
-    held.lease.isHeld = false;
+    held.isHeld = false;
     // With a write under way, the next sweep reviews it.
     this.leases.endsAtMs = 0;
     this.#review(held.leaseId);
@@ -361,7 +307,7 @@ export class LeaseUpkeep {
   #sweep(stallMs: number): void {
     const { client, timers } = this.#parts;
     if (!isConnected(client.state)) return;
-    this.#lookForOrphans();
+    if (this.#isLoaded) this.#comparisons?.lookForOrphans(() => this.#services?.views ?? []);
     const nowMs = timers.nowMs();
     if (stallMs === 0 && nowMs < this.leases.endsAtMs) return;
     this.leases.endsAtMs = nowMs + REVIEW_MS;
@@ -385,7 +331,7 @@ export class LeaseUpkeep {
   /** Why this platform has to end the lease now, if it has to. */
   #endOf(lease: KnownLease, nowMs: number): ReturnType<typeof endOf> {
     const end = this.#isOwn(lease) ? endOf(lease, nowMs) : undefined;
-    return end === 'expired' && this.#grace.covers(endsAtMs(lease), nowMs) ? undefined : end;
+    return end === 'expired' && this.grace.covers(endsAtMs(lease), nowMs) ? undefined : end;
   }
 
   async #end(leaseId: string, lease: KnownLease): Promise<void> {

@@ -9,6 +9,7 @@ import {
   ops,
   type Znode,
 } from '@corral/client';
+import type { Stat } from '@corral/model';
 import { NO_SESSION } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
 import { InstanceExistsError } from '../errors.js';
@@ -113,19 +114,23 @@ export class LeaseWrites {
     throw error;
   }
 
-  /** Writes a record with a new keeper, in the usual case. `undefined`: nothing was written, because the instance is missing, foreign or ephemeral. */
-  async claim(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome | undefined> {
+  /**
+   * Writes a record with a new keeper, in the usual case. `listed` is the stat of its instance, if the caller has it.
+   * `undefined`: nothing was written, because the instance is missing, foreign or ephemeral.
+   */
+  async claim(leaseId: string, record: LeaseRecord, version: number, listed?: Stat): Promise<WriteOutcome | undefined> {
     const path = this.instancePath(record);
-    const znode = await this.#client.getOrUndefined(path);
-    if (znode?.stat.ephemeralOwner !== NO_SESSION || leaseIdIn(record, znode.data) !== leaseId) return undefined;
+    const znode = listed === undefined ? await this.#client.getOrUndefined(path) : undefined;
+    const stat = znode !== undefined && leaseIdIn(record, znode.data) === leaseId ? znode.stat : listed;
+    if (stat?.ephemeralOwner !== NO_SESSION) return undefined;
     const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
-    const error = await this.#multi([said, ops.check(path, znode.stat.version)], record);
+    const error = await this.#multi([said, ops.check(path, stat.version)], record);
     return indexOf(error) === 1 ? undefined : outcomeOf(error);
   }
 
   /** This platform keeps the lease from now on, and the record says so: after a take-over, or with the same keeper in a new session. */
-  async hold(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
-    const claimed = await this.claim(leaseId, record, version);
+  async hold(leaseId: string, record: LeaseRecord, version: number, listed?: Stat): Promise<WriteOutcome> {
+    const claimed = await this.claim(leaseId, record, version, listed);
     if (claimed !== undefined) return claimed;
     const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
     const error = await this.#multi([said, this.#create(record)], record);

@@ -2,6 +2,8 @@ import { Queue } from '@corral/primitives';
 
 /** Enough to keep the ensemble busy, and few enough that other requests on the same connection wait only milliseconds. */
 const RUNNING_MAX = 256;
+/** Node accepts one connection per turn of its event loop, and the replies to few tasks keep the turns short. */
+const RUNNING_WHILE_ACCEPTING_MAX = 8;
 
 /**
  * Bounds the work on leases that is under way at once. When a platform dies, tens of thousands of leases need a write in the same
@@ -10,7 +12,17 @@ const RUNNING_MAX = 256;
 export class WorkQueue {
   readonly #urgent = new Queue<() => void>();
   readonly #background = new Queue<() => void>();
+  readonly #isAccepting: () => boolean;
   #running = 0;
+
+  constructor(isAccepting: () => boolean = () => false) {
+    this.#isAccepting = isAccepting;
+  }
+
+  /** How many urgent tasks wait. */
+  get backlog(): number {
+    return this.#urgent.size;
+  }
 
   /** For work that a caller waits for. It starts synchronously if there is room. */
   urgent<T>(task: () => Promise<T>): Promise<T> {
@@ -23,14 +35,20 @@ export class WorkQueue {
   }
 
   async #run<T>(task: () => Promise<T>, waiting: Queue<() => void>): Promise<T> {
-    if (this.#running < RUNNING_MAX) this.#running += 1;
+    if (this.#hasRoom && this.#urgent.size === 0) this.#running += 1;
     else await new Promise<void>((resolve) => waiting.push(resolve));
     try {
       return await task();
     } finally {
-      const next = this.#urgent.shift() ?? this.#background.shift();
-      if (next === undefined) this.#running -= 1;
-      else next();
+      this.#running -= 1;
+      while (this.#hasRoom && this.#urgent.size + this.#background.size > 0) {
+        this.#running += 1;
+        (this.#urgent.shift() ?? this.#background.shift())!();
+      }
     }
+  }
+
+  get #hasRoom(): boolean {
+    return this.#running < (this.#isAccepting() ? RUNNING_WHILE_ACCEPTING_MAX : RUNNING_MAX);
   }
 }

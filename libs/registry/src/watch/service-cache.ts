@@ -1,5 +1,5 @@
 import { type CallOptions, type Client, type Timers, UnimplementedError, type Znode } from '@corral/client';
-import { nodeName } from '@corral/model';
+import { nodeName, type Stat } from '@corral/model';
 import { formatZxid, type Logger } from '@corral/primitives';
 import { TreeCache, type TreeChange } from '@corral/recipes';
 import { RegistryClosedError } from '../errors.js';
@@ -83,6 +83,12 @@ export class ServiceCache {
 
   get vanishedIds(): readonly string[] {
     return this.#records.ids('vanished');
+  }
+
+  statOf(id: string): Stat | undefined {
+    // Before a flush the stat may be newer than the instance that is shown.
+    if (this.#instances.isStale || this.#flushIsDue) return undefined;
+    return this.#instances.get(`${this.#instances.root}/${id}`)?.stat;
   }
 
   isRegistered(id: string): boolean {

@@ -1,4 +1,5 @@
 import type { CallOptions } from '@corral/client';
+import type { Stat } from '@corral/model';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { ServiceChange } from './history.js';
 import type { ServiceCache } from './service-cache.js';
@@ -37,6 +38,11 @@ export class ServiceView {
   /** The instance with this id, as `instances` has it. */
   instance(id: string): ServiceInstance | undefined {
     return this.#cache.isReady ? this.#cache.instances.get(id) : undefined;
+  }
+
+  /** @internal The stat of an instance's znode; `undefined` while the view is stale. */
+  statOf(id: string): Stat | undefined {
+    return this.#cache.statOf(id);
   }
 
   get revision(): Revision {

@@ -11,6 +11,10 @@ const ACCEPTS_PER_START = 4;
 /** Once a request has waited this long, its lane is congested until it is empty. */
 const CONGESTED_MS = 1_000;
 const SWEEP_MS = 100;
+/** So many turns in a row with a new connection show that more are waiting. */
+const BACKLOG_TURNS_MIN = 16;
+/** A client whose connection was not accepted may try again this much later. */
+const BACKLOG_AFTERMATH_MS = 10_000;
 
 type Lane = Exclude<RateClass, 'renewals'>;
 const LANES: readonly Lane[] = ['reads', 'writes'];
@@ -51,6 +55,7 @@ export class RequestQueue {
   #acceptingTurns = 0;
   #hasAccepted = false;
   #isTurnScheduled = false;
+  #backlogAtMs = -Infinity;
   #sweep: NodeJS.Timeout | undefined;
 
   /** `rejection` is called for each request that is rejected. */
@@ -61,6 +66,16 @@ export class RequestQueue {
 
   get size(): number {
     return this.#lanes.reads.waiting.size + this.#lanes.writes.waiting.size;
+  }
+
+  /** Whether connections wait to be accepted. */
+  get isAccepting(): boolean {
+    return this.#acceptingTurns >= BACKLOG_TURNS_MIN;
+  }
+
+  /** Whether a renewal may still be on its way because connections had to wait. */
+  get hasDelayedConnections(): boolean {
+    return performance.now() - this.#backlogAtMs < BACKLOG_AFTERMATH_MS;
   }
 
   /** Whether the request may run now; otherwise, call `enqueue`. A write that has started requires a call of `finished`. */
@@ -115,6 +130,7 @@ export class RequestQueue {
     this.#isTurnScheduled = false;
     this.#acceptingTurns = this.#hasAccepted ? this.#acceptingTurns + 1 : 0;
     this.#hasAccepted = false;
+    if (this.isAccepting) this.#backlogAtMs = performance.now();
     const isBehind = this.#acceptingTurns > 1;
     const starts = isBehind ? Number(this.#acceptingTurns % ACCEPTS_PER_START === 0) : STARTS_PER_TURN;
     // Only a turn without a new connection shows that none is left.

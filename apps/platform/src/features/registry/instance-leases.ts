@@ -37,13 +37,13 @@ export class InstanceLeases {
 
   /** Keeps an instance alive for another while. @throws ProblemError when it is gone, or has no such lease */
   heartbeat(registration: RegistrationRef): Lease | Promise<Lease> {
-    const renewed = this.leases.renewHeld(registration);
+    const renewed = this.leases.renewHeld(registration) ?? this.leases.renewBehind(registration);
     return renewed ?? this.#withLease(registration, (leaseId) => this.leases.renew(leaseId));
   }
 
   /** Keeps many instances alive for another while. Heartbeats for instances that are gone fail no others. */
   async heartbeats(registrations: readonly RegistrationRef[]): Promise<HeartbeatsReport> {
-    const others = this.leases.renewAllHeld(registrations);
+    const others = this.leases.renewAllHeld(registrations).filter((each) => this.leases.renewBehind(each) === undefined);
     // One deadline for all: after the loss of a platform, every heartbeat of every batch comes here.
     const gone = others.length === 0 ? [] : await this.ensemble.within(this.#renewAll(others));
     return { renewed: registrations.length - gone.length, gone };

@@ -4,6 +4,7 @@ import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { RequestQueue } from '../../core/limits/request-queue.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
@@ -49,9 +50,9 @@ const STOP_MS_MAX = 1_000;
     },
     {
       provide: LeaseKeeper,
-      inject: [Ensemble, Registry, LOG],
-      useFactory: ({ client }: Ensemble, registry: Registry, log: Logger) =>
-        new LeaseKeeper(client, registry, { logger: libraryLogger(log, 'registry') }),
+      inject: [Ensemble, Registry, LOG, RequestQueue],
+      useFactory: ({ client }: Ensemble, registry: Registry, log: Logger, queue: RequestQueue) =>
+        new LeaseKeeper(client, registry, { logger: libraryLogger(log, 'registry'), isAccepting: () => queue.isAccepting }),
     },
     HealthRecords,
     InstanceLeases,
