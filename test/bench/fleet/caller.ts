@@ -1,5 +1,5 @@
 /** HTTP/1.1 over a plain socket, which costs the generator a fraction of what `fetch` does. */
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Head, headOf, type Route } from './route.js';
 
@@ -74,8 +74,8 @@ export class Caller {
   }
 
   #open(): Socket {
-    const socket = connect({ host: '127.0.0.1', port: this.#route.port, noDelay: true }).setEncoding('latin1');
-    socket.on('data', (text: string) => this.#read(text)).on('error', () => undefined);
+    const socket = this.#route.connect();
+    socket.on('data', (text: string) => this.#read(text));
     return socket.on('close', () => {
       if (this.#socket !== socket) return;
       this.#socket = undefined;

@@ -156,7 +156,7 @@ function configureMember({ directory, port }: Server, id: number, peers: readonl
   writeFileSync(join(directory, 'zoo.cfg'), `${lines.join('\n')}\n`);
 }
 
-/** One platform must hold all streams while the other is down. The whole fleet has one address, so the limits per caller are lifted. */
+/** One platform must hold all streams while the other is down. Hundreds of clients share an address, so the limits per caller are lifted. */
 function platformSettings(port: number, sessionTimeoutMs: number): Record<string, string> {
   return {
     CORRAL_PLATFORM_HTTP_PORT: String(port),

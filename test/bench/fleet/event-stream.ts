@@ -1,5 +1,5 @@
 /** Server-sent events over a plain socket. Like `EventSource`, it connects again and resumes from the last event. */
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { type Head, headOf, type Route } from './route.js';
 
 const EVENT = /^id: (.*)\nevent: (.*)\ndata: /;
@@ -43,10 +43,10 @@ export class EventStream {
   }
 
   #open(): void {
-    const socket = connect({ host: '127.0.0.1', port: this.#route.port }).setEncoding('latin1');
+    const socket = this.#route.connect();
     const resume = this.revision === undefined ? '' : `Last-Event-ID: ${this.revision}\r\n`;
     socket.write(`GET ${this.#path} HTTP/1.1\r\nHost: localhost\r\n${resume}\r\n`);
-    socket.on('data', (text: string) => this.#read(text)).on('error', () => undefined);
+    socket.on('data', (text: string) => this.#read(text));
     socket.on('close', () => this.#socket === socket && this.#retry(undefined));
     this.#socket = socket;
     this.#timer = setTimeout(() => this.#retry(undefined), this.#route.network.timeoutMs);

@@ -36,8 +36,8 @@ export class Fleet {
   readonly applications: Application[] = [];
   readonly subscribers: Subscriber[] = [];
   readonly faults: Faults = { disappeared: [], expired: [], lostLocks: [] };
+  readonly locks: LockHolders;
   readonly #callers: readonly Caller[];
-  readonly #locks: LockHolders;
   #names = 0;
   #turn = 0;
 
@@ -48,7 +48,7 @@ export class Fleet {
     const ports = cluster.platforms.map(({ port }) => port);
     this.network = new Network(ports, options.random, (options.ttlMs * 2) / 3);
     this.#callers = Array.from({ length: BUILDERS }, () => new Caller(this.network.route()));
-    this.#locks = new LockHolders(this.network, (lock) => this.faults.lostLocks.push(lock));
+    this.locks = new LockHolders(this.network, (lock) => this.faults.lostLocks.push(lock));
   }
 
   /** One of the shared connections. */
@@ -58,7 +58,7 @@ export class Fleet {
 
   async build(progress: (line: string) => void): Promise<void> {
     const { instances, sessionTimeoutMs } = this.options;
-    await this.#locks.start(this.cluster.connect, sessionTimeoutMs, this.options);
+    await this.locks.start(this.cluster.connect, sessionTimeoutMs, this.options);
     const namespaces = Math.ceil(instances / INSTANCES_PER.namespace);
     progress(`publishing ${instances / INSTANCES_PER.application} applications`);
     await inParallel(instances / INSTANCES_PER.application, async (index) => {
@@ -129,12 +129,12 @@ export class Fleet {
     this.network.isClosed = true;
     for (const caller of [...this.#callers, ...this.hosts.map(({ caller }) => caller)]) caller.close();
     for (const { stream } of [...this.services, ...this.subscribers]) stream.close();
-    await this.#locks.close();
+    await this.locks.close();
   }
 
   #missing(sinceMs: number): string | undefined {
     if (this.hosts.some(({ renewedAtMs }) => renewedAtMs < sinceMs)) return 'a host has not renewed its leases';
-    if (!this.#locks.areRenewedSince(sinceMs)) return 'a lock has not been renewed';
+    if (!this.locks.areRenewedSince(sinceMs)) return 'a lock has not been renewed';
     const subscriber = this.subscribers.find(({ isConverged }) => !isConverged);
     if (subscriber !== undefined) return `a subscriber of ${subscriber.application.path} is behind`;
     const service = this.services.find(({ isConverged }) => !isConverged);

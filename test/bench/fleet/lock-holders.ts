@@ -10,6 +10,8 @@ import type { LeaseTimes, Network } from './route.js';
 const HOLDERS = 6;
 
 export class LockHolders {
+  /** The longest time that a holder has gone without a confirmed renewal. Beyond the TTL it must pause its work. */
+  longestGapMs = 0;
   readonly #network: Network;
   readonly #onLost: (lock: string) => void;
   readonly #clients: Client[] = [];
@@ -59,6 +61,8 @@ export class LockHolders {
     const renewal = requestOf('PUT', `/v1/locks/${name}/leases/${leaseId}/heartbeat`);
     const keep = async (): Promise<void> => {
       for (let startMs = performance.now(); (await caller.send(renewal, 404)).status !== 404;) {
+        const gapMs = performance.now() - (this.#renewedAtMs.get(name) ?? startMs);
+        this.longestGapMs = Math.max(this.longestGapMs, gapMs);
         this.#renewedAtMs.set(name, startMs);
         await delay(times.heartbeatMs, undefined, { ref: false });
         startMs = performance.now();

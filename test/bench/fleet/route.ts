@@ -1,4 +1,5 @@
 /** How a simulated client chooses a platform, and how long it waits after a failure. */
+import { connect, type Socket } from 'node:net';
 
 const BACKOFF_MS_MIN = 250;
 const BACKOFF_MS_MAX = 2000;
@@ -53,6 +54,7 @@ export class Network {
 
 /** A client stays with its platform until that fails it. */
 export class Route {
+  readonly #address: string;
   #index: number;
   #failures = 0;
 
@@ -61,10 +63,17 @@ export class Route {
     index: number,
   ) {
     this.#index = index;
+    this.#address = `127.0.1.${1 + (index % 251)}`;
   }
 
   get port(): number {
     return this.network.ports[this.#index % this.network.ports.length]!;
+  }
+
+  /** Clients have different addresses: with only one, Linux takes milliseconds to find a free port for each of 10,000 connections. */
+  connect(): Socket {
+    const socket = connect({ host: '127.0.0.1', port: this.port, localAddress: this.#address, noDelay: true });
+    return socket.setEncoding('latin1').on('error', () => undefined);
   }
 
   succeeded(): void {

@@ -127,6 +127,7 @@ async function measureStorms(fleet: Fleet, report: Report): Promise<void> {
     report({ title: `${name}, live instances lost by watchers`, value: result.disappeared, unit: '', goal: NONE });
     report({ title: `${name}, live leases expired`, value: result.expired, unit: '', goal: NONE });
     report({ title: `${name}, locks lost`, value: result.lostLocks, unit: '', goal: NONE });
+    report({ title: `${name}, longest gap between renewals of a lock`, value: result.lockGapMs / 1000, unit: 's' });
     report({ title: `${name}, responses with 429 or 5xx`, value: result.refusals, unit: '' });
     const peakMb = Math.max(...fleet.cluster.platforms.map(({ pid }) => peakMemoryMb(pid)));
     report({ title: `${name}, peak memory of a platform`, value: peakMb, unit: 'MB' });

@@ -19,6 +19,7 @@ export interface StormResult {
   readonly disappeared: number;
   readonly expired: number;
   readonly lostLocks: number;
+  readonly lockGapMs: number;
   /** Responses with 429 or 5xx. */
   readonly refusals: number;
 }
@@ -76,6 +77,7 @@ export const REDEPLOY: Storm = {
  */
 export async function runStorm(fleet: Fleet, storm: Storm, observeMs: number): Promise<StormResult> {
   const before = countsOf(fleet);
+  fleet.locks.longestGapMs = 0;
   const startMs = performance.now();
   const down = await storm.strike(fleet);
   const sinceMs = storm === REDEPLOY ? startMs : performance.now();
@@ -96,6 +98,7 @@ export async function runStorm(fleet: Fleet, storm: Storm, observeMs: number): P
     disappeared: after.disappeared - before.disappeared,
     expired: after.expired - before.expired,
     lostLocks: after.lostLocks - before.lostLocks,
+    lockGapMs: fleet.locks.longestGapMs,
     refusals: after.refusals - before.refusals,
   };
 }
@@ -104,7 +107,7 @@ function everyHundredth<T>(items: readonly T[]): T[] {
   return items.filter((_, index) => index % 100 === 0);
 }
 
-function countsOf({ faults, network: { refusals } }: Fleet): Omit<StormResult, 'consumersMs' | 'convergedMs'> {
+function countsOf({ faults, network: { refusals } }: Fleet): Omit<StormResult, 'consumersMs' | 'convergedMs' | 'lockGapMs'> {
   const { disappeared, expired, lostLocks } = faults;
   return { disappeared: disappeared.length, expired: expired.length, lostLocks: lostLocks.length, refusals };
 }
