@@ -21,8 +21,6 @@ import { trackConnections } from './transport/http/track-connections.js';
 /** A request that has not sent its headers and body in this time never will. */
 const REQUEST_MS_MAX = 30_000;
 const HEADERS_MS_MAX = 10_000;
-/** Node's default. The system caps the backlog, on Linux at `net.core.somaxconn`. */
-const BACKLOG_MIN = 511;
 
 /** A platform that serves. */
 export interface RunningPlatform {
@@ -100,9 +98,8 @@ async function listenHttp(application: NestFastifyApplication, config: PlatformC
   server.on('connection', () => queue.connectionAccepted());
   server.requestTimeout = REQUEST_MS_MAX;
   server.headersTimeout = HEADERS_MS_MAX;
-  // The clients of a platform that has died arrive together. Those beyond the backlog would wait seconds for TCP to try again.
-  const { httpPort: port, httpAddress: host, connectionsMax } = config;
-  await application.listen({ port, host, backlog: Math.max(connectionsMax, BACKLOG_MIN) });
+  // Node's backlog of 511 stays: in a longer one, connections of a reconnecting fleet wait until their clients have given up.
+  await application.listen(config.httpPort, config.httpAddress);
   return (server.address() as AddressInfo).port;
 }
 

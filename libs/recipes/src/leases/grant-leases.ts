@@ -78,7 +78,11 @@ export class GrantLeases {
 
   /** @throws InvalidOptionError */
   constructor(client: Client, options: GrantLeasesOptions = {}) {
-    const { root = '/corral/leases', logger = silentLogger, isBehind = () => false } = checkOptionNames(options, OPTIONS);
+    const {
+      root = '/corral/leases',
+      logger = silentLogger,
+      isBehind = () => false,
+    } = checkOptionNames(options, OPTIONS);
     this.#client = client;
     this.#root = root;
     this.#logger = logger;

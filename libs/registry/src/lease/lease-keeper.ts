@@ -64,7 +64,10 @@ export class LeaseKeeper {
     this.#timers = options.timers ?? systemTimers;
     this.#wallClockMs = options.wallClockMs ?? Date.now;
     const logger = options.logger ?? (() => undefined);
-    this.#upkeep = new LeaseUpkeep({ client, registry, writes: this.#writes, timers: this.#timers, logger }, options.isAccepting);
+    this.#upkeep = new LeaseUpkeep(
+      { client, registry, writes: this.#writes, timers: this.#timers, logger },
+      options.isAccepting,
+    );
   }
 
   /** Begins to keep leases; those of platforms that have died, too. Starting again is no error. */
@@ -134,7 +137,8 @@ export class LeaseKeeper {
   renewBehind(registration: RegistrationRef): Lease | undefined {
     const { grace, work } = this.#upkeep;
     const nowMs = this.#timers.nowMs();
-    if (work.backlog < BACKLOG_MIN || !grace.isActive(nowMs) || nowMs - this.#renewalWrittenAtMs > PROGRESS_MS) return undefined;
+    if (work.backlog < BACKLOG_MIN || !grace.isActive(nowMs) || nowMs - this.#renewalWrittenAtMs > PROGRESS_MS)
+      return undefined;
     const instance = this.#listed(registration);
     if (instance?.lease === undefined || instance.preserved === true) return undefined;
     const { leaseId, ttlMs } = instance.lease;

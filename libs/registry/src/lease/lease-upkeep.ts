@@ -122,7 +122,8 @@ export class LeaseUpkeep {
     // Renewals that alternate between platforms would all become writes, and a drain would begin anew.
     const isUseful = timers.nowMs() - movedAtMs > record.ttlMs && record.drainGraceMs === undefined;
     const moved = copyRecord(record, registry.membership.id);
-    const outcome = isSafe && isUseful ? await writes.claim(leaseId, moved, version, this.#listedStat(lease)) : undefined;
+    const outcome =
+      isSafe && isUseful ? await writes.claim(leaseId, moved, version, this.#listedStat(lease)) : undefined;
     if (outcome === 'done') this.#held(leaseId, lease, moved, version);
     return outcome ?? writes.touch(leaseId, record, version);
   }

@@ -76,7 +76,8 @@ export class AllServices {
     view.onChange((change) => {
       this.#onChange(view, change);
     });
-    view.ready({ signal: this.#end.signal }).then(
+    // Without a signal: removing one of thousands of listeners from it takes linear time.
+    view.ready().then(
       () => {
         if (!this.#end.signal.aborted) this.#onChange(view);
       },

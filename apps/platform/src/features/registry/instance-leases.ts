@@ -43,7 +43,9 @@ export class InstanceLeases {
 
   /** Keeps many instances alive for another while. Heartbeats for instances that are gone fail no others. */
   async heartbeats(registrations: readonly RegistrationRef[]): Promise<HeartbeatsReport> {
-    const others = this.leases.renewAllHeld(registrations).filter((each) => this.leases.renewBehind(each) === undefined);
+    const others = this.leases
+      .renewAllHeld(registrations)
+      .filter((each) => this.leases.renewBehind(each) === undefined);
     // One deadline for all: after the loss of a platform, every heartbeat of every batch comes here.
     const gone = others.length === 0 ? [] : await this.ensemble.within(this.#renewAll(others));
     return { renewed: registrations.length - gone.length, gone };

@@ -52,7 +52,10 @@ const STOP_MS_MAX = 1_000;
       provide: LeaseKeeper,
       inject: [Ensemble, Registry, LOG, RequestQueue],
       useFactory: ({ client }: Ensemble, registry: Registry, log: Logger, queue: RequestQueue) =>
-        new LeaseKeeper(client, registry, { logger: libraryLogger(log, 'registry'), isAccepting: () => queue.isAccepting }),
+        new LeaseKeeper(client, registry, {
+          logger: libraryLogger(log, 'registry'),
+          isAccepting: () => queue.isAccepting,
+        }),
     },
     HealthRecords,
     InstanceLeases,
