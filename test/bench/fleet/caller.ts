@@ -3,6 +3,9 @@ import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Head, headOf, type Route } from './route.js';
 
+/** Short, because a lease must be renewed within its TTL. */
+const BACKOFF_MS_MAX = 2000;
+
 export interface Response extends Head {
   readonly body: string;
 }
@@ -56,7 +59,7 @@ export class Caller {
         return response;
       }
       if (response?.status !== 429) this.close();
-      await delay(this.#route.failed(response));
+      await delay(this.#route.failed(response, BACKOFF_MS_MAX));
     }
     return new Promise(() => undefined);
   }

@@ -2,6 +2,8 @@
 import type { Socket } from 'node:net';
 import { type Head, headOf, type Route } from './route.js';
 
+const OPEN_MS_MAX = 30_000;
+const BACKOFF_MS_MAX = 8000;
 const EVENT = /^id: (.*)\nevent: (.*)\ndata: /;
 
 export class EventStream {
@@ -49,12 +51,12 @@ export class EventStream {
     socket.on('data', (text: string) => this.#read(text));
     socket.on('close', () => this.#socket === socket && this.#retry(undefined));
     this.#socket = socket;
-    this.#timer = setTimeout(() => this.#retry(undefined), this.#route.network.timeoutMs);
+    this.#timer = setTimeout(() => this.#retry(undefined), Math.max(OPEN_MS_MAX, this.#route.network.timeoutMs));
   }
 
   #retry(head: Head | undefined): void {
     this.close();
-    this.#timer = setTimeout(() => this.#open(), this.#route.failed(head));
+    this.#timer = setTimeout(() => this.#open(), this.#route.failed(head, BACKOFF_MS_MAX));
   }
 
   #read(text: string): void {

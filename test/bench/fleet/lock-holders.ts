@@ -1,10 +1,12 @@
 /** Processes that hold locks for the whole run: some by a session of their own, some through a platform. */
+import { once } from 'node:events';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Client } from '@corral/client';
-import { silentLogger } from '@corral/primitives';
-import { Mutex } from '@corral/recipes';
+import { Worker } from 'node:worker_threads';
+import { repositoryRoot } from '../../interop/harness/repository.js';
 import { Caller, requestOf } from './caller.js';
 import type { LeaseTimes, Network } from './route.js';
+import type { SessionHolders } from './session-holders.js';
 
 /** Of each kind. */
 const HOLDERS = 6;
@@ -14,7 +16,7 @@ export class LockHolders {
   longestGapMs = 0;
   readonly #network: Network;
   readonly #onLost: (lock: string) => void;
-  readonly #clients: Client[] = [];
+  #sessions: Worker | undefined;
   readonly #callers: Caller[] = [];
   /** When the last renewal that succeeded was begun, by lock. */
   readonly #renewedAtMs = new Map<string, number>();
@@ -26,12 +28,14 @@ export class LockHolders {
 
   /** Resolves when all locks are held. A holder that loses its lock acquires another. */
   async start(connect: string, sessionTimeoutMs: number, times: LeaseTimes): Promise<void> {
+    const workerData: SessionHolders = { connect, sessionTimeoutMs, count: HOLDERS };
+    const program = join(repositoryRoot(), 'test/dist/bench/fleet/session-holders.js');
+    this.#sessions = new Worker(program, { workerData, execArgv: [] });
+    await once(this.#sessions, 'message');
+    this.#sessions.on('message', this.#onLost);
     for (let index = 0; index < HOLDERS; index += 1) {
-      const client = await Client.connect({ connect, sessionTimeoutMs, logger: silentLogger });
       const caller = new Caller(this.#network.route());
-      this.#clients.push(client);
       this.#callers.push(caller);
-      await this.#holdBySession(client, `session-${index}`);
       await this.#holdByLease(caller, `lease-${index}`, times);
     }
   }
@@ -43,16 +47,7 @@ export class LockHolders {
 
   async close(): Promise<void> {
     for (const caller of this.#callers) caller.close();
-    await Promise.all(this.#clients.map((client) => client.close()));
-  }
-
-  async #holdBySession(client: Client, name: string): Promise<void> {
-    const { signal } = await new Mutex(client, `/locks/${name}`).acquire();
-    signal.addEventListener('abort', () => {
-      if (this.#network.isClosed) return;
-      this.#onLost(name);
-      this.#holdBySession(client, `${name}-again`).catch(() => undefined);
-    });
+    await this.#sessions?.terminate();
   }
 
   async #holdByLease(caller: Caller, name: string, times: LeaseTimes): Promise<void> {

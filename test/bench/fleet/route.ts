@@ -2,7 +2,6 @@
 import { connect, type Socket } from 'node:net';
 
 const BACKOFF_MS_MIN = 250;
-const BACKOFF_MS_MAX = 2000;
 
 /** The start of an HTTP response. */
 export interface Head {
@@ -85,10 +84,10 @@ export class Route {
   }
 
   /** Without `head` the connection failed. @returns how long to wait: `Retry-After`, plus an exponential backoff with full jitter */
-  failed(head: Head | undefined): number {
+  failed(head: Head | undefined, backoffMsMax: number): number {
     if (head !== undefined) this.network.refusals += 1;
     if (head?.status !== 429) this.moveOn();
-    const backoffMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** this.#failures++);
+    const backoffMs = Math.min(backoffMsMax, BACKOFF_MS_MIN * 2 ** this.#failures++);
     return (head?.retryAfterMs ?? 0) + this.network.random() * backoffMs;
   }
 }

@@ -107,7 +107,10 @@ function everyHundredth<T>(items: readonly T[]): T[] {
   return items.filter((_, index) => index % 100 === 0);
 }
 
-function countsOf({ faults, network: { refusals } }: Fleet): Omit<StormResult, 'consumersMs' | 'convergedMs' | 'lockGapMs'> {
+function countsOf({
+  faults,
+  network: { refusals },
+}: Fleet): Omit<StormResult, 'consumersMs' | 'convergedMs' | 'lockGapMs'> {
   const { disappeared, expired, lostLocks } = faults;
   return { disappeared: disappeared.length, expired: expired.length, lostLocks: lostLocks.length, refusals };
 }

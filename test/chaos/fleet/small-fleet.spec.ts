@@ -33,6 +33,11 @@ describe('the verdict of the soak', () => {
   it('accepts growth during the warm-up and garbage collection, but not a leak', () => {
     const settling = samples((at) => 100 + Math.min(at, 40) + (at % 5) * 10);
     expect(judge('memory MB', settling).isFlat).toBe(true);
-    expect(judge('memory MB', samples((at) => 100 + at / 2)).isFlat).toBe(false);
+    expect(
+      judge(
+        'memory MB',
+        samples((at) => 100 + at / 2),
+      ).isFlat,
+    ).toBe(false);
   });
 });

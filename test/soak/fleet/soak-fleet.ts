@@ -44,8 +44,13 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
     const pids = [process.pid, ...cluster.servers.map(({ pid }) => pid)];
     const cpuUs = (): number => pids.reduce((sum, pid) => sum + cpuTimeUs(pid), 0);
     const startUs = cpuUs();
-    const [counts] = await Promise.all([churn(fleet, performance.now() + durationMs, pace), sample(series, durationMs)]);
-    console.log(`\nCPU of the servers and the generator: ${((cpuUs() - startUs) / durationMs / 10).toFixed(0)} % of a core`);
+    const [counts] = await Promise.all([
+      churn(fleet, performance.now() + durationMs, pace),
+      sample(series, durationMs),
+    ]);
+    console.log(
+      `\nCPU of the servers and the generator: ${((cpuUs() - startUs) / durationMs / 10).toFixed(0)} % of a core`,
+    );
     console.log([...counts].map(([name, count]) => `${count} ${name}`).join(', '));
     const isFlat = printVerdicts(series);
     await fleet.converged(performance.now());
@@ -89,7 +94,9 @@ async function sample(series: readonly Series[], durationMs: number): Promise<vo
 }
 
 function printVerdicts(series: readonly Series[]): boolean {
-  console.log('\n| Process | Resource | After the warm-up | At the end | Limit | Flat |\n| --- | --- | ---: | ---: | ---: | --- |');
+  console.log(
+    '\n| Process | Resource | After the warm-up | At the end | Limit | Flat |\n| --- | --- | ---: | ---: | ---: | --- |',
+  );
   const flat = series.map(({ resource, samples, server }) => {
     const { early, isFlat, late, limit } = judge(resource, samples);
     const figures = [early, late, limit].map((value) => value.toFixed(0)).join(' | ');
