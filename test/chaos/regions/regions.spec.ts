@@ -34,7 +34,7 @@ const SERVICES = '/v1/registry/services';
 const until = (what: string, condition: () => boolean | Promise<boolean>): Promise<void> =>
   eventually(what, async () => (await condition()) || delay(200, false), WAIT_MS);
 const addressOf = (region: Region, host = 1): string => `127.0.${REGIONS.indexOf(region) + 1}.${host}`;
-const idsOf = (instances: readonly { id: string }[]): string[] => instances.map(({ id }) => id).sort();
+const idsOf = (instances: unknown): string[] => (instances as { id: string }[]).map(({ id }) => id).sort();
 
 describe('three regions, 80 ms of round trip apart', () => {
   const world = new ThreeRegions(LAYOUT);
@@ -172,7 +172,7 @@ describe('three regions, 80 ms of round trip apart', () => {
     cutAtMs = performance.now();
     await until('the libraries say so', () => running.config.isStale && running.pool.isStale);
     await until('corral run says so', () => sidecars.get('running')!.log.includes('may be stale'));
-    await until('the stream says so', async () => (await running.watch.next()).stale);
+    await until('the stream says so', async () => (await running.watch.next()).stale === true);
     expect([running.config.get('vat'), picks(running.pool)]).toEqual([19, ownIds()]);
     const publishing = (): Promise<unknown> => publish(publisher, 'shop/cart', { vat: 7 });
     await until('the others have a leader', () => publishing().then(Boolean, () => false));
@@ -261,7 +261,10 @@ describe('three regions, 80 ms of round trip apart', () => {
     const watch = grpc('Registry').open('Watch', { service: 'pricing' });
     await watch.next();
     const removals = (async () => {
-      for (;;) missed.push(...((await watch.next()).delta?.removed ?? []).map((id: string) => `platform: ${id}`));
+      for (;;) {
+        const removed = ((await watch.next()).delta?.removed ?? []) as string[];
+        missed.push(...removed.map((id) => `platform: ${id}`));
+      }
     })();
     removals.catch(() => undefined);
 
