@@ -194,7 +194,7 @@ export class CoordinatorServer implements Coordinator {
     const idleMemory = new IdleMemory();
     const tick = (): void => {
       member.tick();
-      idleMemory.tick(member.requestsReceived, performance.now());
+      idleMemory.tick(member.requestsReceived, performance.now(), performance.eventLoopUtilization().active);
     };
     const turnMs = Math.min(TURN_MS_MAX, this.#config.containerCheckIntervalMs);
     const timer = setInterval(() => setImmediate(tick), turnMs);

@@ -41,6 +41,14 @@ describe('IdleMemory', () => {
     expect(collections()).toBe(0);
   });
 
+  it('waits while a platform keeps the process busy without the member', () => {
+    const { memory, collections } = watched();
+    for (let second = 1; second <= 60; second += 1) memory.tick(50_000, second * 1_000, second * 300);
+    expect(collections()).toBe(0);
+    for (let second = 61; second <= 64; second += 1) memory.tick(50_000, second * 1_000, 18_000);
+    expect(collections()).toBe(1);
+  });
+
   it('takes pings for quiet', () => {
     const { memory, collections } = watched();
     for (let second = 1; second < 60; second += 1) memory.tick(50_000 + 20 * second, second * 1_000);

@@ -14,6 +14,9 @@ const TICK_MS_MIN = 20;
 /** So few requests between two ticks are quiet: clients that only wait still ping. */
 const QUIET_REQUESTS_MAX = 20;
 
+/** A platform in the same process answers heartbeats and reads without the member. A collection would stall them, and discard their optimized code. */
+const QUIET_UTILIZATION_MAX = 0.1;
+
 /** So much work leaves garbage that is worth a collection; less does not. */
 const REQUESTS_MIN = 10_000;
 
@@ -28,30 +31,42 @@ export class IdleMemory {
   /** Since the last busy time. After a start the first one is left out: there is little garbage yet. */
   #collections = 1;
   #quietSinceMs = 0;
+  #quietSinceActiveMs = 0;
   #tickedAtMs = -Infinity;
 
   constructor(collect: () => void = exposedCollector()) {
     this.#collect = collect;
   }
 
-  /** Call it often, with the count of requests so far and the monotonic time. */
-  tick(requests: number, nowMs: number): void {
+  /** Call it often, with the count of requests so far, the monotonic time, and the time for which the event loop has been active. */
+  tick(requests: number, nowMs: number, activeMs = 0): void {
     if (nowMs - this.#tickedAtMs < TICK_MS_MIN) return;
+    // Starting the process is no activity that a collection could disturb.
+    if (this.#tickedAtMs === -Infinity) this.#quietSinceActiveMs = activeMs;
     this.#tickedAtMs = nowMs;
     const isBusy = requests - this.#requestsSeen > QUIET_REQUESTS_MAX;
     this.#requestsSeen = requests;
     if (isBusy) {
-      this.#quietSinceMs = nowMs;
+      this.#beginQuiet(nowMs, activeMs);
       return;
     }
     if (Math.abs(requests - this.#requestsCollected) >= REQUESTS_MIN) {
       this.#requestsCollected = requests;
       this.#collections = 0;
-      this.#quietSinceMs = nowMs;
+      this.#beginQuiet(nowMs, activeMs);
     }
     if (nowMs - this.#quietSinceMs < (IDLE_MS[this.#collections] ?? Infinity)) return;
+    if (activeMs - this.#quietSinceActiveMs > QUIET_UTILIZATION_MAX * (nowMs - this.#quietSinceMs)) {
+      this.#beginQuiet(nowMs, activeMs);
+      return;
+    }
     this.#collections += 1;
     this.#collect();
+  }
+
+  #beginQuiet(nowMs: number, activeMs: number): void {
+    this.#quietSinceMs = nowMs;
+    this.#quietSinceActiveMs = activeMs;
   }
 }
 
