@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The `corral` command. */
 import { keepCompiledCode } from './start/keep-compiled-code.js';
-import { keepGarbageYoung, keepMemorySmall, programOf } from './start/program.js';
+import { keepGarbageYoung, keepMemorySmall, limitHeapGrowth, programOf } from './start/program.js';
 
 /** As a shell reports a command that SIGPIPE has ended. */
 const SIGPIPE_EXIT_CODE = 141;
@@ -9,7 +9,10 @@ const SIGPIPE_EXIT_CODE = 141;
 const args = process.argv.slice(2);
 const program = programOf(args);
 // V8 accepts compiled code only under the flags that it was compiled with, so these come first.
-if (program === 'platform') keepGarbageYoung();
+if (program === 'platform') {
+  keepGarbageYoung();
+  limitHeapGrowth();
+}
 if (program === 'supervisor') keepMemorySmall();
 keepCompiledCode(program);
 // The rest is imported after that, to be part of it.

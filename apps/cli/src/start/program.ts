@@ -25,6 +25,14 @@ export function keepGarbageYoung(): void {
   setFlagsFromString('--no-allocation-site-pretenuring');
 }
 
+/**
+ * With much memory on the host, V8 lets the old generation grow to four times its live objects before it collects. Long polls live long
+ * enough to get there: 1,000 of them left 150 MB of garbage within 25 releases.
+ */
+export function limitHeapGrowth(): void {
+  setFlagsFromString('--heap-growing-percent=50');
+}
+
 /** Sets V8 up for a process that runs beside every instance and is mostly idle: the optimizing compiler and a growing heap cost more memory than they save time. */
 export function keepMemorySmall(): void {
   setFlagsFromString('--no-opt');
