@@ -18,8 +18,11 @@ export interface Call extends Requester {
   whileConnected<T>(work: (signal: AbortSignal) => Promise<T>, undo?: (result: T) => void): Promise<T>;
 }
 
-/** A long poll: resolves when the feed is past the caller's revision, or when the caller's time is over. */
-export type Wait = (feed: Feed) => Promise<void>;
+/**
+ * A long poll: resolves when the feed is past the caller's revision, or when the caller's time is over. With `stateOf`, a change
+ * answers the caller at once. Otherwise the first of a thousand callers waits until the promises of all have settled.
+ */
+export type Wait = (feed: Feed, stateOf?: () => FeedState) => Promise<void>;
 
 /** A watch: sends the events of the feed until the caller is gone. */
 export type Follow = (feed: Feed) => Promise<void>;

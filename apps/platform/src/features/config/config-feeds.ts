@@ -16,10 +16,11 @@ export interface FeedTarget extends Scope {
 }
 
 /** A feed with the subscription that drives it. */
-class SubscribedFeed extends ConfigFeed {
+export class SubscribedFeed extends ConfigFeed {
   #subscription: ConfigSubscription | undefined;
   /** How many writes of this platform it shows. */
   #shownWrites: number;
+  #catchingUp: { readonly writes: number; readonly done: Promise<void> } | undefined;
 
   constructor(writes: number) {
     super();
@@ -31,8 +32,17 @@ class SubscribedFeed extends ConfigFeed {
     return this.#shownWrites >= writes;
   }
 
-  /** Resolves when it shows so many writes of this platform. */
-  async catchUp(writes: number): Promise<void> {
+  /** Resolves when it shows so many writes of this platform. All long polls return after a release, and share one read. */
+  catchUp(writes: number): Promise<void> {
+    if (this.#catchingUp?.writes === writes) return this.#catchingUp.done;
+    const done = this.#read(writes).finally(() => {
+      if (this.#catchingUp?.done === done) this.#catchingUp = undefined;
+    });
+    this.#catchingUp = { writes, done };
+    return done;
+  }
+
+  async #read(writes: number): Promise<void> {
     await this.#subscription?.caughtUp();
     this.#shownWrites = Math.max(this.#shownWrites, writes);
   }

@@ -112,12 +112,15 @@ export class ConfigService {
     const registration = isSubscriber ? await this.#host(call, target) : undefined;
     try {
       return await this.feeds.during(asSeenBy(call, target), this.ensemble.deadline(), async (feed) => {
-        if (wait !== undefined) await wait(feed);
+        const stateOf = (event = feed.event!): FeedState => ({
+          event,
+          isCurrent: this.ensemble.isConnected && !feed.isStale,
+        });
+        if (wait !== undefined) await wait(feed, stateOf);
         const isNew =
           wait === undefined && registration?.known.release === 0 && registration.known.defaultsRelease === 0;
         const fallback = isNew ? await this.#fallback(target, feed) : undefined;
-        const event = fallback === undefined ? feed.event! : eventOf(fallback);
-        return { event, isCurrent: this.ensemble.isConnected && !feed.isStale };
+        return stateOf(fallback && eventOf(fallback));
       });
     } finally {
       registration?.end(POLLER_LINGER_MS);

@@ -53,12 +53,14 @@ export class EffectiveController {
 }
 
 function targetOf(scope: Scope, { acknowledge, profiles, instance, labels, secrets }: EffectiveQuery): FeedTarget {
-  const target = {
-    ...targetOfScope(scope),
+  const { namespace, application } = targetOfScope(scope);
+  const target: FeedTarget = {
+    namespace,
+    application,
     profiles: profiles ?? [],
     instanceId: instance,
-    labels: Object.fromEntries((labels ?? []).map(splitLabel)),
-    ...(secrets === 'masked' && ({ masksSecrets: true } as const)),
+    labels: labels === undefined ? {} : Object.fromEntries(labels.map(splitLabel)),
+    masksSecrets: secrets === 'masked' || undefined,
   };
   if (acknowledge === true) checkSubscriber(target, 'query.instance');
   return target;

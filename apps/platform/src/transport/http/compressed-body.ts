@@ -2,8 +2,8 @@ import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 
-/** Below this, compression saves less than it costs. */
-const COMPRESSED_BYTES_MIN = 1_024;
+/** A shorter answer takes three packets at most, and each caller would spend more on inflating it than on receiving it. */
+const COMPRESSED_BYTES_MIN = 4_096;
 
 /** `gzip`, unless its weight is 0 (RFC 9110, section 12.5.3). */
 const ACCEPTS_GZIP = /(?:^|[\s,])gzip(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;

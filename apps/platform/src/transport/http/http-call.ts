@@ -75,7 +75,10 @@ export class HttpCall implements Call {
   longPoll(query: LongPollQuery): Wait | undefined {
     const { index } = query;
     if (index === undefined) return undefined;
-    return (feed) => waitForChange(feed, { index, waitMs: waitMsOf(query) }, this.#reply, this.#streams);
+    return (feed, stateOf) => {
+      const answer = stateOf && ((): void => this.send(stateOf()));
+      return waitForChange(feed, { index, waitMs: waitMsOf(query), answer }, this.#reply, this.#streams);
+    };
   }
 
   /** Server-sent events after the revision that the watcher has. */
@@ -93,7 +96,8 @@ export class HttpCall implements Call {
     return sendEvents(feed, { reply: this.#reply, streams: this.#streams, ensemble: this.#ensemble, from, until });
   }
 
+  /** Does nothing after a long poll that has answered already. */
   send({ event, isCurrent }: FeedState): void {
-    sendState(this.#reply, answerOf(event), isCurrent);
+    if (!this.#reply.sent) sendState(this.#reply, answerOf(event), isCurrent);
   }
 }

@@ -9,12 +9,14 @@ export interface LongPoll {
   /** The revision that the caller has. */
   readonly index: string;
   readonly waitMs: number;
+  /** Called from within the change that ends the wait. */
+  readonly answer: (() => void) | undefined;
 }
 
 /** Waits until the feed, which is ready, is past the caller's index or the time is over. Rejects when the caller is gone. */
 export function waitForChange(
   feed: Feed,
-  { index, waitMs }: LongPoll,
+  { index, waitMs, answer }: LongPoll,
   { call, raw }: HttpReply,
   streams: OpenStreams,
 ): Promise<void> {
@@ -28,11 +30,20 @@ export function waitForChange(
       if (reason === undefined) resolve();
       else reject(reason);
     };
+    const changed = (): void => {
+      try {
+        answer?.();
+        end();
+      } catch (error) {
+        // It ends this poll alone: the change has others to tell.
+        end(error as Error);
+      }
+    };
     const gone = (): void => end(new WatcherGoneError());
     const stream = streams.enter(call, end);
     const timer = setTimeout(end, waitMs);
     let stop = (): void => undefined;
-    raw.once('close', gone);
-    stop = feed.onChange({ changed: end, ended: end });
+    raw.on('close', gone);
+    stop = feed.onChange({ changed, ended: end });
   });
 }

@@ -10,6 +10,12 @@ export interface StateAnswer {
   readonly body: Buffer | string;
 }
 
+const STATE_HEADERS = Object.entries({
+  'Content-Type': 'application/json; charset=utf-8',
+  'Cache-Control': 'no-store',
+  Vary: 'Accept-Encoding',
+}).flat();
+
 /** An event as an answer, encoded once. */
 export const answerOf = onceForEach(({ revision, text }: FeedEvent): StateAnswer => ({
   revision,
@@ -21,13 +27,7 @@ export const answerOf = onceForEach(({ revision, text }: FeedEvent): StateAnswer
  * polls end at once, so Fastify, whose hooks have nothing to do here, has no part in it.
  */
 export function sendState(reply: HttpReply, { revision, body }: StateAnswer, isCurrent: boolean): void {
-  const headers = [
-    ...['X-Request-Id', reply.request.id],
-    ...['Content-Type', 'application/json; charset=utf-8'],
-    ...['Cache-Control', 'no-store'],
-    ...['X-Corral-Index', revision],
-    ...['Vary', 'Accept-Encoding'],
-  ];
+  const headers = ['X-Request-Id', reply.request.id, 'X-Corral-Index', revision].concat(STATE_HEADERS);
   if (!isCurrent) headers.push('X-Corral-Stale', 'true');
   reply.hijack();
   if (!isCompressed(body, reply.request.headers['accept-encoding'])) return end(reply, headers, body);
