@@ -39,7 +39,8 @@ const LOADS: readonly Load[] = [
     figures: [
       { key: 'heartbeatUs', title: 'server CPU per heartbeat, 2,000 a second', unit: 'us', goal: 0.8 },
       { key: 'burstUs', title: 'the same at full speed', unit: 'us', goal: 0.8 },
-      { key: 'registrationUs', title: 'server CPU per registration', unit: 'us', goal: 1.2 },
+      { key: 'registrationUs', title: 'server CPU per registration, after a start', unit: 'us', goal: 1.2 },
+      { key: 'warmRegistrationUs', title: 'the same after 10,000 of them', unit: 'us', goal: 1.2 },
       { key: 'addedMb', title: 'memory added by 10,000 leased instances', unit: 'MB', goal: 1.3 },
       { key: 'loadedMb', title: 'the same with the idle server', unit: 'MB' },
     ],
@@ -96,11 +97,22 @@ async function measureRound({ generator, loads, options, progress }: Run): Promi
   }
 }
 
+/** The first start of a build saves its compiled code, which takes CPU time and memory that later starts do not. */
+async function startOnce({ directory, nodeArguments }: BenchOptions): Promise<void> {
+  const home = mkdtempSync(join(directory, 'corral-bench-peers-'));
+  try {
+    await (await START.corral(home, nodeArguments)).stop();
+  } finally {
+    rmSync(home, { recursive: true, force: true });
+  }
+}
+
 /** The medians over the rounds. */
 export async function measurePeers(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
   const loads = LOADS.filter(({ name }) => options.rows.includes(`peers-${name}`));
   if (loads.length === 0) return [];
   const run = { generator: buildGo('generator', '.'), loads, options, progress };
+  if (options.systems.includes('corral')) await startOnce(options);
   const samples: Sample[] = [];
   for (let round = 0; round < options.rounds; round += 1) samples.push(...(await measureRound(run)));
   return loads.flatMap((load) =>

@@ -77,7 +77,7 @@ func measureDelivery(connect func() client, server process, transport string) fi
 	cpuUs := server.cpuUsEach(releases*subscribers, func() { deliver(releases) })
 	slices.Sort(delays)
 	percentileMs := func(percent int) float64 { return delays[len(delays)*percent/100].Seconds() * 1000 }
-	return figures{"p50Ms": percentileMs(50), "p99Ms": percentileMs(99), "cpuUs": cpuUs}
+	return figures{"p1Ms": percentileMs(1), "p50Ms": percentileMs(50), "p99Ms": percentileMs(99), "cpuUs": cpuUs}
 }
 
 // awaitIdle returns when the server has taken the next long polls, so that every release finds all subscribers waiting.

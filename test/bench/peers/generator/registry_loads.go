@@ -69,12 +69,21 @@ func measureLeases(connect func() client, server process) figures {
 		spread(clients, 0, instances, func(c client, index int) { c.heartbeat(all[index], leases[index]) })
 	})
 
+	// Node.js compiles its hot code during the first registrations.
+	const more = instances / 2
+	warmRegistrationUs := server.cpuUsEach(more, func() {
+		spread(clients, 0, more, func(c client, index int) {
+			c.register(instanceOf(fmt.Sprintf("later-%03d", index%services), index))
+		})
+	})
+
 	// Only now, because Corral keeps a service in memory once it has been read.
 	for index := range services {
 		expectInstances(clients[0], all[index].Service, instances/services)
 	}
 	return figures{
-		"registrationUs": registrationUs, "heartbeatUs": heartbeatUs, "burstUs": burstUs,
+		"registrationUs": registrationUs, "warmRegistrationUs": warmRegistrationUs,
+		"heartbeatUs": heartbeatUs, "burstUs": burstUs,
 		"addedMb": loadedMb - idleMb, "loadedMb": loadedMb,
 	}
 }
