@@ -19,7 +19,8 @@ export class NewerRecordError extends Error {
 }
 
 export function encodeRecord(record: object): string {
-  return JSON.stringify({ ...record, formatVersion: RECORD_VERSION });
+  // A spread with a further property would make V8 create a hidden class for each record.
+  return JSON.stringify(Object.assign({}, record, { formatVersion: RECORD_VERSION }));
 }
 
 /** The fields of a record without its version; `undefined` if the text is not a JSON object, or has a version that this release cannot read. */

@@ -8,7 +8,7 @@ const FAST_PATH = Symbol('FastPath');
 const checks = new Map<InputClass, Check>();
 
 /**
- * For heartbeats and cached reads; subclasses inherit it. `validateSync` searches the constraints of all classes for
+ * For registrations, heartbeats and cached reads; subclasses inherit it. `validateSync` searches the constraints of all classes for
  * each object, which costs more than such a request. Here they are looked up once, and only invalid input reaches it.
  */
 export function FastPath(): ClassDecorator {

@@ -34,7 +34,7 @@ const CALLERS_MAX = 10_000;
 export class RateLimiter {
   readonly #perSecondMax: number;
   readonly #atOnceMax: number;
-  /** In the order in which they were last heard. */
+  /** In the order in which they were last heard, once there are many. */
   readonly #buckets = new Map<string, Bucket>();
 
   /** `perSecondMax` of 0 means no limit. `atOnceMax`: how many a caller may save up; those of a second by default. */
@@ -56,7 +56,10 @@ export class RateLimiter {
   }
 
   #bucketOf(caller: string, nowMs: number): Bucket {
-    const bucket = this.#buckets.get(caller) ?? { tokens: this.#atOnceMax, filledAtMs: nowMs };
+    const known = this.#buckets.get(caller);
+    // Moving entries makes the map rebuild its table, and their order matters only near the bound.
+    if (known !== undefined && this.#buckets.size < CALLERS_MAX / 2) return known;
+    const bucket = known ?? { tokens: this.#atOnceMax, filledAtMs: nowMs };
     this.#buckets.delete(caller);
     this.#buckets.set(caller, bucket);
     if (this.#buckets.size > CALLERS_MAX) {

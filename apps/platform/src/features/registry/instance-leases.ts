@@ -29,9 +29,9 @@ export class InstanceLeases {
   }
 
   /** Registers an instance under a lease. @throws InvalidInstanceError, InstanceExistsError */
-  async register(service: string, { ttlMs, ...fields }: RegisterDto, options: GrantOptions): Promise<Lease> {
+  async register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease> {
     if (!this.isConnected) await this.ensemble.connected();
-    const granted = this.leases.grant({ ...fields, service }, ttlMs ?? TTL_MS_DEFAULT, options);
+    const granted = this.leases.grant(Object.assign({}, input, { service }), input.ttlMs ?? TTL_MS_DEFAULT, options);
     return this.shown(await this.ensemble.within(granted));
   }
 

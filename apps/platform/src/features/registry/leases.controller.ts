@@ -7,7 +7,7 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { DrainDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { type LeaseView, leaseView } from './dto/service-response.dto.js';
-import { ApiRegistration, Registration } from './registration.decorator.js';
+import { ApiRegistration, Registration, registrationOf } from './registration.decorator.js';
 import { ServicePipe } from './registry-name.pipes.js';
 import { RegistryService } from './registry.service.js';
 
@@ -35,8 +35,10 @@ export class LeasesController {
   @ApiRegistration()
   @ApiOperation({ summary: 'Renew the lease; on 404, register again' })
   @RespondsWith(200, leaseView, 'The instance and its lease')
-  async heartbeat(@Registration() registration: RegistrationRef, @Req() { call }: HttpRequest): Promise<LeaseView> {
-    return viewOf(await this.registry.heartbeat(call, registration));
+  heartbeat(@Req() request: HttpRequest): LeaseView | Promise<LeaseView> {
+    // Not `@Registration()`: Nest would pass it through the pipes, which takes several promises.
+    const lease = this.registry.heartbeat(request.call, registrationOf(request));
+    return lease instanceof Promise ? lease.then(viewOf) : viewOf(lease);
   }
 
   @Patch(':id')

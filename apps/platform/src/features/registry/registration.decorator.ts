@@ -6,13 +6,20 @@ import { ApiParam, ApiQuery } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 
 /** The registration that a request is about: `service` and `id` of its path, and `leaseId` of its query. */
-export const Registration = createParamDecorator((_data: unknown, context: ExecutionContext): RegistrationRef => {
-  const { params, query } = context.switchToHttp().getRequest<HttpRequest>();
-  const { leaseId, ...others } = query as Readonly<Record<string, unknown>>;
-  for (const name in others) throw invalidField(`query.${name}`, 'does not exist; the only one is leaseId');
+export function registrationOf({ params, query }: HttpRequest): RegistrationRef {
+  const fields = query as Readonly<Record<string, unknown>>;
+  for (const name in fields) {
+    if (name !== 'leaseId') throw invalidField(`query.${name}`, 'does not exist; the only one is leaseId');
+  }
+  const { leaseId } = fields;
   if (leaseId !== undefined && !isName(leaseId)) throw invalidField('query.leaseId', NAME_RULE);
   return { service: checkServiceName(params['service']), id: checkInstanceId(params['id']), leaseId };
-});
+}
+
+/** `registrationOf` as a parameter. */
+export const Registration = createParamDecorator((_data: unknown, context: ExecutionContext) =>
+  registrationOf(context.switchToHttp().getRequest<HttpRequest>()),
+);
 
 /** Documents what `Registration` reads. */
 export function ApiRegistration(): MethodDecorator {

@@ -40,7 +40,7 @@ export class RequestEdge {
     request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble);
     const admission = (request.call.admission = admissionFor(request));
     reply.header('X-Request-Id', request.id);
-    reply.raw.once('close', () => {
+    reply.raw.on('close', () => {
       if (admission === 'writes') this.queue.finished(request.call);
       this.records.ended(request, reply, admission !== 'writes', performance.now() - startedAtMs);
     });

@@ -14,7 +14,8 @@ function eventOf(server: Server): 'connection' {
  */
 export function trackConnections(server: Server, connectionsMax: number, connections: OpenConnections): void {
   const room = new ConnectionRoom<Socket>(connectionsMax);
-  const responses = new Map<Socket, ServerResponse>();
+  // An entry stays between requests: a map from which entries are deleted keeps rebuilding its table.
+  const responses = new Map<Socket, ServerResponse | undefined>();
   const draining = new Set<Socket>();
   server.on(eventOf(server), (socket) => {
     socket.once('close', () => {
@@ -35,9 +36,9 @@ export function trackConnections(server: Server, connectionsMax: number, connect
     room.requestBegan(socket);
     responses.set(socket, response);
     if (draining.has(socket)) askToMove(response);
-    response.once('close', () => {
+    response.on('close', () => {
       room.requestEnded(socket);
-      if (responses.get(socket) === response) responses.delete(socket);
+      if (responses.get(socket) === response) responses.set(socket, undefined);
     });
   });
 }

@@ -5,6 +5,9 @@ import type { HttpReply, HttpRequest } from './exchange.js';
 /** Requests of one connection that may be under way. HTTP/1.1 answers them in order, so hardly any client sends one before it has the last answer. */
 const PIPELINED_MAX = 4;
 
+/** The number of connections bounds what shorter answers take. */
+const COUNTED_BYTES_MIN = 1_024;
+
 /** Closes connections that ask for more than they read. */
 export class UnreadAnswers {
   readonly #unread: UnreadBytes;
@@ -20,7 +23,7 @@ export class UnreadAnswers {
     if (count > PIPELINED_MAX) socket.destroy();
     if (socket.destroyed) return;
     this.#underWay.set(socket, count);
-    raw.once('close', () => this.#underWay.set(socket, (this.#underWay.get(socket) ?? 1) - 1));
+    raw.on('close', () => this.#underWay.set(socket, (this.#underWay.get(socket) ?? 1) - 1));
     next();
   };
 
@@ -31,9 +34,9 @@ export class UnreadAnswers {
     payload: unknown,
     next: (error: null, payload: unknown) => void,
   ): void => {
-    if (typeof payload === 'string') {
+    if (typeof payload === 'string' && payload.length >= COUNTED_BYTES_MIN) {
       this.#unread.written(socket, payload.length);
-      raw.once('close', () => this.#unread.read(socket, payload.length));
+      raw.on('close', () => this.#unread.read(socket, payload.length));
     }
     next(null, payload);
   };

@@ -1,4 +1,5 @@
 import { limits } from '@corral/registry/internal';
+import { FastPath } from '../../../core/input/fast-path.js';
 import {
   ChoiceField,
   FlagField,
@@ -77,6 +78,7 @@ export class CheckDto {
 }
 
 /** What an instance says of itself, and may change later. */
+@FastPath()
 export class InstanceFieldsDto {
   @IntegerField({ description: 'Port', optional: true, ...PORT, example: 8080 })
   readonly port?: number;

@@ -24,6 +24,7 @@ export class InstanceInput extends InstanceFieldsDto {
 }
 
 /** `RegisterRequest` */
+@FastPath()
 export class RegisterInput {
   @PartField(() => InstanceInput, { description: 'instance' })
   readonly instance!: InstanceInput;

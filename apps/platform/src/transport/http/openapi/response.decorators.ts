@@ -11,6 +11,7 @@ type Handler<T> = TypedPropertyDescriptor<(...input: any[]) => T>;
 interface ResponseDecorator<T> {
   (target: object, key: string | symbol, handler: Handler<Promise<T>>): void;
   (target: object, key: string | symbol, handler: Handler<T>): void;
+  (target: object, key: string | symbol, handler: Handler<T | Promise<T>>): void;
 }
 
 /** The handler returns what the schema describes. */
