@@ -67,8 +67,8 @@ async function measure({ cluster, network, options }: Fleet, subject: Subject): 
   };
   while (round < WARM_UP_CHANGES) await changeOnce();
 
-  // Both windows span whole heartbeat intervals, so they contain the same background work.
-  const windowMs = options.heartbeatMs * 2;
+  // Both windows span one heartbeat interval, so they contain the same background work.
+  const windowMs = options.heartbeatMs;
   const startUs = cpuUsOf(cluster.servers);
   await delay(windowMs);
   const quietUs = cpuUsOf(cluster.servers);

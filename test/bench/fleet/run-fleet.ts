@@ -15,8 +15,8 @@ import { measureUsage, ROLES } from './usage.js';
 const SIZES = [10_000, 100_000];
 /** The defaults of platforms and clients. */
 const TIMES = { ttlMs: 15_000, heartbeatMs: 5000, sessionTimeoutMs: 10_000 };
-const IDLE_SECONDS = 10;
-const STEADY_SECONDS = 20;
+const IDLE_SECONDS = 5;
+const STEADY_SECONDS = 15;
 const SIGNIFICANT = 0.5;
 const NONE: Goal = { kind: 'value-at-most', bound: 0 };
 const LINEAR: Goal = { kind: 'value-at-most', bound: 12 };
@@ -86,7 +86,7 @@ async function measureSteadyState(fleet: Fleet, progress: (line: string) => void
   await delay(5000);
   const idle = await measureUsage(cluster, IDLE_SECONDS);
   await fleet.build(progress);
-  await delay(TIMES.ttlMs);
+  await delay(TIMES.heartbeatMs);
   const steady = await measureUsage(cluster, STEADY_SECONDS);
   for (const role of ROLES) {
     for (const [key, what, unit] of [

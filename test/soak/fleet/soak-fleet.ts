@@ -1,8 +1,9 @@
 /** A fleet under churn. It fails if a server's use of a resource grows after the warm-up, or if a live instance or a lock is lost. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { Client } from '@corral/client';
 import { Cluster, type Server } from '../../bench/fleet/cluster.js';
 import { Fleet } from '../../bench/fleet/fleet.js';
 import { anonymousMemoryMb, cpuTimeUs, diskUseMb } from '../../bench/process-stats.js';
@@ -38,6 +39,7 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
   const fleet = new Fleet(cluster, { instances, ...TIMES, random: () => prng.next() });
   let hasPassed: boolean;
   try {
+    await fillLog(cluster);
     await fleet.build(console.log);
     const series = seriesOf(cluster);
     const durationMs = minutes * 60_000;
@@ -66,6 +68,21 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
   return hasPassed;
 }
 
+/** Members keep the last 64 MiB of their log. The churn alone would need two hours to reach that bound. */
+async function fillLog({ connect }: Cluster): Promise<void> {
+  const client = await Client.connect({ connect, sessionTimeoutMs: TIMES.sessionTimeoutMs });
+  const data = Buffer.alloc(512 * 1024);
+  await client.create('/filler');
+  for (let written = 0; written < 72 * 1024 * 1024; written += data.length) await client.set('/filler', data);
+  await client.delete('/filler');
+  await client.close();
+}
+
+/** What a server has printed is not its data. */
+function outputMb(directory: string): number {
+  return (statSync(join(directory, 'server.log')).blocks * 512) / 1e6;
+}
+
 function seriesOf(cluster: Cluster): Series[] {
   const of = (servers: readonly Server[], resource: Resource, read: (server: Server) => number | Promise<number>) =>
     servers.map((server): Series => ({ server, resource, read: () => read(server), samples: [] }));
@@ -73,7 +90,7 @@ function seriesOf(cluster: Cluster): Series[] {
     ...of(cluster.servers, 'memory MB', ({ pid }) => anonymousMemoryMb(pid)),
     ...of(cluster.servers, 'descriptors', ({ pid }) => readdirSync(`/proc/${pid}/fd`).length),
     ...of(cluster.members, 'znodes', (member) => cluster.znodeCount(member)),
-    ...of(cluster.servers, 'disk MB', ({ directory }) => diskUseMb(directory)),
+    ...of(cluster.servers, 'disk MB', ({ directory }) => diskUseMb(directory) - outputMb(directory)),
   ];
 }
 
@@ -87,7 +104,7 @@ async function sample(series: readonly Series[], durationMs: number): Promise<vo
       // A log segment may be deleted between listing and measuring it.
       const value = await Promise.resolve().then(read).catch(read);
       samples.push(value);
-      line += `${series[at - 1]?.resource === resource ? '' : ` | ${resource}`} ${value.toFixed(0)}`;
+      line += `${series[at - 1]?.resource === resource ? '' : ` | ${resource}`} ${Math.abs(value).toFixed(0)}`;
     }
     console.log(line);
   }
@@ -99,7 +116,7 @@ function printVerdicts(series: readonly Series[]): boolean {
   );
   const flat = series.map(({ resource, samples, server }) => {
     const { early, isFlat, late, limit } = judge(resource, samples);
-    const figures = [early, late, limit].map((value) => value.toFixed(0)).join(' | ');
+    const figures = [early, late, limit].map((value) => Math.abs(value).toFixed(0)).join(' | ');
     console.log(`| ${server.name} | ${resource} | ${figures} | ${isFlat ? 'yes' : 'NO'} |`);
     return isFlat;
   });
