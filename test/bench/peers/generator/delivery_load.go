@@ -13,8 +13,8 @@ import (
 const (
 	subscribers    = 1_000
 	settings       = 20
-	warmUpReleases = 10
-	releases       = 15
+	warmUpReleases = 8
+	releases       = 12
 )
 
 // documentOf returns about 500 bytes of JSON that no other call returns.
@@ -83,7 +83,7 @@ func measureDelivery(connect func() client, server process, transport string) fi
 // awaitIdle returns when the server has taken the next long polls, so that every release finds all subscribers waiting.
 // One step outlasts the 50 ms within which Corral merges releases.
 func awaitIdle(server process) {
-	const step = 80 * time.Millisecond
+	const step = 60 * time.Millisecond
 	for server.cpuUsEach(1, func() { time.Sleep(step) }) > float64(step.Microseconds())/10 {
 	}
 }
