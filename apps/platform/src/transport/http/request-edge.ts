@@ -24,14 +24,15 @@ const DOCS_ROUTES = /^\/(docs(\/|$)|openapi\.json$)/;
 /** What every request passes before its handler: an id, authentication, the rate limit, the queue. */
 @Injectable()
 export class RequestEdge {
+  @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
+  @Inject(Ensemble) private readonly ensemble!: Ensemble;
+
   constructor(
     private readonly authenticator: Authenticator,
     private readonly limits: RateLimits,
     private readonly streams: OpenStreams,
     private readonly queue: RequestQueue,
     private readonly records: RequestRecords,
-    @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
-    private readonly ensemble: Ensemble,
   ) {}
 
   /** A hook of Fastify's, for when a request has found its route. */
