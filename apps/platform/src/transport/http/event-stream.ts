@@ -30,6 +30,8 @@ export interface EventStream {
 /** Sends the events of a feed until the watcher goes or the platform stops. A problem before the first event is thrown. */
 export async function sendEvents(feed: Feed, events: EventStream): Promise<void> {
   const { reply, streams, ensemble, from, until } = events;
+  // Its `close` has passed, so nothing would ever end the stream or remove the subscriber.
+  if (reply.raw.destroyed) throw new WatcherGoneError();
   const stream = streams.enter(reply.call);
   const gone = (): void => stream.abort(new WatcherGoneError());
   const over = (): void => stream.abort(sessionLost());
