@@ -34,7 +34,12 @@ export class InstancesController {
     @Query() query: InstancesQuery,
     @Res() reply: HttpReply,
   ): Promise<void> {
-    const { feed, isConnected } = await this.registry.instances(reply.call, service, reply.call.longPoll(query));
+    const { feed, isConnected } = await this.registry.instances(
+      reply.call,
+      service,
+      reply.call.longPoll(query),
+      query.index,
+    );
     const state = feed.state!;
     const filter = filterOfQuery(query);
     const answer = isFiltered(filter)
@@ -80,6 +85,12 @@ export class InstancesController {
     @Query() query: ServiceWatchQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {
-    return this.registry.watch(call, service, call.events(query.index), filterOfQuery(query));
+    return this.registry.watch(
+      call,
+      service,
+      call.events(query.index),
+      filterOfQuery(query),
+      call.lastSeen ?? query.index,
+    );
   }
 }

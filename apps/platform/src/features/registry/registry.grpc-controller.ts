@@ -72,6 +72,6 @@ export class RegistryGrpcController {
   @Serves(RegistryService, 'watch')
   watch(@Message() { service, revision, ...filter }: ServiceWatchInput, @Ctx() call: GrpcCall): Promise<void> {
     const follow = call.messages(revision, (event) => (call.isStale ? staleWatchResponseOf : watchResponseOf)(event));
-    return this.registry.watch(call, service, follow, filter);
+    return this.registry.watch(call, service, follow, filter, revision);
   }
 }

@@ -7,6 +7,7 @@ import { ProblemError } from '../../core/errors/problem.js';
 import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.js';
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
 import { mayDo, ownerOf, type Subject } from '../../core/security/access.js';
+import { catchUp, isAhead } from './catch-up.js';
 import type { HeartbeatsReport } from './dto/heartbeats-response.dto.js';
 import { DrainDto, OperatorChangeDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { RegisterInput } from './dto/registry.input.js';
@@ -63,10 +64,11 @@ export class RegistryService {
   }
 
   @Operation({ role: 'reader', on: theService })
-  instances(_call: Call, service: string, wait?: Wait): ServiceReading | Promise<ServiceReading> {
+  instances(_call: Call, service: string, wait?: Wait, seen?: string): ServiceReading | Promise<ServiceReading> {
     const known = this.feeds.get(service);
     if (wait === undefined && known.state !== undefined) return { feed: known, isConnected: this.ensemble.isConnected };
     return this.feeds.during(service, this.ensemble.deadline(), async (feed) => {
+      if (isAhead(seen, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
       await wait?.(feed);
       return { feed, isConnected: this.ensemble.isConnected };
     });
@@ -83,8 +85,12 @@ export class RegistryService {
   }
 
   @Operation({ role: 'reader', on: theService })
-  watch(_call: Call, service: string, follow: Follow, filter?: WatchFilter): Promise<void> {
-    return this.feeds.during(service, this.ensemble.deadline(), follow, filter);
+  watch(_call: Call, service: string, follow: Follow, filter?: WatchFilter, seen?: string): Promise<void> {
+    const resume = async (feed: ServiceFeed): Promise<void> => {
+      if (isAhead(seen, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
+      return follow(feed);
+    };
+    return this.feeds.during(service, this.ensemble.deadline(), resume, filter);
   }
 
   @Operation({ role: 'reader', on: anyGrant })
