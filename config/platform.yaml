@@ -92,8 +92,8 @@ platform:
   # After another platform has started, ask the connections above this platform's share to reconnect.
   rebalance:
     enabled: true
-    # Platforms share connections only within a group, such as a region.
-    group: default
+    # Platforms share connections only within a group. By default it is the region, or "default" without one.
+    # group: edge
 
   registry:
     # Curator's and Spring Cloud's default.

@@ -44,7 +44,7 @@ describe('three regions, 80 ms of round trip apart', () => {
   /** The region that is cut off, which has the leader if the voters are spread, and one that keeps the quorum. */
   let [island, mainland]: [Region, Region] = ['ap', 'eu'];
   let publisher: Client;
-  let running: { config: ConfigSubscription; pool: InstancePool; watch: GrpcMessages };
+  let running: { client: Client; config: ConfigSubscription; pool: InstancePool; watch: GrpcMessages };
   let started: { config: ConfigSubscription; pool: InstancePool; nest: LiveConfigService };
   let cutAtMs: number;
   /** The instances of the island that a list there has lacked at some time. */
@@ -160,6 +160,7 @@ describe('three regions, 80 ms of round trip apart', () => {
     const client = world.client(island);
     const localCopy = { store: new FileCopy(join(directory, 'cart.copy')) };
     running = {
+      client,
       config: await subscribe(client, 'shop/cart', { localCopy, logger: silentLogger }),
       pool: registryIn(island, client).pool('pricing'),
       watch: grpc('Registry').open('Watch', { service: 'pricing' }),
@@ -171,6 +172,11 @@ describe('three regions, 80 ms of round trip apart', () => {
     world.cut(island);
     cutAtMs = performance.now();
     await until('the libraries say so', () => running.config.isStale && running.pool.isStale);
+    await until('the platform, always ready, has a read-only member', async () => {
+      const { body, status } = await http(island).get('/health/ready');
+      expect(status).toBe(200);
+      return body.ensemble === 'read-only';
+    });
     await until('corral run says so', () => sidecars.get('running')!.log.includes('may be stale'));
     await until('the stream says so', async () => (await running.watch.next()).stale === true);
     expect([running.config.get('vat'), picks(running.pool)]).toEqual([19, ownIds()]);
@@ -204,7 +210,7 @@ describe('three regions, 80 ms of round trip apart', () => {
     ).toEqual(ownAddresses());
   }
 
-  it('serves what nobody there had asked for, marked as stale', expectStaleAnswers);
+  it('serves what no process there had asked for, marked as stale', expectStaleAnswers);
 
   it('serves the same after its observer and its platform were killed', async () => {
     const observer = world.observerOf(island);
@@ -235,7 +241,7 @@ describe('three regions, 80 ms of round trip apart', () => {
     expect([started.config.isStale, started.nest.isStale, started.pool.isStale]).toEqual([true, true, true]);
     for (const name of ['by-platform', 'by-member']) {
       await until(`${name} has rendered`, () => rendered(name) === `vat=19 ${ownIds().join(' ')} `);
-      expect(sidecars.get(name)!.log).toContain('may be stale');
+      await until(`${name} says so`, () => sidecars.get(name)!.log.includes('may be stale'));
     }
   });
 
@@ -268,6 +274,12 @@ describe('three regions, 80 ms of round trip apart', () => {
     })();
     removals.catch(() => undefined);
 
+    // The connection comes before the release that was missed.
+    const marks: boolean[] = [];
+    running.client.onState((state) => {
+      if (state === 'connected') marks.push(running.config.isStale);
+    });
+
     world.mend();
     await until('the others list the island again', async () => {
       const { addresses } = await lookUp(world.dnsPort(island), `only-${island}`);
@@ -285,10 +297,10 @@ describe('three regions, 80 ms of round trip apart', () => {
     }
     await until('all have acknowledged', async () => {
       const { subscribers } = (await http(mainland).get(`${APPLICATIONS}/cart/subscribers`)).body;
-      return (subscribers as Body[]).filter(({ release }) => release === 2).length === sidecars.size + 3;
+      return (subscribers as Body[]).filter(({ release }) => release >= 2).length === sidecars.size + 3;
     });
     const { body, headers } = await http(island).get(`${APPLICATIONS}/cart/effective`);
     expect([body.values, headers.get('X-Corral-Stale')]).toEqual([{ vat: 7 }, null]);
-    expect(missed).toEqual([]);
+    expect([missed, marks[0]]).toEqual([[], true]);
   });
 });

@@ -11,6 +11,7 @@ import type { Removal } from '../store/types.js';
 import type { ConfigValue } from '../values/tree.js';
 import { AckWriter } from './ack-writer.js';
 import { Applier } from './applier.js';
+import { CatchUp } from './catch-up.js';
 import { CopyKeeper } from './copy-keeper.js';
 import { errorText, Listeners } from './listeners.js';
 import { startRejected } from './not-ready.js';
@@ -60,6 +61,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
   /** Aborts when there is a first configuration, or none is wanted any more. */
   readonly #starting = new AbortController();
   readonly #staleStart: StaleStart;
+  readonly #catchUp: CatchUp;
   readonly #damage: DamageTracker;
   readonly #peers: Peers | undefined;
   readonly #soaks: SoakTimers;
@@ -106,6 +108,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     this.#backoff = new Backoff({ minMs: RETRY_MS_MIN, maxMs: RETRY_MS_MAX }, random);
     this.#reader = reader;
     this.#damage = new DamageTracker(logger);
+    this.#catchUp = new CatchUp(clock, () => this.caughtUp());
     this.#listeners = listeners;
     const { acks } = reader.paths(own);
     const { signal } = this.#abort;
@@ -141,6 +144,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     void this.#follow(scope, 'own');
     if (this.#acks !== undefined) void this.#answerPreflights();
     this.#stopListening = this.#client.onState((state) => {
+      this.#catchUp.stateChanged(state);
       if (state === 'closed') void this.close();
     });
     return this;
@@ -169,7 +173,8 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
 
   /** Whether what is shown may be out of date: it is a copy, there is no connection to a quorum, or the ensemble has lost the configuration. */
   get isStale(): boolean {
-    return this.#current?.source !== 'ensemble' || !isCurrent(this.#client.state) || this.#damage.isLost;
+    const isCutOff = !isCurrent(this.#client.state) || this.#catchUp.isBehind;
+    return this.#current?.source !== 'ensemble' || isCutOff || this.#damage.isLost;
   }
 
   /** Which znode of the configuration is damaged, and how. The last state stays; nothing when all is well. */

@@ -15,6 +15,8 @@ export interface FeedEvent {
  * Watchers pull: a slow one skips outdated events, so no queue grows.
  */
 export interface Feed {
+  /** Whether it has yet to catch up with the ensemble, if it can tell. */
+  readonly isStale?: boolean;
   /** Resolves once there is something to tell. Rejects when that fails, or with the reason of the signal. */
   ready(signal: AbortSignal): Promise<void>;
   /** The events after a revision; none when it is the present one. Without a revision: the whole state. */

@@ -18,14 +18,22 @@ export interface Me {
   readonly grants: readonly Grant[];
 }
 
+/** Covers an election, and the time until a member that is cut off becomes read-only. */
+const READY_GRACE_MS = 30_000;
+
 /** What a platform says of itself and of its caller. */
 @Injectable()
 export class AdminService {
+  /** When a member was last known to answer. */
+  #answeredAtMs = -Infinity;
+
   constructor(
     private readonly ensemble: Ensemble,
     private readonly streams: OpenStreams,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
-  ) {}
+  ) {
+    ensemble.onConnection(() => (this.#answeredAtMs = performance.now()));
+  }
 
   @Operation({ role: 'reader', on: anyGrant })
   me({ caller }: Call): Me {
@@ -37,10 +45,14 @@ export class AdminService {
   async readiness(): Promise<Readiness> {
     if (this.streams.isStopping) throw new ProblemError('stopping', 'the platform is stopping');
     // All platforms of a region are cut off together, and a load balancer must not remove them all.
-    const servesStale = this.config.region !== undefined && (await this.ensemble.readStale(async () => true));
-    if (servesStale === true) return { status: 'ready', ensemble: 'read-only' };
+    const hasRegion = this.config.region !== undefined;
+    if (hasRegion && (await this.ensemble.readStale(async () => true)) === true) {
+      this.#answeredAtMs = performance.now();
+      return { status: 'ready', ensemble: 'read-only' };
+    }
     const { state } = this.ensemble;
-    if (!this.ensemble.isConnected) {
+    const isInGrace = hasRegion && performance.now() - this.#answeredAtMs < READY_GRACE_MS;
+    if (!this.ensemble.isConnected && !isInGrace) {
       throw new ProblemError('ensemble-away', `the ensemble is not reached: the connection is ${state}`);
     }
     return { status: 'ready', ensemble: state };

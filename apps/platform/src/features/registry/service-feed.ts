@@ -30,6 +30,10 @@ export class ServiceFeed extends DeltaFeed {
     this.#service = service;
   }
 
+  get isStale(): boolean {
+    return this.#state?.stale === true;
+  }
+
   /** `undefined` until the first state has come. */
   get state(): ServiceState | undefined {
     return this.#state;

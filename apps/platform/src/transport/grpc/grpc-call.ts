@@ -1,6 +1,7 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
+import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { RateLimits } from '../../core/limits/rate-limiter.js';
 import type { RequestQueue } from '../../core/limits/request-queue.js';
@@ -108,11 +109,16 @@ export class GrpcCall implements Call {
   #reportOutages(feed: Feed, encode: (event: FeedEvent) => object): (() => void) | undefined {
     const { ensemble, reportsOutages } = this.#limits;
     if (!reportsOutages) return undefined;
-    return ensemble.onConnection(() => {
+    // The first message of the watch has its own mark.
+    let hasBegun = false;
+    const stop = followStaleness(ensemble, feed, () => {
+      if (!hasBegun) return;
       const [state] = feed.since(undefined);
       // A slow watcher still has older changes to read.
       if (state !== undefined && !this.stream.writableNeedDrain) this.stream.write(encode(state));
     });
+    hasBegun = true;
+    return stop;
   }
 }
 

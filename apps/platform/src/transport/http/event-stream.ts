@@ -2,6 +2,7 @@
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
+import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { type OpenStreams, REBALANCING } from '../../core/limits/open-streams.js';
 import type { HttpReply } from './exchange.js';
@@ -53,9 +54,7 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
       if (!sink.writableNeedDrain) sink.write(': alive\n\n');
     }, HEARTBEAT_MS);
     // Comments, because watchers of earlier releases take every event for a state.
-    const mark = (): void => void sink.write(ensemble.isConnected ? ': current\n\n' : ': stale\n\n');
-    if (!ensemble.isConnected) mark();
-    stopMarks = ensemble.onConnection(mark);
+    stopMarks = followStaleness(ensemble, feed, (isStale) => sink.write(isStale ? ': stale\n\n' : ': current\n\n'));
     await sendFeed(feed, sink, { from, encode: bytesOf, signal: stream.signal });
   } catch (error) {
     if (!raw.headersSent) throw error;
