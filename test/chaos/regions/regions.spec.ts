@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CallTimeoutError, type Client } from '@corral/client';
 import { type ConfigSubscription, FileCopy, publish, subscribe } from '@corral/live-config';
-import { CorralModule, LiveConfigService } from '@corral/nest';
+import { LiveConfigService } from '@corral/nest';
 import { silentLogger } from '@corral/primitives';
 import { Mutex } from '@corral/recipes';
 import { type InstancePool, Registry } from '@corral/registry';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { NestFactory } from '@nestjs/core';
+import { startApplication } from '../../e2e/nest/application-context.js';
 import { GrpcApi, type GrpcMessages } from '../../e2e/platform/grpc-client.js';
 import { type Body, HttpApi } from '../../e2e/platform/http-api.js';
 import { eventually } from '../support/eventually.js';
@@ -223,12 +223,11 @@ describe('three regions, 80 ms of round trip apart', () => {
     runSidecar('by-platform', '--url', world.platform(island).url, '--id', 'by-platform');
     runSidecar('by-member', '--server', world.connect(island), '--id', 'by-member');
     const client = world.client(island, { staleReads: true });
-    const module = CorralModule.forRoot({
+    const application = await startApplication({
       connect: world.connect(island),
       staleReads: true,
       config: { namespace: 'shop', application: 'cart', readyTimeoutMs: WAIT_MS },
     });
-    const application = await NestFactory.createApplicationContext(module, { logger: false, abortOnError: false });
     closers.push(() => application.close());
     started = {
       config: await subscribe(client, 'shop/cart', { timeoutMs: WAIT_MS }),
