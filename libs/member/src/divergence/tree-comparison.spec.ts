@@ -128,6 +128,15 @@ function compare(...order: Member[]): void {
 }
 
 describe('members that compare their trees', () => {
+  it('let the pages of the compared tree be reused as soon as all learners have reported', () => {
+    const late = newMember(3);
+    compare(leader, learner);
+    expect(leader.openCount).toBe(1);
+    compare(late);
+    leader.work();
+    expect(leader.openCount).toBe(0);
+  });
+
   it.each([[true], [false]])('find equal trees equal, whichever is read first (the leader: %j)', (leaderFirst) => {
     compare(...(leaderFirst ? [leader, learner] : [learner, leader]));
     expect([learner.compared, learner.log, learner.openCount]).toEqual([[true], [], 0]);

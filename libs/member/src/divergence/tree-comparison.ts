@@ -9,7 +9,7 @@ import type { TreeVerdicts } from './tree-verdicts.js';
 
 /** Znodes are summed up in so many groups, by the hashes of their paths. A difference is then looked for in one group. */
 const BUCKETS = 1024;
-/** How long the tree of a comparison is kept for questions. It keeps pages of the tree's file from being used again. */
+/** How long the tree of a comparison is kept for questions, unless all learners report sooner. It keeps pages of the tree's file from being used again. */
 const KEPT_MS = 120_000;
 /** How long transactions may wait for a flush to end, once for each comparison. */
 const HELD_MS_MAX = 100;
@@ -52,6 +52,8 @@ interface Comparison {
   /** This member has other sums than its leader, and waits for the znodes behind them. */
   isDisputed: boolean;
   keptUntilMs: number;
+  /** The learners that got the leader's sums and have not reported their own. */
+  readonly awaited: Set<ServerId | undefined>;
 }
 
 type Entry = readonly [path: string, checksum: number];
@@ -120,6 +122,7 @@ export class TreeComparison<Link extends ComparisonLink> {
       isComplete: false,
       isDisputed: false,
       keptUntilMs: Infinity,
+      awaited: new Set(),
     };
     this.#work.push(this.#sumUp(this.#comparison));
   }
@@ -133,7 +136,9 @@ export class TreeComparison<Link extends ComparisonLink> {
     comparison.keptUntilMs = this.#in.monotonicMs() + KEPT_MS;
     const message = messageOf(checksums.zxid, ALL_BUCKETS, sums);
     this.#in.verdicts.summedUp(message);
-    for (const link of this.#in.learners()) this.#in.send(link, message);
+    const learners = this.#in.learners();
+    for (const { serverId } of learners) comparison.awaited.add(serverId);
+    for (const link of learners) this.#in.send(link, message);
     this.#compare();
   }
 
@@ -143,7 +148,7 @@ export class TreeComparison<Link extends ComparisonLink> {
     if (!link.isIncoming && !isList(message)) return;
     if (bucket === REPORT || bucket === VERDICT) {
       if (bucket === VERDICT && !link.isIncoming) this.#in.verdicts.receivedVerdict(message);
-      if (bucket === REPORT && link.serverId !== undefined) this.#in.verdicts.receivedReport(link.serverId, message);
+      if (bucket === REPORT && link.serverId !== undefined) this.#reported(link.serverId, message);
       return;
     }
     if (!link.isIncoming && bucket === ALL_BUCKETS) {
@@ -157,6 +162,14 @@ export class TreeComparison<Link extends ComparisonLink> {
     if (comparison === undefined || comparison.checksums.zxid !== zxid || !comparison.isComplete) return;
     if (this.#work.length < QUESTIONS_MAX)
       this.#work.push(link.isIncoming ? this.#tell(link, comparison, bucket) : this.#locate(comparison, message));
+  }
+
+  /** A learner that has reported has no more questions. */
+  #reported(serverId: ServerId, report: TreeDigestMessage): void {
+    const comparison = this.#comparison;
+    const isAwaited = comparison?.checksums.zxid === report.zxid && comparison.awaited.delete(serverId);
+    if (isAwaited && comparison.awaited.size === 0) comparison.keptUntilMs = -Infinity;
+    this.#in.verdicts.receivedReport(serverId, report);
   }
 
   #compare(): void {
