@@ -43,7 +43,9 @@ export async function prioritiesOf(grpcAddress: string, service: string): Promis
       stream.failure().then((error) => Promise.reject(error as Error)),
     ]);
     const types = loadSync('envoy/config/endpoint/v3/endpoint.proto', { includeDirs: [PROTO_ROOT], defaults: true });
-    const { endpoints } = (types[ASSIGNMENT] as MessageTypeDefinition<object, Body>).deserialize(resources[0].value as Buffer);
+    const { endpoints } = (types[ASSIGNMENT] as MessageTypeDefinition<object, Body>).deserialize(
+      resources[0].value as Buffer,
+    );
     const priorities: Record<string, number> = {};
     for (const { lbEndpoints, priority } of endpoints) {
       for (const { endpoint } of lbEndpoints) priorities[endpoint.address.socketAddress.address] = priority;
