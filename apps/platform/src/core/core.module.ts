@@ -13,6 +13,7 @@ import { LOG, PLATFORM_CONFIG } from './core.tokens.js';
 import { ensembleTls } from './ensemble/ensemble-tls.js';
 import { DEFAULT_CONNECT, Ensemble } from './ensemble/ensemble.js';
 import { readCredentials } from './ensemble/read-credentials.js';
+import { LoadMetrics } from './limits/load-metrics.js';
 import { OpenConnections } from './limits/open-connections.js';
 import { OpenStreams } from './limits/open-streams.js';
 import { Overload } from './limits/overload.js';
@@ -59,19 +60,9 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     @Inject(SECRETS) private readonly secrets: Secrets,
     private readonly journal: Journal,
     metrics: PlatformMetrics,
-    queue: RequestQueue,
-    overload: Overload,
-    connections: OpenConnections,
   ) {
     metrics.gauge('ensemble_connected', 'Whether the ensemble is reached.', () => Number(ensemble.isConnected));
     metrics.gauge('streams_open', 'Watches, streams and long polls that are open.', () => streams.count);
-    metrics.gauge('connections_open', 'HTTP and gRPC connections of callers.', () => connections.count);
-    metrics.gauge('requests_queued', 'Requests that wait because the platform is busy.', () => queue.size);
-    metrics.counter(
-      'requests_shed_total',
-      'Requests that were rejected because the platform was overloaded.',
-      () => overload.rejectedCount,
-    );
   }
 
   /** Files are read before anything connects, so a start that fails for one of them leaves nothing open. @throws TokenFileError, KeyRingError */
@@ -131,6 +122,7 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
           new Journal(client, (err) => log.warn({ err }, 'failed to write the journal')),
       },
       PlatformMetrics,
+      LoadMetrics,
     ];
     return { module: CoreModule, providers: shared, exports: shared };
   }
