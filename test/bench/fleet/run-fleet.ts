@@ -15,7 +15,9 @@ import { measureUsage, ROLES } from './usage.js';
 const SIZES = [10_000, 100_000];
 /** The defaults of platforms and clients. */
 const TIMES = { ttlMs: 15_000, heartbeatMs: 5000, sessionTimeoutMs: 10_000 };
-const IDLE_SECONDS = 5;
+/** A server that has just started compiles code and collects its garbage. */
+const STARTUP_MS = 15_000;
+const IDLE_SECONDS = 10;
 const STEADY_SECONDS = 15;
 const SIGNIFICANT = 0.5;
 const NONE: Goal = { kind: 'value-at-most', bound: 0 };
@@ -83,7 +85,7 @@ async function measureSize(
 
 async function measureSteadyState(fleet: Fleet, progress: (line: string) => void, report: Report): Promise<void> {
   const { cluster } = fleet;
-  await delay(5000);
+  await delay(STARTUP_MS);
   const idle = await measureUsage(cluster, IDLE_SECONDS);
   await fleet.build(progress);
   await delay(TIMES.heartbeatMs);

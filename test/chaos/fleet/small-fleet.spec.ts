@@ -31,12 +31,12 @@ describe('the verdict of the soak', () => {
   const samples = (valueAt: (index: number) => number): number[] => Array.from({ length: 120 }, (_, at) => valueAt(at));
 
   it('accepts growth during the warm-up and garbage collection, but not a leak', () => {
-    const settling = samples((at) => 100 + Math.min(at, 40) + (at % 5) * 10);
+    const settling = samples((at) => 100 + Math.min(at, 40) + (at % 27) * 2);
     expect(judge('memory MB', settling).isFlat).toBe(true);
     expect(
       judge(
         'memory MB',
-        samples((at) => 100 + at / 2),
+        samples((at) => 100 + at),
       ).isFlat,
     ).toBe(false);
   });

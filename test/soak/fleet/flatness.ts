@@ -1,5 +1,5 @@
 /** Whether what a process uses stays flat. */
-import { median } from '../../bench/statistics.js';
+import { percentile } from '../../bench/statistics.js';
 
 /** How much a figure may grow: a share of its earlier value, plus an amount. */
 export const ALLOWANCES = {
@@ -20,11 +20,13 @@ export interface Verdict {
   readonly isFlat: boolean;
 }
 
-/** The first third of the samples is the warm-up. Compares the medians of the first and the last quarter of the others. */
+/**
+ * The first third of the samples is the warm-up. Compares the 90th percentiles of the two other thirds: garbage collection and the deletion
+ * of log segments make a sawtooth of ten minutes or more, so only the peaks of long windows are comparable.
+ */
 export function judge(resource: Resource, samples: readonly number[]): Verdict {
-  const warm = samples.slice(Math.floor(samples.length / 3));
-  const quarter = Math.ceil(warm.length / 4);
-  const [early, late] = [median(warm.slice(0, quarter)), median(warm.slice(-quarter))];
+  const third = Math.floor(samples.length / 3);
+  const [early, late] = [percentile(samples.slice(third, -third), 90), percentile(samples.slice(-third), 90)];
   const { share, amount } = ALLOWANCES[resource];
   const limit = early * (1 + share) + amount;
   return { early, late, limit, isFlat: late <= limit };

@@ -112,7 +112,7 @@ async function sample(series: readonly Series[], durationMs: number): Promise<vo
 
 function printVerdicts(series: readonly Series[]): boolean {
   console.log(
-    '\n| Process | Resource | After the warm-up | At the end | Limit | Flat |\n| --- | --- | ---: | ---: | ---: | --- |',
+    '\n| Process | Resource | Second third | Last third | Limit | Flat |\n| --- | --- | ---: | ---: | ---: | --- |',
   );
   const flat = series.map(({ resource, samples, server }) => {
     const { early, isFlat, late, limit } = judge(resource, samples);
