@@ -1,24 +1,41 @@
 const GRACE_MS_PER_LEASE = 1;
 const GRACE_MS_MAX = 60_000;
+/** How long a grace lasts after leases were last seen to move, and how long at most in all. */
+const AFTER_MOVES_MS = 20_000;
+const PROLONGED_MS_MAX = 300_000;
 
 /**
  * Delays expiry after a takeover or a reconnect. All clients then reconnect together, and a heartbeat may wait behind them for a time that
  * grows with the fleet. With a few thousand leases the grace is shorter than a usual TTL.
  */
 export class ExpiryGrace {
+  #begunAtMs = -Infinity;
   #untilMs = -Infinity;
+  /** The most that one lease gets, even while a platform keeps crashing. */
   #lengthMs = 0;
+  /** The length by the size of the fleet alone. */
+  #baseMs = 0;
 
   begin(nowMs: number, leaseCount: number): void {
-    this.#lengthMs = Math.min(leaseCount * GRACE_MS_PER_LEASE, GRACE_MS_MAX);
-    this.#untilMs = nowMs + this.#lengthMs;
+    if (!this.isActive(nowMs)) [this.#begunAtMs, this.#lengthMs] = [nowMs, 0];
+    this.#baseMs = Math.min(leaseCount * GRACE_MS_PER_LEASE, GRACE_MS_MAX);
+    this.#lengthMs = Math.max(this.#lengthMs, this.#baseMs);
+    this.#untilMs = Math.max(this.#untilMs, nowMs + this.#baseMs);
+  }
+
+  /** Many leases are moving, so the renewal of one that is kept here may still wait at another platform. It begins no grace. */
+  prolong(nowMs: number): void {
+    if (!this.isActive(nowMs)) return;
+    const untilMs = Math.min(nowMs + Math.min(AFTER_MOVES_MS, this.#baseMs), this.#begunAtMs + PROLONGED_MS_MAX);
+    this.#untilMs = Math.max(this.#untilMs, untilMs);
+    this.#lengthMs = Math.max(this.#lengthMs, untilMs - this.#begunAtMs);
   }
 
   isActive(nowMs: number): boolean {
     return nowMs < this.#untilMs;
   }
 
-  /** Whether a lease that ran out at that time stays. No lease gets more than one grace, even while a platform keeps crashing. */
+  /** Whether a lease that ran out at that time stays. */
   covers(expiredAtMs: number, nowMs: number): boolean {
     return nowMs < Math.min(this.#untilMs, expiredAtMs + this.#lengthMs);
   }

@@ -153,6 +153,31 @@ describe('the work on leases', () => {
 });
 
 describe('the grace before expiry', () => {
+  it('lasts while leases move, for up to five minutes', () => {
+    const grace = new ExpiryGrace();
+    grace.prolong(0);
+    expect(grace.isActive(0)).toBe(false);
+    grace.begin(0, 100_000);
+    for (let nowMs = 0; nowMs < 400_000; nowMs += 10_000) {
+      grace.prolong(nowMs);
+      expect(grace.covers(5000, nowMs)).toBe(nowMs < 300_000);
+    }
+  });
+
+  it('keeps a lease while another platform works through its renewals', async () => {
+    const stage = new RegistryStage({ memberCount: 1 });
+    const [keeper, other] = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await grant(stage, keeper, 1200, 4000);
+    await stage.ensemble.pass(3500);
+    // A change of the platforms begins a grace of 1.2 s.
+    await stage.result((await stage.actor()).registry.membership.start());
+    while (leaseIds.length > 0) {
+      await stage.result(Promise.all(leaseIds.splice(0, 200).map((leaseId) => other.leases.renew(leaseId))));
+      await stage.ensemble.pass(500);
+    }
+    expect(await stage.result(other.client.children(LEASES))).toHaveLength(1200);
+  });
+
   it('is given once to a lease, however often it begins again', () => {
     const grace = new ExpiryGrace();
     grace.begin(0, 1_000_000);

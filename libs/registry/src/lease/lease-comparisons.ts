@@ -16,6 +16,7 @@ const BATCH = 500;
 const PROMPT_TAKEOVER_MAX = 10_000;
 const TAKEOVER_DELAY_MS_PER_LEASE = 0.3;
 const TAKEOVER_DELAY_MS_MAX = 30_000;
+const TAKEOVER_RETRY_MS = 5000;
 
 /** How long a takeover waits, with so many leases at all platforms. */
 export function takeoverDelayMs(leaseCount: number): number {
@@ -36,6 +37,8 @@ export interface ComparisonDependencies {
   onMissing(leaseId: string): void;
   /** `recordCount` has been updated. */
   onCounted(): void;
+  /** Whether heartbeats are still moving many leases after a failure. */
+  areMoving(): boolean;
 }
 
 /** Compares what a platform knows with all lease records. That costs time in proportion to the fleet, so no single change causes it. */
@@ -112,7 +115,7 @@ export class LeaseComparisons {
   };
 
   async #compareNow(all: boolean): Promise<void> {
-    const { leases, timers } = this.#in;
+    const { leases } = this.#in;
     const listed = await this.#listRecords();
     this.recordCount = listed.length;
     if (all) {
@@ -125,8 +128,13 @@ export class LeaseComparisons {
     if (delayMs === 0) return this.#takeOver(listed);
     if (this.#isStopped) return;
     this.#in.onCounted();
-    this.#takeoverTimer ??= timers.setTimeout(() => {
+    this.#takeOverAfter(delayMs);
+  }
+
+  #takeOverAfter(delayMs: number): void {
+    this.#takeoverTimer ??= this.#in.timers.setTimeout(() => {
       this.#takeoverTimer = undefined;
+      if (this.#in.areMoving()) return this.#takeOverAfter(TAKEOVER_RETRY_MS);
       // Not in line with the comparisons: it yields to renewals, and must not hold up the comparison after a reconnect.
       this.#listRecords()
         .then((current) => this.#takeOver(current))

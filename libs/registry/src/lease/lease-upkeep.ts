@@ -26,6 +26,11 @@ export interface UpkeepParts {
 
 /** All leases are compared with the list of instances at least this often. */
 const REVIEW_MS = 10_000;
+/** With so many writes of records by all platforms within `MOVING_MS`, leases count as moving. */
+const MOVING_WRITES_MIN = 100;
+const MOVING_MS = 2000;
+/** While connections wait, they and the work on leases take turns of this length, because a fleet may reconnect for minutes. */
+const TURN_MS = 1000;
 
 /**
  * Holds the instances of this platform's leases, takes over those of dead platforms, and ends those that ran out. Of leases that living
@@ -42,9 +47,11 @@ export class LeaseUpkeep {
   #comparisons: LeaseComparisons | undefined;
   /** Whether the services that existed at the start have been read. */
   #isLoaded = false;
+  #recordWrites = { count: 0, sinceMs: 0 };
+  #movingAtMs = -Infinity;
 
-  constructor(parts: UpkeepParts, isAccepting?: () => boolean) {
-    this.work = new WorkQueue(isAccepting);
+  constructor(parts: UpkeepParts, isAccepting: () => boolean = () => false) {
+    this.work = new WorkQueue(() => isAccepting() && parts.timers.nowMs() % (2 * TURN_MS) < TURN_MS);
     this.#parts = parts;
     this.#sweeps = new SweepTimer(parts.timers, (stallMs) => this.#sweep(stallMs));
   }
@@ -65,6 +72,7 @@ export class LeaseUpkeep {
       adopt: (leaseId) => this.#adopt(leaseId),
       onMissing: (leaseId) => this.#recordDeleted(leaseId),
       onCounted: () => this.#beginGrace(),
+      areMoving: () => this.#areMoving(),
     }));
     const listener = {
       onChanged: (leaseId: string) => this.#recordChanged(leaseId),
@@ -176,7 +184,21 @@ export class LeaseUpkeep {
     );
   }
 
+  #countWrite(): void {
+    const nowMs = this.#parts.timers.nowMs();
+    if (nowMs - this.#recordWrites.sinceMs > MOVING_MS) this.#recordWrites = { count: 0, sinceMs: nowMs };
+    if ((this.#recordWrites.count += 1) < MOVING_WRITES_MIN) return;
+    this.#movingAtMs = nowMs;
+    this.grace.prolong(nowMs);
+  }
+
+  #areMoving(): boolean {
+    const nowMs = this.#parts.timers.nowMs();
+    return this.grace.isActive(nowMs) && nowMs - this.#movingAtMs < 2 * MOVING_MS;
+  }
+
   #recordChanged(leaseId: string): void {
+    this.#countWrite();
     const lease = this.leases.get(leaseId);
     if (lease === undefined) return;
     lease.newestVersion += 1;
