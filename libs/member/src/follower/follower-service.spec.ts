@@ -61,6 +61,19 @@ describe('a follower', () => {
     expect(leader.said()).toEqual([expect.objectContaining({ kind: 'ping', touches })]);
   });
 
+  it('reports a client without being asked when a busy leader pings too late', () => {
+    const { stage, leader, client } = serving(Features.movedSessions);
+    leader.hears({ kind: 'ping', zxid: EPOCH, touches: null });
+    stage.settle();
+    leader.said();
+    client.ask('ping');
+    stage.pass(2_400);
+    expect(leader.said()).toEqual([]);
+    stage.pass(3_000);
+    const touches = [{ sessionId: SESSION, timeoutMs: 7_500 }];
+    expect(leader.said()).toEqual([expect.objectContaining({ kind: 'ping', touches })]);
+  });
+
   it('ends the connection of a client that the leader takes to be elsewhere, so that it comes back', () => {
     const { stage, leader, client } = serving();
     client.ask('create', createOf('/a'));

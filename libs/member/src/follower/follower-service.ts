@@ -109,12 +109,20 @@ export class FollowerService implements Service {
   }
 
   adopted(earlierTouches: readonly SessionTouch[]): void {
-    const { driver, ports } = this.#in;
     for (const touch of earlierTouches) this.sessions.reported(touch);
     const touches = this.takeTouches();
-    if (touches.length === 0 || ((driver.links.leader?.leaderFeatures ?? 0) & Features.movedSessions) === 0) return;
+    if (touches.length === 0 || !this.#leaderTakesReports) return;
+    this.#report(touches);
+    this.#confirmation = this.pendingRequests.confirm(this.#in.ports.clock.monotonicMs());
+  }
+
+  get #leaderTakesReports(): boolean {
+    return ((this.#in.driver.links.leader?.leaderFeatures ?? 0) & Features.movedSessions) !== 0;
+  }
+
+  #report(touches: SessionTouch[]): void {
+    const { driver } = this.#in;
     driver.links.sendToLeader({ kind: 'ping', zxid: driver.loggedZxid, touches });
-    this.#confirmation = this.pendingRequests.confirm(ports.clock.monotonicMs());
   }
 
   takeTouches(): SessionTouch[] {
@@ -124,5 +132,8 @@ export class FollowerService implements Service {
   /** The leader expires sessions and containers. */
   tick(nowMs: number): void {
     this.requests.reads.tick(nowMs);
+    // A leader counts turns of its event loop between two pings, so a busy one asks late, but it expires sessions by the clock.
+    if (nowMs >= this.sessions.reportDueAtMs && !this.#isHeld && this.#leaderTakesReports)
+      this.#report(this.takeTouches());
   }
 }

@@ -38,6 +38,8 @@ export class FollowerSessions implements Sessions {
   readonly #in: FollowerSessionsInputs;
   readonly #connections: SessionConnections;
   #touched = new Map<SessionId, Session>();
+  /** The leader must hear of `#touched` by then: clients ping after a third of their timeout, and the report needs time to travel. */
+  reportDueAtMs = Infinity;
   readonly #revalidations = new Map<SessionId, Revalidation[]>();
 
   constructor(inputs: FollowerSessionsInputs) {
@@ -105,6 +107,7 @@ export class FollowerSessions implements Sessions {
   touch(session: Session, nowMs: number): void {
     session.expiresAtMs = nowMs + session.timeoutMs;
     this.#touched.set(session.id, session);
+    this.reportDueAtMs = Math.min(this.reportDueAtMs, nowMs + session.timeoutMs / 4);
   }
 
   /** The service before has noted this heartbeat, and not reported it. */
@@ -125,6 +128,7 @@ export class FollowerSessions implements Sessions {
       timeoutMs: nowMs === undefined ? timeoutMs : Math.max(1, Math.ceil(expiresAtMs - nowMs)),
     }));
     this.#touched = new Map();
+    this.reportDueAtMs = Infinity;
     return touches;
   }
 
