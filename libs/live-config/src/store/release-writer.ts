@@ -1,4 +1,4 @@
-import { type Fence, type MultiOperation, ops } from '@corral/client';
+import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
 import type { Clock } from '../clock.js';
 import { randomUUID } from 'node:crypto';
 import { ErrorCode, parentPath } from '@corral/model';
@@ -212,7 +212,8 @@ export class ReleaseWriter {
     } catch (error) {
       // After a lost connection the next attempt finds out whether the release was made.
       if (isRace(error) || isConnectionLost(error)) return false;
-      throw error;
+      // A denial or an exceeded quota is the same error whether a content was written in the multi or before it.
+      throw error instanceof MultiError && DENIALS.includes(error.code) ? error.cause : error;
     }
   }
 
@@ -245,6 +246,7 @@ function checkedSize(writes: readonly MultiOperation[], { bytes }: EncodedConten
   return sizeBytes;
 }
 
+const DENIALS: readonly ErrorCode[] = [ErrorCode.noAuth, ErrorCode.quotaExceeded];
 const RACES = [ErrorCode.badVersion, ErrorCode.nodeExists, ErrorCode.noNode, ErrorCode.notEmpty];
 
 /** Whether a multi was refused because the world had changed since it was read. */
