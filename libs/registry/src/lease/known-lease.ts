@@ -27,6 +27,8 @@ export interface KnownLease {
   isQueued: boolean;
   /** When another platform last took it from this one. */
   movedAtMs: number | undefined;
+  /** The living platform that this one took it from. Without a connection, that one confirms renewals until its session ends. */
+  takenFrom: string | undefined;
   /** Its end is being written, because it was not renewed in time. */
   isEnding: boolean;
   /** Pending after its record was deleted, until it is known whether the lease was ended or its record has been restored. */
@@ -49,6 +51,7 @@ export function newLease(leaseId: string, record: LeaseRecord, version: number, 
     writes: 0,
     isQueued: false,
     movedAtMs: undefined,
+    takenFrom: undefined,
     isEnding: false,
     verdict: undefined,
   };

@@ -108,3 +108,26 @@ describe('a leased instance whose keeper is gone', () => {
     expect(await stage.result(heir.client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
   });
 });
+
+describe('a lease that moves while its keeper has no connection', () => {
+  it.each(['reconnects', 'loses its session'])(
+    'lasts a TTL after a renewal that the keeper has confirmed, if the keeper %s',
+    async (how) => {
+      const stage = new RegistryStage();
+      const [keeper, other] = [await platformOn(stage), await platformOn(stage)];
+      const { leaseId } = await stage.result(keeper.leases.grant(spec, TTL_MS));
+      stage.ensemble.cut(keeper.client);
+      await stage.result(other.leases.renew(leaseId));
+      expect(await keeperOf(stage, other, leaseId)).toBe(other.registry.membership.id);
+      await stage.ensemble.pass(2000);
+      expect(keeper.leases.renewHeld(spec)).toMatchObject({ leaseId });
+
+      if (how === 'reconnects') stage.ensemble.heal(keeper.client);
+      await stage.ensemble.pass(TTL_MS - 500);
+      expect(other.registry.membership.living).toHaveLength(how === 'reconnects' ? 2 : 1);
+      expect(await stage.result(other.client.exists(INSTANCE))).toBeDefined();
+      await stage.ensemble.pass(4000);
+      expect(await stage.result(other.client.exists(INSTANCE))).toBeUndefined();
+    },
+  );
+});

@@ -82,7 +82,10 @@ export class LeaseUpkeep {
     this.#stops.push(
       registry.membership.onChange(() => {
         this.#beginGrace();
-        for (const [leaseId] of this.leases) this.#review(leaseId);
+        for (const [leaseId, lease] of this.leases) {
+          this.#renewIfFormerKeeperLeft(lease);
+          this.#review(leaseId);
+        }
         comparisons.compare(false);
       }),
       client.onState((state) => this.#stateChanged(state)),
@@ -132,8 +135,19 @@ export class LeaseUpkeep {
     const moved = copyRecord(record, registry.membership.id);
     const outcome =
       isSafe && isUseful ? await writes.claim(leaseId, moved, version, this.#listedStat(lease)) : undefined;
-    if (outcome === 'done') this.#held(leaseId, lease, moved, version);
+    if (outcome === 'done') {
+      lease.takenFrom = registry.membership.living.includes(record.keeper) ? record.keeper : undefined;
+      this.#held(leaseId, lease, moved, version);
+    }
     return outcome ?? writes.touch(leaseId, record, version);
+  }
+
+  /** The former keeper may have confirmed renewals until now, so the lease gets its full time, as in a takeover. */
+  #renewIfFormerKeeperLeft(lease: KnownLease): void {
+    const { registry, timers } = this.#parts;
+    if (lease.takenFrom === undefined || registry.membership.living.includes(lease.takenFrom)) return;
+    lease.takenFrom = undefined;
+    lease.renewedAtMs = timers.nowMs();
   }
 
   /** A lease that is not known here. Events report its later changes, so only its absence needs a `sync`. */
@@ -212,7 +226,7 @@ export class LeaseUpkeep {
     lease.verdict = this.#rewrite(leaseId, lease).finally(() => (lease.verdict = undefined));
   }
 
-  /** Writes a record again that was damaged or deleted by hand. */
+  /** Writes a record again, which repairs it and counts as a renewal. */
   #rewrite(leaseId: string, lease: KnownLease): Promise<void> {
     return this.#act(leaseId, lease, () => this.#parts.writes.touch(leaseId, lease.record, lease.version));
   }
@@ -235,8 +249,12 @@ export class LeaseUpkeep {
 
   /** @returns whether the record is readable */
   async #adopt(leaseId: string): Promise<boolean> {
-    const isNew = this.leases.get(leaseId) === undefined;
+    const known = this.leases.get(leaseId);
+    const [isNew, wasHeld] = [known === undefined, known?.isHeld === true];
     const lease = await this.#read(leaseId);
+    // It has moved unnoticed, so its new keeper does not know of the renewals that were confirmed here since.
+    if (wasHeld && lease !== undefined && this.#isKeptElsewhere(lease))
+      this.#later(leaseId, lease, () => this.#rewrite(leaseId, lease));
     // A renewal that has found the lease meanwhile is writing it.
     if (isNew && lease?.writes === 0 && this.#isKeptElsewhere(lease)) this.leases.delete(leaseId);
     else this.#review(leaseId);
