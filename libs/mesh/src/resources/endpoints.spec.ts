@@ -97,3 +97,7 @@ it('leaves other regions out during a cut, if load would spill over to them', ()
   expect(shown([...IN_REGIONS, draining], cutOff)).toEqual(['a:0 1=HEALTHY*1 4=DRAINING*1', 'b:1 2=HEALTHY*1']);
   expect(shown([IN_REGIONS[2]!, draining], cutOff)).toEqual(['a:0 4=DRAINING*1', 'a:1 3=HEALTHY*1']);
 });
+
+it('lists a zone once for instances with an empty region and without one, because gRPC rejects duplicates', () => {
+  expect(shown([instance(1, { region: '' }), instance(2)], EU)).toEqual(['a:0 1=HEALTHY*1 2=HEALTHY*1']);
+});

@@ -41,7 +41,7 @@ export function loadAssignment(name: string, instances: readonly MeshInstance[],
   const weightOf = weights(instances);
   const hasRegions = order.ownRegion !== undefined;
   for (const instance of reachable(distinct(instances), order)) {
-    const key = hasRegions ? JSON.stringify([instance.region, instance.zone]) : instance.zone;
+    const key = hasRegions ? JSON.stringify([instance.region ?? '', instance.zone]) : instance.zone;
     const others = zones.get(key);
     if (others === undefined) zones.set(key, [instance]);
     else others.push(instance);
