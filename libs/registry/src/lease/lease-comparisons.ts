@@ -56,6 +56,8 @@ export class LeaseComparisons {
   #next: { all: boolean } | undefined;
   /** One comparison after the other. */
   #last: Promise<void> = Promise.resolve();
+  #onFirst = (): void => undefined;
+  readonly #first = new Promise<void>((resolve) => (this.#onFirst = resolve));
   #takeoverTimer: unknown;
   #isStopped = false;
 
@@ -81,6 +83,13 @@ export class LeaseComparisons {
       this.#next = undefined;
       return this.#compareNow(comparison.all);
     });
+    this.#onFirst();
+  }
+
+  /** Resolves when the first comparison has ended, and all that have been asked for. */
+  async idle(): Promise<void> {
+    await this.#first;
+    await this.#last;
   }
 
   serviceAppeared(view: ServiceView): void {

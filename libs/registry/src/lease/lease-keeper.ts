@@ -153,6 +153,12 @@ export class LeaseKeeper {
     await this.#upkeep.services?.loaded;
   }
 
+  /** Resolves when a takeover that is under way has listed the instance again. Earlier releases' instances go with their keeper's session. */
+  async takenOver(registration: RegistrationRef): Promise<void> {
+    await this.start();
+    await this.#upkeep.takenOver(registration);
+  }
+
   /** The lease with which an instance is listed here. It may have ended. */
   listedLeaseId(registration: RegistrationRef): string | undefined {
     return this.#listed(registration)?.lease?.leaseId;

@@ -9,7 +9,7 @@ import { ExpiryGrace } from './expiry-grace.js';
 import { endOf, endsAtMs, type KnownLease, shareInstance } from './known-lease.js';
 import { LeaseComparisons } from './lease-comparisons.js';
 import { copyRecord, decodeLeaseRecord, isLeaseId, type LeaseRecord } from './lease-record.js';
-import { LeaseTable } from './lease-table.js';
+import { LeaseTable, type RegistrationRef } from './lease-table.js';
 import type { LeaseWrites, WriteOutcome } from './lease-writes.js';
 import { watchRecords } from './record-watch.js';
 import { SweepTimer } from './sweep-timer.js';
@@ -32,6 +32,8 @@ const MOVING_MS = 2000;
 /** While connections wait, they and the work on leases take turns of this length, because a fleet may reconnect for minutes. */
 const TURN_MS = 1000;
 
+const instanceKey = ({ service, id }: RegistrationRef): string => `${service}/${id}`;
+
 /**
  * Holds the instances of this platform's leases, takes over those of dead platforms, and ends those that ran out. Of leases that living
  * platforms keep it knows only those that were asked for here.
@@ -43,6 +45,8 @@ export class LeaseUpkeep {
   readonly #parts: UpkeepParts;
   readonly #sweeps: SweepTimer;
   readonly #stops: (() => void)[] = [];
+  /** Leases that are about to be held, by `instanceKey`. */
+  readonly #holds = new Map<string, Promise<void>>();
   #services: AllServices | undefined;
   #comparisons: LeaseComparisons | undefined;
   /** Whether the services that existed at the start have been read. */
@@ -254,7 +258,7 @@ export class LeaseUpkeep {
     const lease = await this.#read(leaseId);
     // It has moved unnoticed, so its new keeper does not know of the renewals that were confirmed here since.
     if (wasHeld && lease !== undefined && this.#isKeptElsewhere(lease))
-      this.#later(leaseId, lease, () => this.#rewrite(leaseId, lease));
+      void this.#later(leaseId, lease, () => this.#rewrite(leaseId, lease));
     // A renewal that has found the lease meanwhile is writing it.
     if (isNew && lease?.writes === 0 && this.#isKeptElsewhere(lease)) this.leases.delete(leaseId);
     else this.#review(leaseId);
@@ -270,7 +274,18 @@ export class LeaseUpkeep {
   #review(leaseId: string): void {
     const lease = this.leases.get(leaseId);
     if (lease === undefined || lease.writes > 0 || !this.#isToHold(leaseId, lease)) return;
-    this.#later(leaseId, lease, () => this.hold(lease));
+    if (lease.isQueued) return;
+    const key = instanceKey(lease.record.instance);
+    const held = this.#later(leaseId, lease, () => this.hold(lease)).finally(() => {
+      if (this.#holds.get(key) === held) this.#holds.delete(key);
+    });
+    this.#holds.set(key, held);
+  }
+
+  /** Resolves when no takeover that is known here can still bring the instance back. */
+  async takenOver(instance: RegistrationRef): Promise<void> {
+    await this.#comparisons?.idle();
+    await this.#holds.get(instanceKey(instance));
   }
 
   /** Writes that this platform keeps the lease, if that is for it to do. */
@@ -309,10 +324,10 @@ export class LeaseUpkeep {
   }
 
   /** The task must check again whether it is needed: renewals go first. */
-  #later(leaseId: string, lease: KnownLease, task: () => Promise<void>): void {
-    if (lease.isQueued) return;
+  #later(leaseId: string, lease: KnownLease, task: () => Promise<void>): Promise<void> {
+    if (lease.isQueued) return Promise.resolve();
     lease.isQueued = true;
-    void this.work.background(async () => {
+    return this.work.background(async () => {
       lease.isQueued = false;
       if (this.leases.get(leaseId) === lease) await task();
     });
@@ -356,7 +371,7 @@ export class LeaseUpkeep {
       // Renewals may have arrived during a stall, so it does not count.
       lease.renewedAtMs += stallMs;
       if (this.#isOwn(lease)) this.leases.mayEnd(lease);
-      if (this.#endOf(lease, nowMs) !== undefined) this.#later(leaseId, lease, () => this.#end(leaseId, lease));
+      if (this.#endOf(lease, nowMs) !== undefined) void this.#later(leaseId, lease, () => this.#end(leaseId, lease));
       else if (this.#isUnused(lease, nowMs)) this.leases.delete(leaseId);
       else {
         if (this.#isMissing(lease, nowMs)) lease.isHeld = false;

@@ -53,4 +53,14 @@ describe('a heartbeat', () => {
       /register it again/,
     );
   });
+
+  it('waits for the takeover of a lease whose instance went with the session of its keeper', async () => {
+    const { leaseId } = await keeper.leases.grant({ service: 'web', id: 'a', address: '127.0.0.1' }, TTL_MS);
+    await Promise.all([service.leases.stop(), keeper.leases.stop()]);
+    // Earlier releases wrote the instance as an ephemeral.
+    await operator.delete('/services/web/a');
+    void service.leases.start();
+    expect(await service.heartbeat({ service: 'web', id: 'a' })).toMatchObject({ leaseId });
+    await expect(service.heartbeat({ service: 'web', id: 'unknown' })).rejects.toThrow(/register it again/);
+  });
 });

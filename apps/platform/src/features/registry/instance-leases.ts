@@ -13,6 +13,8 @@ import { RegistryFeeds } from './registry-feeds.js';
 const TTL_MS_DEFAULT = 15_000;
 /** An acknowledgement waits so long for the platform's own view to show the change. */
 const SHOWN_MS_MAX = 2_000;
+/** How long a request for a missing instance waits for a takeover that may restore it. */
+const TAKEOVER_MS_MAX = 2_000;
 
 /** Registrations without a session: leases, as callers of the platform ask for them. */
 @Injectable()
@@ -151,6 +153,9 @@ export class InstanceLeases {
     if (!this.isConnected) await this.ensemble.connected();
     const instance = await this.feeds.during(service, this.ensemble.deadline(), async () => {
       await this.ensemble.within(client.sync(this.registry.layout.root));
+      const listed = await this.ensemble.within(this.registry.caughtUp(service, id));
+      if (listed !== undefined) return listed;
+      await this.ensemble.within(this.leases.takenOver({ service, id }), TAKEOVER_MS_MAX).catch(() => undefined);
       return this.ensemble.within(this.registry.caughtUp(service, id));
     });
     if (instance === undefined) {
