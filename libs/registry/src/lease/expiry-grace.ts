@@ -1,8 +1,9 @@
 const GRACE_MS_PER_LEASE = 1;
 const GRACE_MS_MAX = 60_000;
-/** How long a grace lasts after leases were last seen to move, and how long at most in all. */
+/** How long a grace lasts after leases were last seen to move. */
 const AFTER_MOVES_MS = 20_000;
-const PROLONGED_MS_MAX = 300_000;
+/** Behind a balancer of single requests, leases seem to move all the time, so prolonging has a bound that fits the fleet. */
+const PROLONGED_FACTOR_MAX = 5;
 
 /**
  * Delays expiry after a takeover or a reconnect. All clients then reconnect together, and a heartbeat may wait behind them for a time that
@@ -26,7 +27,10 @@ export class ExpiryGrace {
   /** Many leases are moving, so the renewal of one that is kept here may still wait at another platform. It begins no grace. */
   prolong(nowMs: number): void {
     if (!this.isActive(nowMs)) return;
-    const untilMs = Math.min(nowMs + Math.min(AFTER_MOVES_MS, this.#baseMs), this.#begunAtMs + PROLONGED_MS_MAX);
+    const untilMs = Math.min(
+      nowMs + Math.min(AFTER_MOVES_MS, this.#baseMs),
+      this.#begunAtMs + this.#baseMs * PROLONGED_FACTOR_MAX,
+    );
     this.#untilMs = Math.max(this.#untilMs, untilMs);
     this.#lengthMs = Math.max(this.#lengthMs, untilMs - this.#begunAtMs);
   }

@@ -164,6 +164,15 @@ describe('the grace before expiry', () => {
     }
   });
 
+  it('stays short in a small fleet, even if its renewals always alternate between platforms', () => {
+    const grace = new ExpiryGrace();
+    grace.begin(0, 2000);
+    for (let nowMs = 0; nowMs < 20_000; nowMs += 1000) {
+      grace.prolong(nowMs);
+      expect(grace.isActive(nowMs)).toBe(nowMs < 10_000);
+    }
+  });
+
   it('keeps a lease while another platform works through its renewals', async () => {
     const stage = new RegistryStage({ memberCount: 1 });
     const [keeper, other] = [await platformOn(stage), await platformOn(stage)];
