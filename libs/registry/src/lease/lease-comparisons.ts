@@ -73,7 +73,8 @@ export class LeaseComparisons {
   /** Reads the leases that may have lost their keeper, and if `all`, those that are known here. */
   compare(all: boolean): void {
     // Without the list of platforms no lease can be taken over; its arrival brings the next comparison.
-    if (!all && !this.#in.registry.membership.isCurrent) return;
+    if (this.#in.registry.membership.isCurrent) this.#onFirst();
+    else if (!all) return;
     if (this.#next !== undefined) {
       this.#next.all ||= all;
       return;
@@ -83,10 +84,9 @@ export class LeaseComparisons {
       this.#next = undefined;
       return this.#compareNow(comparison.all);
     });
-    this.#onFirst();
   }
 
-  /** Resolves when the first comparison has ended, and all that have been asked for. */
+  /** Resolves when the first comparison that can take leases over has ended, and all that have been asked for. */
   async idle(): Promise<void> {
     await this.#first;
     await this.#last;

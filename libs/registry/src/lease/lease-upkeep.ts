@@ -284,6 +284,7 @@ export class LeaseUpkeep {
 
   /** Resolves when no takeover that is known here can still bring the instance back. */
   async takenOver(instance: RegistrationRef): Promise<void> {
+    await this.#parts.registry.membership.caughtUp();
     await this.#comparisons?.idle();
     await this.#holds.get(instanceKey(instance));
   }

@@ -89,6 +89,11 @@ export class PlatformMembership {
     await whileConnected(this.#client, removed);
   }
 
+  /** Resolves when `living` lacks every platform whose end this client has been told of. */
+  async caughtUp(): Promise<void> {
+    await Promise.all(this.living.map(async (id) => this.#cache?.caughtUp(`${this.#layout.platforms}/${id}`)));
+  }
+
   /** Publishes a small JSON value to the other platforms. It ends with this platform's session. */
   async report(value: object): Promise<void> {
     await this.#client.set(this.#path, JSON.stringify(value));

@@ -13,13 +13,15 @@ const TTL_MS = 5000;
 const OTHERS = ['b', 'c'];
 
 describe('a heartbeat', () => {
-  const servers = new TestEnsemble();
+  let servers: TestEnsemble;
   let operator: Client;
   let keeper: { client: Client; leases: LeaseKeeper };
   let feeds: RegistryFeeds;
   let service: InstanceLeases;
 
   beforeEach(async () => {
+    // A platform of an earlier test would take its share of the leases.
+    servers = new TestEnsemble();
     servers.automatic();
     operator = servers.client().start();
     const platform = (): { client: Client; registry: Registry; leases: LeaseKeeper } => {
@@ -56,7 +58,8 @@ describe('a heartbeat', () => {
 
   it('waits for the takeover of a lease whose instance went with the session of its keeper', async () => {
     const { leaseId } = await keeper.leases.grant({ service: 'web', id: 'a', address: '127.0.0.1' }, TTL_MS);
-    await Promise.all([service.leases.stop(), keeper.leases.stop()]);
+    await service.leases.stop();
+    await keeper.leases.stop();
     // Earlier releases wrote the instance as an ephemeral.
     await operator.delete('/services/web/a');
     void service.leases.start();
