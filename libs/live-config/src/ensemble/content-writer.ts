@@ -1,4 +1,5 @@
 import { type MultiOperation, ops } from '@corral/client';
+import type { Stat } from '@corral/model';
 import { type EncodedContent, splitContent } from '../layout/content.js';
 import type { ScopePaths } from '../layout/paths.js';
 import { type ConfigClient, withSignal } from './client-port.js';
@@ -11,6 +12,7 @@ const CREATE_BYTES = 512;
 /**
  * Returns the operations by which a release's multi makes sure of its contents. New ones are created in that multi as far as they fit into
  * `roomBytes`, which saves a round trip to a quorum for each. The others are written now, and the multi checks that they are still there.
+ * `known` has stats that were read earlier. They may be outdated: the operations then fail.
  */
 export async function prepareContents(
   client: ConfigClient,
@@ -18,9 +20,14 @@ export async function prepareContents(
   contents: readonly EncodedContent[],
   roomBytes: number,
   signal?: AbortSignal,
+  known?: ReadonlyMap<string, Stat | undefined>,
 ): Promise<MultiOperation[]> {
   const byPath = [...new Map(contents.map((content) => [`${paths.contents}/${content.ref.hash}`, content]))];
-  const stats = await Promise.all(byPath.map(([path]) => client.exists(path, withSignal(signal))));
+  const stats = await Promise.all(
+    byPath.map(async ([path]) =>
+      known?.has(path) === true ? known.get(path) : client.exists(path, withSignal(signal)),
+    ),
+  );
   const operations: MultiOperation[] = [];
   let bytesLeft = roomBytes;
   for (const [index, [path, content]] of byPath.entries()) {

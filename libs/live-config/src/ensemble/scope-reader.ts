@@ -165,6 +165,12 @@ export class ScopeReader {
   }
 }
 
+/** The current release in a znode; `undefined` if it is missing or damaged. @throws NewerFormatError */
+export function intactCurrentRelease(znode: Znode | undefined, path: string): CurrentZnode | undefined {
+  const read = znode && readCurrentRelease(znode, path);
+  return read instanceof IntegrityError ? undefined : read;
+}
+
 /** The current release in a znode, or what is wrong with it. */
 function readCurrentRelease(znode: Znode | undefined, path: string): CurrentZnode | IntegrityError {
   if (znode === undefined) return new IntegrityError(path, 'is missing');

@@ -1,4 +1,4 @@
-import { parentPath } from '@corral/model';
+import { type MultiOperation, ops, type Znode } from '@corral/client';
 import { decodeRecord, encodeRecord, newerRecordError } from '@corral/primitives';
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import { createIfAbsent, ensureZnode } from '../ensemble/ensure-znodes.js';
@@ -17,26 +17,56 @@ export class PolicyStore {
 
   /** Never older than the call. A damaged policy stops releases, since it may have required approval. @throws IntegrityError */
   async read(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
+    await this.#client.sync(`${this.#home}/${namespace}`, withSignal(signal));
+    return this.readLocal(namespace, signal);
+  }
+
+  /** As the connected member has it, for a caller that has synced. @throws IntegrityError */
+  async readLocal(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
     const path = `${this.#home}/${namespace}`;
-    await this.#client.sync(path, withSignal(signal));
-    const text = (await this.#client.getOrUndefined(path, withSignal(signal)))?.data.toString();
-    if (text === undefined) return NO_POLICY;
-    try {
-      return checkPolicy(decodeRecord<NamespacePolicy>(text)!);
-    } catch (cause) {
-      if (!(cause instanceof LiveConfigError)) throw cause;
-      throw newerRecordError(path, text) ?? new IntegrityError(path, 'is not a policy; set it again', { cause });
-    }
+    return policyIn(await this.#client.getOrUndefined(path, withSignal(signal)), path);
+  }
+
+  /** As the connected member has it, with operations that make a multi fail if the leader has another. @throws IntegrityError */
+  async readWithChecks(
+    namespace: string,
+    signal?: AbortSignal,
+  ): Promise<{ policy: NamespacePolicy; checks: MultiOperation[] }> {
+    const path = `${this.#home}/${namespace}`;
+    const [home, znode] = await Promise.all([
+      this.#client.exists(this.#home, withSignal(signal)),
+      this.#client.getOrUndefined(path, withSignal(signal)),
+    ]);
+    if (home === undefined) return { policy: NO_POLICY, checks: checkAbsent(this.#home) };
+    if (znode === undefined) return { policy: NO_POLICY, checks: checkAbsent(path) };
+    const checks = [ops.check(this.#home, home.version), ops.check(path, znode.stat.version)];
+    return { policy: policyIn(znode, path), checks };
   }
 
   async write(namespace: string, policy: NamespacePolicy, signal?: AbortSignal): Promise<void> {
     const path = `${this.#home}/${namespace}`;
     const data = Buffer.from(encodeRecord(policy));
-    await ensureZnode(this.#client, parentPath(path), signal);
+    await ensureZnode(this.#client, this.#home, signal);
+    // A policy that was deleted by hand starts at version 0 again, so its own version cannot tell it from the old one.
+    await this.#client.set(this.#home, Buffer.alloc(0), withSignal(signal));
     if (await createIfAbsent(this.#client, path, data, signal)) return;
     const there = await this.#client.getOrUndefined(path, withSignal(signal));
     const newer = there && newerRecordError(path, there.data.toString());
     if (newer !== undefined) throw newer;
     await this.#client.set(path, data, withSignal(signal));
+  }
+}
+
+/** No operation checks that a znode is absent. Unlike a placeholder, this leaves no znode with a publisher's ACL behind. */
+const checkAbsent = (path: string): MultiOperation[] => [ops.create(path), ops.delete(path)];
+
+function policyIn(znode: Znode | undefined, path: string): NamespacePolicy {
+  if (znode === undefined) return NO_POLICY;
+  const text = znode.data.toString();
+  try {
+    return checkPolicy(decodeRecord<NamespacePolicy>(text)!);
+  } catch (cause) {
+    if (!(cause instanceof LiveConfigError)) throw cause;
+    throw newerRecordError(path, text) ?? new IntegrityError(path, 'is not a policy; set it again', { cause });
   }
 }

@@ -4,13 +4,13 @@ import { budgetOf, type TimeBudget } from '../background/run-in-background.js';
 import { limits } from '../limits.js';
 import { describeRecord, type ReleaseRecord } from '../layout/record.js';
 import { checkText, describeScope, type Scope } from '../names.js';
-import { NO_POLICY, rolloutUnder } from '../policy/policy.js';
-import type { PolicyStore } from '../policy/policy-store.js';
+import { type NamespacePolicy, NO_POLICY, rolloutUnder } from '../policy/policy.js';
 import type { ProposalStore } from '../policy/proposal-store.js';
 import { checkRolloutSpec } from '../rollout/spec.js';
 import type { Collector } from './collector.js';
 import type { Draft, DraftBuilder } from './draft.js';
-import type { Commit, ReleaseWriter } from './release-writer.js';
+import { readAhead, type ReadAheadSources } from './read-ahead.js';
+import type { Attempts, Commit, LocalValidation, ReleaseWriter } from './release-writer.js';
 import type { ReleaseCheck } from './release-check.js';
 import { checkRelease } from './release-history.js';
 import { checkWait, type Subscribers } from './subscribers.js';
@@ -20,12 +20,11 @@ import type { ReleaseResult, ReleaseSource, RollbackOptions } from './types.js';
 const COLLECT_EVERY = 20;
 
 /** What a `Publisher` works with. */
-export interface PublisherInputs {
+export interface PublisherInputs extends ReadAheadSources {
   readonly publisher: ReleaseWriter;
   readonly check: ReleaseCheck;
   readonly collector: Collector;
   readonly subscribers: Subscribers;
-  readonly policies: PolicyStore;
   readonly proposals: ProposalStore;
   /** Who publishes when the call does not say. */
   readonly author: string;
@@ -39,6 +38,8 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly comment: string;
   /** The release that a rollback repeats. */
   readonly repeats?: ReleaseRecord | undefined;
+  /** The contents that the draft will probably have. With them, the release does not wait for a sync. */
+  readonly contentHashes?: readonly string[];
   /** What is left of the time for checks. */
   readonly budget?: TimeBudget;
   /** Checks everything and writes nothing. */
@@ -67,25 +68,35 @@ export class Publisher {
     touches: readonly string[],
     options: ReleaseOptions,
   ): Promise<ReleaseResult> {
-    const { approval, author, comment, expectedRelease, fence, repeats, signal, source, wait } = options;
-    const { budget = budgetOf(scope), isEmergency = false, isRehearsal = false } = options;
-    const { publisher, check, policies, subscribers } = this.#in;
+    const { budget = budgetOf(scope), expectedRelease, signal, wait } = options;
     if (expectedRelease !== undefined) checkRelease('expectedRelease', expectedRelease);
     const checkedWait = wait === undefined ? undefined : checkWait(wait);
-    const policy = isEmergency ? NO_POLICY : await policies.read(scope.namespace, signal);
-    let rollout = rolloutUnder(policy, options);
-    // A stage without subscribers never passes, and a schema alone changes nothing that they see.
-    if (options.rollout === undefined && rollout !== undefined) {
-      const changesNothing = touches.length === 0 && repeats === undefined;
-      if (changesNothing || (await subscribers.list(scope, signal)).length === 0) rollout = undefined;
-    }
-    const commit: Commit = {
+    const record = await this.#release(this.#commitOf(scope, make, touches, options, budget), options, budget);
+    const release = describeRecord(record);
+    if (options.isRehearsal === true) return { release };
+    if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
+    if (checkedWait === undefined) return { release };
+    return { release, acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, checkedWait, signal) };
+  }
+
+  /** The release, before the policy has decided on its stages. */
+  #commitOf(
+    scope: Scope,
+    make: DraftBuilder,
+    touches: readonly string[],
+    options: ReleaseOptions,
+    budget: TimeBudget,
+  ): Commit {
+    const { approval, author, comment, expectedRelease, fence, repeats, signal, source } = options;
+    const { isEmergency = false, isRehearsal = false } = options;
+    const { check, subscribers } = this.#in;
+    return {
       scope,
       author: checkText('author', author ?? this.#in.author),
       comment: checkText('comment', comment),
       expectedRelease,
       fence,
-      rollout: rollout === undefined ? undefined : checkRolloutSpec(rollout, this.#in.gates),
+      rollout: undefined,
       subscribers: () => subscribers.list(scope, signal),
       make,
       repeats,
@@ -102,13 +113,47 @@ export class Publisher {
       isSynced: !isEmergency,
       signal,
     };
-    if (policy.requireApproval && approval === undefined && !isRehearsal) return this.#propose(commit, options);
-    const record = await publisher.commit(commit);
-    if (isRehearsal) return { release: describeRecord(record) };
-    if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
-    const release = describeRecord(record);
-    if (checkedWait === undefined) return { release };
-    return { release, acknowledgement: await subscribers.waitFor(scope, record.release, checkedWait, signal) };
+  }
+
+  /** Tries what the connected member knows first. Only a release is ever reported from that; any other outcome comes after a sync. */
+  async #release(commit: Commit, options: ReleaseOptions, budget: TimeBudget): Promise<ReleaseRecord> {
+    const { check, policies, publisher } = this.#in;
+    const { scope, signal } = commit;
+    const attempts = publisher.begin();
+    if (options.isEmergency === true) return this.#releaseUnder(NO_POLICY, commit, options, attempts);
+    if (!canReadAhead(scope, options)) {
+      return this.#releaseUnder(await policies.read(scope.namespace, signal), commit, options, attempts);
+    }
+    const ahead = readAhead(this.#in, scope, options.contentHashes, signal);
+    const view = await ahead.view;
+    if (view !== undefined && !view.policy.requireApproval && view.policy.requiredStrategy === undefined) {
+      const validate: LocalValidation = (record, draft) =>
+        check.checkAgainst(view.defaults, { scope, record, draft }, { signal, budget });
+      const record = await publisher.commitFrom(view, commit, validate, attempts);
+      if (record !== undefined) return record;
+    }
+    await ahead.synced;
+    return this.#releaseUnder(await policies.readLocal(scope.namespace, signal), commit, options, attempts);
+  }
+
+  async #releaseUnder(
+    policy: NamespacePolicy,
+    unstaged: Commit,
+    options: ReleaseOptions,
+    attempts: Attempts,
+  ): Promise<ReleaseRecord> {
+    let rollout = rolloutUnder(policy, options);
+    // A stage without subscribers never passes, and a schema alone changes nothing that they see.
+    if (options.rollout === undefined && rollout !== undefined) {
+      const changesNothing = unstaged.touches.length === 0 && unstaged.repeats === undefined;
+      if (changesNothing || (await unstaged.subscribers()).length === 0) rollout = undefined;
+    }
+    const commit = {
+      ...unstaged,
+      rollout: rollout === undefined ? undefined : checkRolloutSpec(rollout, this.#in.gates),
+    };
+    const needsApproval = policy.requireApproval && options.approval === undefined && commit.isRehearsal !== true;
+    return needsApproval ? this.#propose(commit, options) : this.#in.publisher.commit(commit, attempts);
   }
 
   /** Only what could be released now is proposed. @throws ApprovalRequiredError */
@@ -155,6 +200,19 @@ export class Publisher {
       this.#in.logger('warn', 'failed to collect old releases', fields);
     }
   }
+}
+
+/**
+ * A rehearsal has no transaction that could check its reads. Stages depend on the list of subscribers, and the defaults on the list of
+ * applications, which no transaction can check.
+ */
+function canReadAhead(
+  { application }: Scope,
+  options: ReleaseOptions,
+): options is ReleaseOptions & { readonly contentHashes: readonly string[] } {
+  const { contentHashes, isRehearsal, rollout, strategy } = options;
+  const isStaged = rollout !== undefined || strategy !== undefined;
+  return contentHashes !== undefined && application !== undefined && isRehearsal !== true && !isStaged;
 }
 
 const checkSource = ({ commit, plan }: ReleaseSource): ReleaseSource => ({

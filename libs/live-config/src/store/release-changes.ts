@@ -44,6 +44,7 @@ export async function releaseChanges(
   }
   if (changes.length + schemas.length === 0) throw new InvalidInputError('changes', 'must hold a change');
   const touches = changes.map(({ id }) => id);
+  const contentHashes = changes.flatMap(({ entry }) => entry?.content.hash ?? []);
   const note = { ...request, budget, isRehearsal, skipsValidation, signal, wait, comment: request.comment ?? '' };
   const build: DraftBuilder = async (base) => {
     let draft = applyChanges(
@@ -57,5 +58,5 @@ export async function releaseChanges(
     onDraft?.(draft);
     return draft;
   };
-  return publisher.make(scope, build, touches, note);
+  return publisher.make(scope, build, touches, { ...note, contentHashes });
 }

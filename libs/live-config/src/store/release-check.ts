@@ -2,7 +2,7 @@ import type { TimeBudget } from '../background/run-in-background.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import { childrenOf } from '../ensemble/ensure-znodes.js';
-import type { ScopeReader } from '../ensemble/scope-reader.js';
+import type { CurrentZnode, ScopeReader } from '../ensemble/scope-reader.js';
 import type { LevelDocument } from '../effective.js';
 import { decodeContent } from '../layout/content.js';
 import { isApplicationNode, partsOfAckName } from '../layout/paths.js';
@@ -38,6 +38,16 @@ interface ScopeState {
   readonly documents: readonly LevelDocument[];
 }
 
+/** The release that stands in another scope, and the znode that must not change until this one is made. */
+interface OtherRelease {
+  readonly record: ReleaseRecord;
+  readonly inline: CurrentRelease['inline'];
+  readonly precondition: Precondition;
+}
+
+const inlineOf = ({ contents }: Draft): CurrentRelease['inline'] =>
+  Object.fromEntries(contents.map(({ ref, bytes }) => [ref.hash, bytes.toString('base64')]));
+
 /**
  * Checks a release before it is written: what every known combination of profiles would see of it, together with the defaults of the
  * namespace. A release of the defaults is checked for every application that inherits them and has a schema.
@@ -55,14 +65,38 @@ export class ReleaseCheck {
    */
   async check(scope: Scope, record: ReleaseRecord, draft: Draft, call: CheckCall): Promise<readonly Precondition[]> {
     const { signal } = call;
-    const inline = Object.fromEntries(draft.contents.map(({ ref, bytes }) => [ref.hash, bytes.toString('base64')]));
-    if (scope.application === undefined) return this.#checkDefaults(scope, record, inline, call);
+    if (scope.application === undefined) return this.#checkDefaults(scope, record, inlineOf(draft), call);
     if (!this.#hasChecks(scope, record)) return [];
+    const inline = inlineOf(draft);
     const proposed = await this.#state(scope, record, inline, signal);
     const defaultsScope = { namespace: scope.namespace };
     const { precondition, ...current } = await this.#current(defaultsScope, signal);
     const defaults = await this.#state(defaultsScope, current.record, current.inline, signal);
     await this.#validate([defaults, proposed], proposed, inline, call);
+    return [precondition];
+  }
+
+  /**
+   * As `check` for an application, against defaults that may be outdated. Returns `undefined` if the verdict depends on something that no
+   * transaction can check: on the profiles of the live subscribers, or on what a validator reads.
+   */
+  async checkAgainst(
+    defaultsZnode: CurrentZnode | undefined,
+    { scope, record, draft }: { readonly scope: Scope; readonly record: ReleaseRecord; readonly draft: Draft },
+    call: CheckCall,
+  ): Promise<readonly Precondition[] | undefined> {
+    if (!this.#hasChecks(scope, record)) return [];
+    if (defaultsZnode === undefined || this.#validatorsOf(scope).length > 0) return undefined;
+    const { signal } = call;
+    const defaultsScope = { namespace: scope.namespace };
+    const { precondition, ...current } = await this.#releaseIn(defaultsScope, defaultsZnode, signal);
+    if ([...record.documents, ...current.record.documents].some(({ profile }) => profile !== undefined))
+      return undefined;
+    const inline = inlineOf(draft);
+    const proposed = await this.#state(scope, record, inline, signal);
+    const defaults = await this.#state(defaultsScope, current.record, current.inline, signal);
+    // Without documents of profiles, all subscribers see the same.
+    await this.#validate([defaults, proposed], proposed, inline, call, []);
     return [precondition];
   }
 
@@ -110,9 +144,10 @@ export class ReleaseCheck {
     judged: ScopeState,
     inline: CurrentRelease['inline'],
     { signal, budget }: CheckCall,
+    ackNames?: readonly string[],
   ): Promise<void> {
     const { client, reader } = this.#in;
-    const acks = await childrenOf(client, reader.paths(judged.scope).acks, signal);
+    const acks = ackNames ?? (await childrenOf(client, reader.paths(judged.scope).acks, signal));
     const documents = states.flatMap((state) => state.documents);
     const proposal = {
       release: judged.scope.application === undefined ? 0 : judged.record.release,
@@ -145,13 +180,16 @@ export class ReleaseCheck {
     return schemas;
   }
 
-  /** The release that stands in another scope, and the znode that must not change until this one is made. */
-  async #current(
+  async #current(scope: Scope, signal: AbortSignal | undefined): Promise<OtherRelease> {
+    return this.#releaseIn(scope, await this.#in.reader.current(scope, signal), signal);
+  }
+
+  async #releaseIn(
     scope: Scope,
+    { current, version }: CurrentZnode,
     signal: AbortSignal | undefined,
-  ): Promise<{ record: ReleaseRecord; inline: CurrentRelease['inline']; precondition: Precondition }> {
+  ): Promise<OtherRelease> {
     const { reader } = this.#in;
-    const { current, version } = await reader.current(scope, signal);
     const record = await reader.record(scope, current.stable, current.inline, signal);
     return { record, inline: current.inline, precondition: { path: reader.paths(scope).current, version } };
   }

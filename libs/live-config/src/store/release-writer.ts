@@ -9,7 +9,7 @@ import { currentReleaseWrites } from '../ensemble/current-release-recovery.js';
 import type { ScopeReader, CurrentZnode } from '../ensemble/scope-reader.js';
 import { ConflictError, IntegrityError, RolloutActiveError, TooLargeError } from '../errors.js';
 import type { EncodedContent } from '../layout/content.js';
-import { releaseOfName, releasePath, removedPath, rolloutsPath, type ScopePaths } from '../layout/paths.js';
+import { releaseOfName, releasePath, removedPath, rolloutsPath } from '../layout/paths.js';
 import { inlineContents, type CurrentRelease } from '../layout/current-release.js';
 import {
   EMPTY_RECORD,
@@ -26,6 +26,7 @@ import type { InstanceIdentity, RolloutSpec } from '../rollout/spec.js';
 import { startRollout } from '../rollout/state.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition } from './precondition.js';
+import type { LocalView } from './read-ahead.js';
 import { ScopeIndex } from './scope-index.js';
 import type { ReleaseOrigin } from './types.js';
 
@@ -59,6 +60,27 @@ export interface Commit {
   readonly signal: AbortSignal | undefined;
 }
 
+/** What the attempts of one release share. */
+export interface Attempts {
+  readonly id: string;
+  readonly createdAtMs: number;
+  /** The numbers with which a multi was sent. */
+  readonly tried: Set<number>;
+  /** The release that stood when this one began. Never from a member that lagged, which would invent a conflict. */
+  firstBase?: ReleaseRecord;
+}
+
+/** A release that has passed its checks. */
+interface CheckedRelease {
+  readonly draft: Draft;
+  readonly record: ReleaseRecord;
+  readonly from: CurrentZnode;
+  readonly preconditions: readonly Precondition[];
+}
+
+/** As `Commit.validate`, without a read that the preconditions leave unchecked; `undefined` if that is impossible. */
+export type LocalValidation = (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[] | undefined>;
+
 /**
  * Makes releases. The order of writes is what keeps them whole: first large contents, which nothing refers to yet, then, in one multi,
  * small contents, the record and the current release. A publisher that dies in between leaves the old release, and some contents for the collector.
@@ -78,33 +100,79 @@ export class ReleaseWriter {
     this.#removed = new ScopeIndex(client, removedPath(reader.root));
   }
 
-  /** @throws ConflictError | RolloutActiveError | FencedError, and what `make` and `validate` throw; then nothing was released. */
-  async commit(commit: Commit): Promise<ReleaseRecord> {
+  begin(): Attempts {
+    return { id: randomUUID(), createdAtMs: this.#clock.nowMs(), tried: new Set() };
+  }
+
+  /**
+   * One attempt from a view that may be outdated, whose multi checks all that it relied on. Returns `undefined` if nothing was released,
+   * without the reason, which may be outdated too: `commit` finds the true one. @throws FencedError; or if the outcome is unknown
+   */
+  async commitFrom(
+    view: LocalView,
+    commit: Commit,
+    validate: LocalValidation,
+    attempts: Attempts,
+  ): Promise<ReleaseRecord | undefined> {
     const { scope, signal } = commit;
-    const own = { id: randomUUID(), createdAtMs: this.#clock.nowMs() };
-    const tried = new Set<number>();
-    let firstBase: ReleaseRecord | undefined;
+    const prepared = await this.#prepareFrom(view, commit, validate, attempts).catch(() => undefined);
+    if (prepared === undefined) return undefined;
+    const { base, operations, record } = prepared;
+    attempts.tried.add(record.release);
+    try {
+      await this.#client.multi(operations, { ...withSignal(signal), fence: commit.fence });
+      return record;
+    } catch (error) {
+      // A denial lands here too: ACLs may confine a publisher to its namespace, where the policy is not.
+      if (!(error instanceof MultiError) && !isConnectionLost(error)) throw error;
+      if (await view.wasCurrent()) attempts.firstBase = base;
+      if (!isConnectionLost(error)) return undefined;
+    }
+    // Before the policy is read again: a release that was made must not become a proposal as well.
+    await this.#reader.sync(scope, signal);
+    return this.#findMade(scope, attempts, signal);
+  }
+
+  async #prepareFrom(
+    view: LocalView,
+    commit: Commit,
+    validate: LocalValidation,
+    attempts: Attempts,
+  ): Promise<{ base: ReleaseRecord; record: ReleaseRecord; operations: MultiOperation[] } | undefined> {
+    const { from } = view;
+    const base = await this.#baseOf(commit, from.current);
+    checkBase(commit, from.current, undefined, base);
+    const draft = await commit.make(base);
+    const record = recordOf(commit, draft, base, from.current.lastRelease + 1, attempts);
+    const preconditions = await validate(record, draft);
+    const operations = preconditions && (await this.#operations(commit, { draft, record, from, preconditions }, view));
+    return operations && { base, record, operations };
+  }
+
+  /** @throws ConflictError | RolloutActiveError | FencedError, and what `make` and `validate` throw; then nothing was released. */
+  async commit(commit: Commit, attempts = this.begin()): Promise<ReleaseRecord> {
+    const { scope, signal } = commit;
     for (let attempt = 0; ; attempt += 1) {
       // The member at hand may lag behind, and would show another release than the one that stands.
       if (attempt > 0 || commit.isSynced !== true) await this.#reader.sync(scope, signal);
       const from = await this.#reader.current(scope, signal);
       const { current } = from;
       // After the current release was read: a write that goes through in between would be taken for another publisher's.
-      const made = await this.#findMade(scope, own.id, tried, signal);
+      const made = await this.#findMade(scope, attempts, signal);
       if (made !== undefined) return made;
       if (attempt === ATTEMPTS_MAX) {
         throw new ConflictError(current.stable?.release ?? 0, [], `; gave up after ${ATTEMPTS_MAX} attempts`);
       }
       const base = await this.#baseOf(commit, current);
-      checkBase(commit, current, firstBase, base);
-      firstBase ??= base;
+      checkBase(commit, current, attempts.firstBase, base);
+      attempts.firstBase ??= base;
       const draft = await commit.make(base);
       const release = await this.#nextRelease(scope, current, attempt, signal);
-      const record = recordOf(commit, draft, base, release, own);
+      const record = recordOf(commit, draft, base, release, attempts);
       const preconditions = await commit.validate(record, draft);
       if (commit.isRehearsal === true) return record;
-      tried.add(release);
-      if (await this.#write(commit, draft, record, from, preconditions)) return record;
+      attempts.tried.add(release);
+      if (await this.#write(commit, { draft, record, from, preconditions })) return record;
     }
   }
 
@@ -114,8 +182,7 @@ export class ReleaseWriter {
    */
   async #findMade(
     scope: Scope,
-    id: string,
-    tried: ReadonlySet<number>,
+    { id, tried }: Attempts,
     signal: AbortSignal | undefined,
   ): Promise<ReleaseRecord | undefined> {
     for (const release of tried) {
@@ -169,14 +236,27 @@ export class ReleaseWriter {
   }
 
   /** Writes contents, then record and current release in one multi. False when another release was first, or when the answer was lost. */
-  async #write(
+  async #write(commit: Commit, release: CheckedRelease): Promise<boolean> {
+    const operations = await this.#operations(commit, release);
+    if (operations === undefined) return false;
+    try {
+      await this.#client.multi(operations, { ...withSignal(commit.signal), fence: commit.fence });
+      return true;
+    } catch (error) {
+      // After a lost connection the next attempt finds out whether the release was made.
+      if (isRace(error) || isConnectionLost(error)) return false;
+      // A denial or an exceeded quota is the same error whether a content was written in the multi or before it.
+      throw error instanceof MultiError && DENIALS.includes(error.code) ? error.cause : error;
+    }
+  }
+
+  /** Writes what must precede the multi, and returns its operations; nothing when the collector or another publisher changed a content. */
+  async #operations(
     commit: Commit,
-    draft: Draft,
-    record: ReleaseRecord,
-    from: CurrentZnode,
-    preconditions: readonly Precondition[],
-  ): Promise<boolean> {
-    const { fence, scope, signal } = commit;
+    { draft, from, preconditions, record }: CheckedRelease,
+    view?: LocalView,
+  ): Promise<MultiOperation[] | undefined> {
+    const { scope, signal } = commit;
     const paths = this.#reader.paths(scope);
     const encoded = encodeRecord(record);
     if (encoded.ref.parts > 1)
@@ -187,13 +267,18 @@ export class ReleaseWriter {
       from.version,
     );
     const sizeBytes = checkedSize(writes, encoded);
-    await ensureScope(this.#client, paths, signal);
+    if (view === undefined) await ensureScope(this.#client, paths, signal);
     for (const { path, version } of preconditions) {
       if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
     }
-    const contents = await this.#prepare(paths, draft, limits.znodeBytesMax - sizeBytes, signal);
-    if (contents === undefined) return false;
-    const operations = [
+    const roomBytes = limits.znodeBytesMax - sizeBytes;
+    const contents = await unlessRace(
+      prepareContents(this.#client, paths, draft.contents, roomBytes, signal, view?.contents),
+    );
+    if (contents === undefined) return undefined;
+    return [
+      // The writes below fail without the other znodes of the scope.
+      ...(view === undefined ? [] : [...view.policyChecks, ops.check(paths.acks, -1)]),
       // Contents that the collector took meanwhile, and releases that went over the retention, must not be built on.
       ...contents,
       ...(draft.sources ?? []).map((release) => ops.check(releasePath(paths, release), 0)),
@@ -206,30 +291,15 @@ export class ReleaseWriter {
       ...(commit.rollout === undefined ? [] : await this.#rollouts.adding(scope, signal)),
       ...(from.current.removal === undefined ? [] : await this.#removed.removing(scope, signal)),
     ];
-    try {
-      await this.#client.multi(operations, { ...withSignal(signal), fence });
-      return true;
-    } catch (error) {
-      // After a lost connection the next attempt finds out whether the release was made.
-      if (isRace(error) || isConnectionLost(error)) return false;
-      // A denial or an exceeded quota is the same error whether a content was written in the multi or before it.
-      throw error instanceof MultiError && DENIALS.includes(error.code) ? error.cause : error;
-    }
   }
+}
 
-  /** Returns nothing when the collector or another publisher changed a content meanwhile. */
-  async #prepare(
-    paths: ScopePaths,
-    { contents }: Draft,
-    roomBytes: number,
-    signal: AbortSignal | undefined,
-  ): Promise<MultiOperation[] | undefined> {
-    try {
-      return await prepareContents(this.#client, paths, contents, roomBytes, signal);
-    } catch (error) {
-      if (isRace(error)) return undefined;
-      throw error;
-    }
+async function unlessRace<T>(work: Promise<T>): Promise<T | undefined> {
+  try {
+    return await work;
+  } catch (error) {
+    if (isRace(error)) return undefined;
+    throw error;
   }
 }
 
@@ -278,7 +348,7 @@ function recordOf(
   { documents, schemas, rollbackOf }: Draft,
   base: ReleaseRecord,
   release: number,
-  { id, createdAtMs }: { id: string; createdAtMs: number },
+  { id, createdAtMs }: Attempts,
 ): ReleaseRecord {
   const changes = changesBetween(base.documents, documents);
   const gradual = rollout === undefined ? {} : ({ isGradual: true } as const);
