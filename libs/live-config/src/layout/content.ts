@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { brotliCompress, brotliCompressSync, type BrotliOptions, brotliDecompressSync, constants } from 'node:zlib';
 import { IntegrityError } from '../errors.js';
@@ -71,7 +71,7 @@ export function decodeContent(ref: ContentRef, bytes: Uint8Array, where: string)
 
 /** SHA-256 in hex. */
 export function sha256(bytes: Uint8Array): string {
-  return createHash('sha256').update(bytes).digest('hex');
+  return hash('sha256', bytes, 'hex');
 }
 
 function optionsFor(bytes: Buffer): BrotliOptions {

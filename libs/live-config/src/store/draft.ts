@@ -83,11 +83,11 @@ async function prepare(
   const stored = await rewriteSecrets('encrypt', given, scope, keys, budget);
   const clear = encrypted ? (await rewriteSecrets('decrypt', stored, scope, keys, budget)).content : stored.content;
   const encoded = await encodeLargeContent(stored.content);
-  if (isLarge(format, clear)) {
-    const value = await parseInBackground({ how: 'new', format, content: clear, document: id }, budget);
-    // What was decrypted is not kept.
-    if (clear === stored.content) valueCache.set(encoded.ref.hash, format, value, clear.length);
-  } else parseNewContent(format, clear, id);
+  const value = isLarge(format, clear)
+    ? await parseInBackground({ how: 'new', format, content: clear, document: id }, budget)
+    : parseNewContent(format, clear, id);
+  // The validation and the subscribers of this process need not parse it again. What was decrypted is not kept.
+  if (clear === stored.content && format !== 'text') valueCache.set(encoded.ref.hash, format, value, clear.length);
   const entry = { ...key, format, encrypted, content: encoded.ref };
   return { id, entry, content: encoded, stored, inheritsEncryption: change.encrypted === undefined };
 }

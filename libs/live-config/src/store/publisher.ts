@@ -9,7 +9,7 @@ import type { ProposalStore } from '../policy/proposal-store.js';
 import { checkRolloutSpec } from '../rollout/spec.js';
 import type { Collector } from './collector.js';
 import type { Draft, DraftBuilder } from './draft.js';
-import { readAhead, type ReadAheadSources } from './read-ahead.js';
+import { noteRelease, readAhead, type ReadAheadSources } from './read-ahead.js';
 import type { Attempts, Commit, LocalValidation, ReleaseWriter } from './release-writer.js';
 import type { ReleaseCheck } from './release-check.js';
 import { checkRelease } from './release-history.js';
@@ -74,6 +74,7 @@ export class Publisher {
     const record = await this.#release(this.#commitOf(scope, make, touches, options, budget), options, budget);
     const release = describeRecord(record);
     if (options.isRehearsal === true) return { release };
+    noteRelease(this.#in.reader, scope, record);
     if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
     if (checkedWait === undefined) return { release };
     return { release, acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, checkedWait, signal) };

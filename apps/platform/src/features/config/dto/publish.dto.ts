@@ -1,5 +1,6 @@
 import type { SourceFormat } from '@corral/live-config';
 import { limits, SOURCE_FORMATS } from '@corral/live-config/internal';
+import { FastPath } from '../../../core/input/fast-path.js';
 import {
   ChoiceField,
   FlagField,
@@ -16,6 +17,7 @@ import { WaitDto } from './wait.dto.js';
 const isWritten = (change: Readonly<Record<string, unknown>>): boolean => change['delete'] !== true;
 
 /** One document written or deleted. */
+@FastPath()
 export class ChangeDto {
   @NameField({ description: 'Only for this profile', optional: true, example: 'production' })
   readonly profile?: string;
@@ -72,6 +74,7 @@ export class SourceDto {
 }
 
 /** What a release is over HTTP and gRPC alike. */
+@FastPath()
 export class ReleaseDto extends ReleaseNoteDto {
   @PartsField(() => ChangeDto, { description: 'What changes; may be empty only with schemas', max: limits.changesMax })
   readonly changes!: ChangeDto[];
