@@ -55,6 +55,56 @@ describe('a registry with a region', () => {
     expect(pool.instances).toEqual([]);
   });
 
+  describe('whose link fails every few seconds', () => {
+    const UP_MS = 8000;
+    const OUTAGES = Math.ceil(REJOIN_GRACE_MS / UP_MS);
+
+    /** What `look` returns after each outage and the time until the next. */
+    async function flapping<T>({ consumer, pool, stage }: Awaited<ReturnType<typeof twoRegions>>, look: () => T) {
+      const seen: T[] = [];
+      while (seen.length < OUTAGES) {
+        stage.ensemble.cut(consumer.client);
+        await stage.ensemble.pass(4000);
+        stage.ensemble.heal(consumer.client);
+        while (pool.isStale) await stage.ensemble.pass(100);
+        await stage.ensemble.pass(UP_MS);
+        seen.push(look());
+      }
+      return seen;
+    }
+
+    it('drops a dead instance, and the name of a deleted service, after 30 s of connection in all', async () => {
+      const world = await twoRegions();
+      const { consumer, far, near, pool, stage } = world;
+      await stage.result(far.client.create('/services/mail'));
+      const updates = collect(consumer.registry.watchServices());
+      await stage.ensemble.settle();
+      for (const { client } of [consumer, near]) stage.ensemble.cut(client);
+      stage.ensemble.expire(near.client);
+      await stage.result(far.client.delete('/services/mail'));
+      const seen = await flapping(world, () => [...shown(pool.instances), ...updates.at(-1)!.services].join());
+      expect(seen).toEqual([...Array<string>(OUTAGES - 1).fill('far,near preserved,mail,web'), 'far,web']);
+    });
+
+    it('believes a failed check after that time', async () => {
+      const world = await twoRegions();
+      const { consumer, far, pool, stage } = world;
+      stage.ensemble.cut(consumer.client);
+      const record = far.registry.layout.record('web', 'health', 'near');
+      await stage.result(far.client.ensurePath(record, { mode: 'persistent' }));
+      await stage.result(far.client.set(record, '{"health":"failing"}'));
+      expect(await flapping(world, () => pool.pick().instance.id)).toEqual(['near', 'near', 'near', 'far']);
+    });
+
+    it('gives the whole time to an instance that was registered until the last outage', async () => {
+      const world = await twoRegions();
+      await flapping(world, () => undefined);
+      await world.outage(10_000);
+      await world.stage.ensemble.pass(REJOIN_GRACE_MS - 1000);
+      expect(shown(world.pool.instances)).toEqual(['near preserved']);
+    });
+  });
+
   it('keeps nothing after an outage as short as an election', async () => {
     const { outage, pool } = await twoRegions();
     await outage(500);

@@ -54,7 +54,7 @@ export class ServiceState {
   /** An outage has begun: the healthy instances of the region stay listed until `rejoined`, and for a while after it. */
   cutOff(region: string, sinceMs: number): void {
     const own = [...this.#visible].filter(([, instance]) => regionOf(instance) === region && takesWork(instance));
-    this.#grace.cutOff(own, sinceMs);
+    this.#grace.cutOff(own, sinceMs, (id) => this.#registered.has(id) && this.#health.get(id) !== 'failing');
   }
 
   rejoined(nowMs: number): void {

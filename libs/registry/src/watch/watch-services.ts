@@ -45,7 +45,8 @@ export function watchServices(
     const services = grace.kept.size === 0 ? listed : [...new Set([...listed, ...grace.kept.keys()])].sort();
     if (stale && region !== undefined) {
       const known = services.map((name) => [name, true] as const);
-      grace.cutOff(known, told === undefined ? -Infinity : nowMs);
+      const confirmed = new Set(listed);
+      grace.cutOff(known, told === undefined ? -Infinity : nowMs, (name) => confirmed.has(name));
     }
     timers.clearTimeout(timer);
     if (grace.expiresAtMs !== undefined) timer = timers.setTimeout(tell, Math.ceil(grace.expiresAtMs - nowMs));
