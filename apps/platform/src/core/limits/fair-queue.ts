@@ -25,6 +25,8 @@ export class FairQueue<Item> {
     for (const [caller, items] of this.#byCaller) {
       const item = which === 'oldest' ? items.shift() : items.pop();
       this.#size -= 1;
+      // A single caller needs no new place in the order.
+      if (items.size > 0 && this.#byCaller.size === 1) return item;
       this.#byCaller.delete(caller);
       if (items.size > 0) this.#byCaller.set(caller, items);
       return item;

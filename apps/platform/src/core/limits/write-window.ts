@@ -12,29 +12,34 @@ const COUNTED_MS_MAX = 5_000;
  * full and writes are fast, and shrinks while they are slow.
  */
 export class WriteWindow {
-  /** With their start times, oldest first. */
-  readonly #running = new Map<object, number>();
+  /**
+   * Oldest first. Not a map: V8 leaves entries in the tables that a map has outgrown or compacted, which would keep every request in memory
+   * until the next full collection.
+   */
+  readonly #running: { readonly write: object; readonly startedAtMs: number }[] = [];
   #size = SIZE_INITIAL;
 
   hasRoom(nowMs: number): boolean {
-    if (this.#running.size < this.#size) return true;
-    for (const [write, startedAtMs] of this.#running) {
-      if (nowMs - startedAtMs < COUNTED_MS_MAX) break;
-      this.finished(write, nowMs);
+    if (this.#running.length < this.#size) return true;
+    for (let oldest = this.#running[0]; oldest !== undefined; oldest = this.#running[0]) {
+      if (nowMs - oldest.startedAtMs < COUNTED_MS_MAX) break;
+      this.finished(oldest.write, nowMs);
     }
-    return this.#running.size < this.#size;
+    return this.#running.length < this.#size;
   }
 
   started(write: object, nowMs: number): void {
-    this.#running.set(write, nowMs);
+    this.#running.push({ write, startedAtMs: nowMs });
   }
 
   /** Returns whether the write was still counted. */
   finished(write: object, nowMs: number): boolean {
-    const startedAtMs = this.#running.get(write);
-    if (startedAtMs === undefined) return false;
-    if (nowMs - startedAtMs > SLOW_MS) this.#size = Math.max(SIZE_MIN, this.#size * SHRINK_FACTOR);
-    else if (this.#running.size * 2 >= this.#size) this.#size = Math.min(SIZE_MAX, this.#size + 1);
-    return this.#running.delete(write);
+    const index = this.#running.findIndex((each) => each.write === write);
+    if (index < 0) return false;
+    if (nowMs - this.#running[index]!.startedAtMs > SLOW_MS)
+      this.#size = Math.max(SIZE_MIN, this.#size * SHRINK_FACTOR);
+    else if (this.#running.length * 2 >= this.#size) this.#size = Math.min(SIZE_MAX, this.#size + 1);
+    this.#running.splice(index, 1);
+    return true;
   }
 }
