@@ -63,12 +63,18 @@ export class Page {
     if (usedBytes !== bytes.length - nodesStart) this.damaged('a page with missing or damaged records');
   }
 
-  /** A lookup finds a key only if the keys ascend and lie within the bounds. The first node of a branch has no key. */
-  checkOrder({ low, high }: KeyBounds): void {
+  /** A lookup finds a key only if the keys lie within the bounds, and ascend (`checkOrder`). The first node of a branch has no key. */
+  checkBounds({ low, high }: KeyBounds): void {
+    const first = this.#isLeaf ? 0 : 1;
+    if (first >= this.count) return;
+    const isWithin = (low === undefined || this.compareKey(first, low) >= 0) && this.#isBelow(this.count - 1, high);
+    if (!isWithin) this.damaged('a page with keys out of order');
+  }
+
+  checkOrder(): void {
     const { bytes, count } = this;
     const first = this.#isLeaf ? 0 : 1;
-    if (first >= count) return;
-    let isOrdered = (low === undefined || this.compareKey(first, low) >= 0) && this.#isBelow(count - 1, high);
+    let isOrdered = true;
     for (let index = first + 1; isOrdered && index < count; index += 1) {
       let left = this.keyStart(index - 1);
       let right = this.keyStart(index);

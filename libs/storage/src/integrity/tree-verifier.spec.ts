@@ -1,7 +1,7 @@
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
 import { OPEN_ACL, OpCode, type Transaction } from '@corral/model';
 import type { SessionId, Zxid } from '@corral/primitives';
@@ -12,6 +12,7 @@ import { closeEnvironment } from '../lmdb/environment.js';
 import { TreeFileDamagedError } from '../lmdb/errors.js';
 import { LmdbTreeStore } from '../lmdb/lmdb-tree-store.js';
 import { openEnvironment } from '../lmdb/open-environment.js';
+import { PageFile } from './page-file.js';
 
 const PAGE_BYTES = 4096;
 /** Several times what `open` verifies. */
@@ -111,6 +112,19 @@ describe.each(DAMAGES)('a tree with %s', (_name, damage) => {
       for (const piece of snapshot.pieces()) sentBytes += piece.length;
     }).toThrow(TreeFileDamagedError);
     expect(sentBytes).toBe(0);
+  });
+});
+
+describe('reads ahead of the scrub', () => {
+  it('read the branches above their leaves only once', () => {
+    const fresh = open(fileWith(() => undefined));
+    read(fresh, LATE);
+    const reads = jest.spyOn(PageFile.prototype, 'read');
+    read(fresh, LATE - 30);
+    const pages = reads.mock.calls.filter(([target]) => target.length === PAGE_BYTES).length;
+    reads.mockRestore();
+    // The leaf and its two siblings.
+    expect(pages).toBe(3);
   });
 });
 

@@ -12,6 +12,13 @@ import { type Commit, verifyRecords, walkDatabase, walkLeaves } from './walk-lea
 const OPEN_BYTES = 32 * 1024;
 /** One step of a scrub; a fraction of a millisecond. */
 const STEP_BYTES = 64 * 1024;
+/** 4 MB, which are all branches of a file of about 200 MB. */
+const BRANCHES_MAX = 1024;
+
+/** A commit whose catalog has been read. */
+interface OpenCommit extends Commit {
+  readonly catalog: Catalog;
+}
 
 const keyBytes = Buffer.allocUnsafeSlow(KEY_BYTES_MAX);
 
@@ -34,6 +41,8 @@ export class TreeVerifier {
   /** Where the scrub continues; undefined between two passes. */
   #scrubAt: string | undefined;
   #hasScrubbed = false;
+  /** What the last request has read on the way to its leaf. A restart replays thousands of writes, each to another leaf. */
+  #lastCommit: Required<OpenCommit> | undefined;
   #damage: TreeFileDamagedError | undefined;
 
   constructor(path: string, root: ReadTransactions) {
@@ -75,7 +84,7 @@ export class TreeVerifier {
   coverPath(path: string): void {
     if (this.#verified === undefined) return;
     const key = keyBytes.toString('latin1', 0, writeTreeKey(path, keyBytes, 0));
-    if (this.#verified.firstMissingFrom(key) === key) this.#verifyLeaves(key, 1);
+    if (this.#verified.firstMissingFrom(key) === key) this.#verifyLeaves(key, 1, END_OF_KEYS, true);
   }
 
   /** Call it before LMDB reads a range. */
@@ -135,7 +144,7 @@ export class TreeVerifier {
   }
 
   /** Verifies the leaves from the one of `from` on, until `bytesMax` are read or `through` is passed. Returns the next key. */
-  #verifyLeaves(from: string, bytesMax: number, through = END_OF_KEYS): string {
+  #verifyLeaves(from: string, bytesMax: number, through = END_OF_KEYS, isCached = false): string {
     let start: string | undefined;
     let end = END_OF_KEYS;
     this.#inCommit((commit, { tree }) => {
@@ -147,21 +156,29 @@ export class TreeVerifier {
         readBytes += verifyRecords(page, this.hasChecksums);
         end = high?.toString('latin1') ?? END_OF_KEYS;
       }
-    });
+    }, isCached);
     this.#verified?.add(start ?? '', end);
-    if (this.#verified?.firstMissingFrom('') === END_OF_KEYS) this.#verified = undefined;
+    if (this.#verified?.firstMissingFrom('') === END_OF_KEYS) this.#verified = this.#lastCommit = undefined;
     return end;
   }
 
   /** The read transaction protects the pages of its own commit and of all later ones. */
-  #inCommit<T>(read: (commit: Commit, catalog: Catalog) => T): T {
+  #inCommit<T>(read: (commit: Commit, catalog: Catalog) => T, isCached = false): T {
     if (this.#damage !== undefined) throw this.#damage;
     const transaction = this.#root.useReadTransaction();
     try {
       const commit = { file: this.#file, header: this.#file.header() };
-      return read(commit, readCatalog(commit));
+      if (!isCached) return read(commit, readCatalog(commit));
+      const cached = this.#cached(commit);
+      return read(cached, cached.catalog);
     } finally {
       transaction.done();
     }
+  }
+
+  #cached(commit: Commit): OpenCommit {
+    const last = this.#lastCommit;
+    if (last?.header.transaction === commit.header.transaction && last.branches.size < BRANCHES_MAX) return last;
+    return (this.#lastCommit = { ...commit, catalog: readCatalog(commit), branches: new Map() });
   }
 }

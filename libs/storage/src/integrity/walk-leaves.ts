@@ -15,20 +15,27 @@ export interface Leaf extends KeyBounds {
 export interface Commit {
   readonly file: PageFile;
   readonly header: FileHeader;
+  /** By number: the branch pages of this commit that were validated. Without it, each walk reads them again. */
+  readonly branches?: Map<number, Page>;
 }
 
 /**
  * The leaves of a database in key order, from the one that `from` belongs to. Each leaf and the branches above it are validated before it is
  * yielded. So is the sibling before the first leaf: a damaged separator could hide a key there.
  */
-export function* walkLeaves({ file, header }: Commit, root: DatabaseRoot, from?: Buffer): Iterable<Leaf> {
+export function* walkLeaves({ branches, file, header }: Commit, root: DatabaseRoot, from?: Buffer): Iterable<Leaf> {
   if (root.depth > DEPTH_MAX || (root.depth === 0) !== (root.entries === 0))
     file.damaged('has an invalid database root');
   if (root.depth === 0) return;
   const isOrdered = (root.flags & INTEGER_KEYS) === 0;
   const open = (number: number, depth: number, bounds: KeyBounds): Page => {
-    const page = new Page(file, header, number, depth === 1);
-    if (isOrdered) page.checkOrder(bounds);
+    const known = depth === 1 ? undefined : branches?.get(number);
+    const page = known ?? new Page(file, header, number, depth === 1);
+    // A damaged parent may point to the branch of another.
+    if (isOrdered) page.checkBounds(bounds);
+    if (known !== undefined) return page;
+    if (isOrdered) page.checkOrder();
+    if (depth > 1) branches?.set(number, page);
     return page;
   };
   function* descend(number: number, depth: number, bounds: KeyBounds, start: Buffer | undefined): Iterable<Leaf> {
