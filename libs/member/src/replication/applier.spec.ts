@@ -105,6 +105,15 @@ describe('what is committed', () => {
     expect(applied).toHaveLength(1_000);
   });
 
+  it('is replayed from the log in slices too, so that a leader synchronizes its learners meanwhile', () => {
+    for (let counter = 1; counter <= 3_000; counter += 1) logged(at(counter), false);
+    stepMs = 10;
+    applier.commit(at(3_000));
+    expect(applied.length).toBeLessThan(3_000);
+    while (deferred.length > 0) endTurn();
+    expect(applied).toHaveLength(3_000);
+  });
+
   it('answers what waits for it, in its place', () => {
     const pending = internalRequest(OpCode.delete, 0);
     const sync = internalRequest(OpCode.sync, 0);

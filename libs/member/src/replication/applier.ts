@@ -155,22 +155,23 @@ export class Applier {
       const applied = appliedZxid();
       this.#answerThrough(applied);
       if (applied >= this.#committed || treeIsBehind()) return;
-      this.#applyNext(applied);
-      if (count % transactionsPerClockRead === 0 && monotonicMs() - startedAtMs >= applySliceMs) {
+      const isFromLog = this.#applyNext(applied);
+      if ((isFromLog || count % transactionsPerClockRead === 0) && monotonicMs() - startedAtMs >= applySliceMs) {
         this.#schedule();
         return;
       }
     }
   }
 
-  /** Applies the transaction after `applied`, or several from the log. */
-  #applyNext(applied: Zxid): void {
+  /** Applies the transaction after `applied`, or several from the log. Returns whether it was several. */
+  #applyNext(applied: Zxid): boolean {
     const next = this.#nextOutstanding(applied);
-    if (next?.zxid !== applied + 1 && this.#applyFromLog(applied, next)) return;
+    if (next?.zxid !== applied + 1 && this.#applyFromLog(applied, next)) return true;
     assert(next !== undefined && next.zxid <= this.#committed, 'committed transactions are in the log');
     this.#removeFirst();
     const transaction = next.transaction ?? this.#decode(next.bytes);
     this.#ports.applied(transaction, this.#ports.apply(transaction), next.pending);
+    return false;
   }
 
   #answerThrough(applied: Zxid): void {
