@@ -42,6 +42,19 @@ describe('the guard of a session', () => {
     expect(ensemble.timers.nextDueMs).toBe(Infinity);
   });
 
+  it.each([0, 700, 1400, 2100, 2800])(
+    'keeps a grant through an outage of 23.7 s that begins at %d ms',
+    async (atMs) => {
+      const grant = await done(new Mutex(holder, PATH).acquire());
+      await ensemble.pass(30_000 + atMs);
+      ensemble.cut(holder);
+      await ensemble.pass(23_700);
+      const { isHeld } = grant;
+      ensemble.heal(holder);
+      expect(isHeld).toBe(true);
+    },
+  );
+
   it('ends a grant in time after a server has resumed the session with a shorter timeout', async () => {
     const grant = await done(new Mutex(holder, PATH).acquire());
     const taking = new Mutex(next, PATH).acquire();

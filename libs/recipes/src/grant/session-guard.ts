@@ -5,6 +5,8 @@ import { LazyTimer } from './lazy-timer.js';
 
 /** This part of the session timeout is kept back: clocks differ, and a timer on a busy machine is late. */
 const SAFETY_MARGIN = 0.05;
+/** A grant outlasts an outage by what is left of its last confirmation: with two per interval, at least 57 % of the session timeout. */
+const CONFIRMATIONS_PER_INTERVAL = 2;
 
 /** What the guard needs of a grant. */
 interface GuardedGrant {
@@ -15,8 +17,8 @@ interface GuardedGrant {
 const guards = new WeakMap<Client, SessionGuard>();
 
 /**
- * Ends the grants of one client before its session can end. While there are any, or waits for one, it asks the leader to confirm the session, at
- * each `confirmIntervalMs`. It relies on the monotonic clock and the last confirmation, and on no event.
+ * Ends the grants of one client before its session can end. While there are any, or waits for one, it asks the leader to confirm the session,
+ * twice in each `confirmIntervalMs`. It relies on the monotonic clock and the last confirmation, and on no event.
  */
 export class SessionGuard {
   readonly #client: Client;
@@ -147,11 +149,11 @@ export class SessionGuard {
 
   #confirmLater(): void {
     if (this.#isClosed) return;
-    const { confirmIntervalMs } = this.#lifetime;
+    const intervalMs = this.#lifetime.confirmIntervalMs / CONFIRMATIONS_PER_INTERVAL;
     const nowMs = this.#nowMs;
     const safeMs = this.#safeUntilMs - nowMs;
     // Early enough for the answer to arrive in time.
-    this.#nextConfirmation.startBy(nowMs + (safeMs > 0 ? Math.min(confirmIntervalMs, safeMs / 2) : confirmIntervalMs));
+    this.#nextConfirmation.startBy(nowMs + (safeMs > 0 ? Math.min(intervalMs, safeMs / 2) : intervalMs));
   }
 
   async #confirmAgain(): Promise<void> {
