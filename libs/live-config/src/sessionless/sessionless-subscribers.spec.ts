@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { ConfigStage, SCOPE } from '../config-stage.fake.js';
 import { InvalidInputError, NotFoundError } from '../errors.js';
@@ -31,6 +31,17 @@ describe('hosted subscribers', () => {
     const { acknowledgement } = await stage.runFor(2000, second);
     expect(acknowledgement).toMatchObject({ failed: [{ instanceId: 'php-1', error: 'a is too large' }] });
     expect(await stage.run(store.subscribers(SCOPE))).toMatchObject([{ ...WHO, release: 1, failed: { release: 2 } }]);
+  });
+
+  it('acknowledge with two reads at once and a write, in a namespace without defaults', async () => {
+    const { stage, client, host, publish } = await open();
+    await stage.run(host.host(SCOPE, WHO));
+    await stage.runFor(2000, publish('a: 1'));
+    const reads = jest.spyOn(client, 'getOrUndefined');
+    const acknowledged = host.acknowledge(SCOPE, WHO, { release: 1, defaultsRelease: 0 });
+    expect(reads).toHaveBeenCalledTimes(2);
+    await stage.run(acknowledged);
+    expect(reads).toHaveBeenCalledTimes(2);
   });
 
   it('are gone when their host lets them go, some after a while', async () => {

@@ -1,4 +1,4 @@
-import { ops } from '@corral/client';
+import { ops, type Znode } from '@corral/client';
 import { type Clock, systemClock } from '../clock.js';
 import type { Logger } from '@corral/primitives';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
@@ -86,8 +86,12 @@ export class SessionlessSubscribers {
    */
   async acknowledge(scope: Scope | string, subscriber: SessionlessSubscriber, said: Acknowledgement): Promise<void> {
     const path = this.#path(scope, subscriber);
-    await this.#checkReleased(checkScope(scope), said);
-    await this.#update(path, scope, subscriber, (known) => acknowledged(known, said));
+    // In one round trip: after a restart all subscribers acknowledge, and each trip waits behind the platform's other work.
+    const [, read] = await Promise.all([
+      this.#checkReleased(checkScope(scope), said),
+      this.#client.getOrUndefined(path),
+    ]);
+    await this.#update(path, scope, subscriber, (known) => acknowledged(known, said), read);
   }
 
   /** Writes the facts of a subscriber alone. @throws NotFoundError when it is not registered, ForeignSubscriberError */
@@ -107,10 +111,11 @@ export class SessionlessSubscribers {
     scope: Scope | string,
     subscriber: SessionlessSubscriber,
     change: (known: Ack) => AckData,
+    read?: Znode,
   ): Promise<void> {
     await compareAndSet(
-      async () => {
-        const znode = await getSynced(this.#client, path);
+      async (tries) => {
+        const znode = (tries === 1 ? read : undefined) ?? (await getSynced(this.#client, path));
         if (znode === undefined) {
           throw new NotFoundError(
             `subscriber ${subscriber.instanceId} of ${describeScope(checkScope(scope))} with these profiles`,
@@ -171,7 +176,12 @@ export class SessionlessSubscribers {
 
   /** A subscriber that claims what is yet to come would be taken for one that has it. */
   async #checkReleased(scope: Scope, said: Acknowledgement): Promise<void> {
-    if (isReleased(said, await this.#lastReleases(scope))) return;
+    // Most namespaces have no defaults, and finding that out takes three reads.
+    const isKnown =
+      said.defaultsRelease === 0
+        ? said.release <= (await this.#reader.current(scope)).current.lastRelease
+        : isReleased(said, await this.#lastReleases(scope));
+    if (isKnown) return;
     // A follower that lags may not know the release yet.
     await this.#client.sync(this.#reader.root);
     const last = await this.#lastReleases(scope);
