@@ -12,6 +12,7 @@ import { Authenticator } from '../../core/security/authenticator.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { type Admission, undeclared } from '../serves.decorator.js';
 import { isConsoleRoute } from './console/serve-console.js';
+import { EarlyReturns } from './early-returns.js';
 import type { HttpReply, HttpRequest } from './exchange.js';
 import { HttpCall } from './http-call.js';
 import { checkBodyType } from './json-body.js';
@@ -26,6 +27,7 @@ const DOCS_ROUTES = /^\/(docs(\/|$)|openapi\.json$)/;
 export class RequestEdge {
   @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
+  readonly #earlyReturns = new EarlyReturns();
 
   constructor(
     private readonly authenticator: Authenticator,
@@ -59,6 +61,7 @@ export class RequestEdge {
   readonly awaitTurn = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
     const { call, raw } = request;
     const { admission } = call;
+    if (admission === 'renewals') this.#earlyReturns.exempt(raw.socket);
     if (admission === undefined || admission === 'open' || this.queue.tryStart(admission, call)) return next();
     this.queue.enqueue(admission, {
       requester: call,
@@ -68,7 +71,11 @@ export class RequestEdge {
         next();
         return true;
       },
-      reject: (problem) => sendProblem(reply, problem),
+      reject: (problem) => {
+        const holdMs = this.#earlyReturns.holdMs(raw.socket, problem, call.bodyBytes, performance.now());
+        if (holdMs === 0) sendProblem(reply, problem);
+        else setTimeout(sendProblem, holdMs, reply, problem);
+      },
     });
   };
 
