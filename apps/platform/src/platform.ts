@@ -5,8 +5,8 @@ import type { Server } from 'node:http';
 import type { Server as HttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
+import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import { OpenConnections } from './core/limits/open-connections.js';
-import { RequestQueue } from './core/limits/request-queue.js';
 import { PlatformMetrics } from './core/metrics/platform-metrics.js';
 import { PortTls } from './core/security/port-tls.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
@@ -94,8 +94,7 @@ function useCertificates(application: NestFastifyApplication, tls: PortTls | und
 async function listenHttp(application: NestFastifyApplication, config: PlatformConfig): Promise<number> {
   const server: Server = application.getHttpServer();
   trackConnections(server, config.connectionsMax, application.get(OpenConnections));
-  const queue = application.get(RequestQueue);
-  server.on('connection', () => queue.connectionAccepted());
+  server.on('connection', application.get(ConnectionBacklog).accepted);
   server.requestTimeout = REQUEST_MS_MAX;
   server.headersTimeout = HEADERS_MS_MAX;
   // Node's backlog of 511 stays: in a longer one, connections of a reconnecting fleet wait until their clients have given up.

@@ -12,7 +12,7 @@ export {
   withinTimeout,
 } from './call-options.js';
 export { checkClient, checkFunction, checkOptionNames, checkPositive, checkWhole } from './check-option.js';
-export { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS } from './options.js';
+export { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS, socketTransport } from './options.js';
 export { logWarnings } from './log-warnings.js';
 export { endSession, readSessions, readWatchers } from './operations/session-administration.js';
 export { readFamilies, readHotPaths } from './operations/read-usage.js';

@@ -170,10 +170,15 @@ export function resolveOptions(target: string | ClientOptions): ClientSettings {
     replySizeBytesMax: positive('replySizeBytesMax', options.replySizeBytesMax ?? 64 * 1024 * 1024),
     logger: checkFunction('logger', options.logger ?? logWarnings),
     tracer: checkTracer(options.tracer),
-    transport: options.transport ?? new TcpTransport(usable(options.tls), random),
+    transport: options.transport ?? socketTransport(options),
     timers: options.timers ?? systemTimers,
     random,
   };
+}
+
+/** The default of the option `transport`. @throws InvalidOptionError */
+export function socketTransport({ random, tls }: Pick<ClientOptions, 'random' | 'tls'>): Transport {
+  return new TcpTransport(usable(tls), random ?? strongRandom);
 }
 
 function checkTracer(tracer: RequestTracer | undefined): RequestTracer | undefined {

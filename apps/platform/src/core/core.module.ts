@@ -1,4 +1,5 @@
 import type { AuthInfo } from '@corral/client';
+import { socketTransport } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import {
   type DynamicModule,
@@ -13,6 +14,7 @@ import { LOG, PLATFORM_CONFIG } from './core.tokens.js';
 import { ensembleTls } from './ensemble/ensemble-tls.js';
 import { DEFAULT_CONNECT, Ensemble } from './ensemble/ensemble.js';
 import { readCredentials } from './ensemble/read-credentials.js';
+import { ConnectionBacklog } from './limits/connection-backlog.js';
 import { LoadMetrics } from './limits/load-metrics.js';
 import { OpenConnections } from './limits/open-connections.js';
 import { OpenStreams } from './limits/open-streams.js';
@@ -20,6 +22,7 @@ import { Overload } from './limits/overload.js';
 import { RateLimits } from './limits/rate-limiter.js';
 import { RequestQueue } from './limits/request-queue.js';
 import { UnreadBytes } from './limits/unread-bytes.js';
+import { YieldingTransport } from './limits/yielding-transport.js';
 import { libraryLogger } from './logging/log.js';
 import { PlatformMetrics } from './metrics/platform-metrics.js';
 import { AuditTrail } from './security/audit-trail.js';
@@ -33,9 +36,15 @@ const MIB = 1_048_576;
 const UNREAD_LIMITS = { perConnectionBytesMax: 16 * MIB, bytesMax: 128 * MIB };
 const QUEUED_BYTES_MAX = 32 * MIB;
 
-function connectTo(config: PlatformConfig, log: Logger, auth: readonly AuthInfo[]): Ensemble {
+function connectTo(
+  config: PlatformConfig,
+  log: Logger,
+  auth: readonly AuthInfo[],
+  backlog: ConnectionBacklog,
+): Ensemble {
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
   const logger = libraryLogger(log, 'ensemble');
+  const secure = ensembleTls(config, logger);
   return Ensemble.open({
     connect,
     sessionTimeoutMs,
@@ -43,7 +52,8 @@ function connectTo(config: PlatformConfig, log: Logger, auth: readonly AuthInfo[
     auth,
     logger,
     tracer: tracing?.tracer,
-    ...ensembleTls(config, logger),
+    transport: new YieldingTransport(socketTransport(secure), backlog),
+    ...secure,
   });
 }
 
@@ -73,11 +83,13 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
   ): Promise<DynamicModule> {
     const secrets = await openSecrets(config, log);
     const auth = readCredentials(config);
+    const backlog = new ConnectionBacklog();
     const shared = [
       { provide: PLATFORM_CONFIG, useValue: config },
       { provide: LOG, useValue: log },
       { provide: SECRETS, useValue: secrets },
-      { provide: Ensemble, useFactory: () => openEnsemble(config, log, auth) },
+      { provide: ConnectionBacklog, useValue: backlog },
+      { provide: Ensemble, useFactory: () => openEnsemble(config, log, auth, backlog) },
       { provide: Authenticator, inject: [SECRETS], useFactory: ({ tokens }: Secrets) => new Authenticator(tokens) },
       { provide: Overload, inject: [Ensemble], useFactory: (ensemble: Ensemble) => new Overload(ensemble, log) },
       {
@@ -85,7 +97,7 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
         inject: [Overload],
         useFactory: ({ reject }: Overload) => {
           const { queuedMax, queuedMsMax } = config;
-          return new RequestQueue({ queuedMax, queuedMsMax, queuedBytesMax: QUEUED_BYTES_MAX }, reject);
+          return new RequestQueue({ queuedMax, queuedMsMax, queuedBytesMax: QUEUED_BYTES_MAX }, reject, backlog);
         },
       },
       {

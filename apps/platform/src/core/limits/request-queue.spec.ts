@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { tooManyRequests } from '../errors/problem.js';
 import type { RateClass } from '../operations/call.js';
 import { ANONYMOUS } from '../security/access.js';
+import { ConnectionBacklog } from './connection-backlog.js';
 import { type QueueLimits, RequestQueue } from './request-queue.js';
 
 beforeEach(() => void jest.useFakeTimers());
@@ -9,7 +10,8 @@ afterEach(() => void jest.useRealTimers());
 
 function stage(limits: Partial<QueueLimits> = {}) {
   const all = { queuedMax: 1_000, queuedBytesMax: 1_000, queuedMsMax: 5_000, ...limits };
-  const queue = new RequestQueue(all, () => tooManyRequests('overloaded', 1));
+  const backlog = new ConnectionBacklog();
+  const queue = new RequestQueue(all, () => tooManyRequests('overloaded', 1), backlog);
   const started: string[] = [];
   const rejected: string[] = [];
   const running: { caller: typeof ANONYMOUS; address: string }[] = [];
@@ -23,7 +25,7 @@ function stage(limits: Partial<QueueLimits> = {}) {
     for (let i = 0; i < count; i += 1) send(rate, String(i), options);
   };
   const finishAll = () => running.splice(0).forEach((requester) => queue.finished(requester));
-  return { queue, started, rejected, send, flood, finishAll };
+  return { backlog, queue, started, rejected, send, flood, finishAll };
 }
 
 it('starts a burst a few at a time, in order, and rejects none of it', () => {
@@ -93,6 +95,15 @@ it('writes that never end do not hold the window shut', () => {
   expect(started).toHaveLength(70);
 });
 
+it('is busy while many writes are under way, so that background work yields to them', () => {
+  const { finishAll, flood, queue } = stage();
+  flood('writes', 20);
+  jest.advanceTimersByTime(50);
+  expect([queue.size, queue.isBusy]).toEqual([0, true]);
+  finishAll();
+  expect(queue.isBusy).toBe(false);
+});
+
 it('spends no room on callers that have hung up', () => {
   const { flood, send, started } = stage();
   flood('writes', 16);
@@ -103,11 +114,11 @@ it('spends no room on callers that have hung up', () => {
 });
 
 it('starts few requests while connections wait to be accepted, and resumes afterwards', () => {
-  const { flood, queue, started } = stage();
+  const { backlog, flood, started } = stage();
   flood('reads', 200);
   let turns = 0;
   const accept = () => {
-    queue.connectionAccepted();
+    backlog.accepted();
     turns += 1;
     if (turns < 40) setImmediate(accept);
     else expect(started.length).toBeLessThan(50);

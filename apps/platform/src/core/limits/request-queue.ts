@@ -1,20 +1,17 @@
 import type { ProblemError } from '../errors/problem.js';
 import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
+import type { ConnectionBacklog } from './connection-backlog.js';
 import { FairQueue } from './fair-queue.js';
 import { WriteWindow } from './write-window.js';
 
 /** Reads, and as many writes. Between two turns of the event loop, renewals, session pings and timers run. */
 const STARTS_PER_TURN = 16;
-/** Node accepts one connection per turn, and a new connection may carry a renewal. While they come, one in this many turns starts a request. */
+/** While connections wait to be accepted, one in this many turns starts a request. */
 const ACCEPTS_PER_START = 4;
 /** Once a request has waited this long, its lane is congested until it is empty. */
 const CONGESTED_MS = 1_000;
 const SWEEP_MS = 100;
-/** So many turns in a row with a new connection show that more are waiting. */
-const BACKLOG_TURNS_MIN = 16;
-/** A client whose connection was not accepted may try again this much later. */
-const BACKLOG_AFTERMATH_MS = 10_000;
 
 type Lane = Exclude<RateClass, 'renewals'>;
 const LANES: readonly Lane[] = ['reads', 'writes'];
@@ -50,16 +47,15 @@ interface Waiting {
 export class RequestQueue {
   readonly #limits: QueueLimits;
   readonly #rejection: () => ProblemError;
+  readonly #backlog: ConnectionBacklog;
   readonly #window = new WriteWindow();
   readonly #lanes = { reads: emptyLane(), writes: emptyLane() };
-  #acceptingTurns = 0;
-  #hasAccepted = false;
   #isTurnScheduled = false;
-  #backlogAtMs = -Infinity;
   #sweep: NodeJS.Timeout | undefined;
 
   /** `rejection` is called for each request that is rejected. */
-  constructor(limits: QueueLimits, rejection: () => ProblemError) {
+  constructor(limits: QueueLimits, rejection: () => ProblemError, backlog: ConnectionBacklog) {
+    this.#backlog = backlog;
     this.#limits = limits;
     this.#rejection = rejection;
   }
@@ -68,14 +64,9 @@ export class RequestQueue {
     return this.#lanes.reads.waiting.size + this.#lanes.writes.waiting.size;
   }
 
-  /** Whether connections wait to be accepted. */
-  get isAccepting(): boolean {
-    return this.#acceptingTurns >= BACKLOG_TURNS_MIN;
-  }
-
-  /** Whether a renewal may still be on its way because connections had to wait. */
-  get hasDelayedConnections(): boolean {
-    return performance.now() - this.#backlogAtMs < BACKLOG_AFTERMATH_MS;
+  /** Whether many callers wait: to be accepted, in the queue, or for their writes. */
+  get isBusy(): boolean {
+    return this.#backlog.isAccepting || this.size + this.#window.runningCount >= STARTS_PER_TURN;
   }
 
   /** Whether the request may run now; otherwise, call `enqueue`. A write that has started requires a call of `finished`. */
@@ -105,11 +96,6 @@ export class RequestQueue {
     }
   }
 
-  connectionAccepted(): void {
-    this.#hasAccepted = true;
-    this.#scheduleTurn();
-  }
-
   #hasRoom(name: Lane): boolean {
     return this.#lanes[name].startsLeft > 0 && (name === 'reads' || this.#window.hasRoom(performance.now()));
   }
@@ -128,13 +114,11 @@ export class RequestQueue {
 
   readonly #nextTurn = (): void => {
     this.#isTurnScheduled = false;
-    this.#acceptingTurns = this.#hasAccepted ? this.#acceptingTurns + 1 : 0;
-    this.#hasAccepted = false;
-    if (this.isAccepting) this.#backlogAtMs = performance.now();
-    const isBehind = this.#acceptingTurns > 1;
-    const starts = isBehind ? Number(this.#acceptingTurns % ACCEPTS_PER_START === 0) : STARTS_PER_TURN;
-    // Only a turn without a new connection shows that none is left.
-    if (this.#acceptingTurns > 0) this.#scheduleTurn();
+    const { turns } = this.#backlog;
+    const isBehind = turns > 1;
+    const starts = isBehind ? Number(turns % ACCEPTS_PER_START === 0) : STARTS_PER_TURN;
+    // A later turn must restore the starts.
+    if (isBehind) this.#scheduleTurn();
     for (const name of LANES) {
       this.#lanes[name].startsLeft = starts;
       this.#startWaiting(name);

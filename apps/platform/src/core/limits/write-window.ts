@@ -19,6 +19,10 @@ export class WriteWindow {
   readonly #running: { readonly write: object; readonly startedAtMs: number }[] = [];
   #size = SIZE_INITIAL;
 
+  get runningCount(): number {
+    return this.#running.length;
+  }
+
   hasRoom(nowMs: number): boolean {
     if (this.#running.length < this.#size) return true;
     for (let oldest = this.#running[0]; oldest !== undefined; oldest = this.#running[0]) {

@@ -3,7 +3,7 @@ import { Module, type OnApplicationBootstrap, type OnApplicationShutdown } from 
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { RequestQueue } from '../../core/limits/request-queue.js';
+import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { CoordinationGrpcController } from './coordination.grpc-controller.js';
@@ -19,9 +19,12 @@ import { SemaphoresController } from './semaphores.controller.js';
   providers: [
     {
       provide: GrantLeases,
-      inject: [Ensemble, LOG, RequestQueue],
-      useFactory: ({ client }: Ensemble, log: Logger, queue: RequestQueue) =>
-        new GrantLeases(client, { logger: libraryLogger(log, 'leases'), isBehind: () => queue.hasDelayedConnections }),
+      inject: [Ensemble, LOG, ConnectionBacklog],
+      useFactory: ({ client }: Ensemble, log: Logger, backlog: ConnectionBacklog) =>
+        new GrantLeases(client, {
+          logger: libraryLogger(log, 'leases'),
+          isBehind: () => backlog.hasDelayedConnections,
+        }),
     },
     HoldersFeeds,
     CoordinationService,

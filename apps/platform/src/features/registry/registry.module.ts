@@ -54,7 +54,7 @@ const STOP_MS_MAX = 1_000;
       useFactory: ({ client }: Ensemble, registry: Registry, log: Logger, queue: RequestQueue) =>
         new LeaseKeeper(client, registry, {
           logger: libraryLogger(log, 'registry'),
-          isAccepting: () => queue.isAccepting,
+          isAccepting: () => queue.isBusy,
         }),
     },
     HealthRecords,

@@ -3,6 +3,7 @@ import type { INestApplication } from '@nestjs/common';
 import type { NestMicroservice } from '@nestjs/microservices';
 import type { Http2SecureServer } from 'node:http2';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
 import { OpenConnections } from '../../core/limits/open-connections.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { RateLimits } from '../../core/limits/rate-limiter.js';
@@ -58,7 +59,7 @@ export async function connectGrpc(
       credentials: tls?.grpcCredentials ?? ServerCredentials.createInsecure(),
       onServer: (server) => {
         tls?.guard(server, 'grpc');
-        server.on('connection', () => queue.connectionAccepted());
+        server.on('connection', application.get(ConnectionBacklog).accepted);
         trackSessions(server, application.get(OpenConnections));
       },
     },

@@ -1,0 +1,90 @@
+import type { Channel, ChannelListener, HostAddress, Transport } from '@corral/client';
+import type { ConnectionBacklog } from './connection-backlog.js';
+
+/** Replies wait this many times as long as the last ones took to process, so waiting connections get three quarters of the time. */
+const HOLD_FACTOR = 3;
+/** Far below the time after which a session's connection counts as dead. */
+const HOLD_MS_MAX = 400;
+
+type Backlog = Pick<ConnectionBacklog, 'turns'>;
+
+/**
+ * Holds back what the ensemble sends while connections wait to be accepted. Its replies drive nearly all long work: reading the fleet,
+ * moving leases and opening subscriptions. Otherwise each turn of the event loop would process hundreds of them and accept one connection.
+ */
+export class YieldingTransport implements Transport {
+  readonly #transport: Transport;
+  readonly #backlog: Backlog;
+
+  constructor(transport: Transport, backlog: Backlog) {
+    this.#transport = transport;
+    this.#backlog = backlog;
+  }
+
+  connect(address: HostAddress, listener: ChannelListener): Channel {
+    const yielding = new YieldingListener(listener, this.#backlog);
+    const channel = this.#transport.connect(address, yielding);
+    return {
+      write: (bytes) => channel.write(bytes),
+      end: () => channel.end(),
+      destroy: () => {
+        yielding.discard();
+        channel.destroy();
+      },
+    };
+  }
+}
+
+class YieldingListener implements ChannelListener {
+  readonly #listener: ChannelListener;
+  readonly #backlog: Backlog;
+  /** In the order of arrival. `HOLD_MS_MAX` bounds them. */
+  readonly #held: Buffer[] = [];
+  /** By the time that the last held chunks took. Cheap replies hardly wait. */
+  #holdUntilMs = 0;
+  #isDiscarded = false;
+
+  constructor(listener: ChannelListener, backlog: Backlog) {
+    this.#listener = listener;
+    this.#backlog = backlog;
+  }
+
+  onOpened(): void {
+    this.#listener.onOpened();
+  }
+
+  onBytes(chunk: Buffer): void {
+    if (this.#held.length === 0 && this.#backlog.turns === 0) this.#listener.onBytes(chunk);
+    else if (this.#held.push(chunk) === 1) setImmediate(this.#releaseIfDue);
+  }
+
+  onDrained(): void {
+    this.#listener.onDrained();
+  }
+
+  onClosed(error: Error | undefined): void {
+    this.#release();
+    if (!this.#isDiscarded) this.#listener.onClosed(error);
+  }
+
+  discard(): void {
+    this.#isDiscarded = true;
+    this.#held.length = 0;
+  }
+
+  readonly #releaseIfDue = (): void => {
+    if (this.#held.length === 0) return;
+    const startMs = performance.now();
+    if (this.#backlog.turns > 0 && startMs < this.#holdUntilMs) return void setImmediate(this.#releaseIfDue);
+    // Most of the work is done by the promises that the replies settle, so it ends with the turn.
+    setImmediate(() => {
+      const endMs = performance.now();
+      this.#holdUntilMs = endMs + Math.min(HOLD_MS_MAX, (endMs - startMs) * HOLD_FACTOR);
+    });
+    this.#release();
+  };
+
+  #release(): void {
+    for (const chunk of this.#held.splice(0)) if (!this.#isDiscarded) this.#listener.onBytes(chunk);
+  }
+}
