@@ -4,6 +4,7 @@ import { type Actor, RegistryStage } from '../registry-stage.fake.js';
 import { ExpiryGrace } from './expiry-grace.js';
 import { takeoverDelayMs } from './lease-comparisons.js';
 import { LeaseKeeper } from './lease-keeper.js';
+import { LeaseTable } from './lease-table.js';
 import { WorkQueue } from './work-queue.js';
 
 const TTL_MS = 10_000;
@@ -111,6 +112,45 @@ describe('a platform with many leases', () => {
     expect(other.leases.renewBehind({ ...registration, id: 'unknown' })).toBeUndefined();
     await stage.ensemble.settle();
     expect(other.leases.renewHeld(registration)).toMatchObject({ leaseId: late });
+  });
+
+  it('leaves the leases to their heartbeats until it has read the instances, and a little longer', async () => {
+    const stage = new RegistryStage({ memberCount: 1 });
+    const keeper = await platformOn(stage);
+    await grant(stage, keeper, 1);
+    kill(stage, keeper);
+    const { client, registry } = await stage.actor();
+    const children = client.children.bind(client);
+    let finishReading = (): void => undefined;
+    const reading = new Promise<void>((resolve) => (finishReading = resolve));
+    jest.spyOn(client, 'children').mockImplementation(async (path) => {
+      if (path === '/services/web-0') await reading;
+      // As many leases as delay a takeover.
+      const others = Array.from({ length: path === LEASES ? 10_001 : 0 }, () => 'other');
+      return [...(await children(path)), ...others];
+    });
+    const writes = observe(client, 'multi');
+    await stage.result(new LeaseKeeper(client, registry, { timers: stage.ensemble.timers }).start());
+    await stage.ensemble.pass(19_000);
+    finishReading();
+    await stage.ensemble.pass(3000);
+    expect(writes.calls).toBe(0);
+    await stage.ensemble.pass(5000);
+    expect(writes.calls).toBe(1);
+  });
+
+  it('sweeps them less often while one is always due', async () => {
+    const stage = new RegistryStage({ memberCount: 1 });
+    const size = jest.spyOn(LeaseTable.prototype, 'size', 'get').mockReturnValue(50_000);
+    const platform = await platformOn(stage);
+    await grant(stage, platform, 1, 1000);
+    const visits = jest.spyOn(LeaseTable.prototype, 'mayEnd');
+    // The lease has run out, and the grace of so large a fleet keeps it.
+    await stage.ensemble.pass(10_000);
+    const count = visits.mock.calls.length;
+    for (const spy of [size, visits]) spy.mockRestore();
+    expect(count).toBeGreaterThan(2);
+    expect(count).toBeLessThan(8);
   });
 
   it('does not list all leases when a service appears', async () => {

@@ -27,7 +27,7 @@ export interface LeaseKeeperOptions {
   readonly timers?: Timers;
   /** The wall clock, for `registeredAtMs`: milliseconds since 1970. */
   readonly wallClockMs?: () => number;
-  /** Whether connections wait to be accepted by this process. Work on leases then yields to them. */
+  /** Whether connections or requests wait for this process. After a failure, work on leases then yields to them. */
   readonly isAccepting?: () => boolean;
 }
 

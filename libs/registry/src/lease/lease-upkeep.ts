@@ -29,8 +29,10 @@ const REVIEW_MS = 10_000;
 /** With so many writes of records by all platforms within `MOVING_MS`, leases count as moving. */
 const MOVING_WRITES_MIN = 100;
 const MOVING_MS = 2000;
-/** While connections wait, they and the work on leases take turns of this length, because a fleet may reconnect for minutes. */
+/** After a failure, waiting callers and the work on leases take turns of this length, because moving a fleet's leases takes a minute. */
 const TURN_MS = 1000;
+/** A sweep visits every lease, and while a fleet moves, one is always due. This pause keeps sweeps to a few percent of the time. */
+const SWEEP_PAUSE_MS_PER_LEASE = 0.04;
 
 const instanceKey = ({ service, id }: RegistrationRef): string => `${service}/${id}`;
 
@@ -53,9 +55,13 @@ export class LeaseUpkeep {
   #isLoaded = false;
   #recordWrites = { count: 0, sinceMs: 0 };
   #movingAtMs = -Infinity;
+  #sweptAtMs = -Infinity;
 
   constructor(parts: UpkeepParts, isAccepting: () => boolean = () => false) {
-    this.work = new WorkQueue(() => isAccepting() && parts.timers.nowMs() % (2 * TURN_MS) < TURN_MS);
+    this.work = new WorkQueue(() => {
+      const nowMs = parts.timers.nowMs();
+      return this.grace.isActive(nowMs) && nowMs % (2 * TURN_MS) < TURN_MS && isAccepting();
+    });
     this.#parts = parts;
     this.#sweeps = new SweepTimer(parts.timers, (stallMs) => this.#sweep(stallMs));
   }
@@ -68,7 +74,7 @@ export class LeaseUpkeep {
     const { client, logger, registry } = this.#parts;
     await registry.membership.start();
     this.#services = new AllServices(registry, logger, (view, change) => this.#instancesChanged(view, change));
-    void this.#services.loaded.then(() => (this.#isLoaded = true));
+    void this.#services.loaded.then(() => this.#loaded());
     const comparisons = (this.#comparisons = new LeaseComparisons({
       ...this.#parts,
       leases: this.leases,
@@ -210,7 +216,15 @@ export class LeaseUpkeep {
     this.grace.prolong(nowMs);
   }
 
+  /** Heartbeats find their leases only from now on, however long the reading took. */
+  #loaded(): void {
+    this.#isLoaded = true;
+    this.#movingAtMs = this.#parts.timers.nowMs();
+    this.#beginGrace();
+  }
+
   #areMoving(): boolean {
+    if (!this.#isLoaded) return true;
     const nowMs = this.#parts.timers.nowMs();
     return this.grace.isActive(nowMs) && nowMs - this.#movingAtMs < 2 * MOVING_MS;
   }
@@ -366,7 +380,9 @@ export class LeaseUpkeep {
     if (!isConnected(client.state)) return;
     if (this.#isLoaded) this.#comparisons?.lookForOrphans(() => this.#services?.views ?? []);
     const nowMs = timers.nowMs();
-    if (stallMs === 0 && nowMs < this.leases.endsAtMs) return;
+    const dueAtMs = Math.max(this.leases.endsAtMs, this.#sweptAtMs + this.leases.size * SWEEP_PAUSE_MS_PER_LEASE);
+    if (stallMs === 0 && nowMs < dueAtMs) return;
+    this.#sweptAtMs = nowMs;
     this.leases.endsAtMs = nowMs + REVIEW_MS;
     for (const [leaseId, lease] of this.leases) {
       // Renewals may have arrived during a stall, so it does not count.

@@ -2,7 +2,7 @@ import { Queue } from '@corral/primitives';
 
 /** Enough to keep the ensemble busy, and few enough that other requests on the same connection wait only milliseconds. */
 const RUNNING_MAX = 256;
-/** Node accepts one connection per turn of its event loop, and the replies to few tasks keep the turns short. */
+/** Every round trip of a waiting caller is behind these tasks, and their replies make the turns of the event loop long. */
 const RUNNING_WHILE_ACCEPTING_MAX = 8;
 
 /**

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
@@ -54,6 +54,19 @@ describe('a heartbeat', () => {
     await expect(service.heartbeat({ service: 'web', id: 'a', leaseId: 'another' })).rejects.toThrow(
       /register it again/,
     );
+  });
+
+  it('of a batch is dropped if its caller has given up while the platform was still reading the instances', async () => {
+    await keeper.leases.grant({ service: 'web', id: 'a', address: '127.0.0.1' }, TTL_MS);
+    const batch = [{ service: 'web', id: 'a' }];
+    while (service.leases.listedLeaseId(batch[0]!) === undefined) await new Promise((resolve) => setImmediate(resolve));
+    const renew = jest.spyOn(service.leases, 'renew');
+    const deadline = new AbortController();
+    jest.spyOn(Ensemble.prototype, 'deadline').mockReturnValueOnce(deadline.signal);
+    jest.spyOn(service.leases, 'loaded').mockImplementationOnce(async () => deadline.abort(new Error('too late')));
+    await expect(service.heartbeats(batch)).rejects.toThrow('too late');
+    expect(renew).not.toHaveBeenCalled();
+    expect(await service.heartbeats(batch)).toEqual({ renewed: 1, gone: [] });
   });
 
   it('waits for the takeover of a lease whose instance went with the session of its keeper', async () => {

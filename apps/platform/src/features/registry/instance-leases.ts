@@ -53,9 +53,12 @@ export class InstanceLeases {
     return { renewed: registrations.length - gone.length, gone };
   }
 
-  /** Goes on after the deadline, so that the caller's next attempt finds the leases here. */
+  /** Once begun, it goes on after the deadline, so that the caller's next attempt finds the leases here. */
   async #renewAll(registrations: readonly RegistrationRef[]): Promise<GoneInstance[]> {
+    const deadline = this.ensemble.deadline();
     await this.leases.loaded();
+    // The caller has tried another platform by now. Renewing at both would move each lease back and forth.
+    deadline.throwIfAborted();
     const gone: GoneInstance[] = [];
     const lookUp = async (registration: RegistrationRef): Promise<void> => {
       try {
