@@ -17,6 +17,10 @@ import {
 } from './rows.js';
 import type { ServerKind } from './servers.js';
 
+/** In the order in which they run. */
+export const FLEET_STORMS = ['leader', 'redeploy', 'platform', 'restart'] as const;
+export type FleetStorm = (typeof FLEET_STORMS)[number];
+
 /** What a run of the benchmark was asked to do. */
 export interface BenchOptions {
   /** The rows to measure, in the order of the table. */
@@ -33,6 +37,8 @@ export interface BenchOptions {
   readonly znodeCount: number;
   /** The one size of the fleet row; by default it runs two. */
   readonly instanceCount: number | undefined;
+  /** The one storm of the fleet row, which then measures nothing else. */
+  readonly storm: FleetStorm | undefined;
   /** Of the database rows: random faults per database, minutes of CPU contention, and the processes that cause it. */
   readonly faultCount: number;
   readonly contentionMinutes: number;
@@ -69,6 +75,7 @@ ${Object.entries(ROW_GROUPS)
   --rounds N         measurements per row and server, in turn (default 3)
   --znodes N         znodes of the row "${MILLION_ROW_NAME}" (default 1000000)
   --instances N      one size for the row "${FLEET_ROW_NAME}", a multiple of 500 (default 10000, then 100000)
+  --storm NAME       only this storm in that row: ${FLEET_STORMS.join(', ')}
   --faults N         random faults per database in the row "failover" of one member (default 100)
   --contention N     its minutes of CPU contention (default 20)
   --burners N        its busy processes (default two per core)
@@ -96,6 +103,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       rounds: { type: 'string', default: '3' },
       znodes: { type: 'string', default: '1000000' },
       instances: { type: 'string' },
+      storm: { type: 'string' },
       faults: { type: 'string', default: '100' },
       contention: { type: 'string', default: '20' },
       burners: { type: 'string' },
@@ -118,6 +126,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     rounds: positive('--rounds', values.rounds),
     znodeCount: positive('--znodes', values.znodes),
     instanceCount: values.instances === undefined ? undefined : fleetSize(values.instances),
+    storm: values.storm === undefined ? undefined : stormOf(values.storm),
     faultCount: whole('--faults', values.faults),
     contentionMinutes: whole('--contention', values.contention),
     burnerCount: values.burners === undefined ? undefined : whole('--burners', values.burners),
@@ -179,6 +188,12 @@ function fleetSize(text: string): number {
   const size = positive('--instances', text);
   if (size % 500 !== 0) throw new BenchUsageError(`--instances: "${text}" is not a multiple of 500`);
   return size;
+}
+
+function stormOf(text: string): FleetStorm {
+  const storm = FLEET_STORMS.find((name) => name === text);
+  if (storm === undefined) throw new BenchUsageError(`--storm: "${text}"; allowed: ${FLEET_STORMS.join(', ')}`);
+  return storm;
 }
 
 function positive(name: string, text: string): number {

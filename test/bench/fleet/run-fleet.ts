@@ -2,23 +2,31 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { BenchOptions } from '../options.js';
+import { type BenchOptions, FLEET_STORMS, type FleetStorm } from '../options.js';
 import { diskUseMb, peakMemoryMb } from '../process-stats.js';
 import type { Goal } from '../rows.js';
 import type { Figure } from '../table.js';
 import { CHANGE_SUBSCRIBERS, measureInstanceChange, measureRelease } from './change-cost.js';
 import { Cluster } from './cluster.js';
 import { Fleet } from './fleet.js';
-import { KILL_LEADER, KILL_PLATFORM, REDEPLOY, RESTART_ALL, runStorm } from './storms.js';
-import { measureUsage, ROLES } from './usage.js';
+import { KILL_LEADER, KILL_PLATFORM, REDEPLOY, RESTART_ALL, runStorm, type Storm } from './storms.js';
+import { measureUsage, type Role, ROLES, type Usage } from './usage.js';
 
 const SIZES = [10_000, 100_000];
 /** The defaults of platforms and clients. */
 const TIMES = { ttlMs: 15_000, heartbeatMs: 5000, sessionTimeoutMs: 10_000 };
-/** A server that has just started compiles code and collects its garbage. */
-const STARTUP_MS = 15_000;
-const IDLE_SECONDS = 10;
-const STEADY_SECONDS = 15;
+/** A server compiles code and collects garbage for a while after its start, and after the fleet has been built. */
+const STARTUP_MS = 35_000;
+const SETTLE_MS = 10_000;
+/** Multiples of the periods of heartbeats (5 s) and of the platforms' reviews (10 s). */
+const IDLE_SECONDS = 20;
+const STEADY_SECONDS = 30;
+const STORMS: Record<FleetStorm, Storm> = {
+  leader: KILL_LEADER,
+  redeploy: REDEPLOY,
+  platform: KILL_PLATFORM,
+  restart: RESTART_ALL,
+};
 const SIGNIFICANT = 0.5;
 const NONE: Goal = { kind: 'value-at-most', bound: 0 };
 const LINEAR: Goal = { kind: 'value-at-most', bound: 12 };
@@ -36,15 +44,21 @@ interface Measurement {
 
 type Report = (measurement: Measurement) => void;
 
+/** Servers without a fleet are the same for every size, so they are measured once. */
+interface Baseline {
+  idle?: Record<Role, Usage>;
+}
+
 export async function measureFleet(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
   const sizes = options.instanceCount === undefined ? SIZES : [options.instanceCount];
   const figures: Figure[] = [];
   const runs: Measurement[][] = [];
+  const baseline: Baseline = {};
   for (const instances of sizes) {
     const name = `fleet of ${instances.toLocaleString('en-US')}`;
     const run: Measurement[] = [];
     const tell = (line: string): void => progress(`${Math.round(process.uptime())} s, ${name}: ${line}`);
-    await measureSize(instances, options, tell, (measurement) => {
+    await measureSize(instances, options, baseline, tell, (measurement) => {
       const { title, value, unit, goal } = measurement;
       tell(`${title}: ${value.toFixed(1)} ${unit}`);
       run.push(measurement);
@@ -53,9 +67,10 @@ export async function measureFleet(options: BenchOptions, progress: (line: strin
     runs.push(run);
   }
   const [small = [], large = []] = runs;
-  for (const [index, { title, value, growthGoal: goal }] of large.entries()) {
+  for (const { title, value, growthGoal: goal } of large) {
+    const base = small.find((each) => each.title === title)!.value;
     // Members use no more CPU for a quiet fleet than when idle, and a ratio of two such differences is noise.
-    const corral = small[index]!.value < SIGNIFICANT ? undefined : value / small[index]!.value;
+    const corral = base < SIGNIFICANT ? undefined : value / base;
     if (goal) figures.push({ title: `ten times the fleet: ${title}`, unit: 'times', corral, apache: undefined, goal });
   }
   return figures;
@@ -64,7 +79,8 @@ export async function measureFleet(options: BenchOptions, progress: (line: strin
 /** After a failure the directory stays, with the servers' logs. */
 async function measureSize(
   instances: number,
-  { directory: parent, nodeArguments }: BenchOptions,
+  { directory: parent, nodeArguments, storm }: BenchOptions,
+  baseline: Baseline,
   progress: (line: string) => void,
   report: Report,
 ): Promise<void> {
@@ -73,9 +89,13 @@ async function measureSize(
   const cluster = await Cluster.start({ directory, nodeArguments, sessionTimeoutMs: TIMES.sessionTimeoutMs });
   const fleet = new Fleet(cluster, { instances, ...TIMES, random: Math.random });
   try {
-    await measureSteadyState(fleet, progress, report);
-    await measureChanges(fleet, report);
-    await measureStorms(fleet, report);
+    if (storm === undefined) baseline.idle ??= await measureIdle(cluster, report);
+    await fleet.build(progress);
+    if (baseline.idle !== undefined) {
+      await measureSteadyState(fleet, baseline.idle, report);
+      await measureChanges(fleet, report);
+    }
+    await measureStorms(fleet, storm === undefined ? FLEET_STORMS : [storm], report);
   } finally {
     await fleet.close();
     await cluster.stop();
@@ -83,12 +103,18 @@ async function measureSize(
   rmSync(directory, { recursive: true, force: true });
 }
 
-async function measureSteadyState(fleet: Fleet, progress: (line: string) => void, report: Report): Promise<void> {
-  const { cluster } = fleet;
+async function measureIdle(cluster: Cluster, report: Report): Promise<Record<Role, Usage>> {
   await delay(STARTUP_MS);
   const idle = await measureUsage(cluster, IDLE_SECONDS);
-  await fleet.build(progress);
-  await delay(TIMES.heartbeatMs);
+  for (const role of ROLES) {
+    report({ title: `${role}, CPU without the fleet`, value: idle[role].cpuPercent, unit: '% of a core' });
+  }
+  return idle;
+}
+
+async function measureSteadyState(fleet: Fleet, idle: Record<Role, Usage>, report: Report): Promise<void> {
+  const { cluster } = fleet;
+  await delay(SETTLE_MS);
   const steady = await measureUsage(cluster, STEADY_SECONDS);
   for (const role of ROLES) {
     for (const [key, what, unit] of [
@@ -117,11 +143,11 @@ async function measureChanges(fleet: Fleet, report: Report): Promise<void> {
   }
 }
 
-async function measureStorms(fleet: Fleet, report: Report): Promise<void> {
+async function measureStorms(fleet: Fleet, storms: readonly FleetStorm[], report: Report): Promise<void> {
   const { disappeared, expired, lostLocks } = fleet.faults;
   const faults = disappeared.length + expired.length + lostLocks.length;
   report({ title: 'instances and locks lost before the storms', value: faults, unit: '', goal: NONE });
-  for (const storm of [KILL_LEADER, REDEPLOY, KILL_PLATFORM, RESTART_ALL]) {
+  for (const storm of storms.map((name) => STORMS[name])) {
     const { name } = storm;
     const result = await runStorm(fleet, storm, TIMES.ttlMs + (storm === KILL_PLATFORM ? TIMES.sessionTimeoutMs : 0));
     report({ title: `${name}, consumers current after`, value: result.consumersMs / 1000, unit: 's' });
