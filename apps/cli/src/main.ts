@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The `corral` command. */
 import { keepCompiledCode } from './start/keep-compiled-code.js';
-import { keepGarbageYoung, keepMemorySmall, limitHeapGrowth, programOf } from './start/program.js';
+import { keepGarbageYoung, keepMemorySmall, limitHeapGrowth, programOf, scavengeOnOneThread } from './start/program.js';
 
 /** As a shell reports a command that SIGPIPE has ended. */
 const SIGPIPE_EXIT_CODE = 141;
@@ -12,6 +12,7 @@ const program = programOf(args);
 if (program === 'platform') {
   keepGarbageYoung();
   limitHeapGrowth();
+  scavengeOnOneThread();
 }
 if (program === 'supervisor') keepMemorySmall();
 keepCompiledCode(program);
