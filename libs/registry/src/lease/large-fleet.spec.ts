@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import type { Client } from '@corral/client';
+import { type Client, ops } from '@corral/client';
 import { type Actor, RegistryStage } from '../registry-stage.fake.js';
 import { ExpiryGrace } from './expiry-grace.js';
 import { takeoverDelayMs } from './lease-comparisons.js';
@@ -100,6 +100,10 @@ describe('a platform with many leases', () => {
     const stage = new RegistryStage({ memberCount: 1 });
     const [keeper, other] = [await platformOn(stage), await platformOn(stage)];
     const [early, late, ...leaseIds] = await grant(stage, keeper, 1300);
+    // An earlier release holds its instances as ephemerals.
+    const earlier = (await stage.actor()).client;
+    const { data } = await stage.result(earlier.get('/services/web-1/i1'));
+    await stage.result(earlier.multi([ops.create('/services/web-1/old', data, { mode: 'ephemeral' })]));
     await stage.result(other.leases.renew(early!));
     // A change of the platforms begins the grace.
     await stage.result((await stage.actor()).registry.membership.start());
@@ -110,6 +114,7 @@ describe('a platform with many leases', () => {
     expect(other.leases.renewBehind(registration)).toMatchObject({ leaseId: late });
     expect(other.leases.renewBehind({ ...registration, leaseId: 'another' })).toBeUndefined();
     expect(other.leases.renewBehind({ ...registration, id: 'unknown' })).toBeUndefined();
+    expect(other.leases.renewBehind({ ...registration, id: 'old' })).toBeUndefined();
     await stage.ensemble.settle();
     expect(other.leases.renewHeld(registration)).toMatchObject({ leaseId: late });
   });
@@ -151,6 +156,17 @@ describe('a platform with many leases', () => {
     for (const spy of [size, visits]) spy.mockRestore();
     expect(count).toBeGreaterThan(2);
     expect(count).toBeLessThan(8);
+  });
+
+  it('stays stopped although renewals were waiting', async () => {
+    const stage = new RegistryStage({ memberCount: 1 });
+    const [keeper, other] = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await grant(stage, keeper, 600);
+    const renewals = Promise.allSettled(leaseIds.map((leaseId) => other.leases.renew(leaseId)));
+    await stage.result(other.leases.stop());
+    await stage.result(renewals);
+    await stage.ensemble.pass(1000);
+    expect(keeper.registry.membership.living).toEqual([keeper.registry.membership.id]);
   });
 
   it('does not list all leases when a service appears', async () => {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Client, systemTimers, type Timers } from '@corral/client';
-import type { Logger } from '@corral/primitives';
-import { LeaseNotFoundError } from '../errors.js';
+import { type Logger, NO_SESSION } from '@corral/primitives';
+import { LeaseNotFoundError, RegistryClosedError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
 import type { InstancePatch, InstanceSpec, ServiceInstance } from '../instance/instance.js';
 import { newInstance } from '../registration/new-instance.js';
@@ -141,6 +141,9 @@ export class LeaseKeeper {
       return undefined;
     const instance = this.#listed(registration);
     if (instance?.lease === undefined || instance.preserved === true) return undefined;
+    // The keeper of an ephemeral instance is an earlier release, which does not delay expiry.
+    const stat = this.#upkeep.services?.get(registration.service)?.statOf(registration.id);
+    if (stat !== undefined && stat.ephemeralOwner !== NO_SESSION) return undefined;
     const { leaseId, ttlMs } = instance.lease;
     if (leaseId !== (registration.leaseId ?? leaseId)) return undefined;
     if (!this.#renewals.has(leaseId)) this.renew(leaseId).catch(() => undefined);
@@ -170,11 +173,13 @@ export class LeaseKeeper {
 
   /** The lease as it is, without a renewal. @throws LeaseNotFoundError */
   async get(leaseId: string): Promise<Lease> {
+    await this.start();
     return leaseOf(leaseId, (await this.#find(leaseId)).record);
   }
 
   /** The caller that the lease was granted to, where callers are known. @throws LeaseNotFoundError */
   async ownerOf(leaseId: string): Promise<string | undefined> {
+    await this.start();
     return (await this.#find(leaseId)).record.owner;
   }
 
@@ -184,6 +189,8 @@ export class LeaseKeeper {
     if (this.#extend(known, this.#timers.nowMs())) return Promise.resolve(leaseOf(leaseId, known!.record));
     let renewal = this.#renewals.get(leaseId);
     if (renewal === undefined) {
+      // `#find` reports a failure.
+      this.start().catch(() => undefined);
       renewal = this.#upkeep.work.urgent(() => this.#renew(leaseId)).finally(() => this.#renewals.delete(leaseId));
       this.#renewals.set(leaseId, renewal);
     }
@@ -224,7 +231,8 @@ export class LeaseKeeper {
     return this.#change(leaseId, { status: 'DRAINING' }, graceMs);
   }
 
-  #change(leaseId: string, patch: InstancePatch, graceMs?: number): Promise<Lease> {
+  async #change(leaseId: string, patch: InstancePatch, graceMs?: number): Promise<Lease> {
+    await this.start();
     return this.#write(leaseId, async (known) => {
       const record = changedRecord(known.record, patch, graceMs);
       const outcome = await this.#writes.change(leaseId, record, known.version);
@@ -237,6 +245,7 @@ export class LeaseKeeper {
 
   /** Ends the lease, and its instance, at once. Ending it again is no error. */
   async revoke(leaseId: string): Promise<void> {
+    await this.start();
     try {
       await this.#write(leaseId, ({ record, version }) => this.#writes.end(leaseId, record, version, true));
     } catch (error) {
@@ -261,8 +270,10 @@ export class LeaseKeeper {
     throw new LeaseNotFoundError(leaseId);
   }
 
+  /** Only a new call starts the keeper: work that has waited through `stop` must not. */
   async #find(leaseId: string): Promise<KnownLease> {
-    await this.start();
+    if (this.#started === undefined) throw new RegistryClosedError('the keeper of leases');
+    await this.#started;
     return this.#upkeep.leases.get(leaseId) ?? found(leaseId, await this.#upkeep.load(leaseId));
   }
 }

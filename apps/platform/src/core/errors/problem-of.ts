@@ -33,7 +33,13 @@ import { SwitchoverRejectedError } from '@corral/failover';
 import { AuthorityUnavailableError, InvalidIdentityInputError, RotationConflictError } from '@corral/identity';
 import { ForeignZnodeError, GrantLostError } from '@corral/recipes';
 import { TooManyLeasesError } from '@corral/recipes/internal';
-import { InstanceExistsError, InvalidInstanceError, LeaseNotFoundError, RegistryError } from '@corral/registry';
+import {
+  InstanceExistsError,
+  InvalidInstanceError,
+  LeaseNotFoundError,
+  RegistryClosedError,
+  RegistryError,
+} from '@corral/registry';
 import { PlanOutdatedError, UnknownGroupError } from '@corral/sharding';
 import { GroupInUseError } from '@corral/sharding/internal';
 import { UNREACHABLE } from '../ensemble/shared-deadlines.js';
@@ -149,6 +155,7 @@ function registryProblem(error: unknown): ProblemError | undefined {
   }
   if (error instanceof InstanceExistsError) return new ProblemError('conflict', error.message, cause);
   if (error instanceof LeaseNotFoundError) return new ProblemError('not-found', error.message, cause);
+  if (error instanceof RegistryClosedError) return new ProblemError('stopping', error.message, cause);
   return new ProblemError('ensemble-refused', error.message, cause);
 }
 
