@@ -1,6 +1,6 @@
 import { LeaseNotFoundError } from '../errors.js';
-import { encodeInstance } from '../instance/curator-json.js';
 import type { ServiceInstance } from '../instance/instance.js';
+import { isSameRegistration } from '../instance/same-registration.js';
 import { copyRecord, type LeaseRecord } from './lease-record.js';
 
 /** What a platform knows of a lease, its own or another's. Times are those of this platform's own clock. */
@@ -75,8 +75,7 @@ export function updateRecord(lease: KnownLease, record: LeaseRecord, nowMs: numb
 export function shareInstance(lease: KnownLease, listed: ServiceInstance | undefined): void {
   const { record } = lease;
   if (listed === undefined || listed.preserved === true || listed === record.instance) return;
-  if (encodeInstance(listed) === encodeInstance(record.instance))
-    lease.record = copyRecord(record, record.keeper, listed);
+  if (isSameRegistration(listed, record.instance)) lease.record = copyRecord(record, record.keeper, listed);
 }
 
 /** When the lease ends unless it is renewed. */

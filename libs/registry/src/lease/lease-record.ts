@@ -1,6 +1,6 @@
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { InvalidInstanceError } from '../errors.js';
-import type { InstancePatch } from '../instance/instance.js';
+import type { InstancePatch, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { newInstance, specOf } from '../registration/new-instance.js';
 import type { Lease } from '../types.js';
@@ -76,7 +76,9 @@ export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
 
 /** The lease as its holder sees it. */
 export function leaseOf(leaseId: string, { instance, ttlMs }: LeaseRecord): Lease {
-  return { leaseId, ttlMs, instance: withHealth(instance, 'unknown') };
+  // After `shareInstance` it usually needs no copy.
+  const listed = instance as ServiceInstance;
+  return { leaseId, ttlMs, instance: listed.health === 'unknown' ? listed : withHealth(instance, 'unknown') };
 }
 
 /** How long a lease may be. @throws InvalidInstanceError */
