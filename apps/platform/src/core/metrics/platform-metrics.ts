@@ -3,6 +3,13 @@ import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom
 const PREFIX = 'corral_platform_';
 /** The default of 10 ms would wake an idle process a hundred times a second. */
 const EVENT_LOOP_SAMPLE_MS = 100;
+/** Requests are counted in batches: between two requests the histogram's code leaves the processor's caches, which triples its cost. */
+const REQUESTS_PER_BATCH = 64;
+
+interface EndedRequest {
+  readonly labels: { readonly method: string; readonly route: string; readonly status: number };
+  readonly durationMs: number;
+}
 
 /** Counts requests and calls. Other figures, and those of the process, are read when Prometheus asks. */
 export class PlatformMetrics {
@@ -23,13 +30,19 @@ export class PlatformMetrics {
     ...this.#named('dns_queries_total', 'DNS queries that were answered, by transport and result.'),
     labelNames: ['transport', 'result'],
   });
+  readonly #uncounted: EndedRequest[] = [];
 
   constructor() {
     collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: EVENT_LOOP_SAMPLE_MS });
   }
 
   httpRequest(method: string, route: string, status: number, durationMs: number): void {
-    this.#httpRequests.observe({ method, route, status }, durationMs / 1000);
+    if (this.#uncounted.push({ labels: { method, route, status }, durationMs }) >= REQUESTS_PER_BATCH) this.#count();
+  }
+
+  #count(): void {
+    for (const { labels, durationMs } of this.#uncounted.splice(0))
+      this.#httpRequests.observe(labels, durationMs / 1000);
   }
 
   grpcCall(method: string, code: string): void {
@@ -63,6 +76,7 @@ export class PlatformMetrics {
 
   /** All figures of this moment, in the text format of Prometheus. */
   scrape(): Promise<string> {
+    this.#count();
     return this.#registry.metrics();
   }
 

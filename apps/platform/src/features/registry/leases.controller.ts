@@ -1,9 +1,10 @@
 import type { Lease } from '@corral/registry';
 import type { RegistrationRef } from '@corral/registry/internal';
-import { Body, Controller, Delete, HttpCode, Param, Patch, Post, Put, Req } from '@nestjs/common';
+import { Body, Controller, Delete, HttpCode, Param, Patch, Post, Put, Req, Res } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
-import type { HttpRequest } from '../../transport/http/exchange.js';
+import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
+import { sendJson } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { DrainDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { type LeaseView, leaseView } from './dto/service-response.dto.js';
@@ -25,9 +26,9 @@ export class LeasesController {
   async register(
     @Param('service', ServicePipe) service: string,
     @Body() input: RegisterDto,
-    @Req() { call }: HttpRequest,
+    @Res() reply: HttpReply,
   ): Promise<LeaseView> {
-    return viewOf(await this.registry.register(call, service, input));
+    return sendJson(reply, viewOf(await this.registry.register(reply.call, service, input)));
   }
 
   @Put(':id/heartbeat')
@@ -35,10 +36,11 @@ export class LeasesController {
   @ApiRegistration()
   @ApiOperation({ summary: 'Renew the lease; on 404, register again' })
   @RespondsWith(200, leaseView, 'The instance and its lease')
-  heartbeat(@Req() request: HttpRequest): LeaseView | Promise<LeaseView> {
+  heartbeat(@Req() request: HttpRequest, @Res() reply: HttpReply): LeaseView | Promise<LeaseView> {
     // Not `@Registration()`: Nest would pass it through the pipes, which takes several promises.
     const lease = this.registry.heartbeat(request.call, registrationOf(request));
-    return lease instanceof Promise ? lease.then(viewOf) : viewOf(lease);
+    if (lease instanceof Promise) return lease.then((renewed) => sendJson(reply, viewOf(renewed)));
+    return sendJson(reply, viewOf(lease));
   }
 
   @Patch(':id')

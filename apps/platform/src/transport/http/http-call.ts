@@ -26,6 +26,8 @@ export class HttpCall implements Call {
   subject: Subject | undefined;
   /** Set by `RequestEdge`, from the route. */
   admission: Admission | undefined;
+  /** The pattern of the path; `undefined` when there is nothing at it. */
+  route: string | undefined;
   bodyBytes = 0;
   isPinned = false;
   readonly #reply: HttpReply;

@@ -34,8 +34,8 @@ function parseJson(text: string): unknown {
 }
 
 /** Removals and single heartbeats have all their options in the query. */
-function takesNoBody({ method, routeOptions: { url } }: FastifyRequest): boolean {
-  return method === 'DELETE' || url?.endsWith('/heartbeat') === true;
+function takesNoBody({ call, method }: FastifyRequest): boolean {
+  return method === 'DELETE' || call.route?.endsWith('/heartbeat') === true;
 }
 
 /** A `leaseId` or an `expectedRelease` in the body would be ignored, and the request done without its protection. */

@@ -28,6 +28,8 @@ export class RequestEdge {
   @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
   readonly #earlyReturns = new EarlyReturns();
+  /** Nearly all callers use the same name. */
+  #lastOwnHost: string | undefined;
 
   constructor(
     private readonly authenticator: Authenticator,
@@ -41,7 +43,10 @@ export class RequestEdge {
   readonly handle = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
     const startedAtMs = performance.now();
     request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble);
-    const admission = (request.call.admission = admissionFor(request));
+    // Fastify builds these options anew for each read.
+    const { routeOptions } = request;
+    const admission = (request.call.admission = admissionFor(request.method, routeOptions));
+    request.call.route = routeOptions.url;
     reply.header('X-Request-Id', request.id);
     reply.raw.on('close', () => {
       if (admission === 'writes') this.queue.finished(request.call);
@@ -92,10 +97,11 @@ export class RequestEdge {
 
   /** Without this, a web page could use a platform through the browser of a person who can reach it. */
   #checkBrowser({ method, headers }: HttpRequest): void {
-    if (!isOwnHost(headers.host, this.config.httpHostNames)) {
+    if (headers.host !== this.#lastOwnHost && !isOwnHost(headers.host, this.config.httpHostNames)) {
       const detail = `the platform is not called ${headers.host}; platform.http.hostNames lists the names of its own`;
       throw new ProblemError('unknown-host', detail);
     }
+    this.#lastOwnHost = headers.host;
     if (isForeignWrite(method, headers)) {
       throw new ProblemError(
         'forbidden',
@@ -112,7 +118,7 @@ export class RequestEdge {
   }
 }
 
-function admissionFor({ method, routeOptions: { config, url } }: HttpRequest): Admission | undefined {
+function admissionFor(method: string, { config, url }: HttpRequest['routeOptions']): Admission | undefined {
   // Without a route the answer is 404 or 405.
   if (url === undefined) return ['GET', 'HEAD', 'OPTIONS'].includes(method) ? 'reads' : 'writes';
   const { admission } = config as { readonly admission?: Admission };

@@ -5,6 +5,8 @@ import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { AuditTrail } from '../../core/security/audit-trail.js';
 import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
 
+const NO_ROUTE = 'none';
+
 /** What is written down of every request: a log line, a metric, and an audit event. */
 @Injectable()
 export class RequestRecords {
@@ -17,7 +19,7 @@ export class RequestRecords {
   ended(request: HttpRequest, reply: HttpReply, isRead: boolean, durationMs: number): void {
     const { metrics, log } = this;
     const status = reply.raw.statusCode;
-    const route = routeOf(request);
+    const route = request.call.route ?? NO_ROUTE;
     metrics.httpRequest(request.method, route, status, durationMs);
     if (this.audit.isEnabled) {
       this.audit.record({
@@ -49,5 +51,5 @@ export class RequestRecords {
 
 /** The pattern of the path; `none` when there is nothing at it. */
 export function routeOf({ routeOptions: { url } }: HttpRequest): string {
-  return url ?? 'none';
+  return url ?? NO_ROUTE;
 }

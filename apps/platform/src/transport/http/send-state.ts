@@ -2,6 +2,7 @@ import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { compressedBody, isCompressed } from './compressed-body.js';
 import type { HttpReply } from './exchange.js';
+import { COUNTED_BYTES_MIN } from './unread-answers.js';
 
 /** A state as an answer. */
 export interface StateAnswer {
@@ -10,8 +11,9 @@ export interface StateAnswer {
   readonly body: Buffer | string;
 }
 
+const JSON_TYPE = 'application/json; charset=utf-8';
 const STATE_HEADERS = Object.entries({
-  'Content-Type': 'application/json; charset=utf-8',
+  'Content-Type': JSON_TYPE,
   'Cache-Control': 'no-store',
   Vary: 'Accept-Encoding',
 }).flat();
@@ -35,8 +37,19 @@ export function sendState(reply: HttpReply, { revision, body }: StateAnswer, isC
   void compressedBody(body).then((bytes) => end(reply, headers, bytes));
 }
 
+/**
+ * Answers a frequent request: Fastify's hooks have nothing to do for a short body, and would take a tenth of a heartbeat's time. The
+ * handler returns the result, so that `RespondsWith` checks its type.
+ */
+export function sendJson<T extends object>(reply: HttpReply, value: T): T {
+  const text = JSON.stringify(value);
+  if (text.length >= COUNTED_BYTES_MIN) reply.type(JSON_TYPE).send(text);
+  else end(reply.hijack(), ['X-Request-Id', reply.request.id, 'Content-Type', JSON_TYPE], text);
+  return value;
+}
+
 function end({ raw }: HttpReply, headers: string[], body: Buffer | string): void {
   headers.push('Content-Length', String(Buffer.byteLength(body)));
-  raw.writeHead(200, headers);
+  raw.writeHead(raw.statusCode, headers);
   raw.end(body);
 }

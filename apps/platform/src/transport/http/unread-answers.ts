@@ -6,7 +6,7 @@ import type { HttpReply, HttpRequest } from './exchange.js';
 const PIPELINED_MAX = 4;
 
 /** The number of connections bounds what shorter answers take. */
-const COUNTED_BYTES_MIN = 1_024;
+export const COUNTED_BYTES_MIN = 1_024;
 
 /** Closes connections that ask for more than they read. */
 export class UnreadAnswers {
