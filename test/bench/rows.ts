@@ -184,7 +184,7 @@ export const LEASE_GOALS = {
 
 /** What `--only peers` stands for: the platform beside etcd and Consul. The goals are in `peers/run-peers.ts`. */
 export const PEERS_GROUP_NAME = 'peers';
-export const PEERS_ROW_NAMES: readonly string[] = ['leases', 'list', 'poll', 'grpc', 'sse'].map(
+export const PEERS_ROW_NAMES: readonly string[] = ['leases', 'list', 'poll', 'grpc', 'sse', 'steady'].map(
   (load) => `peers-${load}`,
 );
 

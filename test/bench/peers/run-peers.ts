@@ -17,6 +17,8 @@ interface Load {
   readonly name: string;
   /** The peers that have this kind of request, or the nearest to it. */
   readonly peers: readonly PeerSystem[];
+  /** It takes minutes and measures no time, so it runs once, on new servers, and on all of them at the same time. */
+  readonly isLong?: true;
   /** `key` names the figure in the generator's output. `goal` is the highest ratio to the better peer. */
   readonly figures: readonly { key: string; title: string; unit: string; goal?: number }[];
 }
@@ -53,6 +55,15 @@ const LOADS: readonly Load[] = [
   delivery('poll', 'consul', 'long polls', 0.7),
   delivery('grpc', 'etcd', 'gRPC streams', 0.8),
   delivery('sse', 'etcd', 'SSE streams (etcd: gRPC)', 0.5),
+  {
+    name: 'steady',
+    peers: ['etcd'],
+    isLong: true,
+    figures: [
+      { key: 'addedMb', title: 'memory added by the instances, after three minutes', unit: 'MB', goal: 1.3 },
+      { key: 'loadedMb', title: 'the same with the idle server', unit: 'MB' },
+    ],
+  },
 ];
 
 interface Sample {
@@ -80,15 +91,18 @@ async function measureRound({ generator, loads, options, progress }: Run): Promi
       running.set(system, await START[system](mkdtempSync(join(home, system)), options.nodeArguments));
     }
     const idleAtMs = performance.now() + IDLE_MS;
+    const measure = async (load: Load, [system, { http, grpc, pid }]: [PeerSystem, RunningSystem]): Promise<void> => {
+      const readsMemory = load.figures.some(({ unit }) => unit === 'MB');
+      if (readsMemory && system === 'corral') await delay(Math.max(0, idleAtMs - performance.now()));
+      const flags = Object.entries({ system, load: load.name, http, grpc, pid }).map((flag) => `-${flag.join('=')}`);
+      const { stdout } = await promisify(execFile)(generator, flags);
+      progress(`${load.name} on ${system}: ${stdout.trim().replace(/(\.\d)\d+/g, '$1')}`);
+      samples.push({ load, system, figures: JSON.parse(stdout) as Sample['figures'] });
+    };
     for (const load of loads) {
-      for (const [system, { http, grpc, pid }] of running) {
-        if (!takesPart(system, load)) continue;
-        if (load.name === 'leases' && system === 'corral') await delay(Math.max(0, idleAtMs - performance.now()));
-        const flags = Object.entries({ system, load: load.name, http, grpc, pid }).map((flag) => `-${flag.join('=')}`);
-        const { stdout } = await promisify(execFile)(generator, flags);
-        progress(`${load.name} on ${system}: ${stdout.trim().replace(/(\.\d)\d+/g, '$1')}`);
-        samples.push({ load, system, figures: JSON.parse(stdout) as Sample['figures'] });
-      }
+      const servers = [...running].filter(([system]) => takesPart(system, load));
+      if (load.isLong) await Promise.all(servers.map((server) => measure(load, server)));
+      else for (const server of servers) await measure(load, server);
     }
     return samples;
   } finally {
@@ -111,10 +125,12 @@ async function startOnce({ directory, nodeArguments }: BenchOptions): Promise<vo
 export async function measurePeers(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
   const loads = LOADS.filter(({ name }) => options.rows.includes(`peers-${name}`));
   if (loads.length === 0) return [];
-  const run = { generator: buildGo('generator', '.'), loads, options, progress };
+  const run = { generator: buildGo('generator', '.'), options, progress };
   if (options.systems.includes('corral')) await startOnce(options);
   const samples: Sample[] = [];
-  for (let round = 0; round < options.rounds; round += 1) samples.push(...(await measureRound(run)));
+  const short = loads.filter(({ isLong }) => !isLong);
+  const rounds = [...Array.from({ length: options.rounds }, () => short), loads.filter(({ isLong }) => isLong)];
+  for (const round of rounds) samples.push(...(await measureRound({ ...run, loads: round })));
   return loads.flatMap((load) =>
     load.figures.map(({ key, title, unit, goal }): Figure => {
       const of = (system: PeerSystem): number | undefined => {

@@ -39,7 +39,7 @@ type figures map[string]float64
 
 func main() {
 	system := flag.String("system", "corral", "corral, node, etcd or consul")
-	load := flag.String("load", "leases", "leases, list, poll, grpc or sse")
+	load := flag.String("load", "leases", "leases, steady, list, poll, grpc or sse")
 	httpAddress := flag.String("http", "", "address of the HTTP port")
 	grpcAddress := flag.String("grpc", "", "address of the gRPC port")
 	pid := flag.Int("pid", 0, "process id of the server")
@@ -60,6 +60,8 @@ func main() {
 	switch *load {
 	case "leases":
 		measured = measureLeases(connect, process(*pid))
+	case "steady":
+		measured = measureSteadyMemory(connect, process(*pid))
 	case "list":
 		measured = measureList(connect, process(*pid))
 	default:

@@ -37,49 +37,77 @@ func spread(clients []client, from, to int, work func(c client, index int)) {
 	running.Wait()
 }
 
+// A fleet is all instances with their leases, and the connections that they share.
+type fleet struct {
+	clients []client
+	all     [instances]instance
+	leases  [instances]string
+}
+
+func newFleet(connect func() client) *fleet {
+	f := &fleet{clients: make([]client, connections)}
+	for index := range f.clients {
+		f.clients[index] = connect()
+	}
+	return f
+}
+
+func (f *fleet) register(from, to int) {
+	spread(f.clients, from, to, func(c client, index int) {
+		f.all[index] = instanceOf(fmt.Sprintf("service-%03d", index%services), index)
+		f.leases[index] = c.register(f.all[index])
+	})
+}
+
+// renew spreads one heartbeat of each instance evenly over the interval, as those of independent programs are.
+func (f *fleet) renew(interval time.Duration) {
+	start := time.Now()
+	spread(f.clients, 0, instances, func(c client, index int) {
+		time.Sleep(time.Until(start.Add(interval * time.Duration(index) / instances)))
+		c.heartbeat(f.all[index], f.leases[index])
+	})
+}
+
+// measureSteadyMemory waits until Go and V8 have had time to return the memory of the registrations: both collect about every two minutes
+// unless allocation makes them. The figure is the highest of the last half minute.
+func measureSteadyMemory(connect func() client, server process) figures {
+	idleMb := server.memoryMb()
+	f := newFleet(connect)
+	f.register(0, instances)
+	var highestMb float64
+	for start := time.Now(); time.Since(start) < 3*time.Minute; {
+		f.renew(heartbeatInterval)
+		if time.Since(start) > 150*time.Second {
+			highestMb = max(highestMb, server.memoryMb())
+		}
+	}
+	return figures{"addedMb": highestMb - idleMb, "loadedMb": highestMb}
+}
+
 func measureLeases(connect func() client, server process) figures {
 	idleMb := server.memoryMb()
-	clients := make([]client, connections)
-	for index := range clients {
-		clients[index] = connect()
-	}
-	all := make([]instance, instances)
-	leases := make([]string, instances)
-	register := func(c client, index int) {
-		all[index] = instanceOf(fmt.Sprintf("service-%03d", index%services), index)
-		leases[index] = c.register(all[index])
-	}
+	f := newFleet(connect)
 	const warmUp = instances / 5
-	spread(clients, 0, warmUp, register)
-	registrationUs := server.cpuUsEach(instances-warmUp, func() { spread(clients, warmUp, instances, register) })
+	f.register(0, warmUp)
+	registrationUs := server.cpuUsEach(instances-warmUp, func() { f.register(warmUp, instances) })
 
-	// Heartbeats are spread evenly over the interval, as those of independent programs are.
-	renewAll := func() {
-		start := time.Now()
-		spread(clients, 0, instances, func(c client, index int) {
-			time.Sleep(time.Until(start.Add(heartbeatInterval * time.Duration(index) / instances)))
-			c.heartbeat(all[index], leases[index])
-		})
-	}
-	renewAll()
-	heartbeatUs := server.cpuUsEach(instances, renewAll)
+	f.renew(heartbeatInterval)
+	heartbeatUs := server.cpuUsEach(instances, func() { f.renew(heartbeatInterval) })
 	loadedMb := server.memoryMb()
 	// A busy server is woken less often, and takes less for each.
-	burstUs := server.cpuUsEach(instances, func() {
-		spread(clients, 0, instances, func(c client, index int) { c.heartbeat(all[index], leases[index]) })
-	})
+	burstUs := server.cpuUsEach(instances, func() { f.renew(0) })
 
 	// Node.js compiles its hot code during the first registrations.
 	const more = instances / 2
 	warmRegistrationUs := server.cpuUsEach(more, func() {
-		spread(clients, 0, more, func(c client, index int) {
+		spread(f.clients, 0, more, func(c client, index int) {
 			c.register(instanceOf(fmt.Sprintf("later-%03d", index%services), index))
 		})
 	})
 
 	// Only now, because Corral keeps a service in memory once it has been read.
 	for index := range services {
-		expectInstances(clients[0], all[index].Service, instances/services)
+		expectInstances(f.clients[0], f.all[index].Service, instances/services)
 	}
 	return figures{
 		"registrationUs": registrationUs, "warmRegistrationUs": warmRegistrationUs,
