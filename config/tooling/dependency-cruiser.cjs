@@ -16,7 +16,7 @@ const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.ts$';
 const NEST_USERS = [
-  '^(apps/|libs/nest/|libs/server-kit/|test/e2e/nest/|test/smoke/)',
+  '^(apps/|libs/nest/|libs/server-kit/|test/e2e/nest/|test/smoke/|test/bench/peers/)',
   // Its X.509 library requires reflect-metadata.
   '^libs/identity/src/x509\\.ts$',
 ];

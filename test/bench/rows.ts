@@ -188,8 +188,8 @@ export const PEERS_ROW_NAMES: readonly string[] = ['leases', 'list', 'poll', 'gr
   (load) => `peers-${load}`,
 );
 
-/** In the order of their turns. `node` is a bare Node server. */
-export const PEER_SYSTEMS = ['consul', 'etcd', 'corral', 'node'] as const;
+/** In the order of their turns. `node` is a bare Node server, and `nest` the same with NestJS and Fastify. */
+export const PEER_SYSTEMS = ['consul', 'etcd', 'corral', 'node', 'nest'] as const;
 export type PeerSystem = (typeof PEER_SYSTEMS)[number];
 
 /** The name that `--only` takes for a release that changes what the demo does. */

@@ -15,6 +15,8 @@ export interface Figure {
   readonly consul?: number | undefined;
   /** A server that does only the unavoidable work. It shows what Node.js can reach, and is no peer. */
   readonly bareNode?: number | undefined;
+  /** The same with NestJS and Fastify. */
+  readonly bareNest?: number | undefined;
   /** Patroni, Sentinel or consul-template, as the title says. */
   readonly rival?: number | undefined;
   readonly goal: Goal | undefined;
@@ -78,14 +80,14 @@ function peerOf({ apache, etcd, consul, rival }: Figure): number | undefined {
 /** Renders the figures as a Markdown table whose columns line up for a person, too. */
 export function renderTable(figures: readonly Figure[]): string {
   const hasPeers = figures.some((figure) => 'bareNode' in figure);
-  const peerTitles = hasPeers ? ['Consul', 'bare Node'] : [];
+  const peerTitles = hasPeers ? ['Consul', 'bare Node', 'bare Nest'] : [];
   const header = ['', 'Corral', 'Apache 3.8', 'etcd or other', ...peerTitles, 'ratio', 'goal', 'met'];
   const rows = figures.map((figure) => [
     figure.title,
     show(figure.corral, figure.unit),
     show(figure.apache, figure.unit),
     show(figure.etcd ?? figure.rival, figure.unit),
-    ...(hasPeers ? [show(figure.consul, figure.unit), show(figure.bareNode, figure.unit)] : []),
+    ...(hasPeers ? [figure.consul, figure.bareNode, figure.bareNest].map((value) => show(value, figure.unit)) : []),
     ratioText(figure),
     goalText(figure),
     { true: 'yes', false: 'NO', undefined: '' }[`${goalMet(figure)}`],

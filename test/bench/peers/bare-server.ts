@@ -1,6 +1,7 @@
 /**
  * The least that Node.js needs for the loads of `peers`: Corral's routes and answers on `node:http` and `node:http2`, and one log that is
  * synced before a write is acknowledged. It has no authentication, validation, limits, metrics, history or replication. Prints its two ports.
+ * With the argument `nest`, NestJS serves the registry's HTTP routes.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -53,22 +54,22 @@ function grpcFrame(fields: readonly Buffer[]): Buffer {
 const services = new Map<string, Map<string, Lease>>();
 const lists = new Map<string, Buffer>();
 
-function register(service: string, body: string, response: ServerResponse): void {
-  const { ttlMs, ...fields } = JSON.parse(body) as { id: string; ttlMs: number };
+function register(service: string, body: object, done: (lease: Lease, record: string) => void): void {
+  const { ttlMs, ...fields } = body as { id: string; ttlMs: number };
   const instance = { service, ...fields, status: 'UP', registeredAtMs: Date.now() };
   const lease = { instance, lease: { leaseId: randomUUID(), ttlMs }, renewedAtMs: performance.now() };
   const record = JSON.stringify(lease);
   store(record, () => {
     services.set(service, (services.get(service) ?? new Map<string, Lease>()).set(instance.id, lease));
     lists.delete(service);
-    answer(response, record);
+    done(lease, record);
   });
 }
 
-function heartbeat(service: string, id: string, response: ServerResponse): void {
+function renew(service: string, id: string): Lease {
   const lease = services.get(service)!.get(id)!;
   lease.renewedAtMs = performance.now();
-  answer(response, JSON.stringify(lease));
+  return lease;
 }
 
 /** Encoded once. The generator only counts the instances, so their values stand in for their messages. */
@@ -112,14 +113,17 @@ function follow<Stream extends Socket | ServerHttp2Stream>(all: Set<Stream>, str
   stream.write(first);
 }
 
-const http = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+const plain = createServer({ keepAliveTimeout: 0 }, (request, response) => {
   const [path = '', query] = request.url!.split('?');
   const [, , feature, , service = '', , id = '', resource] = path.split('/');
-  if (request.method === 'PUT') return heartbeat(service, id, response);
+  if (request.method === 'PUT') return answer(response, JSON.stringify(renew(service, id)));
   if (request.method === 'POST') {
     let body = '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
-    request.on('end', () => (feature === 'config' ? publish(body, response) : register(service, body, response)));
+    request.on('end', () => {
+      if (feature === 'config') publish(body, response);
+      else register(service, JSON.parse(body) as object, (_lease, record) => answer(response, record));
+    });
   } else if (resource === 'watch') {
     response.useChunkedEncodingByDefault = false;
     response.writeHead(200, ['Content-Type', 'text/event-stream']).flushHeaders();
@@ -140,6 +144,11 @@ const grpc = createHttp2Server().on('stream', (stream, headers) => {
   });
 });
 
-const servers = [http, grpc].map((server) => server.listen(0, '127.0.0.1'));
+const nest = process.argv[2] === 'nest' ? await import('./nest-routes.js') : undefined;
+const http = await nest?.createNestServer({
+  register: (service, body) => new Promise((resolve) => register(service, body, resolve)),
+  renew,
+});
+const servers = [http ?? plain, grpc].map((server) => server.listen(0, '127.0.0.1'));
 await Promise.all(servers.map((server) => once(server, 'listening')));
 process.stdout.write(`${servers.map((server) => (server.address() as AddressInfo).port).join(' ')}\n`);

@@ -15,7 +15,7 @@ const IDLE_MS = 12_000;
 
 interface Load {
   readonly name: string;
-  /** The peers that have this kind of request, or the nearest to it. */
+  /** The peers that have this kind of request, or the nearest to it, and `nest` where it has the routes. */
   readonly peers: readonly PeerSystem[];
   /** It takes minutes and measures no time, so it runs once, on new servers, and on all of them at the same time. */
   readonly isLong?: true;
@@ -37,7 +37,7 @@ const delivery = (name: string, peer: PeerSystem, subscribers: string, goal: num
 const LOADS: readonly Load[] = [
   {
     name: 'leases',
-    peers: ['etcd', 'consul'],
+    peers: ['etcd', 'consul', 'nest'],
     figures: [
       { key: 'heartbeatUs', title: 'server CPU per heartbeat, 2,000 a second', unit: 'us', goal: 0.8 },
       { key: 'burstUs', title: 'the same at full speed', unit: 'us', goal: 0.8 },
@@ -139,7 +139,7 @@ export async function measurePeers(options: BenchOptions, progress: (line: strin
       };
       return {
         ...{ title, unit, corral: of('corral'), apache: undefined },
-        ...{ etcd: of('etcd'), consul: of('consul'), bareNode: of('node') },
+        ...{ etcd: of('etcd'), consul: of('consul'), bareNode: of('node'), bareNest: of('nest') },
         goal: goal === undefined ? undefined : { kind: 'ratio-at-most', bound: goal },
       };
     }),

@@ -57,9 +57,9 @@ async function startCorral(directory: string, nodeArguments: readonly string[]):
   return { http: new URL(url).host, grpc, pid, stop: () => platform.stop() };
 }
 
-async function startBareNode(directory: string): Promise<RunningSystem> {
+async function startBareNode(directory: string, args: readonly string[]): Promise<RunningSystem> {
   const program = join(import.meta.dirname, 'bare-server.js');
-  const child = spawn(process.execPath, [program], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [program, ...args], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
   const ports = String(await once(child.stdout, 'data')).trim();
   const [http = '', grpc = ''] = ports.split(' ').map((port) => `127.0.0.1:${port}`);
   return { http, grpc, pid: child.pid!, stop: () => kill(child) };
@@ -99,4 +99,10 @@ async function startConsul(directory: string): Promise<RunningSystem> {
 /** `nodeArguments` are for Corral alone. */
 export const START: Readonly<
   Record<PeerSystem, (directory: string, nodeArguments: readonly string[]) => Promise<RunningSystem>>
-> = { corral: startCorral, node: startBareNode, etcd: startEtcd, consul: startConsul };
+> = {
+  corral: startCorral,
+  node: (directory) => startBareNode(directory, []),
+  nest: (directory) => startBareNode(directory, ['nest']),
+  etcd: startEtcd,
+  consul: startConsul,
+};

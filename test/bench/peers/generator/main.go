@@ -38,7 +38,7 @@ type client interface {
 type figures map[string]float64
 
 func main() {
-	system := flag.String("system", "corral", "corral, node, etcd or consul")
+	system := flag.String("system", "corral", "corral, node, nest, etcd or consul")
 	load := flag.String("load", "leases", "leases, steady, list, poll, grpc or sse")
 	httpAddress := flag.String("http", "", "address of the HTTP port")
 	grpcAddress := flag.String("grpc", "", "address of the gRPC port")
