@@ -24,7 +24,7 @@ export interface TreeStore {
   get(path: string): ZnodeRecord | undefined;
   /** Adds a new znode. The store copies data and ACL, so the caller may reuse their memory. */
   insert(path: string, znode: NewRecord): void;
-  /** Replaces the record of an existing znode. The store keeps the reference. */
+  /** Replaces the record of an existing znode. The store may keep the reference or a copy, so a further change needs another `put`. */
   put(path: string, record: ZnodeRecord): void;
   remove(path: string): void;
   /** The names of the children, in any order. */

@@ -112,8 +112,7 @@ export class LmdbTreeStore implements TreeStore {
     if (record === undefined) record = loadRecord(this.#environment, path);
     if (record === undefined) this.#collectPaths();
     if (record === undefined || record === null) return undefined;
-    this.#cache.add(path, record);
-    return record;
+    return this.#cache.add(path, record);
   }
 
   insert(path: string, znode: NewRecord): void {

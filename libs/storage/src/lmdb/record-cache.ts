@@ -1,16 +1,13 @@
 import type { ZnodeRecord } from '@corral/znode';
-
-/** The memory of an entry without its bytes, measured and rounded up. */
-const ENTRY_OVERHEAD_BYTES = 200;
+import { CacheGeneration } from './cache-generation.js';
 
 /**
- * A cache of recently used records with a limit in bytes. It has two generations: used records move to the young one; when that is full,
- * it replaces the old one. A hit relinks no list.
+ * A cache of recently used records with a limit on the memory that it keeps alive. It has two generations: used records move to the young one; when
+ * that is full, it replaces the old one. A hit relinks no list. A path is in at most one of them.
  */
 export class RecordCache {
-  #young = new Map<string, ZnodeRecord>();
-  #old = new Map<string, ZnodeRecord>();
-  #youngBytes = 0;
+  #young = new CacheGeneration();
+  #old = new CacheGeneration();
   readonly #generationBytesMax: number;
 
   constructor(bytesMax: number) {
@@ -20,48 +17,29 @@ export class RecordCache {
   get(path: string): ZnodeRecord | undefined {
     const young = this.#young.get(path);
     if (young !== undefined) return young;
-    const old = this.#old.get(path);
-    if (old !== undefined) this.#insert(path, old);
-    return old;
+    const old = this.#old.remove(path);
+    return old === undefined ? undefined : this.add(path, old);
   }
 
-  /** Adds a record that was read. */
-  add(path: string, record: ZnodeRecord): void {
-    this.#insert(path, record);
+  /** Adds a record that was read because it is not cached. Returns the cached record, which may be a copy. */
+  add(path: string, record: ZnodeRecord): ZnodeRecord {
+    this.#ageIfFull();
+    return this.#young.add(path, record);
   }
 
   /** Replaces a record if it is cached. Others are not added, so that a bulk load does not evict the cache. */
   replace(path: string, record: ZnodeRecord): void {
-    const known = this.#young.get(path);
-    if (known === record) return;
-    if (known !== undefined) {
-      this.#young.set(path, record);
-      this.#youngBytes += record.length - known.length;
-    } else if (this.#old.has(path)) {
-      this.#insert(path, record);
-    }
+    if (this.#young.replace(path, record)) this.#ageIfFull();
+    else if (this.#old.remove(path) !== undefined) this.add(path, record);
   }
 
   delete(path: string): void {
-    const known = this.#young.get(path);
-    if (known !== undefined) {
-      this.#young.delete(path);
-      this.#youngBytes -= costOf(path, known);
-    }
-    this.#old.delete(path);
+    if (this.#young.remove(path) === undefined) this.#old.remove(path);
   }
 
-  #insert(path: string, record: ZnodeRecord): void {
-    if (this.#youngBytes >= this.#generationBytesMax) {
-      this.#old = this.#young;
-      this.#young = new Map();
-      this.#youngBytes = 0;
-    }
-    this.#young.set(path, record);
-    this.#youngBytes += costOf(path, record);
+  #ageIfFull(): void {
+    if (this.#young.sizeBytes < this.#generationBytesMax) return;
+    this.#old = this.#young;
+    this.#young = new CacheGeneration();
   }
-}
-
-function costOf(path: string, record: ZnodeRecord): number {
-  return path.length + record.length + ENTRY_OVERHEAD_BYTES;
 }
