@@ -23,3 +23,4 @@ export { parseCredentials } from './session/parse-credentials.js';
 export { type Deadline, withDeadline } from './deadline.js';
 export { type LinkedSignal, linkSignals, onAbort, pause, unlessAborted } from './on-abort.js';
 export { AsyncQueue, type AsyncQueueOptions } from './streams/async-queue.js';
+export { unpooled } from './unpooled.js';

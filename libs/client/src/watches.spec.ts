@@ -142,6 +142,14 @@ describe('watchData', () => {
     expect(seen.at(-1)).toBe('one');
   });
 
+  it('yields data that keeps no other memory alive', async () => {
+    await done(writer.create('/a', 'one'));
+    const values = client.watchData('/a')[Symbol.asyncIterator]();
+    const { data } = (await done(values.next())).value as Znode;
+    expect([data.toString(), data.buffer.byteLength]).toEqual(['one', 3]);
+    await values.return?.();
+  });
+
   it('gives a slow consumer the newest value only', async () => {
     await done(writer.create('/a', '0'));
     const values = client.watchData('/a')[Symbol.asyncIterator]();

@@ -7,6 +7,7 @@ import type { Operation } from '../requests/request.js';
 import type { Cancelable, WatchKind } from '../watches/watch-table.js';
 import type { Watcher } from '../watches/watch-event.js';
 import { onAbort } from '../on-abort.js';
+import { unpooled } from '../unpooled.js';
 import { AsyncQueue } from './async-queue.js';
 
 /** What is read, and when two readings are the same. */
@@ -14,18 +15,22 @@ interface Subject<T> {
   readonly kind: WatchKind;
   readonly operation: Operation<{ readonly path: string; readonly watch: boolean }, T | undefined>;
   readonly isSame: (one: T, other: T) => boolean;
+  /** A reading as it is kept until the next change. */
+  readonly kept: (value: T) => T;
 }
 
 const DATA: Subject<Znode> = {
   kind: 'data',
   operation: getDataIfAny,
   isSame: ({ stat: a }, { stat: b }) => a.czxid === b.czxid && a.mzxid === b.mzxid && a.mtimeMs === b.mtimeMs,
+  kept: ({ data, stat }) => ({ data: unpooled(data), stat }),
 };
 
 const CHILDREN: Subject<ChildList> = {
   kind: 'children',
   operation: getChildren2IfAny,
   isSame: ({ stat: a }, { stat: b }) => a.czxid === b.czxid && a.pzxid === b.pzxid && a.ctimeMs === b.ctimeMs,
+  kept: (children) => children,
 };
 
 /** Yields the znode's data now, then the newest after each change; `undefined` while it does not exist. */
@@ -134,11 +139,11 @@ class ValueWatch<T> {
   }
 
   async #read(): Promise<T | undefined> {
-    const { kind, operation } = this.#subject;
+    const { kept, kind, operation } = this.#subject;
     const watch = { kind, watcher: this.#watcher, onEntered: this.#entered };
     for (;;) {
       const value = await this.#context.read(operation, this.#path, undefined, watch);
-      if (value !== undefined) return value;
+      if (value !== undefined) return kept(value);
       const stat = await this.#context.read(exists, this.#path, undefined, { ...watch, kind: 'exists' });
       if (stat === undefined) return undefined;
       // The znode was created between the two requests.

@@ -34,3 +34,9 @@ describe('a cached tree', () => {
     expect([tree.size, [...tree.names('/')]]).toEqual([0, []]);
   });
 });
+
+it('keeps the data of a znode without the memory around it', () => {
+  tree.put('/a', { ...node(1), data: Buffer.from('one two').subarray(4) });
+  const { data } = tree.get('/a')!;
+  expect([data.toString(), data.buffer.byteLength]).toEqual(['two', 3]);
+});

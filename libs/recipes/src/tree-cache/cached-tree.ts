@@ -1,4 +1,5 @@
 import type { Znode } from '@corral/client';
+import { unpooled } from '@corral/client/internal';
 import { nodeName, parentPath } from '@corral/model';
 
 /** What happened to one znode of a cached tree. */
@@ -16,7 +17,7 @@ export class CachedTree {
   readonly #names = new Map<string, Set<string>>();
   readonly #keepsData: boolean;
 
-  /** Without `keepsData` only stats are kept. Data also pins the buffer that it was received in, so that costs several times its size. */
+  /** Without `keepsData` only stats are kept. */
   constructor(keepsData = true) {
     this.#keepsData = keepsData;
   }
@@ -39,7 +40,8 @@ export class CachedTree {
   }
 
   /** A znode was read. Another one of the same name takes the place of what is there, and of all below it. */
-  put(path: string, node: Znode): TreeChange[] {
+  put(path: string, read: Znode): TreeChange[] {
+    const node = this.#keepsData ? { data: unpooled(read.data), stat: read.stat } : read;
     const previous = this.#nodes.get(path);
     if (previous === undefined) {
       this.#link(path);

@@ -1,3 +1,4 @@
+import { unpooled } from '@corral/client/internal';
 import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
 import { takesWork } from '@corral/registry/internal';
 import type { InstanceList } from './dto/service-response.dto.js';
@@ -21,7 +22,8 @@ export function onceForState<Answer>(state: ServiceState, key: string, make: () 
   answers.set(state, known);
   const found = known.get(key);
   if (found !== undefined) return found as Answer;
-  const answer = make();
+  const made = make();
+  const answer = Buffer.isBuffer(made) ? (unpooled(made) as Answer) : made;
   if (known.size < ANSWERS_MAX) known.set(key, answer);
   return answer;
 }

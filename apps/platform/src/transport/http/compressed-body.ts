@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
+import { unpooled } from '@corral/client/internal';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 
 /** A shorter answer takes three packets at most, and each caller would spend more on inflating it than on receiving it. */
@@ -21,4 +22,6 @@ export function isCompressed(body: Buffer | string, accepted: string | undefined
 const compress = promisify(gzip);
 
 /** Bytes that many callers get are compressed once for all of them, off the event loop. */
-export const compressedBody = onceForEach((body: Buffer) => compress(body, { level: constants.Z_BEST_SPEED }));
+export const compressedBody = onceForEach((body: Buffer) =>
+  compress(body, { level: constants.Z_BEST_SPEED }).then(unpooled),
+);

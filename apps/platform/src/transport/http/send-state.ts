@@ -1,3 +1,4 @@
+import { unpooled } from '@corral/client/internal';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { compressedBody, isCompressed } from './compressed-body.js';
@@ -21,7 +22,7 @@ const STATE_HEADERS = Object.entries({
 /** An event as an answer, encoded once. */
 export const answerOf = onceForEach(({ revision, text }: FeedEvent): StateAnswer => ({
   revision,
-  body: Buffer.from(text),
+  body: unpooled(Buffer.from(text)),
 }));
 
 /**
