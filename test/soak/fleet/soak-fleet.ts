@@ -1,5 +1,5 @@
 /** A fleet under churn. It fails if a server's use of a resource grows after the warm-up, or if a live instance or a lock is lost. */
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -34,7 +34,8 @@ interface Series {
 export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOptions): Promise<boolean> {
   const directory = mkdtempSync(join(tmpdir(), 'corral-soak-fleet-'));
   console.log(`fleet of ${instances} instances for ${minutes} minutes, seed ${seed}, in ${directory}`);
-  const cluster = await Cluster.start({ directory, sessionTimeoutMs: TIMES.sessionTimeoutMs, nodeArguments: [] });
+  const nodeArguments = ['--import', new URL('report-memory.js', import.meta.url).href];
+  const cluster = await Cluster.start({ directory, sessionTimeoutMs: TIMES.sessionTimeoutMs, nodeArguments });
   const prng = new Prng(seed);
   const fleet = new Fleet(cluster, { instances, ...TIMES, random: () => prng.next() });
   let hasPassed: boolean;
@@ -42,13 +43,16 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
     await fillLog(cluster);
     await fleet.build(console.log);
     const series = seriesOf(cluster);
+    console.log(
+      `columns: ${cluster.servers.map(({ name }) => name).join(', ')}; ${(await cluster.leader()).name} leads`,
+    );
     const durationMs = minutes * 60_000;
     const pids = [process.pid, ...cluster.servers.map(({ pid }) => pid)];
     const cpuUs = (): number => pids.reduce((sum, pid) => sum + cpuTimeUs(pid), 0);
     const startUs = cpuUs();
     const [counts] = await Promise.all([
       churn(fleet, performance.now() + durationMs, pace),
-      sample(series, durationMs),
+      sample(series, cluster.servers, durationMs),
     ]);
     console.log(
       `\nCPU of the servers and the generator: ${((cpuUs() - startUs) / durationMs / 10).toFixed(0)} % of a core`,
@@ -95,7 +99,7 @@ function seriesOf(cluster: Cluster): Series[] {
 }
 
 /** Prints a line for each sample: the members' figures, then the platforms'. */
-async function sample(series: readonly Series[], durationMs: number): Promise<void> {
+async function sample(series: readonly Series[], servers: readonly Server[], durationMs: number): Promise<void> {
   const startMs = performance.now();
   for (let index = 1; index <= SAMPLES; index += 1) {
     await delay(Math.max(0, startMs + (durationMs * index) / SAMPLES - performance.now()));
@@ -106,8 +110,18 @@ async function sample(series: readonly Series[], durationMs: number): Promise<vo
       samples.push(value);
       line += `${series[at - 1]?.resource === resource ? '' : ` | ${resource}`} ${Math.abs(value).toFixed(0)}`;
     }
-    console.log(line);
+    console.log(`${line} | ${memoryParts(servers)}`);
   }
+}
+
+/** Not judged: they show where memory grows. What is in neither is native. */
+function memoryParts(servers: readonly Server[]): string {
+  const usages = servers.map(
+    ({ directory }) => JSON.parse(readFileSync(`${directory}.memory`, 'utf8')) as NodeJS.MemoryUsage,
+  );
+  const figures = (part: keyof NodeJS.MemoryUsage): string =>
+    usages.map((usage) => (usage[part] / 1e6).toFixed(0)).join(' ');
+  return `heap MB ${figures('heapTotal')} | buffers MB ${figures('arrayBuffers')}`;
 }
 
 function printVerdicts(series: readonly Series[]): boolean {
