@@ -1,6 +1,6 @@
 /** An instance of the service that is called: it answers with its version and address. */
 import { Server, ServerCredentials } from '@grpc/grpc-js';
-import type { Registration, Registry } from '@corral/registry';
+import type { InstanceStatus, Registration, Registry } from '@corral/registry';
 
 const asIs = (bytes: Buffer): Buffer => bytes;
 const GET = {
@@ -45,6 +45,10 @@ export class PricingInstance {
     const ports = credentials === undefined ? { port } : { sslPort: port };
     const registrations = services.map((service) => registry.register({ service, address, version, ...ports }));
     return new PricingInstance(address, port, server, await Promise.all(registrations));
+  }
+
+  async setStatus(status: InstanceStatus): Promise<void> {
+    await Promise.all(this.registrations.map((registration) => registration.update({ status })));
   }
 
   /** Leaves as a service should: it says so, finishes what it has, and ends. */

@@ -18,6 +18,16 @@ export const FAULT_FILTER = 'envoy.filters.http.fault';
 const UNSENT: RetryPolicy = { retriesMax: 2, on: ['connect-failure', 'refused-stream', 'reset-before-request'] };
 const PREVIOUS_HOSTS = 'envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate';
 const OTHER_HOST_ATTEMPTS = 3;
+/**
+ * After two attempts in the preferred zone or region, the next goes elsewhere. Envoy would otherwise stay with dead instances there for as
+ * long as they are registered.
+ */
+const NEXT_PRIORITY: Message = {
+  name: 'envoy.retry_priorities.previous_priorities',
+  typedConfig: anyOf('envoy.extensions.retry.priority.previous_priorities.v3.PreviousPrioritiesConfig', {
+    updateFrequency: 2,
+  }),
+};
 
 /**
  * By default Envoy rejects all routes if one pattern compiles to more than 100 instructions, as `[a-z_-]{1,32}` does. The release check bounds
@@ -137,6 +147,7 @@ function retryPolicy(policy: RetryPolicy | undefined, reader: Reader): Message |
       reader === 'envoy'
         ? [{ name: 'envoy.retry_host_predicates.previous_hosts', typedConfig: emptyAny(PREVIOUS_HOSTS) }]
         : undefined,
+    retryPriority: reader === 'envoy' ? NEXT_PRIORITY : undefined,
     hostSelectionRetryMaxAttempts: reader === 'envoy' ? OTHER_HOST_ATTEMPTS : undefined,
   });
 }
