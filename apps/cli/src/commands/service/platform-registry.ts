@@ -51,9 +51,11 @@ async function keepRegistered(
   const own = () => ({ path: { service, id }, query: { leaseId: held.lease.leaseId }, idempotent: true });
   await onRegistered(held.instance);
   while (!signal.aborted) {
-    const timeoutMs = held.lease.heartbeatEveryMs;
+    const { heartbeatEveryMs } = held.lease;
+    // A platform waits one default interval for the ensemble before it names that as the cause.
+    const timeoutMs = Math.round(heartbeatEveryMs * 1.3);
     try {
-      await delay(timeoutMs, undefined, { signal });
+      await delay(heartbeatEveryMs, undefined, { signal });
       await platform.request('put', `${INSTANCE}/heartbeat`, { ...own(), signal, timeoutMs }).catch(async (error) => {
         if (!isProblem(error, 'not-found')) throw error;
         held = await register(id);

@@ -14,6 +14,11 @@ const LEASE = '/v1/locks/{name}/leases/{leaseId}';
 const LOCK_TTL_MS = 30_000;
 const LOCK_WAIT_MS = 600_000;
 const HEARTBEAT_MS = 5000;
+/**
+ * The timeout of a heartbeat, in intervals. A platform waits one default interval for the ensemble before it names that as the cause. Two
+ * would leave no time to move from a platform that hangs before the lease ends.
+ */
+const TIMEOUT_INTERVALS = 1.3;
 
 export function platformBackend(platform: PlatformClient, logger: Logger): Backend {
   let follower: PlatformConfigFollower | undefined;
@@ -91,7 +96,8 @@ class LeasedInstance implements InstanceWriter {
   #own(signal: AbortSignal) {
     const { id, service } = this.#spec;
     const { heartbeatEveryMs, leaseId } = this.#lease!;
-    return { path: { service, id }, query: { leaseId }, idempotent: true, timeoutMs: heartbeatEveryMs, signal };
+    const timeoutMs = Math.round(heartbeatEveryMs * TIMEOUT_INTERVALS);
+    return { path: { service, id }, query: { leaseId }, idempotent: true, timeoutMs, signal };
   }
 
   #forgetIfEnded(error: unknown): void {
