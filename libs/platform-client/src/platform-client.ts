@@ -45,12 +45,18 @@ export class PlatformClient {
   readonly #options: PlatformClientOptions;
   readonly #transport: Transport;
   #preferred = 0;
+  #hasAcceptedStale = false;
 
   /** @throws InvalidPlatformOptionError */
   constructor(options: PlatformClientOptions) {
     this.#urls = checkOptions(options);
     this.#options = options;
     this.#transport = new Transport(options.tls);
+  }
+
+  /** With `acceptStale`: whether any response so far was only the last known state. */
+  get hasAcceptedStale(): boolean {
+    return this.#hasAcceptedStale;
   }
 
   /** @throws PlatformProblemError | PlatformUnreachableError | UnknownOutcomeError, or the reason of the signal */
@@ -157,7 +163,11 @@ export class PlatformClient {
     const response = await this.#transport.send(url, exchange);
     const { headers, statusCode = 0 } = response;
     const { acceptStale = false } = this.#options;
-    if (statusCode < 300 && (acceptStale || headers['x-corral-stale'] === undefined)) return response;
+    const isStale = headers['x-corral-stale'] !== undefined;
+    if (statusCode < 300 && (acceptStale || !isStale)) {
+      this.#hasAcceptedStale ||= isStale;
+      return response;
+    }
     const text = await textOf(response);
     if (statusCode < 300) throw new PlatformProblemError(url, staleProblem(url));
     if (headers['content-type']?.startsWith('application/problem+json') !== true) throw notAPlatform(response);

@@ -15,6 +15,7 @@ import { Mutex } from '@corral/recipes';
 import { type InstancePool, Registry } from '@corral/registry';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startApplication } from '../../e2e/nest/application-context.js';
+import { corral } from '../../e2e/platform/command-in-process.js';
 import { GrpcApi, type GrpcMessages } from '../../e2e/platform/grpc-client.js';
 import { type Body, HttpApi } from '../../e2e/platform/http-api.js';
 import { eventually } from '../support/eventually.js';
@@ -211,6 +212,15 @@ describe('three regions, 80 ms of round trip apart', () => {
   }
 
   it('serves what no process there had asked for, marked as stale', expectStaleAnswers);
+
+  it('lets commands print that with --read-only, and a warning', async () => {
+    const flags = ['--url', world.platform(island).url, '--read-only', '--output', 'json'];
+    const config = await corral(['config', 'get', 'shop/unread', ...flags]);
+    const status = await corral(['service', 'status', `only-${island}`, ...flags]);
+    expect([JSON.parse(config.stdout), idsOf(JSON.parse(status.stdout))]).toEqual([{ vat: 19 }, [`${island}-1`]]);
+    for (const ran of [config, status])
+      expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('stale') });
+  });
 
   it('serves the same after its observer and its platform were killed', async () => {
     const observer = world.observerOf(island);

@@ -35,6 +35,9 @@ export async function withPlatform<T>(
     throw new CommandFailedError(inWords(error, token !== undefined), { cause: error });
   } finally {
     platform?.close();
+    if (platform?.hasAcceptedStale === true) {
+      console.error('corral: the platform cannot reach the ensemble; this is its last known state, which may be stale');
+    }
   }
 }
 
@@ -54,6 +57,7 @@ function inWords(error: PlatformError, hasToken: boolean): string {
       ? `${error.url} rejected the token: ${error.message}; check CORRAL_TOKEN or --token-file`
       : `${error.url} requires a token; set CORRAL_TOKEN, or use --token-file`;
   }
+  if (error.message.endsWith('last known state')) return `${error.message}; --read-only accepts that`;
   if (!(error instanceof PlatformUnreachableError)) return error.message;
   const isUntrusted = /self.signed|unable to (verify|get)/.test(error.message);
   return `${error.message}; ${isUntrusted ? 'give the certificate of its CA with --ca-file or CORRAL_CA_FILE' : 'check --url or CORRAL_URL'}`;

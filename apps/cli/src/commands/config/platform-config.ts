@@ -2,6 +2,7 @@ import {
   ApprovalRequiredError,
   type ApprovalDetails,
   ConflictError,
+  type EffectiveConfig,
   type NamespacePlan,
   LiveConfigError,
   NotFoundError,
@@ -10,7 +11,7 @@ import {
   type Scope,
 } from '@corral/live-config';
 import { checkProfiledScope, checkScope, checkWait, levelsOf, mergeLevels } from '@corral/live-config/internal';
-import type { PlatformClient } from '@corral/platform-client';
+import type { PlatformClient, Schemas } from '@corral/platform-client';
 import { isProblem } from '../../platform/problems.js';
 import { localAuthor } from '../../platform/with-either.js';
 import type { ConfigPort } from './config-port.js';
@@ -26,7 +27,7 @@ class RejectedError extends LiveConfigError {
 }
 
 /** The configuration through a platform. It fails with the errors of `ConfigStore`, which the commands tell apart. */
-export function platformConfig(platform: PlatformClient): ConfigPort {
+export function platformConfig(platform: PlatformClient, acceptsStale = false): ConfigPort {
   const request: Request = (method, path, input) => platform.request(method, path, input).catch(rethrow);
   const port: ConfigPort = {
     ...listsOf(request),
@@ -36,6 +37,12 @@ export function platformConfig(platform: PlatformClient): ConfigPort {
     // The platform's own merge decrypts secrets, which the command must not print.
     effective: async (target, options = {}) => {
       const { application, namespace, profiles } = checkProfiledScope(target, options.profiles);
+      if (acceptsStale) {
+        // Without the ensemble, a platform serves its own merge, but no stored documents.
+        const input = { ...at({ namespace, application }), query: { profiles, secrets: 'masked' } } as const;
+        const known = await request('get', `${SCOPE}/effective`, input);
+        if (platform.hasAcceptedStale) return effectiveOf(known);
+      }
       const defaults = await readRelease(port, { namespace }, profiles);
       const own = await readRelease(port, { namespace, application }, profiles);
       const merged = mergeLevels([levelsOf(defaults.documents), levelsOf(own.documents)], profiles);
@@ -46,6 +53,16 @@ export function platformConfig(platform: PlatformClient): ConfigPort {
 }
 
 type Request = PlatformClient['request'];
+
+function effectiveOf({
+  defaultsRelease,
+  documents,
+  release,
+  values,
+}: Schemas['EffectiveConfiguration']): EffectiveConfig {
+  const byName = new Map(documents.map((document) => [document.name, document]));
+  return { release, defaultsRelease, values, documents: byName } as EffectiveConfig;
+}
 
 const listsOf = (request: Request) => {
   const listApplications: ConfigPort['listApplications'] = async (namespace, { withRemoved } = {}) => {

@@ -31,7 +31,7 @@ export async function withStore<T>(
       throw new UsageError('--key-file requires --server: a platform has its own keys');
     const keys = isDirect ? await keysOf(keyFile) : undefined;
     return await withEither(options, {
-      platform: (platform) => run(platformConfig(platform)),
+      platform: (platform) => run(platformConfig(platform, options.readOnly)),
       ensemble: async (client) => {
         const registry = new Registry(client);
         // Platforms check the same.
