@@ -16,7 +16,7 @@ const SIZES = [10_000, 100_000];
 /** The defaults of platforms and clients. */
 const TIMES = { ttlMs: 15_000, heartbeatMs: 5000, sessionTimeoutMs: 10_000 };
 /** A server compiles code and collects garbage for a while after its start, and after the fleet has been built. */
-const STARTUP_MS = 35_000;
+const STARTUP_MS = 25_000;
 const SETTLE_MS = 10_000;
 /** Multiples of the periods of heartbeats (5 s) and of the platforms' reviews (10 s). */
 const IDLE_SECONDS = 20;
