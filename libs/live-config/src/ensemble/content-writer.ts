@@ -9,18 +9,22 @@ import { partPath } from './scope-reader.js';
 /** What a create adds to a request besides its path and data: the header and a usual ACL. */
 const CREATE_BYTES = 512;
 
+export interface ContentOptions {
+  readonly roomBytes: number;
+  /** Stats by path that were read earlier. If they are outdated, the operations fail. */
+  readonly known: ReadonlyMap<string, Stat | undefined> | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
 /**
  * Returns the operations by which a release's multi makes sure of its contents. New ones are created in that multi as far as they fit into
  * `roomBytes`, which saves a round trip to a quorum for each. The others are written now, and the multi checks that they are still there.
- * `known` has stats that were read earlier. They may be outdated: the operations then fail.
  */
 export async function prepareContents(
   client: ConfigClient,
   paths: ScopePaths,
   contents: readonly EncodedContent[],
-  roomBytes: number,
-  signal?: AbortSignal,
-  known?: ReadonlyMap<string, Stat | undefined>,
+  { known, roomBytes, signal }: ContentOptions,
 ): Promise<MultiOperation[]> {
   const byPath = [...new Map(contents.map((content) => [`${paths.contents}/${content.ref.hash}`, content]))];
   const stats = await Promise.all(

@@ -273,7 +273,7 @@ export class ReleaseWriter {
     }
     const roomBytes = limits.znodeBytesMax - sizeBytes;
     const contents = await unlessRace(
-      prepareContents(this.#client, paths, draft.contents, roomBytes, signal, view?.contents),
+      prepareContents(this.#client, paths, draft.contents, { roomBytes, known: view?.contents, signal }),
     );
     if (contents === undefined) return undefined;
     return [
