@@ -74,7 +74,7 @@ class ValueWatch<T> {
   readonly #subject: Subject<T>;
   #wake: () => void = () => undefined;
   #isStale = true;
-  /** The last read. */
+  /** The read under way. A finished one would keep its answer alive, and with that a block of Node's buffer pool. */
   #reading: Cancelable | undefined;
   #last: { readonly value: T | undefined } | undefined;
 
@@ -121,6 +121,7 @@ class ValueWatch<T> {
         this.queue.end(endCause(error instanceof Error ? error : new Error(String(error))));
         return;
       }
+      this.#reading = undefined;
       if (!this.#isStale && !this.queue.isEnded) await new Promise<void>((resolve) => (this.#wake = resolve));
     }
     // The last read may have set the watch after it was removed.
