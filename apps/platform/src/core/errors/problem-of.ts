@@ -133,6 +133,14 @@ function ensembleProblem(error: unknown): ProblemError | undefined {
   return undefined;
 }
 
+/** For the error of a write that may have been sent: without an answer, the ensemble can still apply it. */
+export function unknownIfUnanswered(error: unknown): unknown {
+  const unanswered = whyUnanswered(error);
+  if (unanswered === undefined) return error;
+  const detail = `${unanswered}; the write may still take effect, so check before you repeat it`;
+  return new ProblemError('outcome-unknown', detail, { ...TRY_AGAIN, cause: error });
+}
+
 const TIMED_OUT =
   'the request timed out while the platform was connected to the ensemble; one of them is overloaded, or the request is too large';
 

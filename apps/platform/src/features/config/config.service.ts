@@ -16,6 +16,7 @@ import {
 } from '@corral/live-config/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { unknownIfUnanswered } from '../../core/errors/problem-of.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import type { Call, FeedState, Wait } from '../../core/operations/call.js';
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
@@ -332,9 +333,14 @@ export class ConfigService {
 
   /** The result of a write. Every later read at this platform shows it. */
   async #written<T>(write: Promise<T>): Promise<T> {
-    const result = await write;
-    this.feeds.written();
-    return result;
+    const wasConnected = this.ensemble.isConnected;
+    try {
+      const result = await write;
+      this.feeds.written();
+      return result;
+    } catch (error) {
+      throw wasConnected || this.ensemble.isConnected ? unknownIfUnanswered(error) : error;
+    }
   }
 
   #inTime(ms?: number): { signal: AbortSignal } {
