@@ -128,8 +128,9 @@ export class Publisher {
     const ahead = readAhead(this.#in, scope, options.contentHashes, signal);
     const view = await ahead.view;
     if (view !== undefined && !view.policy.requireApproval && view.policy.requiredStrategy === undefined) {
+      // A copy of the budget: if this attempt fails, the next must have the time to reach its own verdict.
       const validate: LocalValidation = (record, draft) =>
-        check.checkAgainst(view.defaults, { scope, record, draft }, { signal, budget });
+        check.checkAgainst(view.defaults, { scope, record, draft }, { signal, budget: { ...budget } });
       const record = await publisher.commitFrom(view, commit, validate, attempts);
       if (record !== undefined) return record;
     }

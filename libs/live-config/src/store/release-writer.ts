@@ -30,8 +30,8 @@ import type { LocalView } from './read-ahead.js';
 import { ScopeIndex } from './scope-index.js';
 import type { ReleaseOrigin } from './types.js';
 
-/** How often a release is tried again after another client released other documents first. */
-const ATTEMPTS_MAX = 8;
+/** How often a release is tried again after another client released other documents first. A busy rival wins over half of the races. */
+const ATTEMPTS_MAX = 32;
 
 /** A release to be committed. Everything in it has been checked. */
 export interface Commit {

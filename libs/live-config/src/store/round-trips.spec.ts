@@ -174,3 +174,16 @@ it('does not propose a release that was made, although its answer was lost and a
   });
   expect((await stage.run(stage.store(losing).publish(request('a: 2')))).release.release).toBe(2);
 });
+
+it('outlasts a rival that releases another document before each of twenty attempts', async () => {
+  let rivalReleases = 0;
+  const outrun = intercept(client, 'multi', async (multi) => {
+    if (rivalReleases < 20) {
+      rivalReleases += 1;
+      await prompt.publish({ scope: SCOPE, changes: [{ ...yaml(`b: ${rivalReleases}`), name: 'other' }] });
+    }
+    return multi();
+  });
+  await stage.run(stage.store(outrun).publish(request('a: 2')));
+  expect(await values()).toEqual({ a: 2, b: 20 });
+});
