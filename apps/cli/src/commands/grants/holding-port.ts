@@ -67,7 +67,8 @@ function holdOf(client: Client, grant: Grant): Hold {
     confirm: async (signal) => ({
       leftMs: (await lifetime.confirm({ signal })) - lifetime.timers.nowMs(),
       lifetimeMs: client.sessionTimeoutMs,
-      againInMs: lifetime.confirmIntervalMs,
+      // As often as the grant itself, or the command would be stopped in outages that the grant outlasts.
+      againInMs: lifetime.confirmIntervalMs / 2,
     }),
     release: () => grant.release(),
   };
