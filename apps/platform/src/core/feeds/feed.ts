@@ -38,13 +38,15 @@ export interface Sending<Message> {
   readonly from: string | undefined;
   readonly encode: (event: FeedEvent) => Message;
   readonly signal: AbortSignal;
+  /** Decides when a change is sent. Default: at once. */
+  readonly schedule?: ((send: () => void) => void) | undefined;
 }
 
 /** Sends the events of a feed. Ends by throwing: the signal's reason, or why the feed has ended. */
 export async function sendFeed<Message>(
   feed: Feed,
   sink: EventSink<Message>,
-  { encode, from, signal }: Sending<Message>,
+  { encode, from, schedule, signal }: Sending<Message>,
 ): Promise<never> {
   await feed.ready(signal);
   let revision = from;
@@ -69,6 +71,21 @@ export async function sendFeed<Message>(
       fail(error);
     }
   };
+  let isScheduled = false;
+  const sendScheduled = (): void => {
+    isScheduled = false;
+    send();
+  };
+  const changed = (): void => {
+    if (schedule === undefined) return send();
+    if (isScheduled) return;
+    isScheduled = true;
+    schedule(sendScheduled);
+  };
+  const ended = (reason: Error): void => {
+    if (isScheduled) send();
+    fail(reason);
+  };
   let stop = (): void => undefined;
   let abort = stop;
   try {
@@ -77,7 +94,7 @@ export async function sendFeed<Message>(
       abort = () => reject(signal.reason as Error);
       signal.addEventListener('abort', abort, { once: true });
       if (signal.aborted) return abort();
-      stop = feed.onChange({ changed: send, ended: reject });
+      stop = feed.onChange({ changed, ended });
       send();
     });
   } finally {

@@ -2,6 +2,7 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
+import { StateFeed } from '../../core/feeds/state-feed.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { RateLimits } from '../../core/limits/rate-limiter.js';
 import type { RequestQueue } from '../../core/limits/request-queue.js';
@@ -10,6 +11,10 @@ import { ANONYMOUS, type Caller, type Subject } from '../../core/security/access
 import { requestIdOf } from '../request-id.js';
 import { streamOf } from './caller-session.js';
 import { StreamBrokenError } from './stream-aborts.js';
+import { TurnSlices } from './turn-slices.js';
+
+/** One for the process, as its event loop is. */
+const slices = new TurnSlices();
 
 /** A call of grpc-js. Unary calls have no more of it than metadata, peer and cancellation. */
 export type CallStream = ServerDuplexStream<object, object>;
@@ -97,12 +102,15 @@ export class GrpcCall implements Call {
 
   /** Messages after the revision that the watcher has, no faster than it reads. A watch ends well when the watcher hangs up. */
   messages(from: string | undefined, encode: (event: FeedEvent) => object): Follow {
-    return (feed) =>
-      this.whileOpen(({ signal }) =>
-        sendFeed(feed, this.stream, { from, encode, signal }).finally(this.#reportOutages(feed, encode)),
+    return (feed) => {
+      // A delta that waited could follow the newer whole state of `#reportOutages`.
+      const schedule = feed instanceof StateFeed ? slices.run : undefined;
+      return this.whileOpen(({ signal }) =>
+        sendFeed(feed, this.stream, { from, encode, signal, schedule }).finally(this.#reportOutages(feed, encode)),
       ).catch((error: unknown) => {
         if (!this.stream.cancelled) throw error;
       });
+    };
   }
 
   /** Sends the whole state again, with its mark, whenever an outage begins or ends. The returned function stops that. */

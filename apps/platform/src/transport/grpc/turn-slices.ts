@@ -1,0 +1,26 @@
+import { Queue } from '@corral/primitives';
+
+/** About a millisecond of writes. */
+const TASKS_PER_TURN = 64;
+
+/**
+ * Spreads the writes of one change over turns of the event loop. Node sends what HTTP/2 streams were given only at the end of a turn, so the
+ * first of a thousand watchers would otherwise wait for all the others, and so would heartbeats.
+ */
+export class TurnSlices {
+  readonly #waiting = new Queue<() => void>();
+  /** In this turn. A next turn is scheduled whenever it is above 0. */
+  #started = 0;
+
+  /** Runs the task now, or in a later turn, in the order of the calls. It must not throw. */
+  readonly run = (task: () => void): void => {
+    if (this.#started >= TASKS_PER_TURN) return this.#waiting.push(task);
+    if ((this.#started += 1) === 1) setImmediate(this.#nextTurn);
+    task();
+  };
+
+  readonly #nextTurn = (): void => {
+    this.#started = 0;
+    while (this.#waiting.size > 0 && this.#started < TASKS_PER_TURN) this.run(this.#waiting.shift()!);
+  };
+}
