@@ -76,14 +76,18 @@ describe("a platform's life", () => {
     );
   });
 
-  it('says that the outcome of a release is unknown if the ensemble hangs', async () => {
+  it('says that the outcome of a release or a policy is unknown if the ensemble hangs', async () => {
     const stage = await openStage();
     const api = new HttpApi((await stage.startPlatform()).url);
     await publish(api, 'x: 1');
     stage.pauseEnsemble();
-    const answer = await publish(api, 'x: 2');
+    const answers = await Promise.all([
+      publish(api, 'x: 2'),
+      api.send('PUT', '/v1/config/namespaces/shop/policy', { requireApproval: false }),
+    ]);
     await stage.killEnsemble();
-    expect(answer).toMatchObject({ status: 503, body: { type: 'urn:corral:problem:outcome-unknown' } });
+    const unknown = { status: 503, body: { type: 'urn:corral:problem:outcome-unknown' } };
+    expect(answers).toMatchObject([unknown, unknown]);
   }, 60_000);
 
   it('serves what was last known while the ensemble is away, says so, and goes on by itself', async () => {

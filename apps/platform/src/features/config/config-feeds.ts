@@ -2,6 +2,7 @@ import type { KeyRing, Scope } from '@corral/live-config';
 import { ConfigSubscription } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
+import { unknownIfUnanswered } from '../../core/errors/problem-of.js';
 import { FeedPool } from '../../core/feeds/feed-pool.js';
 import { ConfigFeed } from './config-feed.js';
 
@@ -136,6 +137,18 @@ export class ConfigFeeds {
   /** Called after this platform has written a configuration. Every later read here shows the write. */
   written(): void {
     this.#writes += 1;
+  }
+
+  /** The result of a write that has just begun. Every later read here shows it. */
+  async writing<T>(write: Promise<T>): Promise<T> {
+    const wasConnected = this.#ensemble.isConnected;
+    try {
+      const result = await write;
+      this.written();
+      return result;
+    } catch (error) {
+      throw wasConnected || this.#ensemble.isConnected ? unknownIfUnanswered(error) : error;
+    }
   }
 
   /** The target's feed while `use` runs, ready. */

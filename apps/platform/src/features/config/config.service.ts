@@ -16,7 +16,6 @@ import {
 } from '@corral/live-config/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { unknownIfUnanswered } from '../../core/errors/problem-of.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import type { Call, FeedState, Wait } from '../../core/operations/call.js';
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
@@ -224,7 +223,7 @@ export class ConfigService {
       source,
       strategy,
     };
-    return this.#written(
+    return this.feeds.writing(
       awaitingSubscribers(call, wait, () =>
         this.#releasing(wait, (signal) => this.store.publish(request, { wait, signal })),
       ),
@@ -262,7 +261,7 @@ export class ConfigService {
       rollout: rolloutOf(rollout),
       wait,
     };
-    return this.#written(
+    return this.feeds.writing(
       awaitingSubscribers(call, wait, () =>
         this.#releasing(wait, (signal) => this.store.rollback(scope, release, { ...options, signal })),
       ),
@@ -271,17 +270,19 @@ export class ConfigService {
 
   @Operation(WRITER)
   promote(_call: Call, scope: Scope, { release, stage }: PromoteDto): Promise<ScopeStatus> {
-    return this.#written(this.store.promote(scope, { release, stage, ...this.#inTime() }));
+    return this.feeds.writing(this.store.promote(scope, { release, stage, ...this.#inTime() }));
   }
 
   @Operation(WRITER)
   abort(_call: Call, scope: Scope, { reason }: AbortDto): Promise<ScopeStatus> {
-    return this.#written(this.store.abort(scope, reason, this.#inTime()));
+    return this.feeds.writing(this.store.abort(scope, reason, this.#inTime()));
   }
 
   @Operation(ADMIN)
   remove({ caller }: Call, scope: Scope, { force, ...note }: RemovalQuery): Promise<ScopeStatus> {
-    return this.#written(this.store.remove(scope, { ...noteOf(note, caller), force, ...this.#inTime(RELEASE_MS_MAX) }));
+    return this.feeds.writing(
+      this.store.remove(scope, { ...noteOf(note, caller), force, ...this.#inTime(RELEASE_MS_MAX) }),
+    );
   }
 
   @Operation(READER)
@@ -295,7 +296,7 @@ export class ConfigService {
   @Operation(ADMIN)
   setSchema({ caller }: Call, scope: Scope, name: string, input?: SchemaDto): Promise<ReleaseResult> {
     const note = noteOf(input ?? {}, caller);
-    return this.#written(
+    return this.feeds.writing(
       this.#releasing(undefined, (signal) => this.store.setSchema(scope, name, input?.schema, { ...note, signal })),
     );
   }
@@ -307,7 +308,7 @@ export class ConfigService {
 
   @Operation({ role: 'writer', on: theNamespace })
   importSpring({ caller }: Call, namespace: string, input: SpringImportDto): Promise<SpringTakeover> {
-    return this.#written(this.spring.take(namespace, input, caller));
+    return this.feeds.writing(this.spring.take(namespace, input, caller));
   }
 
   /** `checkSubscriber` has seen that the target names its instance. */
@@ -329,18 +330,6 @@ export class ConfigService {
       .fallback(instanceOf(target), acknowledgementOf(revision, undefined), options)
       .catch(() => undefined);
     return feed.event!.revision === revision ? fallback : undefined;
-  }
-
-  /** The result of a write. Every later read at this platform shows it. */
-  async #written<T>(write: Promise<T>): Promise<T> {
-    const wasConnected = this.ensemble.isConnected;
-    try {
-      const result = await write;
-      this.feeds.written();
-      return result;
-    } catch (error) {
-      throw wasConnected || this.ensemble.isConnected ? unknownIfUnanswered(error) : error;
-    }
   }
 
   #inTime(ms?: number): { signal: AbortSignal } {

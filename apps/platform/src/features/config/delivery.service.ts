@@ -68,7 +68,7 @@ export class DeliveryService {
       text: `made an emergency rollback to release ${release}`,
     }),
   })
-  async emergencyRollback(
+  emergencyRollback(
     { caller }: Call,
     scope: Scope,
     release: number,
@@ -76,12 +76,7 @@ export class DeliveryService {
   ): Promise<ReleaseResult> {
     const { author, reason, wait } = input;
     const signal = this.ensemble.deadline(RELEASE_MS_MAX + (wait?.timeoutMs ?? 0));
-    const result = await this.store.emergencyRollback(scope, release, reason, {
-      author: authorOf(author, caller),
-      signal,
-      wait,
-    });
-    this.feeds.written();
-    return result;
+    const options = { author: authorOf(author, caller), signal, wait };
+    return this.feeds.writing(this.store.emergencyRollback(scope, release, reason, options));
   }
 }

@@ -45,7 +45,7 @@ export class PolicyService {
       ),
   })
   setPolicy(_call: Call, namespace: string, policy: PolicyDto): Promise<NamespacePolicy> {
-    return this.store.setPolicy(namespace, { ...policy }, { signal: this.ensemble.deadline() });
+    return this.feeds.writing(this.store.setPolicy(namespace, { ...policy }, { signal: this.ensemble.deadline() }));
   }
 
   @Operation({ role: 'reader', on: theNamespace })
@@ -63,11 +63,9 @@ export class PolicyService {
     on: theNamespace,
     journal: (namespace: string, id: string) => act(namespace, `approved ${id}`),
   })
-  async approve({ caller }: Call, namespace: string, id: string): Promise<Approval> {
+  approve({ caller }: Call, namespace: string, id: string): Promise<Approval> {
     const options = { ...onBehalfOf(caller), signal: this.ensemble.deadline(APPROVE_MS_MAX) };
-    const approved = await this.store.approvals.approve(namespace, id, options);
-    this.feeds.written();
-    return approved;
+    return this.feeds.writing(this.store.approvals.approve(namespace, id, options));
   }
 
   @Operation({
@@ -76,9 +74,7 @@ export class PolicyService {
     journal: (namespace: string, id: string) => act(namespace, `rejected ${id}`),
   })
   reject({ caller }: Call, namespace: string, id: string, { reason }: RejectDto): Promise<Approval> {
-    return this.store.approvals.reject(namespace, id, reason, {
-      ...onBehalfOf(caller),
-      signal: this.ensemble.deadline(),
-    });
+    const options = { ...onBehalfOf(caller), signal: this.ensemble.deadline() };
+    return this.feeds.writing(this.store.approvals.reject(namespace, id, reason, options));
   }
 }
