@@ -10,11 +10,13 @@ import { cpuUsOf } from './usage.js';
 export const CHANGE_SUBSCRIBERS = 100;
 const SERVICE_INSTANCES = 50;
 const WARM_UP_CHANGES = 100;
+/** A full garbage collection of a large platform takes seconds of CPU, and distorts the one pair that it falls into. */
+const WINDOW_PAIRS = 3;
 
 export interface ChangeCost {
   /** From the request until the last subscriber has the change; the median. */
   readonly latencyMs: number;
-  /** Of all five servers, less what they use for the rest of the fleet in the same time. */
+  /** Of all five servers, less what they use for the rest of the fleet in the same time; the median of the pairs of windows. */
   readonly cpuMs: number;
 }
 
@@ -69,12 +71,16 @@ async function measure({ cluster, network, options }: Fleet, subject: Subject): 
 
   // Both windows span one heartbeat interval, so they contain the same background work.
   const windowMs = options.heartbeatMs;
-  const startUs = cpuUsOf(cluster.servers);
-  await delay(windowMs);
-  const quietUs = cpuUsOf(cluster.servers);
   const latenciesMs: number[] = [];
-  for (const endMs = performance.now() + windowMs; performance.now() < endMs;) latenciesMs.push(await changeOnce());
-  const changesUs = cpuUsOf(cluster.servers) - quietUs - (quietUs - startUs);
+  const cpusMs: number[] = [];
+  while (cpusMs.length < WINDOW_PAIRS) {
+    const [startUs, earlierChanges] = [cpuUsOf(cluster.servers), latenciesMs.length];
+    await delay(windowMs);
+    const quietUs = cpuUsOf(cluster.servers);
+    for (const endMs = performance.now() + windowMs; performance.now() < endMs;) latenciesMs.push(await changeOnce());
+    const changesUs = cpuUsOf(cluster.servers) - quietUs - (quietUs - startUs);
+    cpusMs.push(changesUs / 1000 / (latenciesMs.length - earlierChanges));
+  }
   for (const stream of streams) stream.close();
-  return { latencyMs: median(latenciesMs), cpuMs: changesUs / 1000 / latenciesMs.length };
+  return { latencyMs: median(latenciesMs), cpuMs: median(cpusMs) };
 }
