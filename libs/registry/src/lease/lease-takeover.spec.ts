@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { ops } from '@corral/client';
 import { type Actor, collect, RegistryStage } from '../registry-stage.fake.js';
 import { LeaseKeeper } from './lease-keeper.js';
@@ -83,7 +83,7 @@ describe('a leased instance whose keeper is gone', () => {
     expect(await stage.result(client.exists(path))).toBeUndefined();
   });
 
-  it('is taken over from an earlier release, whose keeper held it as an ephemeral', async () => {
+  async function keptByEarlierRelease() {
     const stage = new RegistryStage();
     const [earlier, heir] = [await stage.actor(), await platformOn(stage)];
     const { leaseId } = await stage.result(heir.leases.grant(spec, TTL_MS));
@@ -101,11 +101,32 @@ describe('a leased instance whose keeper is gone', () => {
     );
     await stage.ensemble.pass(1000);
     expect(await keeperOf(stage, heir, leaseId)).toBe(membership.id);
+    return { stage, earlier, heir, leaseId, data };
+  }
 
-    await stage.result(membership.stop());
+  it('is taken over from an earlier release, whose keeper held it as an ephemeral', async () => {
+    const { stage, earlier, heir, leaseId, data } = await keptByEarlierRelease();
+    await stage.result(earlier.registry.membership.stop());
     await stage.ensemble.settle();
     expect(await keeperOf(stage, heir, leaseId)).toBe(heir.registry.membership.id);
     expect(await stage.result(heir.client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
+  });
+
+  it.each([1, 2])('is back after a takeover if that ephemeral goes before write %i of it', async (write) => {
+    const { stage, earlier, heir, data } = await keptByEarlierRelease();
+    const multi = heir.client.multi.bind(heir.client);
+    let writes = 0;
+    jest.spyOn(heir.client, 'multi').mockImplementation(async (...args) => {
+      if ((writes += 1) === write) await earlier.client.delete(INSTANCE);
+      return multi(...args);
+    });
+    const afterTakeover = async () => {
+      await earlier.registry.membership.stop();
+      await heir.client.sync('/');
+      await heir.leases.takenOver(spec);
+      return heir.client.getOrUndefined(INSTANCE);
+    };
+    expect(await stage.result(afterTakeover())).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
   });
 });
 

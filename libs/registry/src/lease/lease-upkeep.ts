@@ -34,6 +34,9 @@ const TURN_MS = 1000;
 /** A sweep visits every lease, and while a fleet moves, one is always due. This pause keeps sweeps to a few percent of the time. */
 const SWEEP_PAUSE_MS_PER_LEASE = 0.04;
 
+/** An earlier release's instance can go with its keeper's session in the middle of a takeover. A heartbeat cannot wait for the next sweep. */
+const HOLD_TRIES_MAX = 2;
+
 const instanceKey = ({ service, id }: RegistrationRef): string => `${service}/${id}`;
 
 /**
@@ -305,9 +308,15 @@ export class LeaseUpkeep {
 
   /** Writes that this platform keeps the lease, if that is for it to do. */
   async hold(lease: KnownLease): Promise<void> {
-    const { registry, writes } = this.#parts;
     const { leaseId } = lease;
-    if (!this.#isToHold(leaseId, lease)) return;
+    for (let tries = 0; tries < HOLD_TRIES_MAX && this.#isToHold(leaseId, lease); tries += 1) {
+      await this.#tryToHold(leaseId, lease);
+      if (this.leases.get(leaseId) !== lease) return;
+    }
+  }
+
+  async #tryToHold(leaseId: string, lease: KnownLease): Promise<void> {
+    const { registry, writes } = this.#parts;
     if (lease.record.keeper !== registry.membership.id) this.#beginGrace();
     const record = copyRecord(lease.record, registry.membership.id);
     await this.#act(leaseId, lease, async () => {

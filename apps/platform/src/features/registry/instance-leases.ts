@@ -14,7 +14,7 @@ const TTL_MS_DEFAULT = 15_000;
 /** An acknowledgement waits so long for the platform's own view to show the change. */
 const SHOWN_MS_MAX = 2_000;
 /** How long a request for a missing instance waits for a takeover that may restore it. */
-const TAKEOVER_MS_MAX = 2_000;
+const TAKEOVER_MS_MAX = 4_000;
 
 /** Registrations without a session: leases, as callers of the platform ask for them. */
 @Injectable()
