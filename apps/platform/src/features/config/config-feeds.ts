@@ -134,17 +134,12 @@ export class ConfigFeeds {
     return this.#pool.count((feed) => feed.isDamaged);
   }
 
-  /** Called after this platform has written a configuration. Every later read here shows the write. */
-  written(): void {
-    this.#writes += 1;
-  }
-
   /** The result of a write that has just begun. Every later read here shows it. */
   async writing<T>(write: Promise<T>): Promise<T> {
     const wasConnected = this.#ensemble.isConnected;
     try {
       const result = await write;
-      this.written();
+      this.#writes += 1;
       return result;
     } catch (error) {
       throw wasConnected || this.#ensemble.isConnected ? unknownIfUnanswered(error) : error;
