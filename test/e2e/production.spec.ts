@@ -27,17 +27,17 @@ async function corral(environmentOf: string, ...args: string[]): Promise<{ code:
 const environment = (name: string): Record<string, string> =>
   name === '' ? {} : (parseEnv(readFileSync(join(directory, name, 'env'), 'utf8')) as Record<string, string>);
 
+/** A port follows a colon. The same digits also occur by chance in hashes, secrets and paths, which must not change. */
+const withPorts = (text: string): string =>
+  text.replace(/(?<=(?:\d|[Pp]ort): ?)\d{4}(?=[:,]|$)/gm, (port) => String(ports[PORTS.indexOf(Number(port))] ?? port));
+
 /** Other programs of this machine may have the usual ports. */
 function usePorts(): void {
   const texts = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
     /(yaml|env)$/.test(file),
   );
   for (const file of texts.map((name) => join(directory, name))) {
-    const text = PORTS.reduce((all, port, at) => all.replaceAll(String(port), `<${at}>`), readFileSync(file, 'utf8'));
-    writeFileSync(
-      file,
-      text.replace(/<(\d+)>/g, (_, at: string) => String(ports[Number(at)])),
-    );
+    writeFileSync(file, withPorts(readFileSync(file, 'utf8')));
   }
   const platform = join(directory, 'platform', 'platform.yaml');
   const text = readFileSync(platform, 'utf8');
