@@ -21,6 +21,9 @@ import type { ServerKind } from './servers.js';
 export const FLEET_STORMS = ['leader', 'redeploy', 'platform', 'restart'] as const;
 export type FleetStorm = (typeof FLEET_STORMS)[number];
 
+export const OVERLOAD_LOADS = ['writes', 'reads', 'grpc-writes', 'grpc-reads'] as const;
+export type OverloadLoad = (typeof OVERLOAD_LOADS)[number];
+
 /** What a run of the benchmark was asked to do. */
 export interface BenchOptions {
   /** The rows to measure, in the order of the table. */
@@ -39,6 +42,8 @@ export interface BenchOptions {
   readonly instanceCount: number | undefined;
   /** The one storm of the fleet row, which then measures nothing else. */
   readonly storm: FleetStorm | undefined;
+  /** The one load of the overload row, which then measures nothing else. */
+  readonly load: OverloadLoad | undefined;
   /** Of the database rows: random faults per database, minutes of CPU contention, and the processes that cause it. */
   readonly faultCount: number;
   readonly contentionMinutes: number;
@@ -76,6 +81,7 @@ ${Object.entries(ROW_GROUPS)
   --znodes N         znodes of the row "${MILLION_ROW_NAME}" (default 1000000)
   --instances N      one size for the row "${FLEET_ROW_NAME}", a multiple of 500 (default 10000, then 100000)
   --storm NAME       only this storm in that row: ${FLEET_STORMS.join(', ')}
+  --load NAME        only this load in the row "overload": ${OVERLOAD_LOADS.join(', ')}
   --faults N         random faults per database in the row "failover" of one member (default 100)
   --contention N     its minutes of CPU contention (default 20)
   --burners N        its busy processes (default two per core)
@@ -104,6 +110,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       znodes: { type: 'string', default: '1000000' },
       instances: { type: 'string' },
       storm: { type: 'string' },
+      load: { type: 'string' },
       faults: { type: 'string', default: '100' },
       contention: { type: 'string', default: '20' },
       burners: { type: 'string' },
@@ -126,7 +133,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     rounds: positive('--rounds', values.rounds),
     znodeCount: positive('--znodes', values.znodes),
     instanceCount: values.instances === undefined ? undefined : fleetSize(values.instances),
-    storm: values.storm === undefined ? undefined : stormOf(values.storm),
+    storm: oneOf('--storm', FLEET_STORMS, values.storm),
+    load: oneOf('--load', OVERLOAD_LOADS, values.load),
     faultCount: whole('--faults', values.faults),
     contentionMinutes: whole('--contention', values.contention),
     burnerCount: values.burners === undefined ? undefined : whole('--burners', values.burners),
@@ -190,10 +198,10 @@ function fleetSize(text: string): number {
   return size;
 }
 
-function stormOf(text: string): FleetStorm {
-  const storm = FLEET_STORMS.find((name) => name === text);
-  if (storm === undefined) throw new BenchUsageError(`--storm: "${text}"; allowed: ${FLEET_STORMS.join(', ')}`);
-  return storm;
+function oneOf<Name>(option: string, names: readonly Name[], text: string | undefined): Name | undefined {
+  const name = names.find((each) => each === text);
+  if (name === text) return name;
+  throw new BenchUsageError(`${option}: "${text}"; allowed: ${names.join(', ')}`);
 }
 
 function positive(name: string, text: string): number {

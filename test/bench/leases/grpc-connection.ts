@@ -20,7 +20,7 @@ export function field(number: number, value: string | Buffer): Buffer {
 }
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
-const FRAME = { data: 0, headers: 1, settings: 4, ping: 6, windowUpdate: 8 } as const;
+const FRAME = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, windowUpdate: 8 } as const;
 const ACK = 1;
 const END_STREAM = 1;
 const END_HEADERS = 4;
@@ -33,6 +33,10 @@ const WINDOW_BYTES_DEFAULT = 2 ** 16 - 1;
 interface Call {
   readonly onData: () => void;
   readonly onEnd: () => void;
+  /** With each block of headers or trailers, as it was sent. */
+  readonly onHeaders?: (block: Buffer) => void;
+  /** Instead of `onEnd`, if the server has reset the stream or the connection has closed. */
+  readonly onBroken?: () => void;
 }
 
 /** One HTTP/2 connection. */
@@ -47,6 +51,7 @@ export class GrpcConnection {
     this.#host = host;
     this.#socket = socket;
     socket.on('data', (bytes) => this.#read(bytes));
+    socket.once('close', () => this.#calls.forEach((call) => call.onBroken?.()));
     const settings = Buffer.alloc(6);
     settings.writeUInt16BE(4);
     settings.writeUInt32BE(WINDOW_BYTES, 2);
@@ -100,8 +105,10 @@ export class GrpcConnection {
     if ((type === FRAME.settings || type === FRAME.ping) && (flags & ACK) === 0) {
       this.#socket.write(frame(type, ACK, 0, type === FRAME.ping ? payload : Buffer.alloc(0)));
     }
-    if (type !== FRAME.data && type !== FRAME.headers) return;
     const call = this.#calls.get(stream);
+    if (type === FRAME.reset && this.#calls.delete(stream)) call?.onBroken?.();
+    if (type !== FRAME.data && type !== FRAME.headers) return;
+    if (type === FRAME.headers) call?.onHeaders?.(payload);
     if (type === FRAME.data && payload.length > 0) call?.onData();
     if ((flags & END_STREAM) === 0) return;
     this.#calls.delete(stream);

@@ -9,7 +9,7 @@ export interface Outcome {
   readonly latencyMs: number;
 }
 
-type Done = (outcome: Outcome) => void;
+export type Done = (outcome: Outcome) => void;
 
 const READ_BUFFER = Buffer.alloc(65_536);
 

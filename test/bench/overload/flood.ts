@@ -1,24 +1,31 @@
 /**
- * `flood URL PID LOAD WARMUP SECONDS`: finds a platform's peak, then lets many callers want three times as much. Each has one
- * connection and one request at a time. It is a process of its own, so that its work does not delay the heartbeats of the benchmark.
+ * `flood ADDRESS PID LOAD WARMUP SECONDS`: lets many callers want three times a platform's peak, which it measures before and after each
+ * flood. It is a process of its own, so that its work does not delay the heartbeats of the benchmark.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { requestText } from '../leases/http-pool.js';
+import type { OverloadLoad } from '../options.js';
 import { anonymousMemoryMb } from '../process-stats.js';
 import { percentile } from '../statistics.js';
-import { atRate, Connection, type Outcome } from './callers.js';
-import { type LoadName, LOADS } from './loads.js';
+import { atRate, type Outcome } from './callers.js';
+import { type Caller, openCrowd } from './crowd.js';
 
 const FACTOR = 3;
 const PEAK_CALLERS = 256;
 const CALLERS = 10_000;
+/** The same at the peak, because calls that share a connection also share system calls. */
+const GRPC_CHANNELS = 100;
 /** An answer that takes longer is of no use to its caller. */
 const PATIENCE_MS = 2_000;
 /** Longer than a request may wait in the queue, so that the measurement begins with a full one. */
 const SETTLE_MS = 8_000;
+/** The callers start together, so their rejections come in waves. A flood is measured this many times as long as a peak, to span several. */
+const FLOOD_LENGTH = 4;
+/** With five processes on few cores, the compiler takes this many times the usual warm-up. Until then the peak is too low. */
+const WARMUP_LENGTH = 3;
+/** For the platform to close the connections of a flood. */
+const RECOVERY_MS = 2_000;
 
-interface Phase {
-  readonly name: string;
+interface Flood {
   /** Per second. */
   readonly useful: number;
   readonly rejected: number;
@@ -27,45 +34,34 @@ interface Phase {
   readonly memoryMb: number;
 }
 
-export interface FloodResult {
+export interface Phase extends Flood {
+  readonly name: string;
+  /** The mean of the samples before and after the flood, since the machine's speed drifts. */
   readonly peak: number;
-  readonly phases: readonly Phase[];
 }
 
-const [url, pid, load, warmupSeconds, seconds] = process.argv.slice(2) as [string, string, LoadName, string, string];
-const { host, port } = new URL(url);
-let count = 0;
-const next = (): string => requestText(host, LOADS[load]((count += 1)));
-const send = (caller: Connection, request: string): Promise<Outcome> =>
-  new Promise((done) => caller.send(request, done));
-const idle: Connection[] = [];
-
-/** In steps that fit the server's backlog. */
-async function connectUpTo(total: number): Promise<void> {
-  while (idle.length < total) {
-    const callers = Array.from(
-      { length: Math.min(PEAK_CALLERS, total - idle.length) },
-      () => new Connection(Number(port)),
-    );
-    await Promise.all(
-      callers.map((caller) => send(caller, requestText(host, { method: 'GET', path: '/health/live' }))),
-    );
-    idle.push(...callers);
-  }
-}
+const [address, pid, load, warmup, seconds] = process.argv.slice(2) as [string, string, OverloadLoad, string, string];
 
 /** Successful requests per second, when each caller sends as soon as it has an answer. */
-async function closedLoop(duration: number): Promise<number> {
-  const endsAtMs = performance.now() + duration * 1000;
+async function measurePeak(warmupMs: number): Promise<number> {
+  const crowd = await openCrowd(address, load, PEAK_CALLERS, GRPC_CHANNELS);
+  const startsAtMs = performance.now() + warmupMs;
+  const endsAtMs = startsAtMs + Number(seconds) * 1000;
   let successes = 0;
-  const call = async (caller: Connection): Promise<void> => {
-    while (performance.now() < endsAtMs) if ((await send(caller, next())).status === 200) successes += 1;
+  const call = async (caller: Caller): Promise<void> => {
+    while (performance.now() < endsAtMs) {
+      const { status } = await new Promise(caller);
+      if (status === 200 && performance.now() >= startsAtMs && performance.now() < endsAtMs) successes += 1;
+    }
   };
-  await Promise.all(idle.map(call));
-  return successes / duration;
+  await Promise.all(crowd.callers.map(call));
+  crowd.close();
+  return successes / Number(seconds);
 }
 
-async function flood(peak: number, honoursRetryAfter: boolean): Promise<Phase> {
+async function flood(peak: number, honoursRetryAfter: boolean): Promise<Flood> {
+  const crowd = await openCrowd(address, load, CALLERS, GRPC_CHANNELS);
+  const idle = [...crowd.callers];
   let tally = { useful: [] as number[], rejected: 0, unexplained: 0 };
   let memoryMb = 0;
   // Demand that finds no idle caller is dropped, beyond what bridges two ticks of the timer.
@@ -73,15 +69,15 @@ async function flood(peak: number, honoursRetryAfter: boolean): Promise<Phase> {
   const sendDue = (): void => {
     for (; due > 0 && idle.length > 0; due -= 1) {
       const caller = idle.pop()!;
-      caller.send(next(), (outcome) => answered(caller, outcome));
+      caller((outcome) => answered(caller, outcome));
     }
   };
-  const answered = (caller: Connection, { latencyMs, retryAfterMs, status }: Outcome): void => {
+  const answered = (caller: Caller, { latencyMs, retryAfterMs, status }: Outcome): void => {
     if (retryAfterMs > 0) tally.rejected += 1;
     else if (status !== 200) tally.unexplained += 1;
     else if (latencyMs <= PATIENCE_MS) tally.useful.push(latencyMs);
     if (honoursRetryAfter && retryAfterMs > 0) setTimeout(() => idle.push(caller), retryAfterMs);
-    else idle.push(status === 0 ? new Connection(Number(port)) : caller);
+    else idle.push(caller);
     sendDue();
   };
   const stop = atRate(peak * FACTOR, () => {
@@ -91,25 +87,30 @@ async function flood(peak: number, honoursRetryAfter: boolean): Promise<Phase> {
   const sampling = setInterval(() => (memoryMb = Math.max(memoryMb, anonymousMemoryMb(Number(pid)))), 500);
   await delay(SETTLE_MS);
   tally = { ...tally, useful: [], rejected: 0 };
-  const duration = Number(seconds) * FACTOR;
-  await delay(duration * 1000);
+  const startedAtMs = performance.now();
+  await delay(Number(seconds) * FLOOD_LENGTH * 1000);
+  const duration = (performance.now() - startedAtMs) / 1000;
   stop();
   due = 0;
   clearInterval(sampling);
   const { rejected, unexplained, useful } = tally;
-  return {
-    name: honoursRetryAfter ? 'callers back off' : 'callers insist',
-    useful: useful.length / duration,
-    rejected: rejected / duration,
-    p50Ms: useful.length === 0 ? PATIENCE_MS : percentile(useful, 50),
-    unexplained,
-    memoryMb,
-  };
+  const p50Ms = useful.length === 0 ? PATIENCE_MS : percentile(useful, 50);
+  const result = { useful: useful.length / duration, rejected: rejected / duration, p50Ms, unexplained, memoryMb };
+  crowd.close();
+  return result;
 }
 
-await connectUpTo(PEAK_CALLERS);
-await closedLoop(Number(warmupSeconds));
-const peak = await closedLoop(Number(seconds));
-await connectUpTo(CALLERS);
-const result: FloodResult = { peak, phases: [await flood(peak, false), await flood(peak, true)] };
-process.stdout.write(`${JSON.stringify(result)}\n`, () => process.exit());
+const phases: Phase[] = [];
+let before = await measurePeak(Number(warmup) * WARMUP_LENGTH * 1000);
+for (const honoursRetryAfter of [false, true]) {
+  const result = await flood(before, honoursRetryAfter);
+  await delay(RECOVERY_MS);
+  const after = await measurePeak(RECOVERY_MS);
+  phases.push({
+    ...result,
+    name: honoursRetryAfter ? 'callers back off' : 'callers insist',
+    peak: (before + after) / 2,
+  });
+  before = after;
+}
+process.stdout.write(`${JSON.stringify(phases)}\n`, () => process.exit());

@@ -1,17 +1,26 @@
-/** What must survive an overload: leased instances, a lock that is held through the platform, and one that a session holds. */
+/** What must survive an overload: leased instances that renew over both protocols, a lock that is held through the platform, and one that a session holds. */
 import { Client } from '@corral/client';
 import { type Grant, Mutex } from '@corral/recipes';
 import { HttpApi } from '../../e2e/platform/http-api.js';
+import type { PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { field, type GrpcRequest } from '../leases/grpc-connection.js';
 import { requestText } from '../leases/http-pool.js';
 import { percentile } from '../statistics.js';
-import { atRate, Callers } from './callers.js';
+import { atRate, Callers, type Done } from './callers.js';
+import { GrpcChannel } from './grpc-channel.js';
+import { REGISTRY } from './loads.js';
 
 const INSTANCES = 1_000;
+/** Of those. */
+const GRPC_INSTANCES = 200;
 const TTL_MS = 10_000;
 const RENEWALS_PER_TTL = 3;
 /** The shortest that the members grant. */
 const SESSION_MS = 4_000;
 const PATH = '/v1/registry/services/kept/instances';
+
+/** The text of an HTTP request, or a gRPC call. */
+type Renewal = string | GrpcRequest;
 
 export interface Survival {
   readonly heartbeatP99Ms: number;
@@ -21,28 +30,37 @@ export interface Survival {
 
 export class Holders {
   readonly #callers: Callers;
+  readonly #channel: GrpcChannel;
   readonly #client: Client;
   readonly #grant: Grant;
   readonly #stop: () => void;
   #latenciesMs: number[] = [];
   #failures = 0;
 
-  private constructor(port: number, renewals: readonly string[], client: Client, grant: Grant) {
+  private constructor(
+    callers: { http: Callers; grpc: GrpcChannel },
+    renewals: readonly Renewal[],
+    client: Client,
+    grant: Grant,
+  ) {
     this.#client = client;
     this.#grant = grant;
-    this.#callers = new Callers(port, INSTANCES);
+    this.#callers = callers.http;
+    this.#channel = callers.grpc;
+    const done: Done = ({ latencyMs, status }) => {
+      this.#latenciesMs.push(latencyMs);
+      if (status !== 200) this.#failures += 1;
+    };
     this.#stop = atRate((renewals.length * RENEWALS_PER_TTL * 1000) / TTL_MS, (index) => {
-      const isSent = this.#callers.send(renewals[index % renewals.length]!, ({ latencyMs, status }) => {
-        this.#latenciesMs.push(latencyMs);
-        if (status !== 200) this.#failures += 1;
-      });
-      if (!isSent) this.#failures += 1;
+      const renewal = renewals[index % renewals.length]!;
+      if (typeof renewal !== 'string') this.#channel.send(renewal, done);
+      else if (!this.#callers.send(renewal, done)) this.#failures += 1;
     });
   }
 
-  static async start(url: string, connect: string): Promise<Holders> {
-    const { host, port } = new URL(url);
-    const api = new HttpApi(url);
+  static async start(platform: PlatformProcess, connect: string): Promise<Holders> {
+    const { host, port } = new URL(platform.url);
+    const api = new HttpApi(platform.url);
     const client = await Client.connect({ connect, sessionTimeoutMs: SESSION_MS });
     const grant = await new Mutex(client, '/overload-lock').acquire();
     const ids = Array.from({ length: INSTANCES }, (_, index) => `kept-${index}`);
@@ -55,13 +73,13 @@ export class Holders {
     const { leaseId } = (await api.send('POST', '/v1/locks/overload/leases', { ttlMs: TTL_MS })).body as {
       leaseId: string;
     };
-    const paths = [...ids.map((id) => `${PATH}/${id}/heartbeat`), `/v1/locks/overload/leases/${leaseId}/heartbeat`];
-    return new Holders(
-      Number(port),
-      paths.map((path) => requestText(host, { method: 'PUT', path })),
-      client,
-      grant,
-    );
+    const put = (path: string): Renewal => requestText(host, { method: 'PUT', path });
+    const renewals = ids.map((id, index): Renewal => {
+      if (index % (INSTANCES / GRPC_INSTANCES) !== 0) return put(`${PATH}/${id}/heartbeat`);
+      return { path: `${REGISTRY}/Heartbeat`, message: Buffer.concat([field(1, 'kept'), field(2, id)]) };
+    });
+    const callers = { http: new Callers(Number(port), INSTANCES), grpc: await GrpcChannel.open(platform.grpcAddress) };
+    return new Holders(callers, [...renewals, put(`/v1/locks/overload/leases/${leaseId}/heartbeat`)], client, grant);
   }
 
   /** Since the last call. */
@@ -78,6 +96,7 @@ export class Holders {
   async close(): Promise<void> {
     this.#stop();
     this.#callers.close();
+    this.#channel.close();
     await this.#client.close();
   }
 }

@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { HttpApi } from '../../e2e/platform/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
-import type { BenchOptions } from '../options.js';
+import { type BenchOptions, OVERLOAD_LOADS, type OverloadLoad } from '../options.js';
 import type { Goal } from '../rows.js';
 import { runProgram } from '../run-program.js';
 import { startServers } from '../servers.js';
 import type { Figure } from '../table.js';
 import { runZkload } from '../zkload.js';
-import type { FloodResult } from './flood.js';
+import type { Phase } from './flood.js';
 import { Holders } from './holders.js';
-import { idOf, INSTANCES, type LoadName, LOADS, pathOf } from './loads.js';
+import { idOf, INSTANCES, pathOf } from './loads.js';
 
 const MEMBER_PORT = 23_400;
 const MEMBER_FLOOD_SECONDS = 15;
@@ -52,7 +52,7 @@ export async function measureOverload(
     for (let index = 0; index < INSTANCES; index += 1) {
       await api.send('POST', pathOf(index), { id: idOf(index), address: '127.0.0.7', ttlMs: 600_000 });
     }
-    const holders = await Holders.start(platform.url, connect);
+    const holders = await Holders.start(platform, connect);
     stops.push(() => holders.close());
     const figures: Figure[] = [];
     const survival = (name: string): Figure[] => {
@@ -62,10 +62,11 @@ export async function measureOverload(
         figure(`${name}: failed renewals and lost locks`, '', failures, NONE),
       ];
     };
-    for (const name of Object.keys(LOADS) as LoadName[]) {
+    for (const name of options.load === undefined ? OVERLOAD_LOADS : [options.load]) {
       progress(`overload: ${name}`);
       figures.push(...(await overload(platform, name, options)), ...survival(name));
     }
+    if (options.load !== undefined) return figures;
     progress('overload: members');
     const { ratePerSecond, p99Us } = await runZkload(zkload, members, MEMBER_FLOOD, MEMBER_FLOOD_SECONDS);
     figures.push(figure('members: sets', '/s', ratePerSecond), figure('members: their p99', 'ms', p99Us / 1000));
@@ -75,18 +76,17 @@ export async function measureOverload(
   }
 }
 
-async function overload(platform: PlatformProcess, load: LoadName, options: BenchOptions): Promise<Figure[]> {
+async function overload(platform: PlatformProcess, load: OverloadLoad, options: BenchOptions): Promise<Figure[]> {
   const { measureSeconds, warmupSeconds } = options;
-  const settings = [platform.url, platform.pid, load, warmupSeconds, measureSeconds].map(String);
-  const { peak, phases } = await runProgram<FloodResult>('overload/flood', settings);
-  return [
-    figure(`${load}: peak`, '/s', peak),
-    ...phases.flatMap(({ memoryMb, name, p50Ms, rejected, unexplained, useful }) => [
-      figure(`${load}, ${name}: useful, of the peak`, '%', (100 * useful) / peak, USEFUL),
-      figure(`${load}, ${name}: their p50`, 'ms', p50Ms),
-      figure(`${load}, ${name}: rejected`, '/s', rejected),
-      figure(`${load}, ${name}: failures without Retry-After`, '', unexplained, NONE),
-      figure(`${load}, ${name}: most memory of the platform`, 'MB', memoryMb),
-    ]),
-  ];
+  const address = load.startsWith('grpc') ? platform.grpcAddress : new URL(platform.url).host;
+  const settings = [address, platform.pid, load, warmupSeconds, measureSeconds].map(String);
+  const phases = await runProgram<Phase[]>('overload/flood', settings);
+  return phases.flatMap(({ memoryMb, name, p50Ms, peak, rejected, unexplained, useful }) => [
+    figure(`${load}, ${name}: peak`, '/s', peak),
+    figure(`${load}, ${name}: useful, of the peak`, '%', (100 * useful) / peak, USEFUL),
+    figure(`${load}, ${name}: their p50`, 'ms', p50Ms),
+    figure(`${load}, ${name}: rejected`, '/s', rejected),
+    figure(`${load}, ${name}: failures without Retry-After`, '', unexplained, NONE),
+    figure(`${load}, ${name}: most memory of the platform`, 'MB', memoryMb),
+  ]);
 }
