@@ -5,5 +5,7 @@ const SANE = /^[A-Za-z0-9._:/+=-]{1,128}$/;
 
 /** The caller's id of the request when it is sane, else a new one. */
 export function requestIdOf(header: string | string[] | undefined): string {
-  return typeof header === 'string' && SANE.test(header) ? header : randomUUID();
+  if (typeof header === 'string' && SANE.test(header)) return header;
+  // Node joins a UUID from 20 strings, which a waiting request would keep alive. Converting it makes one string of them.
+  return randomUUID().toLowerCase();
 }
