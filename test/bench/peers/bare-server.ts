@@ -1,7 +1,7 @@
 /**
  * The least that Node.js needs for the loads of `peers`: Corral's routes and answers on `node:http` and `node:http2`, and one log that is
  * synced before a write is acknowledged. It has no authentication, validation, limits, metrics, history or replication. Prints its two ports.
- * With the argument `nest`, NestJS serves the registry's HTTP routes.
+ * With the argument `nest`, NestJS serves the HTTP routes.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -100,7 +100,7 @@ function publish(body: string, response: ServerResponse): void {
       message: grpcFrame([field(4, change.content), field(5, field(3, change.content))]),
     };
     answer(response, '{}');
-    for (const poll of polls) answerPoll(poll);
+    for (const waiting of polls) answerPoll(waiting);
     polls = [];
     for (const socket of eventStreams) socket.write(encoded.event);
     for (const stream of grpcStreams) stream.write(encoded.message);
@@ -111,6 +111,17 @@ function follow<Stream extends Socket | ServerHttp2Stream>(all: Set<Stream>, str
   all.add(stream);
   stream.once('close', () => all.delete(stream));
   stream.write(first);
+}
+
+function poll(index: string | undefined, response: ServerResponse): void {
+  if (index === String(release)) polls.push(response);
+  else answerPoll(response);
+}
+
+function watch(response: ServerResponse): void {
+  response.useChunkedEncodingByDefault = false;
+  response.writeHead(200, ['Content-Type', 'text/event-stream']).flushHeaders();
+  follow(eventStreams, response.socket!, encoded.event);
 }
 
 const plain = createServer({ keepAliveTimeout: 0 }, (request, response) => {
@@ -124,12 +135,8 @@ const plain = createServer({ keepAliveTimeout: 0 }, (request, response) => {
       if (feature === 'config') publish(body, response);
       else register(service, JSON.parse(body) as object, (_lease, record) => answer(response, record));
     });
-  } else if (resource === 'watch') {
-    response.useChunkedEncodingByDefault = false;
-    response.writeHead(200, ['Content-Type', 'text/event-stream']).flushHeaders();
-    follow(eventStreams, request.socket, encoded.event);
-  } else if (query?.endsWith(`index=${release}`) === true) polls.push(response);
-  else answerPoll(response);
+  } else if (resource === 'watch') watch(response);
+  else poll(query?.split('index=')[1], response);
 });
 
 const grpc = createHttp2Server().on('stream', (stream, headers) => {
@@ -145,10 +152,10 @@ const grpc = createHttp2Server().on('stream', (stream, headers) => {
 });
 
 const nest = process.argv[2] === 'nest' ? await import('./nest-routes.js') : undefined;
-const http = await nest?.createNestServer({
-  register: (service, body) => new Promise((resolve) => register(service, body, resolve)),
-  renew,
-});
+const http = await nest?.createNestServer(
+  { register: (service, body) => new Promise((resolve) => register(service, body, resolve)), renew },
+  { publish, poll, watch },
+);
 const servers = [http ?? plain, grpc].map((server) => server.listen(0, '127.0.0.1'));
 await Promise.all(servers.map((server) => once(server, 'listening')));
 process.stdout.write(`${servers.map((server) => (server.address() as AddressInfo).port).join(' ')}\n`);

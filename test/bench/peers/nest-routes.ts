@@ -1,17 +1,24 @@
-/** The bare server's registrations and heartbeats as a NestJS application on Fastify: what the platform's stack takes before it does anything. */
+/** The bare server's HTTP routes as a NestJS application on Fastify: what the platform's stack takes before it does anything. */
 import 'reflect-metadata';
-import type { Server } from 'node:http';
-import { Body, Controller, Module, Param, Post, Put } from '@nestjs/common';
+import type { Server, ServerResponse } from 'node:http';
+import { Body, Controller, Get, Module, Param, Post, Put, Query, Res } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import type { FastifyReply } from 'fastify';
 
 interface Leases {
   register(service: string, body: object): Promise<object>;
   renew(service: string, id: string): object;
 }
 
+interface Releases {
+  publish(body: string, response: ServerResponse): void;
+  poll(index: string | undefined, response: ServerResponse): void;
+  watch(response: ServerResponse): void;
+}
+
 /** @returns a server that does not listen yet */
-export async function createNestServer(leases: Leases): Promise<Server> {
+export async function createNestServer(leases: Leases, releases: Releases): Promise<Server> {
   @Controller('v1/registry/services/:service/instances')
   class LeasesController {
     @Post()
@@ -25,11 +32,29 @@ export async function createNestServer(leases: Leases): Promise<Server> {
     }
   }
 
-  @Module({ controllers: [LeasesController] })
-  class LeasesModule {}
+  @Controller('v1/config/namespaces/:namespace/applications/:application')
+  class ReleasesController {
+    @Post('releases')
+    publish(@Body() body: object, @Res() reply: FastifyReply): void {
+      releases.publish(JSON.stringify(body), reply.hijack().raw);
+    }
+
+    @Get('effective')
+    poll(@Query('index') index: string | undefined, @Res() reply: FastifyReply): void {
+      releases.poll(index, reply.hijack().raw);
+    }
+
+    @Get('watch')
+    watch(@Res() reply: FastifyReply): void {
+      releases.watch(reply.hijack().raw);
+    }
+  }
+
+  @Module({ controllers: [LeasesController, ReleasesController] })
+  class BareModule {}
 
   const adapter = new FastifyAdapter({ skipMiddie: true });
-  await (await NestFactory.create(LeasesModule, adapter, { logger: false })).init();
+  await (await NestFactory.create(BareModule, adapter, { logger: false })).init();
   await adapter.getInstance().ready();
   return adapter.getInstance().server;
 }

@@ -23,9 +23,9 @@ interface Load {
   readonly figures: readonly { key: string; title: string; unit: string; goal?: number }[];
 }
 
-const delivery = (name: string, peer: PeerSystem, subscribers: string, goal: number): Load => ({
+const delivery = (name: string, peers: PeerSystem[], subscribers: string, goal: number): Load => ({
   name,
-  peers: [peer],
+  peers,
   figures: [
     { key: 'p50Ms', title: `configuration to 1,000 ${subscribers}: p50`, unit: 'ms', goal },
     { key: 'p99Ms', title: 'the same: p99', unit: 'ms' },
@@ -52,12 +52,12 @@ const LOADS: readonly Load[] = [
     peers: ['etcd'],
     figures: [{ key: 'listUs', title: 'server CPU per gRPC list of 100 instances', unit: 'us', goal: 0.9 }],
   },
-  delivery('poll', 'consul', 'long polls', 0.7),
-  delivery('grpc', 'etcd', 'gRPC streams', 0.8),
-  delivery('sse', 'etcd', 'SSE streams (etcd: gRPC)', 0.5),
+  delivery('poll', ['consul', 'nest'], 'long polls', 0.7),
+  delivery('grpc', ['etcd'], 'gRPC streams', 0.8),
+  delivery('sse', ['etcd', 'nest'], 'SSE streams (etcd: gRPC)', 0.5),
   {
     name: 'steady',
-    peers: ['etcd'],
+    peers: ['etcd', 'nest'],
     isLong: true,
     figures: [
       { key: 'addedMb', title: 'memory added by the instances, after three minutes', unit: 'MB', goal: 1.3 },
