@@ -15,6 +15,7 @@ import { ensembleTls } from './ensemble/ensemble-tls.js';
 import { DEFAULT_CONNECT, Ensemble } from './ensemble/ensemble.js';
 import { readCredentials } from './ensemble/read-credentials.js';
 import { ConnectionBacklog } from './limits/connection-backlog.js';
+import { EarlyReturns } from './limits/early-returns.js';
 import { LoadMetrics } from './limits/load-metrics.js';
 import { OpenConnections } from './limits/open-connections.js';
 import { OpenStreams } from './limits/open-streams.js';
@@ -100,6 +101,7 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
           return new RequestQueue({ queuedMax, queuedMsMax, queuedBytesMax: QUEUED_BYTES_MAX }, reject, backlog);
         },
       },
+      { provide: EarlyReturns, useFactory: () => new EarlyReturns(config.streamsMax) },
       {
         provide: OpenStreams,
         inject: [SECRETS, RequestQueue],

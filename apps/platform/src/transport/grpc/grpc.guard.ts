@@ -1,5 +1,7 @@
 import { type CanActivate, type ExecutionContext, Injectable, SetMetadata } from '@nestjs/common';
+import type { ProblemError } from '../../core/errors/problem.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
+import { EarlyReturns } from '../../core/limits/early-returns.js';
 import { RequestQueue } from '../../core/limits/request-queue.js';
 import { Authenticator } from '../../core/security/authenticator.js';
 import { admissionOf, undeclared } from '../serves.decorator.js';
@@ -29,6 +31,7 @@ export class GrpcGuard implements CanActivate {
   constructor(
     private readonly authenticator: Authenticator,
     private readonly queue: RequestQueue,
+    private readonly earlyReturns: EarlyReturns,
   ) {}
 
   canActivate(context: ExecutionContext): boolean | Promise<boolean> {
@@ -63,7 +66,19 @@ export class GrpcGuard implements CanActivate {
         else resolve(true);
         return !call.stream.cancelled;
       };
-      this.queue.enqueue(call.rate, { requester: call, bytes: request?.bytes ?? 0, start, reject });
+      const bytes = request?.bytes ?? 0;
+      const rejectInTime = (problem: ProblemError): void => {
+        if (call.stream.cancelled) return reject(problem);
+        const { connection, startedAtMs: arrivedAtMs } = call;
+        const rejected = { connection, arrivedAtMs, bytes, patienceMs: patienceMsOf(call) };
+        this.earlyReturns.reject(rejected, problem, () => reject(problem));
+      };
+      this.queue.enqueue(call.rate, { requester: call, bytes, start, reject: rejectInTime });
     });
   }
+}
+
+/** Half of the time until the call's deadline, which leaves the other half for another platform. */
+function patienceMsOf({ startedAtMs, stream }: GrpcCall): number {
+  return (Number(stream.getDeadline()) - Date.now() + performance.now() - startedAtMs) / 2;
 }

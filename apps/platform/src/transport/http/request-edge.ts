@@ -4,6 +4,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { ProblemError } from '../../core/errors/problem.js';
+import { EarlyReturns } from '../../core/limits/early-returns.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { RateLimits } from '../../core/limits/rate-limiter.js';
 import { RequestQueue } from '../../core/limits/request-queue.js';
@@ -12,7 +13,6 @@ import { Authenticator } from '../../core/security/authenticator.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { type Admission, undeclared } from '../serves.decorator.js';
 import { isConsoleRoute } from './console/serve-console.js';
-import { EarlyReturns } from './early-returns.js';
 import type { HttpReply, HttpRequest } from './exchange.js';
 import { HttpCall } from './http-call.js';
 import { checkBodyType } from './json-body.js';
@@ -22,12 +22,16 @@ import { sendProblem } from './send-problem.js';
 /** The documentation and the console have no controllers, and need no token. */
 const DOCS_ROUTES = /^\/(docs(\/|$)|openapi\.json$)/;
 
+/** A proxy reuses a connection for other callers, who have ignored nothing. */
+const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-proto'];
+const PROXIED_PATIENCE_MS = 10_000;
+
 /** What every request passes before its handler: an id, authentication, the rate limit, the queue. */
 @Injectable()
 export class RequestEdge {
   @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
-  readonly #earlyReturns = new EarlyReturns();
+  @Inject(EarlyReturns) private readonly earlyReturns!: EarlyReturns;
   /** Nearly all callers use the same name. */
   #lastOwnHost: string | undefined;
 
@@ -66,8 +70,9 @@ export class RequestEdge {
   readonly awaitTurn = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
     const { call, raw } = request;
     const { admission } = call;
-    if (admission === 'renewals') this.#earlyReturns.exempt(raw.socket);
+    if (admission === 'renewals') this.earlyReturns.exempt(raw.socket);
     if (admission === undefined || admission === 'open' || this.queue.tryStart(admission, call)) return next();
+    const arrivedAtMs = performance.now();
     this.queue.enqueue(admission, {
       requester: call,
       bytes: call.bodyBytes,
@@ -77,9 +82,9 @@ export class RequestEdge {
         return true;
       },
       reject: (problem) => {
-        const holdMs = this.#earlyReturns.holdMs(raw.socket, problem, call.bodyBytes, performance.now());
-        if (holdMs === 0) sendProblem(reply, problem);
-        else setTimeout(sendProblem, holdMs, reply, problem);
+        const patienceMs = PROXY_HEADERS.some((name) => name in raw.headers) ? PROXIED_PATIENCE_MS : Infinity;
+        const rejected = { connection: raw.socket, arrivedAtMs, bytes: call.bodyBytes, patienceMs };
+        this.earlyReturns.reject(rejected, problem, () => sendProblem(reply, problem));
       },
     });
   };
