@@ -6,7 +6,7 @@ import { LazyTimer } from './lazy-timer.js';
 /** This part of the session timeout is kept back: clocks differ, and a timer on a busy machine is late. */
 const SAFETY_MARGIN = 0.05;
 /** A grant outlasts an outage by what is left of its last confirmation: with two per interval, at least 57 % of the session timeout. */
-const CONFIRMATIONS_PER_INTERVAL = 2;
+export const CONFIRMATIONS_PER_INTERVAL = 2;
 
 /** What the guard needs of a grant. */
 interface GuardedGrant {

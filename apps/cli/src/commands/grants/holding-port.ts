@@ -1,6 +1,6 @@
 import { CallTimeoutError, type CallOptions, type Client } from '@corral/client';
 import { Election, type Grant, Mutex, Semaphore } from '@corral/recipes';
-import { type ContenderView, readContenders } from '@corral/recipes/internal';
+import { CONFIRMATIONS_PER_INTERVAL, type ContenderView, readContenders } from '@corral/recipes/internal';
 import { namesBelow } from '../../ensemble/names-below.js';
 import type { Hold } from '../../grants/run-while-held.js';
 
@@ -68,7 +68,7 @@ function holdOf(client: Client, grant: Grant): Hold {
       leftMs: (await lifetime.confirm({ signal })) - lifetime.timers.nowMs(),
       lifetimeMs: client.sessionTimeoutMs,
       // As often as the grant itself, or the command would be stopped in outages that the grant outlasts.
-      againInMs: lifetime.confirmIntervalMs / 2,
+      againInMs: lifetime.confirmIntervalMs / CONFIRMATIONS_PER_INTERVAL,
     }),
     release: () => grant.release(),
   };
