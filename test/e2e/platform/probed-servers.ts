@@ -7,6 +7,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Certificate } from '../../interop/client/certificates.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../interop/harness/index.js';
 import { repositoryRoot } from '../../interop/harness/repository.js';
 
 /** What a server makes of a request: an HTTP status, or nothing at all. */
@@ -35,12 +36,9 @@ export class ProbedServers {
     return this.#listen(createServer());
   }
 
-  /** A free port: connections to it are refused. */
+  /** A free port: connections to it are refused. It is not ephemeral, or the system could give it to the next server. */
   async refused(): Promise<number> {
-    const server = createServer().listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const { port } = server.address() as AddressInfo;
-    await new Promise((resolve) => server.close(resolve));
+    const [port = 0] = await takeFreePorts(DEFAULT_PORT_RANGE, 1);
     return port;
   }
 

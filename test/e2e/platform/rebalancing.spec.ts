@@ -2,7 +2,7 @@
 import { PlatformClient } from '@corral/platform-client';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { setMaxListeners } from 'node:events';
-import { TestEnsemble } from '../../interop/harness/index.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts, TestEnsemble } from '../../interop/harness/index.js';
 import { until } from '../until.js';
 import { HttpApi } from './http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
@@ -24,7 +24,9 @@ function startPlatform(member: number, port = '0') {
 beforeAll(async () => {
   ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
   await ensemble.leader();
-  platforms.push(await startPlatform(1), await startPlatform(2));
+  // The second one restarts at its port. The system could meanwhile give an ephemeral port to another process.
+  const [port] = await takeFreePorts(DEFAULT_PORT_RANGE, 1);
+  platforms.push(await startPlatform(1), await startPlatform(2, String(port)));
 });
 
 afterAll(async () => {

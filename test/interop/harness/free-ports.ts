@@ -10,11 +10,24 @@ export interface PortRange {
 /** The ports handed out by this process and not given back: a port that is free now may be promised already. */
 const promised = new Set<number>();
 
+/** Multiples of the golden ratio stay far apart modulo 1, however many there are. */
+const GOLDEN = 0.618_034;
+
+/**
+ * Where in a range this process begins to search. A port is free from the search until its server listens, and again during a restart, so
+ * processes that run at once must search far from each other. The workers of one Jest run do, because they share their parent; other
+ * processes usually do.
+ */
+export function firstOffset(size: number, { pid, ppid, env }: Pick<NodeJS.Process, 'env' | 'pid' | 'ppid'>): number {
+  const worker = env['JEST_WORKER_ID'];
+  const turn = worker === undefined ? pid : ppid + Number(worker);
+  return Math.floor(((turn * GOLDEN) % 1) * size);
+}
+
 /** Takes `count` different free ports of the range; `returnPorts` gives them back. */
 export async function takeFreePorts(range: PortRange, count: number): Promise<number[]> {
   const size = range.last - range.first + 1;
-  // Test files run in parallel processes, with process ids that are close. They start at ports far from each other.
-  const offset = (process.pid * 251) % size;
+  const offset = firstOffset(size, process);
   const taken: number[] = [];
   for (let step = 0; step < size && taken.length < count; step += 1) {
     const port = range.first + ((offset + step) % size);
