@@ -1,6 +1,6 @@
 /** A server process under test: its log, and how it ends. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { createWriteStream, readFileSync } from 'node:fs';
+import { createWriteStream } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fourLetterWord } from './four-letter-word.js';
 
@@ -34,6 +34,9 @@ process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
+/** The output of all servers, by their directory. The file lags behind it, because it is written asynchronously. */
+const outputs = new Map<string, string>();
+
 /** A started server. `stop` or `kill` must be called; otherwise it ends with this process. */
 export class RunningServer {
   readonly kind: ServerKind;
@@ -53,14 +56,19 @@ export class RunningServer {
     this.adminPort = launch.adminPort;
     this.directory = launch.directory;
     const log = createWriteStream(this.logFile, { flags: 'a' });
+    const record = (text: string): void => {
+      outputs.set(this.directory, this.log() + text);
+      log.write(text);
+    };
     this.#child = spawn(launch.command, [...launch.arguments], {
       cwd: launch.directory,
       env: launch.environment,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     running.add(this.#child);
-    this.#child.stdout?.pipe(log, { end: false });
-    this.#child.stderr?.pipe(log, { end: false });
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream?.setEncoding('utf8').on('data', record);
+    }
     this.#ended = new Promise((resolve) => {
       const end = (code: number | null, signal: NodeJS.Signals | null): void => {
         this.#end = { code, signal };
@@ -70,7 +78,7 @@ export class RunningServer {
         resolve(this.#end);
       };
       this.#child.once('error', (error) => {
-        log.write(`${String(error)}\n`);
+        record(`${String(error)}\n`);
         end(null, null);
       });
       this.#child.once('close', end);
@@ -102,7 +110,7 @@ export class RunningServer {
 
   /** Everything the server has written to standard output and standard error, earlier runs in the directory included. */
   log(): string {
-    return readFileSync(this.logFile, 'utf8');
+    return outputs.get(this.directory) ?? '';
   }
 
   /** Set once the process has ended. */
