@@ -33,5 +33,5 @@ exports.jestProject = (displayName, testMatch, testTimeoutMs) => ({
   moduleNameMapper: { ...entryPointMapper, '^(\\.{1,2}/.*)\\.js$': ['$1.ts', '$1.js'] },
   modulePathIgnorePatterns: ['<rootDir>/(apps|libs)/[^/]+/dist/', '<rootDir>/test/dist/'],
   globals: { testTimeoutMs },
-  setupFilesAfterEnv: ['<rootDir>/config/tooling/jest-timeout.js'],
+  setupFilesAfterEnv: ['<rootDir>/config/tooling/jest-timeout.js', '<rootDir>/config/tooling/jest-seed.js'],
 });

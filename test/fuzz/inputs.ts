@@ -1,5 +1,4 @@
 /** How many inputs, and from which seed. */
-import { chaosSeed } from '../chaos/support/seed.js';
 
 const FACTOR = Number(process.env['FUZZ_FACTOR'] ?? '1');
 
@@ -8,8 +7,7 @@ export function inputs(count: number): number {
   return Math.ceil(count * FACTOR);
 }
 
-/** The seed of FUZZ_SEED, or a fresh one. */
+/** The same in every run, unless FUZZ_SEED is set, as it is by `npm run soak`. */
 export function fuzzSeed(): number {
-  const given = process.env['FUZZ_SEED'];
-  return given === undefined ? chaosSeed() : Number(given) >>> 0;
+  return Number(process.env['FUZZ_SEED'] ?? 1) >>> 0;
 }

@@ -38,6 +38,11 @@ const stepsOf = (seed: number): Step[] => [
     pattern: `projects/on-demand/${name}`,
     variables: {},
   })),
+  {
+    project: 'unit exhaustive',
+    pattern: 'libs/(model|primitives|sharding|storage|wire)/|-model|active-log|dns-message|session-parts',
+    variables: { PROPERTY_SEED: seed },
+  },
   { project: 'fuzz', pattern: 'fuzz', variables: { FUZZ_SEED: seed } },
   { project: 'chaos', pattern: 'crash/kill-9', variables: { CHAOS_SEED: seed, CHAOS_CYCLES: 50 } },
   { project: 'chaos', pattern: 'ensemble/ensemble', variables: { CHAOS_SEED: seed, CHAOS_SECONDS: 120 } },
