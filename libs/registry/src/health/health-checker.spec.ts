@@ -101,15 +101,16 @@ describe('active checks', () => {
   it('are spread over the platforms, each instance checked by one, and go on when a platform dies', async () => {
     const world = new World();
     const [first, second] = [await world.platform('p1'), await world.platform('p2')];
-    const ids = Array.from({ length: 20 }, (_, i) => `i-${i}`);
+    // Platforms have random ids. With this many instances, a split of 1 to 9 has a chance below 1e-16.
+    const ids = Array.from({ length: 100 }, (_, i) => `i-${i}`);
     for (const id of ids) await world.stage.result(first.registry.register(spec(id)));
     await world.stage.ensemble.pass(2000);
-    expect(first.checker.size + second.checker.size).toBe(20);
-    expect(Math.min(first.checker.size, second.checker.size)).toBeGreaterThan(2);
+    expect(first.checker.size + second.checker.size).toBe(100);
+    expect(Math.min(first.checker.size, second.checker.size)).toBeGreaterThan(10);
     world.stage.ensemble.cut(second.client);
     world.stage.ensemble.expire(second.client);
     await world.stage.ensemble.settle();
-    expect(first.checker.size).toBe(20);
+    expect(first.checker.size).toBe(100);
   });
 
   it('go on beside a znode whose name no service can have', async () => {
