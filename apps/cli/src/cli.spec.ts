@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,9 +9,6 @@ import { join, resolve } from 'node:path';
 
 // These tests run the built command, as a user does.
 const MAIN_FILE = resolve(import.meta.dirname, '../bin/corral.js');
-
-// A process starts in a fraction of a second, unless many others do the same.
-jest.setTimeout(30_000);
 
 interface Ended {
   readonly code: number | null;

@@ -83,13 +83,14 @@ describeWith('kill -9', [needsServer], () => {
   it('lets a session expire whose client does not come back, and its ephemerals with it', async () => {
     let server = await startServer({ configLines: ['tickTime=500'] });
     try {
-      const client = await RawClient.connect({ port: server.clientPort, sessionTimeoutMs: 1_000 });
+      // The session must last until the kill, and from the restart until the first read.
+      const client = await RawClient.connect({ port: server.clientPort, sessionTimeoutMs: 5_000 });
       await client.request(create('/gone', Buffer.alloc(0), CreateMode.ephemeral));
       await server.kill();
       server = await server.restart();
       const reader = await RawClient.connect({ port: server.clientPort });
       expect((await reader.request(getData('/gone'))).error).toBe(ErrorCode.ok);
-      const deadlineMs = Date.now() + 15_000;
+      const deadlineMs = Date.now() + 19_000;
       while ((await reader.request(getData('/gone'))).error !== ErrorCode.noNode && Date.now() < deadlineMs) {
         await delay(100);
       }

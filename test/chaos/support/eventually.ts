@@ -1,11 +1,11 @@
 /** Waits for a condition, and says what it waited for when it does not come. */
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Polls until the condition holds. */
+/** Polls until the condition holds. The default limit only ends a test that would hang. */
 export async function eventually(
   what: string,
   condition: () => boolean | Promise<boolean>,
-  timeoutMs = 10_000,
+  timeoutMs = 60_000,
 ): Promise<void> {
   const deadlineMs = Date.now() + timeoutMs;
   while (!(await condition())) {

@@ -67,7 +67,12 @@ describe('docker-compose.yml', () => {
   it('comes up healthy: what one platform publishes the other shows', async () => {
     await Promise.all(platforms.map((name) => untilHealthy(name)));
     expect((await publish('platform-1', 10)).status).toBe(201);
-    expect((await api('platform-2').get(`${APP}/effective`)).body.values).toEqual({ discount: { percent: 10 } });
+    const { body } = await until(
+      'the member of the other platform has the release',
+      () => api('platform-2').get(`${APP}/effective`),
+      (answer) => answer.body.release > 0,
+    );
+    expect(body.values).toEqual({ discount: { percent: 10 } });
   });
 
   it('has the demo among its services, which sells at the published discount', async () => {

@@ -20,9 +20,9 @@ describeWith('the console', [needsCorral, needsChromium], () => {
 
   beforeAll(async () => {
     stage = await ConsoleStage.start();
-  }, 120_000);
+  });
 
-  afterAll(() => stage?.stop(), 60_000);
+  afterAll(() => stage?.stop());
 
   overviewSuite(() => stage);
   servicesSuite(() => stage);

@@ -14,6 +14,8 @@ export function overviewSuite(stage: () => ConsoleStage): void {
     await stage().browser.on('/', async (page) => {
       await page.getByRole('heading', { name: 'Overview' }).waitFor();
       await page.keyboard.press('Control+k');
+      // The palette asks for the services itself, and Enter does nothing until it has them.
+      await page.getByRole('dialog').getByText('Service', { exact: true }).first().waitFor();
       await page.getByRole('textbox', { name: 'Go to' }).fill('pric');
       await page.keyboard.press('Enter');
       await page.getByRole('heading', { name: 'pricing' }).waitFor();

@@ -64,7 +64,8 @@ it('tells a name that does not exist from one that has no such record', async ()
 
 it('gives all instances of a large service, over TCP', async () => {
   const addresses = Array.from({ length: 150 }, (_, index) => `127.0.9.${index + 1}`);
-  await Promise.all(addresses.map((address) => register(address, { address, zone: 'large' })));
+  // In a burst, a busy platform would reject those that have waited too long.
+  for (const address of addresses) await register(address, { address, zone: 'large', ttlMs: 600_000 });
   const found = await resolver.resolve4('large.zone.pricing.service.corral');
   expect(found.sort()).toEqual(addresses.sort());
 });

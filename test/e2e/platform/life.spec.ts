@@ -88,7 +88,7 @@ describe("a platform's life", () => {
     await stage.killEnsemble();
     const unknown = { status: 503, body: { type: 'urn:corral:problem:outcome-unknown' } };
     expect(answers).toMatchObject([unknown, unknown]);
-  }, 60_000);
+  });
 
   it('serves what was last known while the ensemble is away, says so, and goes on by itself', async () => {
     const stage = await openStage();

@@ -67,7 +67,8 @@ export function describeLocksApi(stage: ThreeMembers): void {
     });
 
     it('passes on when its lease is not renewed, and rejects what the old holder writes', async () => {
-      const holder = await acquire(first, 5_000);
+      // The lease must outlast the platform's first release, which loads the code for it.
+      const holder = await acquire(first, 10_000);
       const { fence, leaseId } = holder.body as { fence: Fence; leaseId: string };
       await client.create(`/${lock}`, 'old', { fence });
       const publish = (content: string): Promise<Answer> =>
@@ -245,9 +246,10 @@ export function describeLocksApi(stage: ThreeMembers): void {
     it('keeps the lock until its job has ended when the script is killed, and no longer', async () => {
       const script = scriptIn(SCRIPTS[1]!)
         .replace('nightly-report', lock)
-        .replace('"ttlMs": 60000', '"ttlMs": 1500')
+        .replace('"ttlMs": 60000', '"ttlMs": 5000')
         .replace('sleep 15', 'sleep 0.3');
-      const directory = install(script, 'echo begun > log\nsleep 2\necho done >> log\n');
+      // The job outlasts the lease, so it depends on the heartbeats.
+      const directory = install(script, 'echo begun > log\nsleep 7\necho done >> log\n');
       const run = spawn('sh', ['job.sh'], { cwd: directory, stdio: 'ignore' });
       const isBegun = (): Promise<boolean> => Promise.resolve(existsSync(join(directory, 'log')));
       await until('the report begins', isBegun, Boolean);

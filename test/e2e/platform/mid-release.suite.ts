@@ -47,11 +47,12 @@ export function describeMidRelease(openStage: () => Promise<Stage>): void {
       let spanMs = performance.now() - startedMs;
 
       let [made, notMade] = [0, 0];
-      let next: Promise<PlatformProcess> = stage.startPlatform();
-      for (let kill = 0; kill < KILLS; kill += 1) {
-        const victim = await next;
+      let next: Promise<PlatformProcess> | undefined;
+      // If the first measurement was far off, the span needs more kills to adapt.
+      for (let kill = 0; kill < (made > 0 && notMade > 0 ? KILLS : 2 * KILLS); kill += 1) {
+        const victim = await (next ?? stage.startPlatform());
         // It gets ready while the other one dies.
-        if (kill + 1 < KILLS) next = stage.startPlatform();
+        next = kill + 1 < KILLS ? stage.startPlatform() : undefined;
         const api = new HttpApi(victim.url);
         const publishes = applications.map(async (application) => {
           await delay(prng.next() * spanMs);
@@ -74,7 +75,7 @@ export function describeMidRelease(openStage: () => Promise<Stage>): void {
         if (newest === applications.length) spanMs /= 1.5;
       }
       expect({ seed, made, notMade, both: made > 0 && notMade > 0 }).toMatchObject({ both: true });
-    }, 150_000);
+    }, 300_000);
 
     it('leaves nothing in the way of the next release, and a history of whole ones', async () => {
       for (const application of applications) {

@@ -64,7 +64,7 @@ platform:
     await releaseTwice();
     // Sends the last spans.
     await server.stop('SIGTERM');
-  }, 60_000);
+  });
 
   /** Over HTTP, with a trace of the caller, and over gRPC, before the eyes of a watcher. */
   async function releaseTwice(): Promise<void> {

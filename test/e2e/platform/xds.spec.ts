@@ -141,7 +141,8 @@ describe('the discovery service', () => {
     const stream = say({ node: node('angry'), typeUrl: ENDPOINTS, resourceNames: names });
     const { nonce: responseNonce } = await stream.next();
     const errorDetail = { message: 'no' };
-    for (let i = 0; i < 11; i += 1)
+    // Ten pass at once and one more each second, so some wait even if a busy platform takes seconds for the first ten.
+    for (let i = 0; i < 14; i += 1)
       stream.write({ typeUrl: ENDPOINTS, responseNonce, resourceNames: names, errorDetail });
     stream.write({ typeUrl: ROUTES, resourceNames: names });
     expect(await stream.next()).toMatchObject({ typeUrl: ROUTES });

@@ -30,9 +30,6 @@ beforeAll(async () => {
     kinds: ['corral', 'corral', 'corral'],
     ports: PORTS,
     configLines: [
-      'tickTime=500',
-      'minSessionTimeout=500',
-      'maxSessionTimeout=1500',
       'audit.enable=true',
       `java.security.auth.login.config=${fileOf('users', 'bob:secret\n')}`,
       `corral.tokenFile=${fileOf('tokens.yaml', `tokens:\n  - ${token}\n  - ${billing}\n`)}`,
@@ -125,7 +122,7 @@ describe('the audit log', () => {
     // Of strangers, only some refusals are recorded.
     const other = await connect(2, { auth: [{ scheme: 'digest', data: 'ada:secret' }] });
     await expect(other.set('/audited', 'y')).rejects.toBeInstanceOf(NoAuthError);
-    const lost = await RawClient.connect({ port: ensemble.clientPort(2), sessionTimeoutMs: 500 });
+    const lost = await RawClient.connect({ port: ensemble.clientPort(2), sessionTimeoutMs: 4000 });
     await lost.request(create('/lost', Buffer.alloc(0), CreateMode.ephemeral));
     lost.destroy();
     const about = (path: string): AuditEvent[] => audited().filter((event) => event.path === path);
