@@ -20,7 +20,7 @@ function stage(streamsMax = 10_000) {
     const arrivedAtMs = performance.now();
     jest.advanceTimersByTime(queuedMs);
     reject(problem, { arrivedAtMs, ...fields });
-    jest.runAllTimers();
+    while (sentAtMs.length === 0) jest.advanceTimersToNextTimer();
     return sentAtMs.pop()! - arrivedAtMs - queuedMs;
   };
   return { connection, holdMs, reject, returns, sentAtMs };
@@ -60,6 +60,14 @@ it('holds nothing ahead of heartbeats, no large body, and no report of an outage
   expect(holdMs(retryAfter(30))).toBe(0);
 });
 
+it('sends a wave of rejections over several turns', () => {
+  const { reject, sentAtMs } = stage();
+  for (let count = 0; count < 200; count += 1) reject(retryAfter(1), { connection: {} });
+  expect(sentAtMs).toHaveLength(64);
+  jest.advanceTimersByTime(50);
+  expect(sentAtMs).toHaveLength(200);
+});
+
 it.each([
   { streamsMax: 50, heldMax: 5 },
   { streamsMax: 1_000_000, heldMax: 10_000 },
@@ -69,6 +77,7 @@ it.each([
   for (let count = 0; count < heldMax + 2; count += 1) reject(retryAfter(30));
   expect(sentAtMs).toHaveLength(2);
   returns.onModuleDestroy();
+  jest.advanceTimersByTime(1_000);
   expect(sentAtMs).toHaveLength(heldMax + 2);
 });
 

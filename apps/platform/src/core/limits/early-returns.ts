@@ -1,4 +1,5 @@
 import type { ProblemError } from '../errors/problem.js';
+import { TurnSlices } from './turn-slices.js';
 
 /** From a request's arrival. `@corral/platform-client` waits 20 s, and after that cannot tell whether a write was done. */
 const ANSWER_MS_MAX = 18_000;
@@ -30,13 +31,16 @@ interface Absence {
 /**
  * Slows down callers that ignore `Retry-After`. A rejection costs about as much as a read, most of it in Node and the garbage collector,
  * so only fewer rejections leave more time for useful work. A caller that waits for an answer sends nothing, so its next rejection is
- * held for as long as it came too early.
+ * held for as long as it came too early. Callers that arrived together are due together, so heartbeats run between their rejections.
  */
 export class EarlyReturns {
   readonly #heldPerConnectionMax: number;
   readonly #absences = new WeakMap<object, Absence>();
   readonly #renewing = new WeakSet<object>();
-  readonly #held = new Map<NodeJS.Timeout, () => void>();
+  readonly #timers = new Map<NodeJS.Timeout, () => void>();
+  readonly #slices = new TurnSlices();
+  /** Those that wait for a timer or for a slice. */
+  #heldCount = 0;
   #isStopping = false;
 
   /** Held gRPC calls use up their connection's `streamsMax`, so most of those stay free for heartbeats. */
@@ -55,31 +59,39 @@ export class EarlyReturns {
     if (problem.status !== 429 || connection === undefined || this.#renewing.has(connection)) return send();
     let absence = this.#absences.get(connection);
     if (absence === undefined) this.#absences.set(connection, (absence = { sinceMs: 0, dueAtMs: 0, heldCount: 0 }));
-    const holdMs = this.#holdMs(request, absence);
-    if (holdMs <= 0) return answer(absence, problem, send);
-    const release = (): void => {
-      clearTimeout(timer);
-      this.#held.delete(timer);
+    const hasRoom = this.#heldCount < HELD_MAX && absence.heldCount < this.#heldPerConnectionMax;
+    if (this.#isStopping || !hasRoom || request.bytes > HELD_BODY_BYTES_MAX) return answer(absence, problem, send);
+    this.#heldCount += 1;
+    absence.heldCount += 1;
+    this.#after(holdMsOf(request, absence), () => {
+      this.#heldCount -= 1;
       absence.heldCount -= 1;
       answer(absence, problem, send);
-    };
-    const timer = setTimeout(release, holdMs);
-    this.#held.set(timer, release);
-    absence.heldCount += 1;
+    });
   }
 
   /** Nest's hook. The servers close only once their requests are answered. */
   onModuleDestroy(): void {
     this.#isStopping = true;
-    for (const release of this.#held.values()) release();
+    for (const release of this.#timers.values()) release();
   }
 
-  #holdMs({ arrivedAtMs, bytes, patienceMs }: RejectedRequest, { dueAtMs, heldCount, sinceMs }: Absence): number {
-    const hasRoom = this.#held.size < HELD_MAX && heldCount < this.#heldPerConnectionMax;
-    if (this.#isStopping || !hasRoom || bytes > HELD_BODY_BYTES_MAX || arrivedAtMs < sinceMs) return 0;
-    const leftMs = arrivedAtMs + Math.min(ANSWER_MS_MAX, patienceMs) - performance.now();
-    return Math.floor(Math.min(dueAtMs - arrivedAtMs, leftMs) / HOLD_STEP_MS) * HOLD_STEP_MS;
+  #after(holdMs: number, task: () => void): void {
+    if (holdMs <= 0) return this.#slices.run(task);
+    const release = (): void => {
+      clearTimeout(timer);
+      this.#timers.delete(timer);
+      this.#slices.run(task);
+    };
+    const timer = setTimeout(release, holdMs);
+    this.#timers.set(timer, release);
   }
+}
+
+function holdMsOf({ arrivedAtMs, patienceMs }: RejectedRequest, { dueAtMs, sinceMs }: Absence): number {
+  if (arrivedAtMs < sinceMs) return 0;
+  const leftMs = arrivedAtMs + Math.min(ANSWER_MS_MAX, patienceMs) - performance.now();
+  return Math.floor(Math.min(dueAtMs - arrivedAtMs, leftMs) / HOLD_STEP_MS) * HOLD_STEP_MS;
 }
 
 function answer(absence: Absence, { extras }: ProblemError, send: () => void): void {

@@ -6,12 +6,12 @@ import { StateFeed } from '../../core/feeds/state-feed.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { RateLimits } from '../../core/limits/rate-limiter.js';
 import type { RequestQueue } from '../../core/limits/request-queue.js';
+import { TurnSlices } from '../../core/limits/turn-slices.js';
 import type { Call, Follow, RateClass } from '../../core/operations/call.js';
 import { ANONYMOUS, type Caller, type Subject } from '../../core/security/access.js';
 import { requestIdOf } from '../request-id.js';
 import { streamOf } from './caller-session.js';
 import { StreamBrokenError } from './stream-aborts.js';
-import { TurnSlices } from './turn-slices.js';
 
 /** One for the process, as its event loop is. */
 const slices = new TurnSlices();

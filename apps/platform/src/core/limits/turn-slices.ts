@@ -4,7 +4,7 @@ import { Queue } from '@corral/primitives';
 const TASKS_PER_TURN = 64;
 
 /**
- * Spreads the writes of one change over turns of the event loop. Node sends what HTTP/2 streams were given only at the end of a turn, so the
+ * Spreads many writes, such as those of one change, over turns of the event loop. Node sends what HTTP/2 streams were given only at the end of a turn, so the
  * first of a thousand watchers would otherwise wait for all the others, and so would heartbeats.
  */
 export class TurnSlices {
