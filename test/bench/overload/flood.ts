@@ -17,9 +17,9 @@ const GRPC_CHANNELS = 100;
 /** An answer that takes longer is of no use to its caller. */
 const PATIENCE_MS = 2_000;
 /** Longer than a request may wait in the queue, so that the measurement begins with a full one. */
-const SETTLE_MS = 8_000;
-/** The callers start together, so their rejections come in waves. A flood is measured this many times as long as a peak, to span several. */
-const FLOOD_LENGTH = 4;
+const SETTLE_MS = 10_000;
+/** The callers start together, so their rejections come in waves, up to 18 s apart. A shorter measurement could miss them. */
+const FLOOD_MS = 20_000;
 /** With five processes on few cores, the compiler takes this many times the usual warm-up. Until then the peak is too low. */
 const WARMUP_LENGTH = 3;
 /** For the platform to close the connections of a flood. */
@@ -38,6 +38,8 @@ export interface Phase extends Flood {
   readonly name: string;
   /** The mean of the samples before and after the flood, since the machine's speed drifts. */
   readonly peak: number;
+  /** The difference between those samples. */
+  readonly drift: number;
 }
 
 const [address, pid, load, warmup, seconds] = process.argv.slice(2) as [string, string, OverloadLoad, string, string];
@@ -88,7 +90,7 @@ async function flood(peak: number, honoursRetryAfter: boolean): Promise<Flood> {
   await delay(SETTLE_MS);
   tally = { ...tally, useful: [], rejected: 0 };
   const startedAtMs = performance.now();
-  await delay(Number(seconds) * FLOOD_LENGTH * 1000);
+  await delay(FLOOD_MS);
   const duration = (performance.now() - startedAtMs) / 1000;
   stop();
   due = 0;
@@ -110,6 +112,7 @@ for (const honoursRetryAfter of [false, true]) {
     ...result,
     name: honoursRetryAfter ? 'callers back off' : 'callers insist',
     peak: (before + after) / 2,
+    drift: Math.abs(after - before),
   });
   before = after;
 }

@@ -81,8 +81,9 @@ async function overload(platform: PlatformProcess, load: OverloadLoad, options: 
   const address = load.startsWith('grpc') ? platform.grpcAddress : new URL(platform.url).host;
   const settings = [address, platform.pid, load, warmupSeconds, measureSeconds].map(String);
   const phases = await runProgram<Phase[]>('overload/flood', settings);
-  return phases.flatMap(({ memoryMb, name, p50Ms, peak, rejected, unexplained, useful }) => [
+  return phases.flatMap(({ drift, memoryMb, name, p50Ms, peak, rejected, unexplained, useful }) => [
     figure(`${load}, ${name}: peak`, '/s', peak),
+    figure(`${load}, ${name}: drift of the peak`, '%', (100 * drift) / peak),
     figure(`${load}, ${name}: useful, of the peak`, '%', (100 * useful) / peak, USEFUL),
     figure(`${load}, ${name}: their p50`, 'ms', p50Ms),
     figure(`${load}, ${name}: rejected`, '/s', rejected),
