@@ -1,3 +1,4 @@
+import { unpooled } from '@corral/client/internal';
 import { type Message, type ResourceType, typeUrlOf, type VersionedResource } from '@corral/mesh';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
 import { createHash } from 'node:crypto';
@@ -48,14 +49,14 @@ export class EncodedResource implements VersionedResource {
     this.name = name;
     this.endpoints = endpoints;
     this.version = createHash('sha256').update(value).digest('hex').slice(0, VERSION_LENGTH);
-    this.#any = { type_url: typeUrl, value };
+    this.#any = { type_url: typeUrl, value: unpooled(value) };
   }
 
   /** The part of an answer that holds this resource alone. */
   partOf(variant: DiscoveryVariant): Buffer {
     const { name, version } = this;
     const resource = variant === 'incremental' ? { name, version, resource: this.#any } : this.#any;
-    return (this.#parts[variant] ??= encodeAnswer(DISCOVERY_METHODS[variant], { resources: [resource] }));
+    return (this.#parts[variant] ??= unpooled(encodeAnswer(DISCOVERY_METHODS[variant], { resources: [resource] })));
   }
 }
 
