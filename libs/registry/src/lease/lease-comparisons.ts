@@ -56,8 +56,6 @@ export class LeaseComparisons {
   #next: { all: boolean } | undefined;
   /** One comparison after the other. */
   #last: Promise<void> = Promise.resolve();
-  #onFirst = (): void => undefined;
-  readonly #first = new Promise<void>((resolve) => (this.#onFirst = resolve));
   #takeoverTimer: unknown;
   #isStopped = false;
 
@@ -73,8 +71,7 @@ export class LeaseComparisons {
   /** Reads the leases that may have lost their keeper, and if `all`, those that are known here. */
   compare(all: boolean): void {
     // Without the list of platforms no lease can be taken over; its arrival brings the next comparison.
-    if (this.#in.registry.membership.isCurrent) this.#onFirst();
-    else if (!all) return;
+    if (!all && !this.#in.registry.membership.isCurrent) return;
     if (this.#next !== undefined) {
       this.#next.all ||= all;
       return;
@@ -84,12 +81,6 @@ export class LeaseComparisons {
       this.#next = undefined;
       return this.#compareNow(comparison.all);
     });
-  }
-
-  /** Resolves when the first comparison that can take leases over has ended, and all that have been asked for. */
-  async idle(): Promise<void> {
-    await this.#first;
-    await this.#last;
   }
 
   serviceAppeared(view: ServiceView): void {

@@ -156,10 +156,14 @@ export class LeaseKeeper {
     await this.#upkeep.services?.loaded;
   }
 
-  /** Resolves when a takeover that is under way has listed the instance again. Earlier releases' instances go with their keeper's session. */
-  async takenOver(registration: RegistrationRef): Promise<void> {
+  /**
+   * Takes over the lease of an instance that is not listed, and lists it again: earlier releases' instances go with their keeper's session.
+   * `undefined`: no lease has outlived the instance.
+   */
+  async takenOver(registration: RegistrationRef): Promise<Lease | undefined> {
     await this.start();
-    await this.#upkeep.takenOver(registration);
+    const lease = await this.#upkeep.restore(registration);
+    return lease && leaseOf(lease.leaseId, lease.record);
   }
 
   /** The lease with which an instance is listed here. It may have ended. */

@@ -1,5 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { ops } from '@corral/client';
+import { hash32 } from '../hash.js';
 import { type Actor, collect, RegistryStage } from '../registry-stage.fake.js';
 import { LeaseKeeper } from './lease-keeper.js';
 
@@ -127,6 +128,54 @@ describe('a leased instance whose keeper is gone', () => {
       return heir.client.getOrUndefined(INSTANCE);
     };
     expect(await stage.result(afterTakeover())).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
+  });
+
+  /** The lease falls to a platform that is slow to take it over. */
+  async function withSlowHeir() {
+    const kept = await keptByEarlierRelease();
+    const { stage, leaseId, heir: asked } = kept;
+    const { client } = await stage.actor();
+    const ids = Array.from({ length: 1000 }, (_, index) => `slow-${index}`);
+    const scoreOf = (id: string): number => hash32(`${id}/${leaseId}`);
+    const slowId = ids.reduce((best, id) => (scoreOf(id) > scoreOf(best) ? id : best));
+    await stage.result(client.create(`/corral/registry/platforms/${slowId}`, null, { mode: 'ephemeral' }));
+    await stage.ensemble.settle();
+    expect(asked.registry.membership.ownerOf(leaseId)).toBe(slowId);
+    return { ...kept, asked };
+  }
+
+  it.each(['was running', 'starts afterwards', 'has looked for it before'])(
+    'is restored on request, although its lease falls to a third platform, by a platform that %s',
+    async (when) => {
+      const { stage, earlier, asked: running, leaseId, data } = await withSlowHeir();
+      if (when === 'has looked for it before') await stage.result(running.leases.takenOver({ ...spec, id: 'other' }));
+      kill(stage, earlier);
+      await stage.ensemble.settle();
+      const asked = when === 'starts afterwards' ? await platformOn(stage) : running;
+      expect(await stage.result(asked.client.exists(INSTANCE))).toBeUndefined();
+
+      const answers = await stage.result(Promise.all([asked.leases.takenOver(spec), asked.leases.takenOver(spec)]));
+      expect(await stage.result(asked.client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
+      expect(answers).toMatchObject([{ leaseId }, { leaseId }]);
+      await stage.ensemble.pass(2 * TTL_MS);
+      expect(await stage.result(asked.client.exists(INSTANCE))).toBeUndefined();
+      expect(await stage.result(asked.leases.takenOver(spec))).toBeUndefined();
+    },
+  );
+
+  it('is restored on request if it goes only after a search, or while its keeper counts as alive', async () => {
+    const { stage, earlier, asked, leaseId } = await withSlowHeir();
+    expect(await stage.result(asked.leases.takenOver({ ...spec, id: 'other' }))).toBeUndefined();
+    await stage.result(earlier.client.delete(INSTANCE));
+    expect(await stage.result(asked.leases.takenOver(spec))).toMatchObject({ leaseId });
+    expect(await keeperOf(stage, asked, leaseId)).toBe(asked.registry.membership.id);
+  });
+
+  it('is searched for once, however many unknown instances are asked for', async () => {
+    const { stage, heir } = await keptByEarlierRelease();
+    const children = jest.spyOn(heir.client, 'children');
+    for (const id of ['x', 'y', 'z']) await stage.result(heir.leases.takenOver({ ...spec, id }));
+    expect(children).toHaveBeenCalledTimes(1);
   });
 });
 

@@ -1,10 +1,11 @@
 import { type Client, type ConnectionState, isConnected, type Timers } from '@corral/client';
 import type { Stat } from '@corral/model';
-import type { Logger } from '@corral/primitives';
+import { type Logger, NO_SESSION } from '@corral/primitives';
 import { AllServices } from '../platform/all-services.js';
 import type { Registry } from '../registry.js';
 import type { ServiceChange } from '../watch/history.js';
 import type { ServiceView } from '../watch/service-view.js';
+import { EphemeralLeases } from './ephemeral-leases.js';
 import { ExpiryGrace } from './expiry-grace.js';
 import { endOf, endsAtMs, type KnownLease, shareInstance } from './known-lease.js';
 import { LeaseComparisons } from './lease-comparisons.js';
@@ -12,6 +13,7 @@ import { copyRecord, decodeLeaseRecord, isLeaseId, type LeaseRecord } from './le
 import { LeaseTable, type RegistrationRef } from './lease-table.js';
 import type { LeaseWrites, WriteOutcome } from './lease-writes.js';
 import { watchRecords } from './record-watch.js';
+import { leaseIdIn } from './replacement.js';
 import { SweepTimer } from './sweep-timer.js';
 import { WorkQueue } from './work-queue.js';
 
@@ -34,10 +36,11 @@ const TURN_MS = 1000;
 /** A sweep visits every lease, and while a fleet moves, one is always due. This pause keeps sweeps to a few percent of the time. */
 const SWEEP_PAUSE_MS_PER_LEASE = 0.04;
 
-/** An earlier release's instance can go with its keeper's session in the middle of a takeover. A heartbeat cannot wait for the next sweep. */
+/** An earlier release's instance can go with its keeper's session in the middle of a takeover. Consumers would lack it until the next sweep. */
 const HOLD_TRIES_MAX = 2;
 
-const instanceKey = ({ service, id }: RegistrationRef): string => `${service}/${id}`;
+/** Each further try requires another platform to have written the record in between. */
+const RESTORE_TRIES_MAX = 8;
 
 /**
  * Holds the instances of this platform's leases, takes over those of dead platforms, and ends those that ran out. Of leases that living
@@ -50,8 +53,7 @@ export class LeaseUpkeep {
   readonly #parts: UpkeepParts;
   readonly #sweeps: SweepTimer;
   readonly #stops: (() => void)[] = [];
-  /** Leases that are about to be held, by `instanceKey`. */
-  readonly #holds = new Map<string, Promise<void>>();
+  readonly #ephemerals: EphemeralLeases;
   #services: AllServices | undefined;
   #comparisons: LeaseComparisons | undefined;
   /** Whether the services that existed at the start have been read. */
@@ -66,6 +68,10 @@ export class LeaseUpkeep {
       return this.grace.isActive(nowMs) && nowMs % (2 * TURN_MS) < TURN_MS && isAccepting();
     });
     this.#parts = parts;
+    this.#ephemerals = new EphemeralLeases(parts.client, parts.registry.layout.leases, async () => {
+      await this.#services?.loaded;
+      return this.#services?.views ?? [];
+    });
     this.#sweeps = new SweepTimer(parts.timers, (stallMs) => this.#sweep(stallMs));
   }
 
@@ -94,6 +100,7 @@ export class LeaseUpkeep {
     };
     this.#stops.push(
       registry.membership.onChange(() => {
+        this.#ephemerals.platformsChanged();
         this.#beginGrace();
         for (const [leaseId, lease] of this.leases) {
           this.#renewIfFormerKeeperLeft(lease);
@@ -114,6 +121,7 @@ export class LeaseUpkeep {
     this.#services?.close();
     this.#isLoaded = false;
     this.leases.clear();
+    this.#ephemerals.platformsChanged();
     await this.#parts.registry.membership.stop();
   }
 
@@ -291,40 +299,49 @@ export class LeaseUpkeep {
   #review(leaseId: string): void {
     const lease = this.leases.get(leaseId);
     if (lease === undefined || lease.writes > 0 || !this.#isToHold(leaseId, lease)) return;
-    if (lease.isQueued) return;
-    const key = instanceKey(lease.record.instance);
-    const held = this.#later(leaseId, lease, () => this.hold(lease)).finally(() => {
-      if (this.#holds.get(key) === held) this.#holds.delete(key);
-    });
-    this.#holds.set(key, held);
+    void this.#later(leaseId, lease, () => this.hold(lease));
   }
 
-  /** Resolves when no takeover that is known here can still bring the instance back. */
-  async takenOver(instance: RegistrationRef): Promise<void> {
+  /** The running lease of an instance that was found missing, after the instance has been restored; `undefined` if there is none. */
+  async restore(instance: RegistrationRef): Promise<KnownLease | undefined> {
     await this.#parts.registry.membership.caughtUp();
-    await this.#comparisons?.idle();
-    await this.#holds.get(instanceKey(instance));
+    for (const leaseId of await this.#ephemerals.of(instance)) {
+      const lease = await this.#restore(leaseId);
+      if (lease !== undefined) return lease;
+    }
+    return undefined;
+  }
+
+  /** Does not wait for the platform that the lease falls to, which may be slow or dead. The version of the record decides between the two. */
+  async #restore(leaseId: string): Promise<KnownLease | undefined> {
+    const { client, writes } = this.#parts;
+    for (let tries = 1; ; tries += 1) {
+      const lease = await this.sync(leaseId);
+      if (lease === undefined || tries > RESTORE_TRIES_MAX) return lease;
+      const znode = await client.getOrUndefined(writes.instancePath(lease.record));
+      const isListed = znode !== undefined && leaseIdIn(lease.record, znode.data) === leaseId;
+      if (isListed && (znode.stat.ephemeralOwner === NO_SESSION || this.#isKeptElsewhere(lease))) return lease;
+      if ((await this.write(leaseId, lease, () => this.#writeHold(leaseId, lease))) === 'done') return lease;
+    }
   }
 
   /** Writes that this platform keeps the lease, if that is for it to do. */
   async hold(lease: KnownLease): Promise<void> {
     const { leaseId } = lease;
     for (let tries = 0; tries < HOLD_TRIES_MAX && this.#isToHold(leaseId, lease); tries += 1) {
-      await this.#tryToHold(leaseId, lease);
+      await this.#act(leaseId, lease, () => this.#writeHold(leaseId, lease));
       if (this.leases.get(leaseId) !== lease) return;
     }
   }
 
-  async #tryToHold(leaseId: string, lease: KnownLease): Promise<void> {
+  async #writeHold(leaseId: string, lease: KnownLease): Promise<WriteOutcome> {
     const { registry, writes } = this.#parts;
     if (lease.record.keeper !== registry.membership.id) this.#beginGrace();
     const record = copyRecord(lease.record, registry.membership.id);
-    await this.#act(leaseId, lease, async () => {
-      const { version } = lease;
-      const outcome = await writes.hold(leaseId, record, version, this.#listedStat(lease));
-      if (outcome === 'done') this.#held(leaseId, lease, record, version);
-      return outcome;
-    });
+    const { version } = lease;
+    const outcome = await writes.hold(leaseId, record, version, this.#listedStat(lease));
+    if (outcome === 'done') this.#held(leaseId, lease, record, version);
+    return outcome;
   }
 
   #isToHold(leaseId: string, lease: KnownLease): boolean {

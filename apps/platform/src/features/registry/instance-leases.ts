@@ -13,8 +13,6 @@ import { RegistryFeeds } from './registry-feeds.js';
 const TTL_MS_DEFAULT = 15_000;
 /** An acknowledgement waits so long for the platform's own view to show the change. */
 const SHOWN_MS_MAX = 2_000;
-/** How long a request for a missing instance waits for a takeover that may restore it. */
-const TAKEOVER_MS_MAX = 4_000;
 
 /** Registrations without a session: leases, as callers of the platform ask for them. */
 @Injectable()
@@ -158,8 +156,9 @@ export class InstanceLeases {
       await this.ensemble.within(client.sync(this.registry.layout.root));
       const listed = await this.ensemble.within(this.registry.caughtUp(service, id));
       if (listed !== undefined) return listed;
-      await this.ensemble.within(this.leases.takenOver({ service, id }), TAKEOVER_MS_MAX).catch(() => undefined);
-      return this.ensemble.within(this.registry.caughtUp(service, id));
+      // A timeout must not become a 404, which tells the caller that its lease has ended.
+      const restored = await this.ensemble.within(this.leases.takenOver({ service, id }));
+      return (await this.ensemble.within(this.registry.caughtUp(service, id))) ?? restored?.instance;
     });
     if (instance === undefined) {
       throw new ProblemError('not-found', `service ${service} has no instance ${id}; register it again`);
