@@ -222,6 +222,23 @@ describe('three regions, 80 ms of round trip apart', () => {
       expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('stale') });
   });
 
+  it('serves documents as they were published, through the platform and the observer', async () => {
+    const get = ['config', 'get', 'shop/unread', 'main', '--read-only', '--output', 'json'];
+    for (const target of [
+      ['--url', world.platform(island).url],
+      ['--server', world.connect(island)],
+    ]) {
+      let ran!: Awaited<ReturnType<typeof corral>>;
+      await until(`${target[0]} answers`, async () => (ran = await corral([...get, ...target])).code === 0);
+      expect([JSON.parse((JSON.parse(ran.stdout) as { content: string }).content), ran.stderr]).toEqual([
+        { vat: 19 },
+        expect.stringContaining('stale'),
+      ]);
+    }
+    // It may have been published since the cut.
+    expect((await http(island).get(`${APPLICATIONS}/unread/documents/other`)).status).toBe(503);
+  });
+
   it('serves the same after its observer and its platform were killed', async () => {
     const observer = world.observerOf(island);
     await Promise.all([world.ensemble.stopMember(observer, 'SIGKILL'), world.platform(island).stop('SIGKILL')]);

@@ -73,10 +73,14 @@ async function connected(client: Client, timeoutMs: number): Promise<void> {
   }
 }
 
-function whyNoAnswer({ connect: target }: ClientOptions, error: CallTimeoutError): string {
+function whyNoAnswer({ connect: target, readOnly }: ClientOptions, error: CallTimeoutError): string {
   const isDown = error.unreached.every(({ cause }) => cause === undefined || errorCodeOf(cause) === 'ECONNREFUSED');
   if (isDown) return `no server answers at ${target}; is one running? (corral serve)`;
-  return `no server answers: ${describe(error)}`;
+  const mayBeReadOnly = readOnly !== true && describe(error).includes('without a quorum');
+  const hint = mayBeReadOnly
+    ? '\n--read-only reads from a member without a quorum, if it has readonlymode.enabled'
+    : '';
+  return `no server answers: ${describe(error)}${hint}`;
 }
 
 /** Each server, and why it could not be used. */

@@ -4,6 +4,7 @@ import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed, wholeNumber } from '../../command-line/parsers.js';
 import { viaPlatform } from '../../platform/platform-options.js';
+import { isProblem } from '../../platform/problems.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
@@ -74,11 +75,23 @@ function defineGet(parent: Command): void {
           throw new CommandFailedError(`${scope} has no configuration; "corral config list" shows what there is`);
         return show({ output: options.output === 'table' ? 'yaml' : options.output }, values, () => []);
       }
-      const document = await withStore(options, (store) => store.getDocument(scope, keyOf(name, profile), { release }));
+      const document = await withStore(options, (store) =>
+        store.getDocument(scope, keyOf(name, profile), { release }),
+      ).catch((error: unknown) => {
+        throw withAlternative(error, scope);
+      });
       return show(options, document, () => {
         const text = document.content.replace(/\n$/, '');
         // A file or a pipe gets the document exactly.
         return [process.stdout.isTTY ? withoutControls(text) : text];
       });
     });
+}
+
+/** Without any member, a platform has no documents, but still the merged configurations that it has served. */
+function withAlternative(error: unknown, scope: string): unknown {
+  const isUnreachable = error instanceof CommandFailedError && isProblem(error.cause, 'ensemble-away');
+  if (!isUnreachable || error.message.includes('last known state')) return error;
+  const alternative = `"corral config get ${scope} --read-only" prints the merged configuration, if the platform has served it before`;
+  return new CommandFailedError(`${error.message}\n${alternative}`, { cause: error.cause });
 }

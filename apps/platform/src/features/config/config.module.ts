@@ -16,6 +16,7 @@ import { ConfigService } from './config.service.js';
 import { DeliveryController } from './delivery.controller.js';
 import { DeliveryService } from './delivery.service.js';
 import { DocumentsController } from './documents.controller.js';
+import { DocumentsService } from './documents.service.js';
 import { EffectiveController } from './effective.controller.js';
 import { NamespacesController } from './namespaces.controller.js';
 import { PolicyController } from './policy.controller.js';
@@ -81,6 +82,7 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
     SpringLayout,
     ConfigService,
     DeliveryService,
+    DocumentsService,
     PolicyService,
     SecretsService,
   ],

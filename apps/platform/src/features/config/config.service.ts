@@ -8,12 +8,7 @@ import {
   type Scope,
   type ScopeStatus,
 } from '@corral/live-config';
-import {
-  type ReleaseDiff,
-  SessionlessSubscribers,
-  type StoredDocument,
-  type SubscriberRegistration,
-} from '@corral/live-config/internal';
+import { type ReleaseDiff, SessionlessSubscribers, type SubscriberRegistration } from '@corral/live-config/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
@@ -24,11 +19,10 @@ import { authorizeReader } from '../../core/security/authorize.js';
 import { ConfigFeed, eventOf } from './config-feed.js';
 import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
 import { AcknowledgementDto } from './dto/acknowledgement.dto.js';
-import type { DocumentList } from './dto/document-response.dto.js';
 import type { ApplicationList, NamespaceList } from './dto/namespace-response.dto.js';
 import { PreflightDto } from './dto/preflight.dto.js';
 import { CheckReleaseDto, PublishDto } from './dto/publish.dto.js';
-import { ApplicationsQuery, DiffQuery, DocumentQuery, HistoryQuery, ReleaseQuery } from './dto/queries.dto.js';
+import { ApplicationsQuery, DiffQuery, HistoryQuery } from './dto/queries.dto.js';
 import type { ReleaseList } from './dto/release-response.dto.js';
 import { RemovalQuery } from './dto/removal.dto.js';
 import { RollbackDto } from './dto/rollback.dto.js';
@@ -179,16 +173,6 @@ export class ConfigService {
   @Operation(READER)
   status(_call: Call, scope: Scope): Promise<ScopeStatus> {
     return this.store.status(scope, this.#inTime());
-  }
-
-  @Operation(READER)
-  async documents(_call: Call, scope: Scope, { release }: ReleaseQuery): Promise<DocumentList> {
-    return { documents: await this.store.listDocuments(scope, { release, ...this.#inTime() }) };
-  }
-
-  @Operation(READER)
-  document(_call: Call, scope: Scope, name: string, { profile, release }: DocumentQuery): Promise<StoredDocument> {
-    return this.store.getDocument(scope, { profile, name }, { release, ...this.#inTime() });
   }
 
   @Operation(READER)
