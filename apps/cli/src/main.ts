@@ -1,11 +1,13 @@
 #!/usr/bin/env node
 /** The `corral` command. */
+import { reportCrashes } from './report-crash.js';
 import { keepCompiledCode } from './start/keep-compiled-code.js';
 import { keepGarbageYoung, keepMemorySmall, limitHeapGrowth, programOf, scavengeOnOneThread } from './start/program.js';
 
 /** As a shell reports a command that SIGPIPE has ended. */
 const SIGPIPE_EXIT_CODE = 141;
 
+reportCrashes();
 const args = process.argv.slice(2);
 const program = programOf(args);
 // V8 accepts compiled code only under the flags that it was compiled with, so these come first.

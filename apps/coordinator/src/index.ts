@@ -4,6 +4,7 @@ export { loadConfiguration, type LoadedConfiguration } from './configuration/loa
 export { type Companion, type MemberPlace, serve, type StartCompanion } from './serve.js';
 export { stdoutLineLogger } from '@corral/server-kit';
 export type { CoreTokens, OpenTokens } from './server/authentication-options.js';
+export { checkMemberFiles } from './server/check-files.js';
 export { CoordinatorServer } from './server/coordinator-server.js';
 export { DirectoryInUseError, DirectoryLock, LockUnsupportedError } from './server/directory-lock.js';
 export { localHostOf, placeOf } from './server/listen-address.js';

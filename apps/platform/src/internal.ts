@@ -6,7 +6,7 @@ export type { Setting } from './core/settings/setting.js';
 export { loadPlatformConfiguration } from './core/settings/load-platform-configuration.js';
 export { type MemberAddress, memberAddresses } from './features/admin/members/member-addresses.js';
 export { parseTokenFile } from './core/security/token-file.js';
-export { TokenFileStore } from './core/security/token-file-store.js';
+export { readTokenFile, TokenFileStore } from './core/security/token-file-store.js';
 export { TokenFileError } from './core/security/token-store.js';
 export { EVERYTHING } from './core/security/access.js';
 export { hashToken, makeToken } from './core/security/token-hash.js';

@@ -48,6 +48,15 @@ export interface SecretFileFacts {
   readonly isOpenToOthers: boolean;
 }
 
+/** An invalid setting, or a file that the configuration names and that is missing, unreadable or invalid. */
+export interface FaultFacts {
+  /** The configuration file, and the setting. */
+  readonly where: string;
+  /** Names the file, and what is allowed. It quotes no secret. */
+  readonly cause: string;
+  readonly preventsStart: boolean;
+}
+
 /** A certificate of a server. */
 export interface CertificateFacts {
   /** The file, or the port that shows it. */
@@ -88,6 +97,7 @@ export interface Facts {
   readonly ports: readonly PortFacts[];
   readonly quorum: readonly QuorumFacts[];
   readonly trees: readonly TreeFacts[];
+  readonly faults: readonly FaultFacts[];
   readonly files: readonly SecretFileFacts[];
   readonly certificates: readonly CertificateFacts[];
   readonly settings: readonly SettingFacts[];
@@ -107,6 +117,7 @@ export function joinFacts(settingsFile: SettingsFile, parts: readonly PartialFac
     ports: parts.flatMap(({ ports = [] }) => ports),
     quorum: parts.flatMap(({ quorum = [] }) => quorum),
     trees: parts.flatMap(({ trees = [] }) => trees),
+    faults: parts.flatMap(({ faults = [] }) => faults),
     files: parts.flatMap(({ files = [] }) => files),
     certificates: parts.flatMap(({ certificates = [] }) => certificates),
     settings: parts.flatMap(({ settings = [] }) => settings),

@@ -4,8 +4,10 @@
  */
 import { FORWARDED_SIGNALS, isKeyboardSignal, onSignals, SupervisedProcess } from '@corral/agent/internal';
 import { ExitCode } from '../command.js';
+import { reportCrashes } from '../report-crash.js';
 import { type GuardMessage, monotonicMs } from './guard-message.js';
 
+reportCrashes();
 const [mode, ...command] = process.argv.slice(2);
 const sharesTerminal = mode === 'terminal';
 let killDelayMs = 500;

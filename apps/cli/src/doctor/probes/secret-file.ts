@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { type Stats, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { SecretFileFacts } from '../facts.js';
 
@@ -9,11 +9,20 @@ const OTHERS_ENTER = 0o001;
 export function secretFile(path: string | undefined, content: string): SecretFileFacts[] {
   if (path === undefined) return [];
   const absolute = resolve(path);
-  const stat = statSync(absolute, { throwIfNoEntry: false });
+  const stat = statOf(absolute);
   if (stat === undefined) return [];
   const isDirectory = stat.isDirectory();
   const isOpenToOthers = (stat.mode & OTHERS_READ_OR_WRITE) !== 0 && canOthersEnter(dirname(absolute));
   return [{ path: absolute, content, isDirectory, isOpenToOthers }];
+}
+
+/** The checks of files report why one cannot be reached. */
+function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
 }
 
 /** A closed directory protects what is below it. */

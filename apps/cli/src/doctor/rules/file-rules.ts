@@ -4,6 +4,25 @@ import type { Finding } from '../finding.js';
 const DAY_MS = 86_400_000;
 const RENEWAL_DAYS = 30;
 
+const UNREADABLE = /\bE(?:ACCES|PERM)\b|permission denied/i;
+const MISSING = /\bE(?:NOENT|ISDIR|NOTDIR)\b/;
+
+/** Settings and files that a server cannot use. */
+export function judgeFaults({ faults }: Facts): Finding[] {
+  return faults.map(({ cause, preventsStart, where }) => ({
+    severity: 'problem',
+    where,
+    why: `${preventsStart ? 'The server cannot start' : 'Logins fail'}: ${cause}`,
+    fix: remedyOf(cause),
+  }));
+}
+
+function remedyOf(cause: string): string {
+  if (UNREADABLE.test(cause)) return "let the server's user read the file, and run corral doctor as that user";
+  if (MISSING.test(cause)) return 'restore the file, or correct its path in the setting';
+  return 'correct the file or the setting, or restore the file from a backup';
+}
+
 /** Files with secrets and data. */
 export function judgeFiles({ files }: Facts): Finding[] {
   return files

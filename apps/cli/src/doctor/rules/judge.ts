@@ -1,6 +1,6 @@
 import type { Facts } from '../facts.js';
 import { type Finding, sortBySeverity } from '../finding.js';
-import { judgeCertificates, judgeFiles } from './file-rules.js';
+import { judgeCertificates, judgeFaults, judgeFiles } from './file-rules.js';
 import { judgeMembers } from './member-rules.js';
 import { judgePorts, judgeQuorum } from './port-rules.js';
 import { judgeSettings, judgeTokens, judgeTrees, judgeWords } from './setting-rules.js';
@@ -8,6 +8,7 @@ import { judgeSettings, judgeTokens, judgeTrees, judgeWords } from './setting-ru
 /** All findings, problems first. `nowMs` is the time since 1970. */
 export function judge(facts: Facts, nowMs: number): Finding[] {
   return sortBySeverity([
+    ...judgeFaults(facts),
     ...judgePorts(facts),
     ...judgeQuorum(facts),
     ...judgeTrees(facts),

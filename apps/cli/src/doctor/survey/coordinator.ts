@@ -1,4 +1,4 @@
-import { type CoordinatorConfig, localHostOf, placeOf, storageLayoutOf } from '@corral/coordinator';
+import { checkMemberFiles, type CoordinatorConfig, localHostOf, placeOf, storageLayoutOf } from '@corral/coordinator';
 import { loadTlsFiles, type TlsFiles } from '@corral/net';
 import { isLoopback } from '@corral/primitives';
 import { dirname } from 'node:path';
@@ -7,6 +7,7 @@ import { certificateFacts } from '../probes/peer-certificate.js';
 import { secretFile } from '../probes/secret-file.js';
 import { surveyAdminPort } from './admin-port.js';
 import { type ClientPlace, type Credentials, surveyClientPort } from './client-port.js';
+import { faultsOf, ifUsable, tokenFileFaults } from './faults.js';
 
 /** Looks at a server of this machine: its settings, its files, and its ports if it runs. */
 export async function surveyCoordinator(config: CoordinatorConfig, own: Credentials): Promise<PartialFacts[]> {
@@ -18,9 +19,11 @@ export async function surveyCoordinator(config: CoordinatorConfig, own: Credenti
   ]);
   const isExposed = ports.some((facts) => facts.ports?.some((port) => port.isExposed));
   const { aclChecksSkipped, auditEnabled } = config;
+  const source = file ?? 'defaults';
   return [
     ...ports,
     {
+      faults: [...(await faultsOf(checkMemberFiles(config), source)), ...tokenFileFaults(config.coreTokenFile, source)],
       files: filesOf(config),
       certificates: certificatesOf(config),
       quorum: quorumOf(config),
@@ -88,13 +91,15 @@ type FilesOfPort = Omit<TlsFiles, 'certFile'> & { readonly certFile: string | un
 function certificateIn(files: FilesOfPort, hosts: readonly string[]): CertificateFacts[] {
   const { certFile } = files;
   if (certFile === undefined) return [];
-  const { certificate, expiresAtMs } = loadTlsFiles({ ...files, certFile });
+  const loaded = ifUsable(() => loadTlsFiles({ ...files, certFile }));
+  if (loaded === undefined) return [];
+  const { certificate, expiresAtMs } = loaded;
   return [{ ...certificateFacts(certFile, certificate, hosts), expiresAtMs }];
 }
 
 /** The server's own certificate opens its ports to this machine's operator. */
 function ownCertificate({ tls }: CoordinatorConfig): Credentials {
-  if (tls.certFile === undefined) return {};
-  const { credentials } = loadTlsFiles({ ...tls, certFile: tls.certFile });
-  return { tls: { ...credentials, rejectUnauthorized: false } };
+  const { certFile } = tls;
+  const loaded = certFile === undefined ? undefined : ifUsable(() => loadTlsFiles({ ...tls, certFile }));
+  return loaded === undefined ? {} : { tls: { ...loaded.credentials, rejectUnauthorized: false } };
 }

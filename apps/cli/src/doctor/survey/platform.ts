@@ -1,19 +1,19 @@
 import { localHostOf, placeOf } from '@corral/coordinator';
 import type { PlatformConfig } from '@corral/platform';
-import { parseTokenFile } from '@corral/platform/internal';
-import { readFileSync } from 'node:fs';
+import { checkPlatformFiles, readTokenFile } from '@corral/platform/internal';
 import type { AdminTokenFacts, PartialFacts, PortFacts, StrangerAccess } from '../facts.js';
 import { askGrpc } from '../probes/ask-grpc.js';
 import { askHttp } from '../probes/ask-http.js';
 import { isExposed } from '../probes/outside.js';
 import { certificateFacts, peerCertificate } from '../probes/peer-certificate.js';
 import { secretFile } from '../probes/secret-file.js';
+import { faultsOf, ifUsable, issuerKeyFaults } from './faults.js';
 
 /** Any caller who may read something is served there. */
 const PATH = '/v1/registry/services';
 
-/** Looks at a platform of this machine: its files, and its ports if it runs. */
-export async function surveyPlatform(config: PlatformConfig): Promise<PartialFacts[]> {
+/** Looks at a platform of this machine: its files, and its ports if it runs. `file` is where its settings are. */
+export async function surveyPlatform(config: PlatformConfig, file = 'defaults'): Promise<PartialFacts[]> {
   const { credentialFile, grpcAddress, grpcEnabled, grpcPort, httpAddress, httpPort, keyFile, tokenFile } = config;
   const http = async (host: string, hasTls: boolean): Promise<StrangerAccess | undefined> =>
     (await askHttp({ host, port: httpPort, hasTls }, PATH))?.access;
@@ -29,6 +29,10 @@ export async function surveyPlatform(config: PlatformConfig): Promise<PartialFac
   return [
     ...ports,
     {
+      faults: [
+        ...(await faultsOf(checkPlatformFiles(config), file)),
+        ...(tokenFile === undefined ? [] : issuerKeyFaults(tokenFile)),
+      ],
       files: [
         ...secretFile(tokenFile, 'who has tokens, and what for'),
         ...secretFile(credentialFile, 'the credentials of the platform'),
@@ -69,7 +73,7 @@ async function surveyPort({ address, ask, configured, kind, port }: PlatformPort
 }
 
 function adminTokensIn(file: string): AdminTokenFacts[] {
-  return parseTokenFile(file, readFileSync(file, 'utf8'))
+  return (ifUsable(() => readTokenFile(file))?.entries ?? [])
     .filter(({ grants }) => grants.some(({ role, ...on }) => role === 'admin' && Object.values(on).includes('*')))
     .map(({ name }) => ({ file, name }));
 }

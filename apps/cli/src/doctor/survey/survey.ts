@@ -2,6 +2,7 @@ import { type CoordinatorConfig, loadConfiguration } from '@corral/coordinator';
 import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { parseCredentials } from '@corral/client/internal';
+import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { parse } from 'yaml';
@@ -9,14 +10,23 @@ import { type Facts, joinFacts, type PartialFacts } from '../facts.js';
 import type { Credentials } from './client-port.js';
 import { surveyCoordinator } from './coordinator.js';
 import { surveyEnsemble } from './ensemble.js';
+import { faultsIn, ifUsable } from './faults.js';
 import { surveyPlatform } from './platform.js';
 
-/** Looks at what a configuration file describes. @throws ConfigurationError if it is invalid */
+/** Looks at what a configuration file describes. Of an invalid one, only its faults are known. */
 export async function surveyFile(file: string, own: Credentials): Promise<Facts> {
-  if (!['.yaml', '.yml'].includes(extname(file).toLowerCase())) {
-    const { config } = await loadConfiguration(file);
-    return joinFacts('zoo.cfg', await surveyCoordinator(config, own));
-  }
+  const isYaml = ['.yaml', '.yml'].includes(extname(file).toLowerCase());
+  const parts = await (isYaml ? surveyYaml(file, own) : surveyZooCfg(file, own)).catch((error: unknown) => [
+    { faults: faultsIn(error, file) },
+  ]);
+  return joinFacts(isYaml ? 'yaml' : 'zoo.cfg', parts);
+}
+
+async function surveyZooCfg(file: string, own: Credentials): Promise<PartialFacts[]> {
+  return surveyCoordinator((await loadConfiguration(file)).config, own);
+}
+
+async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[]> {
   const groups = groupsIn(file);
   const hasCoordinator = groups.some((group) => group !== 'platform') || groups.length === 0;
   const coordinator = hasCoordinator ? (await loadConfiguration(file)).config : undefined;
@@ -24,10 +34,10 @@ export async function surveyFile(file: string, own: Credentials): Promise<Facts>
   const hasPlatform = groups.includes('platform') && platform.enabled !== false;
   const parts = await Promise.all([
     coordinator === undefined ? [] : surveyCoordinator(coordinator, own),
-    hasPlatform ? surveyPlatform(platform) : [],
+    hasPlatform ? surveyPlatform(platform, file) : [],
     hasPlatform && platform.connect !== undefined ? surveyEnsemble(platform.connect, credentialsOf(platform, own)) : [],
   ]);
-  return joinFacts('yaml', parts.flat());
+  return parts.flat();
 }
 
 /** Looks at the ensemble of a connect string. @throws InvalidOptionError */
@@ -57,13 +67,14 @@ function groupsIn(file: string): string[] {
 
 /** What the platform itself uses, unless the operator says otherwise. */
 function credentialsOf(platform: PlatformConfig, own: Credentials): Credentials {
-  const { connectCaFile, connectCertFile, connectKeyFile = connectCertFile, credentialFile } = platform;
-  const read = (path: string): string => readFileSync(path, 'utf8');
-  const auth = credentialFile === undefined ? [] : parseCredentials(credentialFile, read(credentialFile));
-  const tls = connectCaFile === undefined ? undefined : { ca: read(connectCaFile) };
-  const pair =
-    connectCertFile === undefined || connectKeyFile === undefined
-      ? {}
-      : { cert: read(connectCertFile), key: read(connectKeyFile) };
-  return { auth, ...(tls !== undefined && { tls: { ...tls, ...pair } }), ...own };
+  const { connectCaFile: caFile, connectCertFile: certFile, connectKeyFile: keyFile, credentialFile } = platform;
+  const auth = ifUsable(() =>
+    credentialFile === undefined ? [] : parseCredentials(credentialFile, readFileSync(credentialFile, 'utf8')),
+  );
+  const tls = ifUsable(() => {
+    if (caFile === undefined) return undefined;
+    if (certFile === undefined) return { ca: loadTrustedCertificates(caFile) };
+    return loadTlsFiles({ certFile, keyFile, caFile }).credentials;
+  });
+  return { auth: auth ?? [], ...(tls !== undefined && { tls }), ...own };
 }

@@ -18,7 +18,17 @@ export function readCredentials(config: Pick<PlatformConfig, 'credentialFile'>):
 export function parseConfiguredCredentials({
   credentialFile,
 }: Pick<PlatformConfig, 'credentialFile'>): readonly AuthInfo[] {
-  if (credentialFile !== undefined) return parseCredentials(credentialFile, readFileSync(credentialFile, 'utf8'));
+  if (credentialFile !== undefined) return parseCredentials(credentialFile, readText(credentialFile));
   const text = process.env['CORRAL_AUTH'] ?? '';
   return text === '' ? [] : parseCredentials('CORRAL_AUTH', text);
+}
+
+function readText(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (cause) {
+    // Node's error for a directory does not name it.
+    if ((cause as NodeJS.ErrnoException).path !== undefined) throw cause;
+    throw new Error(`failed to read ${file}: ${(cause as Error).message}`, { cause });
+  }
 }

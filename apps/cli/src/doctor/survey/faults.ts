@@ -1,0 +1,64 @@
+import { readTokenFile } from '@corral/platform/internal';
+import { ConfigurationError, describeError } from '@corral/primitives';
+import { readFileSync } from 'node:fs';
+import type { FaultFacts } from '../facts.js';
+
+/** What a loader or a check of files has found. `file` is the configuration. Other errors are thrown again. */
+export function faultsIn(error: unknown, file: string): FaultFacts[] {
+  if (!(error instanceof ConfigurationError)) throw error;
+  return error.problems.map(({ key, line, place = file, sentence }) => {
+    const setting = [place === file ? '' : place, key].filter((part) => part !== '').join(': ');
+    const where = place === file && line !== undefined ? `${file}:${line}` : file;
+    return { where: setting === '' ? where : `${where} (${setting})`, cause: sentence, preventsStart: true };
+  });
+}
+
+/** What a check of the files of this configuration finds. */
+export function faultsOf(check: Promise<void>, file: string): Promise<FaultFacts[]> {
+  return check.then(
+    () => [],
+    (error: unknown) => faultsIn(error, file),
+  );
+}
+
+/** The result of reading a file whose faults are reported by a check; `undefined` if it has one. */
+export function ifUsable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Faults of the token file of a member. */
+export function tokenFileFaults(tokenFile: string | undefined, file: string): FaultFacts[] {
+  try {
+    if (tokenFile !== undefined) readTokenFile(tokenFile);
+    return [];
+  } catch (error) {
+    return [{ where: `${file} (security.tokenFile)`, cause: describeError(error), preventsStart: true }];
+  }
+}
+
+/** Faults of the key sets that a token file names. A platform reads them only when it gets a token of their issuer. */
+export function issuerKeyFaults(tokenFile: string): FaultFacts[] {
+  const issuers = ifUsable(() => readTokenFile(tokenFile))?.issuers ?? [];
+  return issuers.flatMap(({ issuer, keysFile }) => {
+    const fault = keysFile === undefined ? undefined : keySetFault(keysFile);
+    if (fault === undefined) return [];
+    const cause = `the tokens of ${issuer} are rejected: ${fault}`;
+    return [{ where: `${tokenFile} (keysFile)`, cause, preventsStart: false }];
+  });
+}
+
+function keySetFault(file: string): string | undefined {
+  let text: string;
+  try {
+    text = readFileSync(file, 'utf8');
+  } catch (error) {
+    return `failed to read ${file}: ${describeError(error)}`;
+  }
+  // The parser's message would quote the file, which may be a secret.
+  const keys = ifUsable(() => (JSON.parse(text) as { readonly keys?: unknown }).keys);
+  return Array.isArray(keys) && keys.length > 0 ? undefined : `${file} has no keys; allowed: a JSON Web Key Set`;
+}

@@ -1,0 +1,36 @@
+import { loadTlsFiles } from '@corral/net';
+import { ConfigurationError, type ConfigurationProblem, describeError, silentLogger } from '@corral/primitives';
+import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
+import { quorumTlsOf } from '../configuration/tls-problems.js';
+import type { TlsSettings } from '../configuration/tls-settings.js';
+import { authenticationOf } from './authentication-options.js';
+import { readEnsembleSecret } from './ensemble-secret.js';
+
+/**
+ * Reads the certificates, keys, secrets and logins that the configuration names, as a start does. The token file is the platform's format,
+ * and is left to the caller. @throws ConfigurationError that lists everything unusable
+ */
+export async function checkMemberFiles(config: CoordinatorConfig): Promise<void> {
+  const { quorumTls, tls } = config;
+  const hasOwnQuorumFiles = (quorumTls.certFile ?? quorumTls.caFile) !== undefined;
+  const sources: Readonly<Record<string, () => unknown>> = {
+    tls: () => readTls(tls),
+    'ensemble.tls': () => hasOwnQuorumFiles && readTls(quorumTlsOf(config)),
+    'ensemble.secretFile': () => readEnsembleSecret(config),
+    [config.saslUsersFile === undefined ? 'security.kerberosKeytabFile' : 'security.saslUsersFile']: () =>
+      authenticationOf(config, undefined, silentLogger),
+  };
+  const problems: ConfigurationProblem[] = [];
+  for (const [key, read] of Object.entries(sources)) {
+    try {
+      await read();
+    } catch (error) {
+      problems.push({ key, sentence: describeError(error) });
+    }
+  }
+  if (problems.length > 0) throw new ConfigurationError(config.file ?? 'defaults', problems);
+}
+
+function readTls({ certFile, ...files }: TlsSettings): void {
+  if (certFile !== undefined) loadTlsFiles({ ...files, certFile });
+}
