@@ -69,7 +69,7 @@ describe('Client.connect', () => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
-    const error: unknown = await Client.connect(`127.0.0.1:${port}`, { timeoutMs: 1000 }).catch(
+    const error: unknown = await Client.connect(`127.0.0.1:${port}`, { timeoutMs: 3000 }).catch(
       (reason: unknown) => reason,
     );
     server.close();

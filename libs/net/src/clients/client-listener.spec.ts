@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { ClientListener } from './client-listener.js';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from './limits.js';
 import { EchoHandler, frameOf, GOODBYE, LoopbackClient, OFFENCE } from './loopback.fake.js';
@@ -9,6 +9,7 @@ import { EchoHandler, frameOf, GOODBYE, LoopbackClient, OFFENCE } from './loopba
 const opened: { listeners: ClientListener[]; clients: LoopbackClient[] } = { listeners: [], clients: [] };
 
 afterEach(async () => {
+  jest.useRealTimers();
   for (const { socket } of opened.clients) socket.destroy();
   await Promise.all(opened.listeners.map((listener) => listener.close()));
   opened.listeners = [];
@@ -228,13 +229,16 @@ describe('limits', () => {
   });
 
   it('close a connection without a complete first frame after the handshake timeout', async () => {
+    // A real timer could fire before the first frame of the prompt client is read.
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate', 'clearImmediate'] });
     const stage = await Stage.open({ handshakeTimeoutMs: 30 });
     const [greeted, greetedHandler] = await stage.accepted();
     greeted.socket.write(frameOf('hello'));
     await greetedHandler.taken(1);
     const [silent] = await stage.accepted();
     const [slow] = await stage.accepted();
-    slow.socket.write(frameOf('half a handshake').subarray(0, 9));
+    await slow.send(frameOf('half a handshake').subarray(0, 9));
+    jest.advanceTimersByTime(30);
     await Promise.all([silent.closed(), slow.closed()]);
     expect(stage.logLines).toEqual(
       Array.from({ length: 2 }, () => 'warn: dropped client connection: no handshake in time'),

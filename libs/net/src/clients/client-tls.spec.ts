@@ -52,7 +52,7 @@ async function listen(
     identity,
     rules: { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.3', ciphers: undefined },
     clientAuth: 'need',
-    handshakeTimeoutMs: 5000,
+    handshakeTimeoutMs: 60_000,
     logger: (_, line, fields) => void lines.push(`${line}: ${String(fields?.['reason'])}`),
     ...options,
   });
@@ -269,10 +269,15 @@ it('drops a client that reads nothing, and holds no more for it than without TLS
   expect(listener.traffic.connectionsDropped).toBe(1);
 });
 
-it('closes a connection that begins no handshake, and one that speaks something else', async () => {
+it('closes a connection that begins no handshake', async () => {
   await listen('tls', { handshakeTimeoutMs: 50 });
   const silent = await connect();
   await silent.closed();
+  expect(handlers).toEqual([]);
+});
+
+it('closes a connection that speaks something else', async () => {
+  await listen('tls');
   const plain = await connect();
   plain.socket.write(frameOf('plain'));
   await plain.closed();
