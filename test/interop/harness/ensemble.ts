@@ -166,14 +166,17 @@ export class TestEnsemble {
   }
 
   /** What a member does: leader, follower, observer; nothing when it does not serve. */
-  async mode(id: number): Promise<string | undefined> {
-    const answer = await fourLetterWord(this.clientPort(id), 'srvr', 2_000).catch(() => '');
+  async mode(id: number, timeoutMs = 2_000): Promise<string | undefined> {
+    const answer = await fourLetterWord(this.clientPort(id), 'srvr', timeoutMs).catch(() => '');
     return /Mode: (\S+)/.exec(answer)?.[1];
   }
 
   /** The member that leads. */
   async leader(): Promise<number> {
-    for (const id of this.ids) if ((await this.mode(id)) === 'leader') return id;
+    // The first round passes a frozen member quickly. The second waits for a leader that is only slow.
+    for (const timeoutMs of [2_000, 15_000]) {
+      for (const id of this.ids) if ((await this.mode(id, timeoutMs)) === 'leader') return id;
+    }
     throw new Error('the ensemble has no leader');
   }
 

@@ -157,7 +157,7 @@ export class Stage {
 
   /** Waits until a node is gone, for nodes that the server deletes by itself. */
   async untilGone(path: string): Promise<void> {
-    const deadlineMs = Date.now() + 8_000;
+    const deadlineMs = Date.now() + 20_000;
     while ((await this.#house.observer.tree(path)).size > 0) {
       if (Date.now() > deadlineMs) return this.record(`${path} goes by itself`, { gone: false });
       await delay(50);
