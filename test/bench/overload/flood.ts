@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { OverloadLoad } from '../options.js';
 import { anonymousMemoryMb } from '../process-stats.js';
 import { percentile } from '../statistics.js';
-import { atRate, type Outcome } from './callers.js';
+import type { Outcome } from './callers.js';
 import { type Caller, openCrowd } from './crowd.js';
 
 const FACTOR = 3;
@@ -22,6 +22,8 @@ const SETTLE_MS = 10_000;
 const FLOOD_MS = 20_000;
 /** With five processes on few cores, the compiler takes this many times the usual warm-up. Until then the peak is too low. */
 const WARMUP_LENGTH = 3;
+/** Answers prompt most requests. A faster timer would take CPU time from the servers that it does not take at the peak. */
+const TICK_MS = 20;
 /** For the platform to close the connections of a flood. */
 const RECOVERY_MS = 2_000;
 
@@ -66,10 +68,17 @@ async function flood(peak: number, honoursRetryAfter: boolean): Promise<Flood> {
   const idle = [...crowd.callers];
   let tally = { useful: [] as number[], rejected: 0, unexplained: 0 };
   let memoryMb = 0;
-  // Demand that finds no idle caller is dropped, beyond what bridges two ticks of the timer.
+  const perMs = (peak * FACTOR) / 1000;
   let due = 0;
+  let dueAtMs = performance.now();
+  let isOver = false;
   const sendDue = (): void => {
-    for (; due > 0 && idle.length > 0; due -= 1) {
+    if (isOver) return;
+    const nowMs = performance.now();
+    // Demand that finds no idle caller is dropped, beyond what bridges two ticks of the timer.
+    due = Math.min(due + (nowMs - dueAtMs) * perMs, 2 * TICK_MS * perMs);
+    dueAtMs = nowMs;
+    for (; due >= 1 && idle.length > 0; due -= 1) {
       const caller = idle.pop()!;
       caller((outcome) => answered(caller, outcome));
     }
@@ -82,18 +91,15 @@ async function flood(peak: number, honoursRetryAfter: boolean): Promise<Flood> {
     else idle.push(caller);
     sendDue();
   };
-  const stop = atRate(peak * FACTOR, () => {
-    due = Math.min(due + 1, PEAK_CALLERS);
-    sendDue();
-  });
+  const ticking = setInterval(sendDue, TICK_MS);
   const sampling = setInterval(() => (memoryMb = Math.max(memoryMb, anonymousMemoryMb(Number(pid)))), 500);
   await delay(SETTLE_MS);
   tally = { ...tally, useful: [], rejected: 0 };
   const startedAtMs = performance.now();
   await delay(FLOOD_MS);
   const duration = (performance.now() - startedAtMs) / 1000;
-  stop();
-  due = 0;
+  isOver = true;
+  clearInterval(ticking);
   clearInterval(sampling);
   const { rejected, unexplained, useful } = tally;
   const p50Ms = useful.length === 0 ? PATIENCE_MS : percentile(useful, 50);
