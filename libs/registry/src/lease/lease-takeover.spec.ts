@@ -135,9 +135,11 @@ describe('a leased instance whose keeper is gone', () => {
     const kept = await keptByEarlierRelease();
     const { stage, leaseId, heir: asked } = kept;
     const { client } = await stage.actor();
-    const ids = Array.from({ length: 1000 }, (_, index) => `slow-${index}`);
     const scoreOf = (id: string): number => hash32(`${id}/${leaseId}`);
-    const slowId = ids.reduce((best, id) => (scoreOf(id) > scoreOf(best) ? id : best));
+    // The others have random ids. It outscores those that run, and most likely one that starts later.
+    const toBeat = Math.max(0.999 * 2 ** 32, ...asked.registry.membership.living.map(scoreOf));
+    let slowId = 'slow';
+    for (let index = 0; scoreOf(slowId) <= toBeat; index += 1) slowId = `slow-${index}`;
     await stage.result(client.create(`/corral/registry/platforms/${slowId}`, null, { mode: 'ephemeral' }));
     await stage.ensemble.settle();
     expect(asked.registry.membership.ownerOf(leaseId)).toBe(slowId);
