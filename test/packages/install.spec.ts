@@ -55,7 +55,7 @@ beforeAll(async () => {
     `dataDir=${join(folder, 'data')}\nclientPort=${serverPort}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`,
   );
   start(nest12, 'node_modules/.bin/corral', 'serve', 'zoo.cfg');
-  client = await Client.connect({ connect: `127.0.0.1:${serverPort}` });
+  client = await Client.connect({ connect: `127.0.0.1:${serverPort}` }, { timeoutMs: 120_000 });
 }, 900_000);
 
 afterAll(async () => {

@@ -86,7 +86,14 @@ describe.each([
     writeFileSync(join(project.folder, 'corral.yaml'), `clients: { port: ${serverPort} }\nadmin: { port: 0 }\n`);
     const addresses = { '127.0.0.1:2181': `127.0.0.1:${serverPort}`, '8080': `${applicationPort}` };
     writeFileSync(join(project.folder, 'hello.mjs'), readmeProgram('README.md', addresses));
-    running.push(project.startCommand('corral', 'serve', 'corral.yaml'));
+    const server = project.startCommand('corral', 'serve', 'corral.yaml');
+    running.push(server);
+    // The program gives up after 15 s, which a first start can exceed on a busy machine.
+    await until(
+      'it serves',
+      async () => server.output(),
+      (output) => output.includes('serving ZooKeeper clients'),
+    );
     const hello = project.start('hello.mjs');
     running.push(hello);
     const isOver = (output: string) => output.includes('EUR') || hello.child.exitCode !== null;

@@ -25,7 +25,7 @@ export async function startCorral(options: ServerOptions = {}): Promise<RunningS
     directory: place.directory,
     clientPort: place.clientPort,
     adminPort: place.adminPort,
-    startTimeoutMs: options.startTimeoutMs ?? 30_000,
+    startTimeoutMs: options.startTimeoutMs ?? 100_000,
     release: place.release,
   });
 }
