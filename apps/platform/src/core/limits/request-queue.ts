@@ -41,7 +41,7 @@ interface Waiting {
 /**
  * Keeps an overloaded platform responsive. Renewals never wait. Other requests start a few at a time, callers in turn, and are rejected
  * before they have done anything once too many wait or one waits too long. Under congestion the newest go first, since their callers
- * are the least likely to have given up. The others are not rejected sooner: a rejection costs half as much as a read, and a caller that
+ * are the least likely to have given up. The others are not rejected sooner: a rejection costs as much as a read, and a caller that
  * waits sends nothing.
  */
 export class RequestQueue {
