@@ -1,7 +1,7 @@
 /** `corral doctor` on installations whose files are missing or invalid, and what the command prints when it crashes. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { returnPorts, takeFreePorts } from '../interop/harness/index.js';
@@ -77,6 +77,25 @@ it.each([
   ]);
   for (const fault of Object.values(faults)) expect(fault).toContain(remedy);
   for (const fault of Object.values(faults)) expect(fault).toContain(file);
+});
+
+it('reports data and log directories that a start could not use, and creates none', async () => {
+  const member = { clients: { port }, admin: { enabled: false } };
+  const data = { directory: at('absent'), logDirectory: at('invalid/log') };
+  expect(await doctor({ ...member, data })).toEqual({
+    'data.logDirectory': expect.stringContaining(`${at('invalid')} is not a directory`),
+  });
+  expect(await doctor({ ...member, data: { directory: at('absent'), createDirectories: false } })).toEqual({
+    'data.directory': expect.stringContaining('does not exist, and the configuration says not to create it'),
+  });
+  expect(existsSync(at('absent'))).toBe(false);
+});
+
+it('does not quote a key that stands in the place of its id', async () => {
+  writeFileSync(at('keys.txt'), `${SECRET.padEnd(43, 'A')}=:key-1\n`);
+  expect(await doctor(platform({ config: { keyFile: at('keys.txt') } }))).toEqual({
+    'platform.config.keyFile': expect.stringContaining('key id in entry 1'),
+  });
 });
 
 it('reports a token with an invalid hash, by its line', async () => {

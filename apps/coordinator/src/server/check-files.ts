@@ -5,15 +5,21 @@ import { quorumTlsOf } from '../configuration/tls-problems.js';
 import type { TlsSettings } from '../configuration/tls-settings.js';
 import { authenticationOf } from './authentication-options.js';
 import { readEnsembleSecret } from './ensemble-secret.js';
+import { checkDirectory } from './prepare-directories.js';
+import { storageLayoutOf } from './storage-layout.js';
 
 /**
- * Reads the certificates, keys, secrets and logins that the configuration names, as a start does. The token file is the platform's format,
- * and is left to the caller. @throws ConfigurationError that lists everything unusable
+ * Checks the directories, certificates, keys, secrets and logins that the configuration names, as a start does. The token file is the
+ * platform's format, and is left to the caller. @throws ConfigurationError that lists everything unusable
  */
 export async function checkMemberFiles(config: CoordinatorConfig): Promise<void> {
-  const { quorumTls, tls } = config;
+  const { dataDirectory, logDirectory, quorumTls, tls } = config;
+  const layout = storageLayoutOf(config);
   const hasOwnQuorumFiles = (quorumTls.certFile ?? quorumTls.caFile) !== undefined;
   const sources: Readonly<Record<string, () => unknown>> = {
+    'data.directory': () => checkDirectory(config, dataDirectory, layout.homeDirectory),
+    'data.logDirectory': () =>
+      logDirectory !== dataDirectory && checkDirectory(config, logDirectory, layout.logDirectory),
     tls: () => readTls(tls),
     'ensemble.tls': () => hasOwnQuorumFiles && readTls(quorumTlsOf(config)),
     'ensemble.secretFile': () => readEnsembleSecret(config),

@@ -17,11 +17,7 @@ export interface PreparedDirectories {
 /** Makes the directories and takes the lock. @throws StartFailedError, DirectoryInUseError, or what the file system says. */
 export async function prepareDirectories(config: CoordinatorConfig, log: Logger): Promise<PreparedDirectories> {
   const layout = storageLayoutOf(config);
-  for (const directory of [config.dataDirectory, config.logDirectory]) {
-    if (!config.directoriesCreated && !existsSync(directory)) {
-      throw new StartFailedError(`${directory} does not exist, and the configuration says not to create it`);
-    }
-  }
+  for (const directory of [config.dataDirectory, config.logDirectory]) requireIfNotCreated(config, directory);
   makeUsable('dataDir', config.dataDirectory, layout.homeDirectory);
   makeUsable('dataLogDir', config.logDirectory, layout.logDirectory);
   const own = new Set([layout.homeDirectory, dirname(layout.logDirectory)]);
@@ -35,17 +31,35 @@ function makeUsable(key: string, configured: string, own: string): void {
     mkdirSync(own, { recursive: true, mode: 0o700 });
     accessSync(own, constants.R_OK | constants.W_OK | constants.X_OK);
   } catch (error) {
-    const place = `${key} ${configured}`;
-    const file = pathsTo(own).find((path) => isFile(path));
-    if (file !== undefined) {
-      const sentence = file === configured ? 'is not a directory' : `cannot be used: ${file} is not a directory`;
-      throw new StartFailedError(`${place} ${sentence}`, { cause: error });
-    }
-    if (NOT_ALLOWED.has(errorCodeOf(error) ?? '')) {
-      throw new StartFailedError(`${place} is not one that this user may read and write`, { cause: error });
-    }
-    throw error;
+    throw explained(error, `${key} ${configured}`, configured, own);
   }
+}
+
+/** Checks what `prepareDirectories` requires of one directory, and writes nothing. @throws StartFailedError, or what the file system says */
+export function checkDirectory(config: CoordinatorConfig, configured: string, own: string): void {
+  requireIfNotCreated(config, configured);
+  const nearest = pathsTo(own).findLast((path) => existsSync(path)) ?? own;
+  try {
+    // The trailing slash makes a file fail.
+    accessSync(`${nearest}/`, constants.W_OK | constants.X_OK | (nearest === own ? constants.R_OK : 0));
+  } catch (error) {
+    throw explained(error, configured, configured, own);
+  }
+}
+
+function requireIfNotCreated({ directoriesCreated }: CoordinatorConfig, directory: string): void {
+  if (directoriesCreated || existsSync(directory)) return;
+  throw new StartFailedError(`${directory} does not exist, and the configuration says not to create it`);
+}
+
+function explained(error: unknown, place: string, configured: string, own: string): unknown {
+  const file = pathsTo(own).find((path) => isFile(path));
+  if (file !== undefined) {
+    const sentence = file === configured ? 'is not a directory' : `cannot be used: ${file} is not a directory`;
+    return new StartFailedError(`${place} ${sentence}`, { cause: error });
+  }
+  if (!NOT_ALLOWED.has(errorCodeOf(error) ?? '')) return error;
+  return new StartFailedError(`${place} is not one that this user may read and write`, { cause: error });
 }
 
 /** The files in it may be from a version that let other users of this machine read them. */

@@ -30,8 +30,9 @@ export class KeyRing {
     if (keys.length > KEYS_MAX)
       throw new KeyRingError(`the key ring has ${keys.length} keys, at most ${KEYS_MAX} are allowed`);
     const map = new Map<string, Buffer>();
-    for (const { id, key } of keys) {
-      if (!KEY_ID.test(id)) throw new KeyRingError(`key id ${JSON.stringify(id)} must be 1 to 64 of A-Z a-z 0-9 . _ -`);
+    for (const [index, { id, key }] of keys.entries()) {
+      // An invalid id is not shown: it may be the key, written first.
+      if (!KEY_ID.test(id)) throw new KeyRingError(`key id in entry ${index + 1} must be 1 to 64 of A-Z a-z 0-9 . _ -`);
       if (map.has(id)) throw new KeyRingError(`key "${id}" is there twice`);
       if (key.byteLength !== KEY_BYTES) {
         throw new KeyRingError(`key "${id}" has ${key.byteLength} bytes, it must have ${KEY_BYTES}`);
