@@ -34,7 +34,9 @@ export class DocumentsService {
 
   @Operation(READER)
   documents(_call: Call, scope: Scope, { release }: ReleaseQuery): Promise<Stored<DocumentList>> {
-    return this.#read(async (store, signal) => ({ documents: await store.listDocuments(scope, { release, signal }) }));
+    return this.#read(release, async (store, signal) => ({
+      documents: await store.listDocuments(scope, { release, signal }),
+    }));
   }
 
   @Operation(READER)
@@ -44,13 +46,17 @@ export class DocumentsService {
     name: string,
     { profile, release }: DocumentQuery,
   ): Promise<Stored<StoredDocument>> {
-    return this.#read((store, signal) => store.getDocument(scope, { profile, name }, { release, signal }));
+    return this.#read(release, (store, signal) => store.getDocument(scope, { profile, name }, { release, signal }));
   }
 
-  async #read<T extends object>(read: Read<T>): Promise<Stored<T>> {
+  async #read<T extends object>(release: number | undefined, read: Read<T>): Promise<Stored<T>> {
     const deadline = this.ensemble.deadline();
     const stale = this.ensemble.isConnected ? undefined : await this.#readStale(read, deadline);
-    return { value: stale ?? (await read(this.store, deadline)), isStale: stale !== undefined };
+    if (stale !== undefined) return { value: stale, isStale: true };
+    // The member may lag behind a release that another platform has confirmed. A numbered release never changes, and the store syncs if it
+    // lacks one.
+    if (release === undefined) await this.ensemble.client.sync(this.config.configRoot, { signal: deadline });
+    return { value: await read(this.store, deadline), isStale: false };
   }
 
   /** `undefined`: the ensemble is back, or the deadline has passed. */
