@@ -222,6 +222,13 @@ describe('three regions, 80 ms of round trip apart', () => {
       expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('stale') });
   });
 
+  it('warns as well when a command reads instances from the observer', async () => {
+    const list = ['service', 'list', '--server', world.connect(island), '--read-only'];
+    let ran!: Awaited<ReturnType<typeof corral>>;
+    await until('the observer answers', async () => (ran = await corral(list)).code === 0);
+    expect([ran.stdout, ran.stderr]).toEqual([expect.stringContaining('pricing'), expect.stringContaining('stale')]);
+  });
+
   it('serves documents as they were published, through the platform and the observer', async () => {
     const get = ['config', 'get', 'shop/unread', 'main', '--read-only', '--output', 'json'];
     for (const target of [

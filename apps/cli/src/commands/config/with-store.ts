@@ -39,7 +39,6 @@ export async function withStore<T>(
         try {
           return await run(new ConfigStore(client, { author: localAuthor(), applicationValidators, keys }));
         } finally {
-          if (client.state === 'read-only') console.error('corral: the member has no quorum; its data may be stale');
           await registry.close();
         }
       },
