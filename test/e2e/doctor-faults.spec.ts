@@ -39,7 +39,7 @@ async function doctor(settings: object): Promise<Record<string, string>> {
   expect({ code, err: err.slice(0, 500) }).toEqual({ code: 1, err: '' });
   expect(out).not.toContain(SECRET);
   const { findings } = JSON.parse(out) as { findings: Record<'fix' | 'where' | 'why', string>[] };
-  const faults = findings.filter(({ why }) => /^(The server cannot start|Logins fail)/.test(why));
+  const faults = findings.filter(({ why }) => /^(The server cannot start|Logins fail|Audit events are lost)/.test(why));
   return Object.fromEntries(
     faults.map(({ fix, where, why }) => [/\((.*)\)$/.exec(where)?.[1] ?? where, `${why} => ${fix}`]),
   );
@@ -89,6 +89,16 @@ it('reports data and log directories that a start could not use, and creates non
     'data.directory': expect.stringContaining('does not exist, and the configuration says not to create it'),
   });
   expect(existsSync(at('absent'))).toBe(false);
+});
+
+it('reports audit directories that cannot be written', async () => {
+  const audit = { enabled: true, directory: at('invalid/audit') };
+  const member = { data: { directory: at('data') }, clients: { port }, admin: { enabled: false } };
+  const lost = expect.stringContaining(`Audit events are lost: ${audit.directory} is not writable`);
+  expect(await doctor({ ...member, audit, ...platform({ audit }) })).toEqual({
+    'audit.directory': lost,
+    'platform.audit.directory': lost,
+  });
 });
 
 it('does not quote a key that stands in the place of its id', async () => {

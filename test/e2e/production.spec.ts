@@ -122,3 +122,12 @@ it('has no problems that the doctor could find', async () => {
     expect(await corral('', 'doctor', join(directory, file))).toMatchObject(healthy);
   }
 });
+
+it('has a problem once the credentials of the platform are cut off', async () => {
+  const file = join(directory, 'platform', 'platform.auth');
+  writeFileSync(file, readFileSync(file, 'utf8').trimEnd().slice(0, -1));
+  expect(await corral('operator', 'doctor', join(directory, 'platform', 'platform.yaml'))).toMatchObject({
+    code: 1,
+    output: expect.stringContaining('the ensemble denies the credentials') as unknown,
+  });
+});

@@ -54,7 +54,7 @@ export interface FaultFacts {
   readonly where: string;
   /** Names the file, and what is allowed. It quotes no secret. */
   readonly cause: string;
-  readonly preventsStart: boolean;
+  readonly effect: 'no-start' | 'no-login' | 'no-audit' | 'no-access';
 }
 
 /** A certificate of a server. */

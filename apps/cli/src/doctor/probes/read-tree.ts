@@ -35,6 +35,20 @@ export async function readTree(options: ClientOptions): Promise<TreeReading | un
   }
 }
 
+/** Whether such a client may not list the znode. `false` if no server answers. */
+export async function isDenied(options: ClientOptions, path: string): Promise<boolean> {
+  let client: Client | undefined;
+  try {
+    client = await Client.connect({ ...options, readOnly: true, logger: silentLogger }, { timeoutMs: ANSWER_MS_MAX });
+    await client.children(path, { signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+    return false;
+  } catch (error) {
+    return error instanceof NoAuthError;
+  } finally {
+    await client?.close();
+  }
+}
+
 async function isOpen(client: Client, path: string, signal: AbortSignal): Promise<boolean> {
   try {
     const { acl } = await client.getAcl(path, { signal });

@@ -1,4 +1,4 @@
-import type { Facts } from '../facts.js';
+import type { Facts, FaultFacts } from '../facts.js';
 import type { Finding } from '../finding.js';
 
 const DAY_MS = 86_400_000;
@@ -7,13 +7,21 @@ const RENEWAL_DAYS = 30;
 const UNREADABLE = /\bE(?:ACCES|PERM)\b|permission denied/i;
 const MISSING = /\bE(?:NOENT|ISDIR|NOTDIR)\b/;
 
+const EFFECTS: Readonly<Record<FaultFacts['effect'], string>> = {
+  'no-start': 'The server cannot start',
+  'no-login': 'Logins fail',
+  'no-audit': 'Audit events are lost',
+  'no-access': 'Requests fail',
+};
+const GRANT_ACCESS = 'restore the credentials, or add their identity to the admins of "corral acl close FILE --apply"';
+
 /** Settings and files that a server cannot use. */
 export function judgeFaults({ faults }: Facts): Finding[] {
-  return faults.map(({ cause, preventsStart, where }) => ({
+  return faults.map(({ cause, effect, where }) => ({
     severity: 'problem',
     where,
-    why: `${preventsStart ? 'The server cannot start' : 'Logins fail'}: ${cause}`,
-    fix: remedyOf(cause),
+    why: `${EFFECTS[effect]}: ${cause}`,
+    fix: effect === 'no-access' ? GRANT_ACCESS : remedyOf(cause),
   }));
 }
 

@@ -7,7 +7,7 @@ import { certificateFacts } from '../probes/peer-certificate.js';
 import { secretFile } from '../probes/secret-file.js';
 import { surveyAdminPort } from './admin-port.js';
 import { type ClientPlace, type Credentials, surveyClientPort } from './client-port.js';
-import { faultsOf, ifUsable, tokenFileFaults } from './faults.js';
+import { auditDirectoryFaults, faultsOf, ifUsable, tokenFileFaults } from './faults.js';
 
 /** Looks at a server of this machine: its settings, its files, and its ports if it runs. */
 export async function surveyCoordinator(config: CoordinatorConfig, own: Credentials): Promise<PartialFacts[]> {
@@ -23,7 +23,11 @@ export async function surveyCoordinator(config: CoordinatorConfig, own: Credenti
   return [
     ...ports,
     {
-      faults: [...(await faultsOf(checkMemberFiles(config), source)), ...tokenFileFaults(config.coreTokenFile, source)],
+      faults: [
+        ...(await faultsOf(checkMemberFiles(config), source)),
+        ...tokenFileFaults(config.coreTokenFile, source),
+        ...(auditEnabled ? auditDirectoryFaults(config.auditDirectory, `${source} (audit.directory)`) : []),
+      ],
       files: filesOf(config),
       certificates: certificatesOf(config),
       quorum: quorumOf(config),

@@ -1,6 +1,7 @@
 import { readTokenFile } from '@corral/platform/internal';
 import { ConfigurationError, describeError } from '@corral/primitives';
-import { readFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import type { FaultFacts } from '../facts.js';
 
 /** What a loader or a check of files has found. `file` is the configuration. Other errors are thrown again. */
@@ -9,7 +10,7 @@ export function faultsIn(error: unknown, file: string): FaultFacts[] {
   return error.problems.map(({ key, line, place = file, sentence }) => {
     const setting = [place === file ? '' : place, key].filter((part) => part !== '').join(': ');
     const where = place === file && line !== undefined ? `${file}:${line}` : file;
-    return { where: setting === '' ? where : `${where} (${setting})`, cause: sentence, preventsStart: true };
+    return { where: setting === '' ? where : `${where} (${setting})`, cause: sentence, effect: 'no-start' };
   });
 }
 
@@ -36,7 +37,21 @@ export function tokenFileFaults(tokenFile: string | undefined, file: string): Fa
     if (tokenFile !== undefined) readTokenFile(tokenFile);
     return [];
   } catch (error) {
-    return [{ where: `${file} (security.tokenFile)`, cause: describeError(error), preventsStart: true }];
+    return [{ where: `${file} (security.tokenFile)`, cause: describeError(error), effect: 'no-start' }];
+  }
+}
+
+/** A server starts without its audit log, and creates the directory with the first event. */
+export function auditDirectoryFaults(directory: string | undefined, where: string): FaultFacts[] {
+  if (directory === undefined) return [];
+  let nearest = resolve(directory);
+  while (!existsSync(nearest)) nearest = dirname(nearest);
+  try {
+    // The trailing slash makes a file fail.
+    accessSync(`${nearest}/`, constants.W_OK | constants.X_OK);
+    return [];
+  } catch (error) {
+    return [{ where, cause: `${directory} is not writable: ${describeError(error)}`, effect: 'no-audit' }];
   }
 }
 
@@ -47,7 +62,7 @@ export function issuerKeyFaults(tokenFile: string): FaultFacts[] {
     const fault = keysFile === undefined ? undefined : keySetFault(keysFile);
     if (fault === undefined) return [];
     const cause = `the tokens of ${issuer} are rejected: ${fault}`;
-    return [{ where: `${tokenFile} (keysFile)`, cause, preventsStart: false }];
+    return [{ where: `${tokenFile} (keysFile)`, cause, effect: 'no-login' }];
   });
 }
 

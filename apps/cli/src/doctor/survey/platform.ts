@@ -7,7 +7,7 @@ import { askHttp } from '../probes/ask-http.js';
 import { isExposed } from '../probes/outside.js';
 import { certificateFacts, peerCertificate } from '../probes/peer-certificate.js';
 import { secretFile } from '../probes/secret-file.js';
-import { faultsOf, ifUsable, issuerKeyFaults } from './faults.js';
+import { auditDirectoryFaults, faultsOf, ifUsable, issuerKeyFaults } from './faults.js';
 
 /** Any caller who may read something is served there. */
 const PATH = '/v1/registry/services';
@@ -32,6 +32,9 @@ export async function surveyPlatform(config: PlatformConfig, file = 'defaults'):
       faults: [
         ...(await faultsOf(checkPlatformFiles(config), file)),
         ...(tokenFile === undefined ? [] : issuerKeyFaults(tokenFile)),
+        ...(config.auditEnabled
+          ? auditDirectoryFaults(config.auditDirectory, `${file} (platform.audit.directory)`)
+          : []),
       ],
       files: [
         ...secretFile(tokenFile, 'who has tokens, and what for'),

@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { parse } from 'yaml';
 import { type Facts, joinFacts, type PartialFacts } from '../facts.js';
+import { isDenied } from '../probes/read-tree.js';
 import type { Credentials } from './client-port.js';
 import { surveyCoordinator } from './coordinator.js';
 import { surveyEnsemble } from './ensemble.js';
@@ -37,7 +38,18 @@ async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[
     hasPlatform ? surveyPlatform(platform, file) : [],
     hasPlatform && platform.connect !== undefined ? surveyEnsemble(platform.connect, credentialsOf(platform, own)) : [],
   ]);
-  return parts.flat();
+  const found = parts.flat();
+  const isAnswering = found.some(({ ports = [] }) => ports.some((port) => port.kind === 'client' && port.isAnswering));
+  return hasPlatform && isAnswering ? [...found, ...(await surveyAccess(platform, file))] : found;
+}
+
+/** A wrong digest password opens a session like a right one, so only a read shows it. The operator's credentials would hide it. */
+async function surveyAccess(platform: PlatformConfig, file: string): Promise<PartialFacts[]> {
+  const { configRoot, connect, credentialFile } = platform;
+  if (connect === undefined || credentialFile === undefined) return [];
+  if (!(await isDenied({ connect, ...credentialsOf(platform, {}) }, configRoot))) return [];
+  const cause = `the ensemble denies the credentials in ${credentialFile} access to ${configRoot}`;
+  return [{ faults: [{ where: `${file} (platform.auth.credentialFile)`, cause, effect: 'no-access' }] }];
 }
 
 /** Looks at the ensemble of a connect string. @throws InvalidOptionError */
