@@ -10,8 +10,8 @@ import { median } from '../statistics.js';
 import type { Figure } from '../table.js';
 import { buildGo, type RunningSystem, START } from './systems.js';
 
-/** Corral returns the garbage of its start after 10 s. An earlier reading would hide some of the memory that the load adds. */
-const IDLE_MS = 12_000;
+/** Node servers return the garbage of their start after 10 to 30 quiet seconds. An earlier reading would hide memory that the load adds. */
+const IDLE_MS = 35_000;
 
 interface Load {
   readonly name: string;
@@ -93,7 +93,7 @@ async function measureRound({ generator, loads, options, progress }: Run): Promi
     const idleAtMs = performance.now() + IDLE_MS;
     const measure = async (load: Load, [system, { http, grpc, pid }]: [PeerSystem, RunningSystem]): Promise<void> => {
       const readsMemory = load.figures.some(({ unit }) => unit === 'MB');
-      if (readsMemory && system === 'corral') await delay(Math.max(0, idleAtMs - performance.now()));
+      if (readsMemory) await delay(Math.max(0, idleAtMs - performance.now()));
       const flags = Object.entries({ system, load: load.name, http, grpc, pid }).map((flag) => `-${flag.join('=')}`);
       const { stdout } = await promisify(execFile)(generator, flags);
       progress(`${load.name} on ${system}: ${stdout.trim().replace(/(\.\d)\d+/g, '$1')}`);
