@@ -51,9 +51,11 @@ describe('a heartbeat', () => {
     await operator.delete('/services/web/a');
     while (feeds.get('web').state?.instances.has('a') !== false) await new Promise((resolve) => setImmediate(resolve));
     expect(await service.heartbeat({ service: 'web', id: 'a' })).toMatchObject({ leaseId });
+    // Told to register again, this caller would displace the process whose lease runs.
     await expect(service.heartbeat({ service: 'web', id: 'a', leaseId: 'another' })).rejects.toThrow(
-      /register it again/,
+      /was registered again/,
     );
+    expect((await operator.get('/services/web/a')).data.toString()).toContain(leaseId);
   });
 
   it('of a batch is dropped if its caller has given up while the platform was still reading the instances', async () => {
