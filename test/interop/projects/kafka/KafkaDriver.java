@@ -25,6 +25,8 @@ public final class KafkaDriver {
   private KafkaDriver(String brokers) {
     settings = Map.of(
         "bootstrap.servers", brokers,
+        // By default the admin client keeps its first list of brokers for five minutes, and is stranded if those in it are killed.
+        "metadata.max.age.ms", 500,
         "enable.metrics.push", false,
         "acks", "all",
         "request.timeout.ms", TIMEOUT_MS,

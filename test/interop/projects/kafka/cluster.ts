@@ -11,7 +11,7 @@ export const BROKER_IDS = [1, 2];
 /** Kafka creates this znode and keeps its own below it. */
 export const CHROOT = '/kafka';
 
-/** On a busy machine, three JVMs that start together can take more than a minute. */
+/** On a busy machine, JVMs that start together can take more than a minute. */
 const START_TIMEOUT_MS = 360_000;
 
 export interface KafkaCluster {
@@ -47,11 +47,12 @@ export async function startKafka(stage: Stage): Promise<KafkaCluster> {
   await stage.start();
   const addresses = (await stage.takePorts(BROKER_IDS.length)).map((port) => `127.0.0.1:${port}`);
   const brokers = new Map<number, ProjectProcess>();
+  const driver = stage.own(startJava('projects.KafkaDriver', [addresses.join(',')]));
+  // One at a time, so that in every run the clients first see the controller alone.
   for (const [at, id] of BROKER_IDS.entries()) {
     const settings = writeBrokerSettings(id, addresses[at]!, stage.connectString);
     brokers.set(id, stage.own(startJava('kafka.Kafka', [settings])));
+    await stage.expectAnswer(driver, 'brokers', BROKER_IDS.slice(0, at + 1), START_TIMEOUT_MS);
   }
-  const driver = stage.own(startJava('projects.KafkaDriver', [addresses.join(',')]));
-  await stage.expectAnswer(driver, 'brokers', BROKER_IDS, START_TIMEOUT_MS);
   return { brokers, addresses, driver };
 }
