@@ -81,6 +81,35 @@ describe('a double barrier', () => {
     }
   });
 
+  it('lets a slow member leave after the others have entered the next round', async () => {
+    const [slow, ...others] = members;
+    await stage.done(Promise.all(members.map((member) => member.enter())));
+    const left = await passed(slow!.leave());
+    stage.ensemble.cut(stage.clients[0]!);
+    const entered = await Promise.all(others.map((member) => passed(member.leave().then(() => member.enter()))));
+    stage.ensemble.heal(stage.clients[0]!);
+    await stage.ensemble.pass(1000);
+    expect([left, entered]).toEqual([{ value: 'passed' }, [{}, {}]]);
+    await stage.done(slow!.enter());
+    expect(entered).toEqual([{ value: 'passed' }, { value: 'passed' }]);
+  });
+
+  it('waits for an extra member that entered late', async () => {
+    const extra = new DoubleBarrier(stage.clients[1]!, PATH, 3);
+    await stage.done(Promise.all(members.map((member) => member.enter())));
+    await stage.done(extra.enter());
+    const left = await passed(Promise.all(members.map((member) => member.leave())).then(() => undefined));
+    expect(left).toEqual({});
+    await stage.done(extra.leave());
+    expect(left).toEqual({ value: 'passed' });
+  });
+
+  it('waits for the others although "ready" is gone, as after a timeout in Curator', async () => {
+    await stage.done(Promise.all(members.map((member) => member.enter())));
+    await stage.done(stage.clients[1]!.delete(`${PATH}/ready`));
+    expect(await passed(members[1]!.leave())).toEqual({});
+  });
+
   it('does not wait for a member that dies inside, nor for one that gives up', async () => {
     const entering = await stage.begin(members[0]!.enter({ timeoutMs: 500 }));
     await stage.ensemble.pass(500);

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { type CallOptions, type Client, NodeExistsError, NoNodeError, type Watcher } from '@corral/client';
 import { checkWhole, unlessAborted, withinTimeout } from '@corral/client/internal';
-import { childPath } from '@corral/model';
+import { childPath, type Stat } from '@corral/model';
+import type { Zxid } from '@corral/primitives';
 import { checkPlace } from '../check-path.js';
 import { leave } from '../contenders/contender.js';
 import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';
@@ -24,6 +25,8 @@ export class DoubleBarrier {
   readonly #ownPath: string;
   readonly #readyPath: string;
   #joining: Promise<unknown> | undefined;
+  /** All whom the last `enter` waited for had entered by then. */
+  #enteredZxid: Zxid | undefined;
 
   /** @throws InvalidPathError, InvalidOptionError */
   constructor(client: Client, path: string, memberCount: number) {
@@ -45,6 +48,7 @@ export class DoubleBarrier {
       const wakeup = new Wakeup(this.#client);
       try {
         await this.#untilReady(wakeup, signal);
+        this.#enteredZxid = this.#client.lastZxid;
       } catch (error) {
         this.#exit().catch(() => undefined);
         throw error;
@@ -63,7 +67,10 @@ export class DoubleBarrier {
         for (;;) {
           const last = (await this.#members(signal)).at(-1);
           if (last === undefined) break;
-          if (await untilAnswered(() => wakeup.watch(childPath(this.path, last), signal))) await wakeup.changed(signal);
+          const member = childPath(this.path, last);
+          if (!(await untilAnswered(() => wakeup.watch(member, signal)))) continue;
+          if (await this.#isInNextRound(member, signal)) return;
+          await wakeup.changed(signal);
         }
         await this.#deleteReady(signal);
       } finally {
@@ -91,6 +98,18 @@ export class DoubleBarrier {
       this.#client.removeWatcher(this.#readyPath, onReady);
     }
     await ignoring(NodeExistsError, () => this.#client.create(this.#readyPath, '', { signal }));
+  }
+
+  /** Such a member waits for this process to enter again. Only a process that has seen all leave deletes `ready` and then enters. */
+  async #isInNextRound(member: string, signal: AbortSignal | undefined): Promise<boolean> {
+    const entered = this.#enteredZxid;
+    if (entered === undefined) return false;
+    const statOf = (path: string): Promise<Stat | undefined> =>
+      untilAnswered(() => this.#client.exists(path, { signal }));
+    const stat = await statOf(member);
+    if (stat === undefined || stat.czxid <= entered) return false;
+    const ready = await statOf(this.#readyPath);
+    return ready === undefined || ready.czxid > entered;
   }
 
   /** After a lost session the znode is created again. */
