@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
 import { itBehavesTheSameOnBothServers } from './support/compare.js';
 import { javaCommand } from './support/java.js';
+import { separate, zkCliLines } from './support/printed-lines.js';
 import { withErrorsInTranscript } from './support/scripted-program.js';
 import { CLI_MT, FOREIGN_DIRECTORY, needsCliMt } from './support/tools.js';
 
@@ -31,12 +32,10 @@ describeWith('zkCli, the Java command line', [needsApache, needsCorral], () => {
       ),
       input: commands('zkcli-commands.txt'),
     }),
-    mask: (transcript) => {
-      const lines = transcript.map(withoutNumbersOfTheRun).filter((line) => line !== '' && line !== 'WATCHER::');
-      // A thread of its own prints the events, so their place among the answers differs from run to run.
-      const isEvent = (line: string): boolean => line.startsWith('WatchedEvent');
-      return [...lines.filter((line) => !isEvent(line)), ...lines.filter(isEvent).sort()];
-    },
+    mask: (transcript) =>
+      zkCliLines(`${transcript.join('\n')}\n`)
+        .map(withoutNumbersOfTheRun)
+        .filter((line) => line !== ''),
   });
 });
 
@@ -47,10 +46,13 @@ describeWith('cli_mt, the C command line', [needsApache, needsCorral, needsCliMt
       input: commands('cli-mt-commands.txt'),
     }),
     // It prints from three threads, and lists children in no order.
-    mask: (transcript) =>
-      transcript
+    mask: (transcript) => {
+      const ofMainThread = /(?:Creating \[.*|Error -\d+ for .*|Quitting\.\.\.)\n/g;
+      const { rest, taken } = separate(`${transcript.join('\n')}\n`, ofMainThread);
+      return [...rest, ...taken]
         .map(withoutNumbersOfTheRun)
         .filter((line) => line !== '')
-        .sort(),
+        .sort();
+    },
   });
 });

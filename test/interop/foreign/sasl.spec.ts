@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type RunningServer, startApache, startCorral } from '../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { zkCliLines } from './support/printed-lines.js';
 import { JAR_DIRECTORY } from './support/tools.js';
 
 const run = promisify(execFile);
@@ -50,9 +51,14 @@ describeWith('SASL with the Java client', [needsApache, needsCorral], () => {
       '-server',
       `127.0.0.1:${port}`,
     ]);
-    running.child.stdin?.end(COMMANDS);
+    // A command fails with different words before and after a rejected login, so the commands wait for its outcome.
+    const outcome = password === undefined ? /state:SyncConnected/ : /state:(SaslAuthenticated|AuthFailed)/;
+    let printed = '';
+    running.child.stdout?.on('data', (text: string) => {
+      if (!outcome.test(printed) && outcome.test((printed += text))) running.child.stdin?.end(COMMANDS);
+    });
     const { stderr, stdout } = await running.catch((error: { stdout: string; stderr: string }) => error);
-    return `${stdout}${stderr}`.replaceAll(String(port), 'PORT').split('\n').sort();
+    return zkCliLines(`${stdout}${stderr}`.replaceAll(String(port), 'PORT')).sort();
   }
 
   it.each([
