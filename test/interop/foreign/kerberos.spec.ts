@@ -103,7 +103,8 @@ describeWith('Kerberos', [needsApache, needsCorral, needsKerberos, needsKazooWit
   it('a ticket for a key that the server does not have is rejected, until the keytab has it', async () => {
     const address = `localhost:${servers[1]!.clientPort}`;
     center.changeKey('zookeeper/localhost');
-    await expect(loginWithKazoo(address, '/new-key')).rejects.toThrow('AuthFailedError');
+    // A call that comes after the rejection finds the client closed; then only kazoo's log names the cause.
+    await expect(loginWithKazoo(address, '/new-key')).rejects.toThrow(/AuthFailedError|AUTH_FAILED closing/);
     center.exportKey('zookeeper/localhost');
     expect(await loginWithKazoo(address, '/new-key')).toContain('kafka@EXAMPLE.TEST');
   });

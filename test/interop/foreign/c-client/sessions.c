@@ -80,12 +80,12 @@ static void restart(zhandle_t *zh, struct inbox *session, const char *how) {
  */
 static void take_over(const char *servers, const char *cuttable) {
     struct inbox *first_inbox = inbox_new("first handle"), *second_inbox = inbox_new("second handle");
-    zhandle_t *first = open_session(cuttable, 6000, NULL, 0, first_inbox);
+    zhandle_t *first = open_session(cuttable, 20000, NULL, 0, first_inbox);
     await_state(first_inbox, ZOO_CONNECTED_STATE);
     expect_code(ZOK, create(first, "/session/owned", ZOO_EPHEMERAL), "create");
     clientid_t id = *zoo_client_id(first);
     ask_runner("cut");
-    zhandle_t *second = open_session(servers, 6000, &id, 0, second_inbox);
+    zhandle_t *second = open_session(servers, 20000, &id, 0, second_inbox);
     await_state(second_inbox, ZOO_CONNECTED_STATE);
     expect_true(zoo_client_id(second)->client_id == id.client_id, "same session");
     expect_code(ZOK, exists(second, "/session/owned"), "ephemeral");

@@ -1,5 +1,7 @@
 import java.util.List;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -26,11 +28,15 @@ final class Reaping {
         create("/reaped/in-use/child", CreateMode.PERSISTENT, 0);
         create("/reaped/emptied", CreateMode.CONTAINER, 0);
         create("/reaped/emptied/child", CreateMode.PERSISTENT, 0);
+        // A short TTL can end between any two requests: so the watch comes first, and the child together with its parent.
+        client.addWatch("/reaped/short", gone, AddWatchMode.PERSISTENT);
         create("/reaped/short", CreateMode.PERSISTENT_WITH_TTL, SHORT_TTL_MS);
-        create("/reaped/parent", CreateMode.PERSISTENT_WITH_TTL, SHORT_TTL_MS);
-        create("/reaped/parent/child", CreateMode.PERSISTENT, 0);
+        gone.awaitEvent();
+        client.multi(List.of(
+                Op.create("/reaped/parent", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, SHORT_TTL_MS),
+                Op.create("/reaped/parent/child", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
         create("/reaped/long", CreateMode.PERSISTENT_WITH_TTL, LONG_TTL_MS);
-        for (String path : List.of("/reaped/emptied", "/reaped/short")) client.exists(path, gone);
+        client.exists("/reaped/emptied", gone);
         client.delete("/reaped/emptied/child", -1);
         gone.awaitEventsInAnyOrder(2);
         Transcript.expect("what is left", () -> client.getChildren("/reaped", false));

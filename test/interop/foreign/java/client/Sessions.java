@@ -10,6 +10,8 @@ import org.apache.zookeeper.ZooKeeper;
 /** Sessions: negotiated timeouts, restarts and kills of the server, take-over, wrong credentials, expiry, chroots. */
 final class Sessions {
     private static final int SHORT_TIMEOUT_MS = 4_000;
+    /** Counted from the server's start: the client sleeps up to 2 s between attempts, and then shakes hands by TLS. */
+    private static final int RETURN_TIMEOUT_MS = 12_000;
 
     private final String servers;
     private final String cuttable;
@@ -99,11 +101,11 @@ final class Sessions {
     /** While no server runs, no session grows older: a server that starts gives each its whole timeout again. */
     private void outlivesAnAbsentServer() throws Exception {
         Inbox inbox = new Inbox("client without a server");
-        ZooKeeper patient = Clients.connect(servers, SHORT_TIMEOUT_MS, inbox);
+        ZooKeeper patient = Clients.connect(servers, RETURN_TIMEOUT_MS, inbox);
         patient.create("/session/patient", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         Transcript.askRunner("stop");
         inbox.awaitState(KeeperState.Disconnected);
-        Thread.sleep(SHORT_TIMEOUT_MS + 2_000);
+        Thread.sleep(RETURN_TIMEOUT_MS + 2_000);
         Transcript.askRunner("start");
         inbox.awaitState(KeeperState.SyncConnected);
         Transcript.expect("its ephemerals", () -> afterReconnecting(() -> patient.getEphemerals()));
@@ -133,10 +135,10 @@ final class Sessions {
     private void takeOver() throws Exception {
         Inbox firstInbox = new Inbox("first handle");
         Inbox secondInbox = new Inbox("second handle");
-        ZooKeeper first = Clients.connect(cuttable, SHORT_TIMEOUT_MS, firstInbox);
+        ZooKeeper first = Clients.connect(cuttable, firstInbox);
         first.create("/session/owned", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         Transcript.askRunner("cut");
-        ZooKeeper second = new ZooKeeper(servers, SHORT_TIMEOUT_MS, secondInbox, first.getSessionId(), first.getSessionPasswd());
+        ZooKeeper second = new ZooKeeper(servers, Clients.TIMEOUT_MS, secondInbox, first.getSessionId(), first.getSessionPasswd());
         secondInbox.awaitState(KeeperState.SyncConnected);
         Transcript.expectTrue("same session", second.getSessionId() == first.getSessionId());
         Transcript.expect("ephemerals of the second handle", () -> second.getEphemerals());

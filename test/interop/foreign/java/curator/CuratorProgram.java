@@ -37,7 +37,8 @@ final class CuratorProgram {
     static CuratorFramework connect(String servers) throws InterruptedException {
         CuratorFramework client = CuratorFrameworkFactory.builder()
                 .connectString(servers)
-                .sessionTimeoutMs(10_000)
+                // Curator gives a session up when it has had no server for this long, as during a slow restart.
+                .sessionTimeoutMs(40_000)
                 .connectionTimeoutMs(10_000)
                 .retryPolicy(new RetryNTimes(50, 100))
                 .build();

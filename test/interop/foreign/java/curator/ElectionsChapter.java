@@ -86,8 +86,9 @@ final class ElectionsChapter {
             selector.start();
         }
         Transcript.expectTrue("selector: all terms", done.await(60, TimeUnit.SECONDS));
+        // The first ones can take all those terms before the thread of the last one runs.
+        CuratorProgram.awaitEquals("selector: everybody led", true, () -> terms.stream().distinct().count() == clients.size());
         Transcript.expectEquals("selector: leaders at once", 1, leadersMax.get());
-        Transcript.expectTrue("selector: everybody led", terms.stream().distinct().count() == clients.size());
         for (LeaderSelector selector : selectors) selector.close();
     }
 }

@@ -117,17 +117,22 @@ final class QueuesChapter {
     }
 
     private static void delay(List<CuratorFramework> clients) throws Exception {
+        DistributedDelayQueue<String> producer = QueueBuilder.builder(clients.get(0), null, TEXT, "/queues/delay").buildDelayQueue();
+        producer.start();
+        long now = System.currentTimeMillis();
+        producer.put("last", now + 600);
+        producer.put("first", now + 200);
+        producer.put("middle", now + 400);
+        // Otherwise a pause after the first put makes that message due while it is the only one.
+        producer.flushPuts(20, TimeUnit.SECONDS);
         Collector collector = new Collector();
         DistributedDelayQueue<String> queue = QueueBuilder.builder(clients.get(0), collector, TEXT, "/queues/delay").buildDelayQueue();
         queue.start();
-        long now = System.currentTimeMillis();
-        queue.put("last", now + 600);
-        queue.put("first", now + 200);
-        queue.put("middle", now + 400);
         Transcript.say("delay queue: %s", String.join(" ", collector.take(3)));
         Transcript.expectTrue("delay queue: not before its time", System.currentTimeMillis() >= now + 600);
         awaitEmpty(clients.get(0), "/queues/delay");
         queue.close();
+        producer.close();
     }
 
     private static void ids(List<CuratorFramework> clients) throws Exception {
