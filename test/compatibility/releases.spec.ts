@@ -1,7 +1,8 @@
 /** Each released commit is built from the history, stores data on three members, and is upgraded member by member while its own service runs. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -103,7 +104,8 @@ describe.each(RELEASES)('release %s', (release) => {
     expect((await send('POST', `registry/services/${NAME}/instances`, leased)).status).toBe(201);
     await registerDead('dead');
     await sees({ vat: 19, listed: ['dead', 'leased', 'own'], healthy: ['leased', 'own'], holdsLock: true });
-    oldCopy = readFileSync(join(directory, `${NAME}.copy`));
+    // A subscription saves its copy in the background.
+    oldCopy = await until('the copy is saved', () => readFile(join(directory, `${NAME}.copy`)), Boolean);
     if (hasAllModules) {
       await sees({ isActive: true, shards: 4 });
       expect(await releaseOversized('a7')).toBe(201);
