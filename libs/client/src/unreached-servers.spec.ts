@@ -21,6 +21,16 @@ async function errorAfter(durationMs: number, call: Promise<unknown>): Promise<C
   return (await failing) as CallTimeoutError;
 }
 
+/** Over real sockets. The time passes only after an attempt has failed, so that a stall cannot end the call before. */
+async function errorAt(connect: string): Promise<CallTimeoutError> {
+  let logger!: () => void;
+  const failed = new Promise<void>((resolve) => (logger = resolve));
+  const call = Client.connect({ connect, logger: () => logger(), timers: servers.timers }, { timeoutMs: 10 });
+  await servers.settle();
+  await failed;
+  return errorAfter(10, call);
+}
+
 describe('without a server', () => {
   let client: Client;
 
@@ -69,13 +79,9 @@ describe('Client.connect', () => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
-    const error: unknown = await Client.connect(`127.0.0.1:${port}`, { timeoutMs: 3000 }).catch(
-      (reason: unknown) => reason,
-    );
+    const error = await errorAt(`127.0.0.1:${port}`);
     server.close();
-    expect((error as Error).message).toContain(
-      "(does not speak ZooKeeper's protocol but HTTP; the port for clients is",
-    );
+    expect(error.message).toContain("(does not speak ZooKeeper's protocol but HTTP; the port for clients is");
   });
 
   it('says at once, on standard error, which server it cannot reach and why', async () => {
@@ -93,7 +99,7 @@ describe('Client.connect', () => {
   });
 
   it('passes on what the system says', async () => {
-    const error: unknown = await Client.connect('127.0.0.1:1', { timeoutMs: 1000 }).catch((reason: unknown) => reason);
+    const error = await errorAt('127.0.0.1:1');
     expect(error).toMatchObject({ name: 'CallTimeoutError', cause: { code: 'ECONNREFUSED' } });
   });
 });

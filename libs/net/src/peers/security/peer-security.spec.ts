@@ -15,6 +15,8 @@ import {
 
 const HOST = '127.0.0.1';
 const MEMBER = 1 as ServerId;
+/** Longer than the opening of the handshake. A shorter one is rejected only by the timeout. */
+const LONG_PACKET = 'x'.repeat(100);
 const secret: PeerSecret = { key: Buffer.alloc(32, 's'), isRequired: true };
 const optional: PeerSecret = { ...secret, isRequired: false };
 
@@ -34,7 +36,7 @@ function securityOf(options: Partial<PeerSecurityOptions>): PeerSecurity {
   const logger = (_level: string, line: string, fields?: object): void => {
     lines.push(`${line}: ${String((fields as { reason?: string } | undefined)?.reason)}`);
   };
-  return new PeerSecurity({ serverId: MEMBER, port: 'quorum', timeoutMs: 2000, logger, ...options });
+  return new PeerSecurity({ serverId: MEMBER, port: 'quorum', timeoutMs: 60_000, logger, ...options });
 }
 
 /** Listens as a member that answers what it is sent. */
@@ -56,16 +58,18 @@ function listenWith(options: Partial<PeerSecurityOptions>): Promise<number> {
 }
 
 /** Connects as a member. Returns the answer, or the error. */
-async function ask(port: number, options: Partial<PeerSecurityOptions>): Promise<string> {
+async function ask(port: number, options: Partial<PeerSecurityOptions>, packet = 'a packet'): Promise<string> {
   const result = await new Promise<Parameters<OnDialed>[0]>((resolve) => {
     securityOf(options).dial({ serverId: MEMBER, host: HOST, port }, resolve);
   });
   if ('failure' in result) return result.failure.message;
   const { socket } = result;
   sockets.push(socket);
-  socket.write('a packet');
-  const answer = once(socket, 'data').then(([chunk]) => String(chunk));
-  return Promise.race([answer, once(socket, 'close').then(() => 'closed')]);
+  socket.on('error', () => undefined).write(packet);
+  // A member that closes with unread bytes resets the connection.
+  return new Promise((resolve) => {
+    socket.once('data', (chunk) => resolve(String(chunk))).once('close', () => resolve('closed'));
+  });
 }
 
 describe('members with a shared secret', () => {
@@ -75,7 +79,8 @@ describe('members with a shared secret', () => {
 
   it('reject a member without it, and one with another', async () => {
     const port = await listenWith({ secret });
-    expect(await ask(port, {})).toBe('closed');
+    expect(await ask(port, {}, LONG_PACKET)).toBe('closed');
+    expect(await ask(await listenWith({ secret, timeoutMs: 50 }), {}, 'short')).toBe('closed');
     expect(await ask(port, { secret: { ...secret, key: Buffer.alloc(32, 'x') } })).toBe(
       'it has another ensemble secret or server id',
     );
@@ -93,12 +98,15 @@ describe('members with a shared secret', () => {
       socket.pipe(inside).pipe(socket);
     });
     expect(await ask(tap, { secret })).toBe('a packet');
+    lines = [];
     const impostor = connect(port, HOST);
     sockets.push(impostor);
-    impostor.write(Buffer.concat(sent));
+    // A proof that comes before the answer is not read, and only the timeout would end the connection.
+    impostor.once('data', () => impostor.write(Buffer.concat(sent.slice(1)))).write(sent[0]!);
     const received: Buffer[] = [];
     impostor.on('data', (chunk: Buffer) => received.push(chunk)).on('error', () => undefined);
-    await once(impostor, 'close');
+    await new Promise((resolve) => impostor.once('close', resolve));
+    expect(lines).toContain('rejected member: it has another ensemble secret or server id');
     expect(Buffer.concat(received).toString('latin1')).not.toContain('a packet');
   });
 
@@ -152,7 +160,7 @@ describe('members with TLS', () => {
       clientAuth: 'need',
       refuses: (certificate) =>
         certificate.checkIP(HOST) === undefined ? 'its certificate names no member' : undefined,
-      handshakeTimeoutMs: 2000,
+      handshakeTimeoutMs: 60_000,
       logger: (_, line, fields) => void lines.push(`${line}: ${String(fields?.['reason'])}`),
     });
     return { acceptor, identity, rules, isDialed: true, acceptsPlain: false, checksHosts: true, ...options };
@@ -162,7 +170,7 @@ describe('members with TLS', () => {
     const tls = tlsOf('member');
     expect(await ask(await listenWith({ tls }), { tls })).toBe('a packet');
     expect(await ask(await listenWith({ tls, secret }), { tls, secret })).toBe('a packet');
-    expect(await ask(await listenWith({ tls, secret }), { tls })).toBe('closed');
+    expect(await ask(await listenWith({ tls, secret }), { tls }, LONG_PACKET)).toBe('closed');
   });
 
   it('close their connections to a member whose certificate is revoked', async () => {
