@@ -1,8 +1,8 @@
-/** Holds a lock and says every 20 ms whether it still does. `node holder.js ADDRESS PATH SESSION_TIMEOUT_MS STALL_MS`: keeps its event loop busy once. */
+/** Holds a lock and says every 20 ms whether it still does. `node holder.js ADDRESS PATH SESSION_TIMEOUT_MS STALL`: stalls once, by SIGSTOP or for so many milliseconds. */
 import { Client } from '@corral/client';
 import { Mutex } from '@corral/recipes';
 
-const [connect = '', path = '', sessionTimeoutMs, stallMs] = process.argv.slice(2);
+const [connect = '', path = '', sessionTimeoutMs, stall] = process.argv.slice(2);
 
 const client = await Client.connect({ connect, sessionTimeoutMs: Number(sessionTimeoutMs) });
 const grant = await new Mutex(client, path).acquire();
@@ -16,9 +16,12 @@ function busyFor(durationMs: number): void {
 let turns = 0;
 const timer = setInterval(() => {
   turns += 1;
-  if (turns === 10) busyFor(Number(stallMs));
-  process.stdout.write(grant.isHeld ? 'held\n' : 'lost\n');
-  if (grant.isHeld) return;
+  // A signal from outside could fall between the check and its line.
+  if (turns === 10 && stall === 'SIGSTOP') process.kill(process.pid, stall);
+  else if (turns === 10) busyFor(Number(stall));
+  const { isHeld } = grant;
+  process.stdout.write(isHeld ? 'held\n' : 'lost\n');
+  if (isHeld) return;
   clearInterval(timer);
   void client.close();
 }, 20);

@@ -8,8 +8,8 @@ import { eventually } from '../support/eventually.js';
 import { needsServer, startServer } from '../support/servers.js';
 
 const PROGRAM = 'test/dist/chaos/holders/holder.js';
-const SESSION_TIMEOUT_MS = 4000;
-const STALL_MS = 3 * SESSION_TIMEOUT_MS;
+const SESSION_TIMEOUT_MS = 6000;
+const STALL_MS = 2 * SESSION_TIMEOUT_MS;
 const TIMEOUT_MS = 60_000;
 
 describeWith('a process that holds a lock', [needsServer], () => {
@@ -27,8 +27,8 @@ describeWith('a process that holds a lock', [needsServer], () => {
   }, TIMEOUT_MS);
 
   /** Starts a holder, and resolves when it holds. */
-  async function hold(path: string, stallMs: number): Promise<RunningProgram> {
-    const args = [`127.0.0.1:${server.clientPort}`, path, String(SESSION_TIMEOUT_MS), String(stallMs)];
+  async function hold(path: string, stall: number | 'SIGSTOP'): Promise<RunningProgram> {
+    const args = [`127.0.0.1:${server.clientPort}`, path, String(SESSION_TIMEOUT_MS), String(stall)];
     const holder = new RunningProgram(PROGRAM, args);
     await eventually('the holder holds', () => holder.lines.length > 0);
     return holder;
@@ -37,13 +37,11 @@ describeWith('a process that holds a lock', [needsServer], () => {
   it(
     'knows that it has lost it in the first line that runs after SIGSTOP and SIGCONT',
     async () => {
-      const holder = await hold('/locks/stopped', 0);
-      holder.signal('SIGSTOP');
+      const holder = await hold('/locks/stopped', 'SIGSTOP');
       const grant = await new Mutex(client, '/locks/stopped').acquire();
-      holder.lines.length = 0;
       holder.signal('SIGCONT');
       await holder.ended();
-      expect([holder.lines, grant.isHeld]).toEqual([['lost'], true]);
+      expect([holder.lines, grant.isHeld]).toEqual([[...Array<string>(9).fill('held'), 'lost'], true]);
       await grant.release();
     },
     TIMEOUT_MS,
