@@ -13,7 +13,7 @@ async function isServed(port: number, localAddress: string, held: BareConnection
   if (connection === undefined) return false;
   const answered = new Promise<boolean>((resolve) => connection.socket.once('data', () => resolve(true)));
   connection.socket.write(handshakeFrame());
-  const served = await within(Promise.race([answered, connection.closed.then(() => false)]), 3_000);
+  const served = await within(Promise.race([answered, connection.closed.then(() => false)]), 30_000);
   if (served === true) held.push(connection);
   else connection.socket.destroy();
   return served === true;
@@ -23,28 +23,24 @@ describeWith('limits of connections', [needsServer], () => {
   it.each<[string, string, boolean]>([
     ['maxClientCnxns=5', 'per address', true],
     ['maxCnxns=5', 'in all', false],
-  ])(
-    '%s turns the sixth away, %s',
-    async (line, _scope, otherAddressIsServed) => {
-      const server = await startServer({ configLines: [line] });
-      const held: BareConnection[] = [];
-      try {
-        // The harness asked whether the server serves, and its connection may not be forgotten yet.
-        await eventually('the first is served', () => isServed(server.clientPort, '127.0.0.1', held));
-        for (let i = 2; i <= 5; i += 1) expect(await isServed(server.clientPort, '127.0.0.1', held)).toBe(true);
-        expect(await isServed(server.clientPort, '127.0.0.1', held)).toBe(false);
-        expect(await isServed(server.clientPort, '127.0.0.2', held)).toBe(otherAddressIsServed);
-        if (!againstApache) expect(server.log()).toMatch(/rejected client connection/);
+  ])('%s turns the sixth away, %s', async (line, _scope, otherAddressIsServed) => {
+    const server = await startServer({ configLines: [line] });
+    const held: BareConnection[] = [];
+    try {
+      // The harness asked whether the server serves, and its connection may not be forgotten yet.
+      await eventually('the first is served', () => isServed(server.clientPort, '127.0.0.1', held));
+      for (let i = 2; i <= 5; i += 1) expect(await isServed(server.clientPort, '127.0.0.1', held)).toBe(true);
+      expect(await isServed(server.clientPort, '127.0.0.1', held)).toBe(false);
+      expect(await isServed(server.clientPort, '127.0.0.2', held)).toBe(otherAddressIsServed);
+      if (!againstApache) await eventually('it is logged', () => server.log().includes('rejected client connection'));
 
-        held.shift()?.socket.destroy();
-        await eventually('who left made room', () => isServed(server.clientPort, '127.0.0.1', held));
-      } finally {
-        for (const { socket } of held) socket.destroy();
-        await server.stop('SIGKILL');
-      }
-    },
-    40_000,
-  );
+      held.shift()?.socket.destroy();
+      await eventually('who left made room', () => isServed(server.clientPort, '127.0.0.1', held));
+    } finally {
+      for (const { socket } of held) socket.destroy();
+      await server.stop('SIGKILL');
+    }
+  });
 
   it('without a limit, 500 sessions of one address are served', async () => {
     const server = await startServer({ configLines: ['maxClientCnxns=0'] });

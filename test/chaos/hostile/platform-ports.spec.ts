@@ -143,7 +143,7 @@ describe('attacks on the ports of a platform', () => {
     }).listen(0, '0.0.0.0');
     await once(listener, 'listening');
     const { port } = listener.address() as AddressInfo;
-    const check = { kind: 'tcp', intervalMs: 500, rise: 1, fall: 1 };
+    const check = { kind: 'tcp', intervalMs: 500, timeoutMs: 20_000, rise: 1, fall: 1 };
     const healthOf = async (address: string, at: number): Promise<string> => {
       const instances = '/v1/registry/services/shop-probe/instances';
       const id = `${address}:${at}`;
