@@ -35,7 +35,7 @@ describeWith('a standalone server with a corrupt tree', [needsCorral], () => {
 
   it('exits when the scrub finds damage, and does not serve again until an intact copy is in place', async () => {
     server = await server.restart();
-    expect(damageTree(data, `value-${String(COUNT - 1)};`)).toBeGreaterThan(0);
+    expect(damageTree(treeFileOf(data), `value-${String(COUNT - 1)};`)).toBeGreaterThan(0);
     expect(await server.untilEnded()).toMatchObject({ code: 1 });
     expect(server.log()).toMatch(REMEDY);
     const before = server.log().length;

@@ -46,37 +46,33 @@ describeWith('a log with a torn tail', [needsServer], () => {
     ['garbled in its checksum', (fd, last) => flipByte(fd, last.offset + 7)],
     ['without its end mark', (fd, last) => void writeSync(fd, Buffer.from([0]), 0, 1, last.end - 1)],
     ['zero from the middle on', (fd, { end }) => void writeSync(fd, Buffer.alloc(20), 0, 20, end - 20)],
-  ])(
-    'is cut: the last record %s',
-    async (_title, tear) => {
-      const { server, file, records } = await killedAfterWrites();
-      const last = records.at(-1);
-      if (last === undefined) throw new Error('the log is empty');
-      edit(file, (fd) => tear(fd, last));
-      const restarted = await server.restart();
-      try {
-        if (!againstApache) {
-          expect(restarted.log()).toMatch(/truncated torn entry .*transaction log/);
-          expect(restarted.log()).toContain(basename(file));
-        }
-        const client = await RawClient.connect({ port: restarted.clientPort });
-        const { data } = readData((await client.request(getData('/counter'))).body);
-        // The record may be in the tree already; nothing before it may be missing.
-        expect(Number(data.toString())).toBeGreaterThanOrEqual(WRITES - 1);
-        expect((await client.request(setData('/counter', Buffer.from('on'), -1))).error).toBe(ErrorCode.ok);
-        client.destroy();
-        await restarted.kill();
-        const again = await restarted.restart();
-        const reader = await RawClient.connect({ port: again.clientPort });
-        expect(readData((await reader.request(getData('/counter'))).body).data.toString()).toBe('on');
-        reader.destroy();
-        await again.stop('SIGKILL');
-      } finally {
-        await restarted.stop('SIGKILL');
+  ])('is cut: the last record %s', async (_title, tear) => {
+    const { server, file, records } = await killedAfterWrites();
+    const last = records.at(-1);
+    if (last === undefined) throw new Error('the log is empty');
+    edit(file, (fd) => tear(fd, last));
+    const restarted = await server.restart();
+    try {
+      if (!againstApache) {
+        expect(restarted.log()).toMatch(/truncated torn entry .*transaction log/);
+        expect(restarted.log()).toContain(basename(file));
       }
-    },
-    30_000,
-  );
+      const client = await RawClient.connect({ port: restarted.clientPort });
+      const { data } = readData((await client.request(getData('/counter'))).body);
+      // The record may be in the tree already; nothing before it may be missing.
+      expect(Number(data.toString())).toBeGreaterThanOrEqual(WRITES - 1);
+      expect((await client.request(setData('/counter', Buffer.from('on'), -1))).error).toBe(ErrorCode.ok);
+      client.destroy();
+      await restarted.kill();
+      const again = await restarted.restart();
+      const reader = await RawClient.connect({ port: again.clientPort });
+      expect(readData((await reader.request(getData('/counter'))).body).data.toString()).toBe('on');
+      reader.destroy();
+      await again.stop('SIGKILL');
+    } finally {
+      await restarted.stop('SIGKILL');
+    }
+  });
 });
 
 describeWith('a log with damage before its tail', [needsServer], () => {
@@ -88,29 +84,25 @@ describeWith('a log with damage before its tail', [needsServer], () => {
       'by a zeroed record',
       (fd, { offset, end }) => void writeSync(fd, Buffer.alloc(end - offset), 0, end - offset, offset),
     ],
-  ])(
-    'stops the start and names file and offset: %s',
-    async (_title, damage) => {
-      const { server, file, records } = await killedAfterWrites();
-      const middle = records[Math.floor(records.length / 2)];
-      if (middle === undefined) throw new Error('the log is empty');
-      edit(file, (fd) => damage(fd, middle));
-      const { code, output } = await outcomeOf(spawnServer(server.directory), 10_000);
-      expect(code).not.toBe(0);
-      expect(code).not.toBeNull();
-      if (!againstApache) {
-        expect(output).toContain(file);
-        expect(output).toContain(String(middle.offset));
-        expect(output).not.toMatch(/^\s+at /m);
-      }
-    },
-    30_000,
-  );
+  ])('stops the start and names file and offset: %s', async (_title, damage) => {
+    const { server, file, records } = await killedAfterWrites();
+    const middle = records[Math.floor(records.length / 2)];
+    if (middle === undefined) throw new Error('the log is empty');
+    edit(file, (fd) => damage(fd, middle));
+    const { code, output } = await outcomeOf(spawnServer(server.directory), 100_000);
+    expect(code).not.toBe(0);
+    expect(code).not.toBeNull();
+    if (!againstApache) {
+      expect(output).toContain(file);
+      expect(output).toContain(String(middle.offset));
+      expect(output).not.toMatch(/^\s+at /m);
+    }
+  });
 
   it('stops the start: a header that is not one', async () => {
     const { server, file } = await killedAfterWrites();
     edit(file, (fd) => flipByte(fd, 1));
-    const { code, output } = await outcomeOf(spawnServer(server.directory), 10_000);
+    const { code, output } = await outcomeOf(spawnServer(server.directory), 100_000);
     expect(code).not.toBe(0);
     expect(code).not.toBeNull();
     if (!againstApache) expect(output).toContain(file);

@@ -1,7 +1,7 @@
 /** A sync that fails or does not return: an acknowledgement promises what is on disk, and nothing less. */
 import { expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
-import { getData } from '../client/requests.js';
+import { ErrorCode, getData } from '../client/requests.js';
 import { describeWith } from '../../interop/harness/requirements.js';
 import { needsFaultyDisk } from '../faults/faulty-disk.js';
 import { eventually } from '../support/eventually.js';
@@ -48,11 +48,13 @@ describeWith('a sync that does not return', [needsServer, needsFaultyDisk], () =
     try {
       await delay(150);
       disk.set({ syncs: 'freeze', pathPart: '/data/' });
-      await delay(500);
+      // Earlier requests may be durable already, however late their answers arrive.
+      const sent = writers.map(({ history }) => history.length);
+      await delay(1_500);
+      expect(await fateOf(reader, getData('/known'))).toBe('acknowledged');
+      const later = writers.flatMap(({ history }, i) => history.slice(sent[i]));
+      expect(later.filter(({ expectedCode, told }) => told !== undefined && expectedCode === ErrorCode.ok)).toEqual([]);
       const answered = writers.map((writer) => writer.answeredCount);
-      await delay(1_000);
-      expect(writers.map((writer) => writer.answeredCount)).toEqual(answered);
-      expect(await fateOf(reader, getData('/known'), 1_000)).toBe('acknowledged');
 
       disk.lift();
       await eventually('acknowledgements go on after the freeze', () =>

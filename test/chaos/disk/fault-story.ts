@@ -15,8 +15,9 @@ import { startServer } from '../support/servers.js';
 import { fateOf } from './probe.js';
 
 const WRITERS = 3;
-/** For answers that were on their way when the fault struck. */
+/** For answers that were on their way when the server noticed the fault. */
 const GRACE_MS = 500;
+const REPORT = /ENOSPC|EIO|no space|I\/O error|Input\/output error|Unrecoverable/i;
 
 /** A server under load on a disk that can fail, and a client that only reads. */
 export interface Stage {
@@ -73,6 +74,9 @@ export async function tellFaultStory(faults: Faults): Promise<void> {
     for (const writer of writers) writer.expectFault();
     disk.set(faults);
     await eventually('the fault strikes', () => disk.failedCount > 0);
+    // The call fails in another thread. The read then queues behind the answers to what was durable before.
+    await eventually('the server reports it', () => REPORT.test(server.log()));
+    await expectReadsWhileItLives(stage);
     await delay(GRACE_MS);
     for (const writer of writers) writer.declareFaulty();
 
@@ -95,12 +99,12 @@ export async function tellFaultStory(faults: Faults): Promise<void> {
 async function expectReadsWhileItLives({ server, reader }: Stage): Promise<void> {
   const reply = await within(
     reader.request(getData('/known')).catch(() => undefined),
-    3_000,
+    20_000,
   );
   if (server.ended === undefined && !reader.isClosed) {
     expect(reply?.error).toBe(ErrorCode.ok);
   } else {
-    expect(server.log()).toMatch(/ENOSPC|EIO|no space|I\/O error|Input\/output error|Unrecoverable/i);
+    expect(server.log()).toMatch(REPORT);
   }
 }
 

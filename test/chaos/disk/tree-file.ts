@@ -11,8 +11,7 @@ export const movedAsideIn = (dataDirectory: string): string[] =>
   readdirSync(join(dataDirectory, 'corral')).filter((name) => name.startsWith('damaged-'));
 
 /** Flips a bit of every copy of `text` in place, so that a running server sees it too. Returns the number of copies. */
-export function damageTree(dataDirectory: string, text: string): number {
-  const file = treeFileOf(dataDirectory);
+export function damageTree(file: string, text: string): number {
   const bytes = readFileSync(file);
   const fd = openSync(file, 'r+');
   let count = 0;

@@ -1,13 +1,14 @@
 /** "Handle a corrupt member" in docs/deploy.md: the operator does nothing, and a client stays connected throughout. */
-import { readFileSync, truncateSync } from 'node:fs';
+import { linkSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
+import { transferLeadership } from '@corral/client/internal';
 import { TestEnsemble } from '../../interop/harness/index.js';
 import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
 import { damageTree, forgeValue, movedAsideIn, treeFileOf } from '../disk/tree-file.js';
 import { eventually } from '../support/eventually.js';
-import { changeLeader, SUPERUSER_LINE } from '../support/leadership-transfer.js';
+import { operatorAt, SUPERUSER_LINE } from '../support/leadership-transfer.js';
 
 const PORTS = { first: 21_450, last: 21_499 };
 const BALANCE = 'balance=1000';
@@ -47,8 +48,18 @@ describeWith('a member with a corrupt tree', [needsCorral], () => {
     const leader = await ensemble.leader();
     return ensemble.ids.find((id) => id !== leader)!;
   };
-  const damageRunning = (id: number): Promise<void> =>
-    eventually('the value is in the file', () => damageTree(ensemble.dataDirectory(id), BALANCE) > 0, WAIT_MS);
+
+  /** A flush that is under way writes an intact copy of the page, so the damage is repeated. The link keeps it from reaching the new file. */
+  async function damageRunning(id: number): Promise<void> {
+    const before = repairs(id);
+    const link = join(ensemble.dataDirectory(id), '..', 'tree-link');
+    linkSync(treeFileOf(ensemble.dataDirectory(id)), link);
+    await eventually('the member finds the damage', () => {
+      damageTree(link, BALANCE);
+      return repairs(id) > before;
+    });
+    rmSync(link);
+  }
 
   /** Only this member repairs itself. Afterwards all that run have the right value and every acknowledged write. */
   async function expectRepair(id: number, damage: () => Promise<void>, running = ensemble.ids): Promise<void> {
@@ -76,7 +87,7 @@ describeWith('a member with a corrupt tree', [needsCorral], () => {
     async () => {
       const leader = await ensemble.leader();
       await expectRepair(leader, () => damageRunning(leader));
-      expect(await ensemble.mode(leader)).toBe('follower');
+      expect(await ensemble.mode(leader, WAIT_MS)).toBe('follower');
       const data = ensemble.dataDirectory(leader);
       const [kept = ''] = movedAsideIn(data);
       expect(readFileSync(join(data, 'corral', kept, 'tree.lmdb')).includes('jalance=1000')).toBe(true);
@@ -103,10 +114,14 @@ describeWith('a member with a corrupt tree', [needsCorral], () => {
     async () => {
       const id = await follower();
       await expectRepair(id, async () => {
+        // Opening or closing a session can start a comparison, which must not come before the member leads.
+        const operator = await operatorAt(ensemble, await ensemble.leader());
         await ensemble.stopMember(id);
         await forgeValue(ensemble.dataDirectory(id), '/account', 'balance=9000');
         await ensemble.startMember(id);
-        await changeLeader(ensemble, await ensemble.leader(), id);
+        await transferLeadership(operator, id);
+        await eventually('it leads', async () => (await ensemble.mode(id)) === 'leader');
+        await operator.close();
       });
       expect(ensemble.log(id)).toMatch(/differs from the equal trees of members \d, \d/);
     },

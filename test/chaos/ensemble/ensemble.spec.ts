@@ -3,10 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it } from '@jest/globals';
 import { type MemberPorts, TestEnsemble } from '../../interop/harness/index.js';
 import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { ConnectionLostError } from '../client/raw-client.js';
 import { eventually } from '../support/eventually.js';
 import { changeLeader, SUPERUSER_LINE } from '../support/leadership-transfer.js';
+import { untilServing } from '../support/serving.js';
 import { Prng } from '../../prng.js';
-import { Load } from './load.js';
+import { Load, type Told } from './load.js';
 import { CuttablePath } from '../support/cuttable-path.js';
 import { verdictOn } from './verdict.js';
 
@@ -43,6 +45,19 @@ class Network {
 
   async close(): Promise<void> {
     for (const link of this.#links.values()) await link.close();
+  }
+}
+
+/** With `syncLimit` at two seconds, a stall of a member or of the links in this process causes an election, which interrupts the reads. */
+async function verdictBetweenElections(members: TestEnsemble, told: Told): Promise<string[]> {
+  for (let attempt = 1; ; attempt += 1) {
+    await untilServing(members);
+    try {
+      return await verdictOn(told, members.clientPorts);
+    } catch (error) {
+      const isLost = error instanceof ConnectionLostError || (error as NodeJS.ErrnoException).code === 'ECONNRESET';
+      if (!isLost || attempt === 3) throw error;
+    }
   }
 }
 
@@ -124,13 +139,10 @@ describeWith('an ensemble of three', [needsCorral], () => {
           40_000,
         );
       }
+      await eventually('there are enough writes to judge', () => told.writes.length > 1_000);
       await clients.stop();
-      expect(told.writes.length).toBeGreaterThan(1_000);
       expect(told.faults).toEqual([]);
-      const allServe = async (): Promise<boolean> =>
-        (await Promise.all(members.ids.map((id) => members.mode(id)))).every((mode) => mode !== undefined);
-      await eventually('every member serves again', allServe, 60_000);
-      expect(await verdictOn(told, members.clientPorts)).toEqual([]);
+      expect(await verdictBetweenElections(members, told)).toEqual([]);
     },
     TEST_MS,
   );
@@ -139,7 +151,7 @@ describeWith('an ensemble of three', [needsCorral], () => {
     const { members, clients } = await start();
     const { told } = clients;
     await eventually('writes are answered', () => told.writes.length > 200);
-    const leader = await members.leader();
+    const leader = await untilServing(members);
     network.isolate(leader);
     const before = told.writes.length;
     await eventually('the others go on', () => told.writes.length > before + 200, 30_000);
@@ -147,6 +159,6 @@ describeWith('an ensemble of three', [needsCorral], () => {
     network.mend();
     await eventually('it follows', async () => (await members.mode(leader)) === 'follower', 30_000);
     await clients.stop();
-    expect(await verdictOn(told, members.clientPorts)).toEqual([]);
+    expect(await verdictBetweenElections(members, told)).toEqual([]);
   });
 });

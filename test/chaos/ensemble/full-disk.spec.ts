@@ -131,15 +131,15 @@ describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
     const starting = ensemble.startMember(FULL);
     starting.catch(() => undefined);
     const tries = (): number => log().split('failed to store snapshot from leader').length - 1;
-    await eventually('it has tried twice', () => Promise.resolve(tries() >= 2), 30_000);
+    await eventually('it has tried twice', () => Promise.resolve(tries() >= 2));
     expect(log()).toMatch(/failed to store snapshot from leader.*(no space left|disk is full)/i);
     expect(await mode(FULL)).toBeUndefined();
 
     disk.makeRoom();
     await starting;
-    expect(await mode(FULL)).toBe('follower');
+    await eventually('it follows', async () => (await mode(FULL)) === 'follower');
     expect(log()).not.toContain('left the ensemble');
     const [one, full] = await bothTrees(ensemble);
     expect(differences(one, full)).toEqual([]);
-  }, 120_000);
+  });
 });

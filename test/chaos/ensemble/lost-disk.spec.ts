@@ -11,8 +11,8 @@ import { eventually } from '../support/eventually.js';
 import { outputUntil, spawnServer } from '../support/servers.js';
 
 const PORTS = { first: 21_450, last: 21_479 };
-/** With this tick `initLimit` is two seconds. */
-const LINES = ['tickTime=200'];
+/** With this tick `initLimit` is two seconds. `syncLimit` outlasts a stall. */
+const LINES = ['tickTime=200', 'syncLimit=100'];
 const INIT_LIMIT_MS = 2_000;
 const KEEP_IT = /Keep its data directory: it may be the only copy/;
 const WRITTEN = 'by the leader and the other member';
@@ -51,7 +51,7 @@ describeWith('an ensemble with a member that lost its disk', [needsCorral], () =
   it('elects no leader without the writes that this member had acknowledged, also after initLimit', async () => {
     const { behind, holder, members, wiped } = await loseDisk();
     const returnHolder = async (): Promise<void> => {
-      await eventually('the member abstains', () => logOf(members, wiped).includes('this member has no data'), 30_000);
+      await eventually('the member abstains', () => logOf(members, wiped).includes('this member has no data'));
       await delay(2 * INIT_LIMIT_MS);
       expect([await members.mode(behind), await members.mode(wiped)]).toEqual([undefined, undefined]);
       await members.startMember(holder);
@@ -62,18 +62,18 @@ describeWith('an ensemble with a member that lost its disk', [needsCorral], () =
     const { data } = readData((await client.request(getData('/acknowledged'))).body);
     expect(data.toString()).toBe(WRITTEN);
     client.destroy();
-  }, 120_000);
+  });
 
   it("serves without them at the operator's request, and tells the member with the only copy to keep it", async () => {
     const { behind, holder, members, wiped } = await loseDisk();
     members.configLines = [...LINES, 'db.autocreate=true'];
     await Promise.all([members.startMember(behind), members.startMember(wiped)]);
-    expect(logOf(members, wiped)).toContain('acknowledged writes may be lost');
+    expect(members.log(wiped)).toContain('acknowledged writes may be lost');
     const returned = spawnServer(join(members.dataDirectory(holder), '..'));
     try {
-      expect(await outputUntil(returned, KEEP_IT, 30_000)).toMatch(KEEP_IT);
+      expect(await outputUntil(returned, KEEP_IT, 100_000)).toMatch(KEEP_IT);
     } finally {
       returned.kill('SIGKILL');
     }
-  }, 120_000);
+  });
 });

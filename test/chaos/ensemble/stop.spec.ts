@@ -98,6 +98,8 @@ describeWith('a member that gets SIGTERM under load', [needsCorral], () => {
         }),
       );
       if ((await ensemble.leader()) === restarted) await changeLeader(ensemble, restarted, others[0]!);
+      // The new leader may have its quorum with the old one only. An acknowledged write shows that a member has joined it.
+      await Promise.all(clients.map((client) => client.request(setData('/', Buffer.from('x'), -1))));
       expect(await ensemble.server(restarted).stop('SIGTERM')).toEqual({ code: 0, signal: null });
       isOver = true;
       expect(await writing).toEqual(clients.map(() => ({ status: 'fulfilled', value: undefined })));

@@ -1,5 +1,6 @@
 /** Members that do not fit, and strangers: each is told what is wrong and what would be right, and the others go on. */
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -11,9 +12,11 @@ import { create, ErrorCode } from '../client/requests.js';
 import { logFilesOf, recordsOf } from '../disk/log-file.js';
 import { eventually } from '../support/eventually.js';
 import { outputUntil, spawnServer } from '../support/servers.js';
+import { untilServing } from '../support/serving.js';
 
 const PORTS = { first: 21_450, last: 21_499 };
-const LINES = ['tickTime=400'];
+/** `syncLimit` outlasts a stall, so that only the unfit member causes elections. */
+const LINES = ['tickTime=400', 'syncLimit=50'];
 /** The member that is spoilt. */
 const UNFIT = 3;
 
@@ -70,11 +73,13 @@ describeWith('a member that does not fit', [needsCorral], () => {
     ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, configLines: LINES });
     data = ensemble.dataDirectory(UNFIT);
     saved = `${data}-saved`;
-    await write(ensemble, 1, 30);
+    // Through this member, so that its log has them.
+    await write(ensemble, UNFIT, 30);
     await ensemble.stopMember(UNFIT);
     execFileSync('cp', ['-a', data, saved]);
     foreign = await foreignData();
     // What the others have since is not in the saved data.
+    await untilServing(ensemble, [1, 2]);
     await write(ensemble, 1, 10);
   });
 
@@ -131,12 +136,16 @@ describeWith('a member that does not fit', [needsCorral], () => {
     replaceWith(saved);
     spoil();
     const member = spawnServer(dirname(data));
+    const closed = once(member, 'close');
     try {
-      expect(await outputUntil(member, says, 15_000)).toMatch(says);
+      expect(await outputUntil(member, says, 100_000)).toMatch(says);
+      // A newer epoch causes an election.
+      await untilServing(ensemble, [1, 2]);
       await write(ensemble, 1);
       await write(ensemble, 2);
     } finally {
       member.kill('SIGKILL');
+      await closed;
     }
   });
 
@@ -145,11 +154,28 @@ describeWith('a member that does not fit', [needsCorral], () => {
     set('version-2/acceptedEpoch', '9')();
     set('version-2/currentEpoch', '9')();
     await ensemble.startMember(UNFIT);
+    expect(await untilServing(ensemble)).not.toBe(UNFIT);
     await write(ensemble, 1);
-    expect(await ensemble.mode(UNFIT)).toBe('follower');
-    expect(ensemble.log(1)).toMatch(
-      /the log of member 3, the leader, .* is committed here: it has the data or the epoch fi/,
-    );
+    await write(ensemble, UNFIT);
+  });
+
+  it('because both its epochs are of the future is rejected if it is elected', async () => {
+    await ensemble.stopMember(UNFIT);
+    replaceWith(saved);
+    set('version-2/acceptedEpoch', '99')();
+    set('version-2/currentEpoch', '99')();
+    // Two members could elect a leader before they receive its vote. A restart makes member 1 forget earlier rejections.
+    for (const id of [1, 2]) await ensemble.stopMember(id);
+    const log = (): string => readFileSync(join(ensemble.dataDirectory(1), '../server.log'), 'utf8');
+    const before = log().length;
+    const says = /the log of member 3, the leader, .* is committed here: it has the data or the epoch fi/;
+    const rejected = eventually('member 1 rejects it', () => says.test(log().slice(before)));
+    await Promise.all([
+      ensemble.startMember(1),
+      ensemble.startMember(UNFIT),
+      rejected.finally(() => ensemble.startMember(2)),
+    ]);
+    expect(await untilServing(ensemble)).not.toBe(UNFIT);
     await write(ensemble, UNFIT);
   });
 

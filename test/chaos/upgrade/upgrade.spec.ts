@@ -7,6 +7,7 @@ import { Client, ConnectionLossError } from '@corral/client';
 import { TestEnsemble } from '../../interop/harness/index.js';
 import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
 import { differences, dumpOf } from '../ensemble/compare-members.js';
+import { untilServing } from '../support/serving.js';
 import { buildRelease, previousRelease } from './previous-release.js';
 
 const PORTS = { first: 21_500, last: 21_549 };
@@ -52,8 +53,9 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
   beforeAll(async () => {
     previous = await buildRelease(release, directory);
     ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: previous });
-    client = await Client.connect(ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join());
-  }, 120_000);
+    const connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
+    client = await Client.connect({ connect, sessionTimeoutMs: 40_000 });
+  });
 
   afterAll(async () => {
     await client?.close();
@@ -67,6 +69,11 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
     const leader = await ensemble.leader();
     for (const id of [...ensemble.ids.filter((each) => each !== leader), leader]) {
       await ensemble.stopMember(id);
+      // A member that returns without data must not take part in the election.
+      await untilServing(
+        ensemble,
+        ensemble.ids.filter((each) => each !== id),
+      );
       if (mainFile !== undefined) {
         // An earlier release cannot read a migrated tree, so a member goes back on a new directory.
         const data = ensemble.dataDirectory(id);
