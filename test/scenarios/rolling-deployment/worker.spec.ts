@@ -23,13 +23,14 @@ scenario('a rolling deployment', 'rolling-deployment/worker', (stage) => {
       void client.create(`/jobs/${added.length % SHARDS}/${job}`);
       added.push(job);
     }, LOAD_INTERVAL_MS);
-    /** Each worker has its share of the shards. */
+    /** Each worker has its share of the shards, also in the map, which follows with a delay. */
     const untilShared = (): Promise<unknown> =>
       until(
         'ten workers with two shards each',
         () => group.status(),
         ({ movingCount, workers }) =>
           movingCount === 0 &&
+          IDS.every((id) => shardsOf(id).length === SHARDS / IDS.length) &&
           workers.filter(({ shardCount }) => shardCount === SHARDS / IDS.length).length === IDS.length,
       );
     const owners = new ShardMap(client, 'jobs');

@@ -42,7 +42,7 @@ scenario('a rolling restart', 'rolling-restart/node', (stage) => {
       await until(
         'all nodes',
         () => nodes.members(),
-        ({ size }) => size === NAMES.length,
+        ({ size }) => size === NAMES.length && NAMES.every(isWorking),
       );
       await restart.start(nodes);
       await until(

@@ -15,10 +15,10 @@ export class Service implements AsyncDisposable {
   openCountMax = 0;
   readonly #server: Server;
   readonly #open = new Map<ServerResponse, string>();
-  #isBusy: boolean;
+  #isAnswered: (path: string) => boolean;
 
   private constructor(isBusy: boolean) {
-    this.#isBusy = isBusy;
+    this.#isAnswered = () => !isBusy;
     this.#server = createServer((request, response) => {
       const path = (request.url ?? '').slice(1);
       this.begun.push(path);
@@ -28,8 +28,10 @@ export class Service implements AsyncDisposable {
       this.openCountMax = Math.max(this.openCountMax, this.#open.size);
       response.once('close', () => this.#open.delete(response));
       response.once('finish', () => this.done.push(path));
-      if (!this.#isBusy) response.end(path);
+      if (this.#isAnswered(path)) response.end(path);
     });
+    // Only clients close idle connections: a request on one that the server is closing would fail.
+    this.#server.keepAliveTimeout = 0;
   }
 
   /** With `isBusy`, requests stay open until `answer`. */
@@ -44,10 +46,10 @@ export class Service implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Answers all requests, and from now on each at once. */
-  answer(): void {
-    this.#isBusy = false;
-    for (const [response, path] of this.#open) response.end(path);
+  /** Answers the requests that fit, all by default, and from now on each such request at once. */
+  answer(fits: (path: string) => boolean = () => true): void {
+    this.#isAnswered = fits;
+    for (const [response, path] of this.#open) if (fits(path)) response.end(path);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
