@@ -6,7 +6,7 @@ import { Client } from '@corral/client';
 import { type OwnedShard, ShardMap, ShardWorker } from '@corral/sharding';
 
 const [connect = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 const shards = new ShardMap(client, 'rooms');
 await shards.ready();
 const owned = new Set<OwnedShard>();

@@ -3,7 +3,7 @@ import { Client } from '@corral/client';
 import { Group } from '@corral/recipes';
 
 const [connect = '', host = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 
 const hosts = new Group(client, '/hosts');
 await hosts.join(host);

@@ -3,7 +3,7 @@ import { Client } from '@corral/client';
 import { DoubleBarrier } from '@corral/recipes';
 
 const [connect = '', version = '', searchers, loadBalancerUrl = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 const switchover = new DoubleBarrier(client, `/index/${version}`, Number(searchers));
 
 await fetch(`${loadBalancerUrl}/loaded`);

@@ -3,7 +3,7 @@ import { Client } from '@corral/client';
 import { Queue, Semaphore } from '@corral/recipes';
 
 const [connect = '', encoderUrl = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 
 const videos = new Queue(client, '/videos');
 const limit = new Semaphore(client, '/limits/encoding', { permits: 3 });

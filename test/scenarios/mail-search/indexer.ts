@@ -7,7 +7,7 @@ const PAUSE_MS = 10;
 const REQUEST_MS_MAX = 10_000;
 
 const [connect = '', id = '', mailServerUrl = '', ...mailboxes] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 const worker = new ShardWorker(client, 'mailboxes', { id });
 
 await worker.serve(async ({ hasKey, signal }) => {

@@ -5,7 +5,7 @@ import { Client } from '@corral/client';
 import { FailoverGroup } from '@corral/failover';
 
 const [connect = '', id = '', logFile = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 
 const group = new FailoverGroup(client, 'namenode', {
   id,

@@ -3,7 +3,7 @@ import { Client } from '@corral/client';
 import { Mutex } from '@corral/recipes';
 
 const [connect = '', night = '', salesUrl = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 
 await new Mutex(client, '/locks/nightly-report').run(async ({ fence, signal }) => {
   // Another machine was faster.

@@ -3,7 +3,7 @@ import { Client } from '@corral/client';
 import { IdBlocks, IdGenerator } from '@corral/recipes';
 
 const [connect = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 
 /** Short numbers for people: 1, 2, 3, … */
 const orderNumbers = new IdBlocks(client, '/ids/orders', { blockSize: 100 });

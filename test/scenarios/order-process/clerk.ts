@@ -6,7 +6,7 @@ type State = 'new' | 'packed' | 'shipped';
 type Event = 'pack' | 'ship';
 
 const [connect = '', ...orders] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 
 function transition(state: State, event: Event): State | undefined {
   if (event === 'pack' && state === 'new') return 'packed';

@@ -6,7 +6,7 @@ import { Client, ClientClosedError } from '@corral/client';
 import { Group, RollingRestart } from '@corral/recipes';
 
 const [connect = '', name = ''] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 const nodes = new Group(client, '/cluster/nodes');
 const restart = new RollingRestart(client, '/cluster/restart', {
   isHealthy: async (restarted) => {

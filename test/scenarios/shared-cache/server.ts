@@ -3,7 +3,7 @@ import { Client } from '@corral/client';
 import { SharedMap } from '@corral/recipes';
 
 const [connect = '', name = '', ...pages] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 
 const cache = new SharedMap<string>(client, '/cache/pages');
 await cache.ready();

@@ -6,7 +6,7 @@ import { ReadWriteLock } from '@corral/recipes';
 
 const PARTS = ['part-1', 'part-2', 'part-3'];
 const [connect = '', kind, directory = '', times] = process.argv.slice(2);
-const client = await Client.connect({ connect, sessionTimeoutMs: 4000 });
+const client = await Client.connect({ connect, sessionTimeoutMs: 10_000 });
 const table = new ReadWriteLock(client, '/tables/sales');
 
 for (let time = 0; time < Number(times); time += 1) {
