@@ -9,8 +9,10 @@ import { join } from 'node:path';
 import { type RunningServer, startCorral } from '../interop/harness/index.js';
 import { repositoryRoot } from '../interop/harness/repository.js';
 import { until } from './until.js';
+import { withoutWaitingNotice } from './waiting-notice.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');
+const NO_SERVER = '127.0.0.1:1';
 
 let server: RunningServer;
 
@@ -42,7 +44,7 @@ async function run(args: readonly string[], input = ''): Promise<{ code: number;
   child.stderr?.on('data', (chunk: Buffer) => (err += chunk.toString()));
   child.stdin?.end(input);
   const [code] = (await once(child, 'close')) as [number];
-  return { code, out, err };
+  return { code, out, err: args.includes(NO_SERVER) ? err : withoutWaitingNotice(err) };
 }
 
 /** A command that has to succeed; gives what it printed. */
@@ -155,7 +157,7 @@ describe('the corral command', () => {
   });
 
   it('says that no server answers', async () => {
-    const { code, err } = await run(['ls', '--server', '127.0.0.1:1']);
+    const { code, err } = await run(['ls', '--server', NO_SERVER]);
     expect(code).toBe(1);
     expect(err.split('\n')).toEqual([
       'corral: waiting up to 5 s for 127.0.0.1:1 (connect ECONNREFUSED 127.0.0.1:1)',

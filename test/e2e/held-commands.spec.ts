@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { type RunningServer, startCorral } from '../interop/harness/index.js';
 import { repositoryRoot } from '../interop/harness/repository.js';
 import { until } from './until.js';
+import { withoutWaitingNotice } from './waiting-notice.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 
@@ -49,7 +50,7 @@ class Corral {
     running.add(this.child);
     this.ended = once(this.child, 'close').then(([code]) => {
       running.delete(this.child);
-      return { code: code as number | null, out, err };
+      return { code: code as number | null, out, err: withoutWaitingNotice(err) };
     });
   }
 }

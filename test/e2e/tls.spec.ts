@@ -12,6 +12,7 @@ import { Authority, needsOpenssl } from '../interop/client/certificates.js';
 import { DEFAULT_PORT_RANGE, returnPorts, RunningProgram, takeFreePorts } from '../interop/harness/index.js';
 import { describeWith, needsCorral } from '../interop/harness/requirements.js';
 import { until } from './until.js';
+import { withoutWaitingNotice } from './waiting-notice.js';
 
 const MAIN_FILE = 'apps/cli/bin/corral.js';
 
@@ -62,7 +63,7 @@ platform: { enabled: true, http: { port: ${ports[2]} }, grpc: { enabled: false }
     const corral = async (environment: Record<string, string>, ...args: string[]): Promise<string> => {
       const program = new RunningProgram(MAIN_FILE, [...args, '--server', `127.0.0.1:${ports[0]}`], environment);
       await program.ended();
-      return program.output;
+      return withoutWaitingNotice(program.output);
     };
     const files = { CORRAL_CA_FILE: join(home, 'ca.pem'), CORRAL_CERT_FILE: join(home, 'server.pem') };
     expect(await corral(files, 'create', '/price', '10')).toBe('/price\n');

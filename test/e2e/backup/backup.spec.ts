@@ -8,6 +8,7 @@ import { LmdbTreeStore } from '@corral/storage';
 import { withData } from '@corral/znode';
 import { digestOf, RunningProgram, startCorral, TestEnsemble } from '../../interop/harness/index.js';
 import { until } from '../until.js';
+import { withoutWaitingNotice } from '../waiting-notice.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-backup-'));
 const archive = join(directory, 'archive/');
@@ -39,7 +40,7 @@ afterAll(async () => {
 async function run(args: readonly string[], to = server): Promise<{ code: number | undefined; output: string }> {
   const program = new RunningProgram('apps/cli/bin/corral.js', [...args, ...(to === '' ? [] : ['--server', to])]);
   await program.ended();
-  return { code: program.exitCode, output: program.output };
+  return { code: program.exitCode, output: withoutWaitingNotice(program.output) };
 }
 
 /** A command of the superuser that has to succeed. */

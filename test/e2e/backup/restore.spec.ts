@@ -10,6 +10,7 @@ import { GrantLeases } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { LeaseKeeper } from '@corral/registry/internal';
 import { RunningProgram, type RunningServer, startCorral } from '../../interop/harness/index.js';
+import { withoutWaitingNotice } from '../waiting-notice.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-restore-'));
 const backup = join(directory, 'backup/');
@@ -21,7 +22,7 @@ async function corral(...args: string[]): Promise<string> {
     CORRAL_SERVER: `127.0.0.1:${server.clientPort}`,
   });
   await program.ended();
-  return `${program.exitCode} ${program.output}`;
+  return `${program.exitCode} ${withoutWaitingNotice(program.output)}`;
 }
 
 const tokenAt = (at: Client): Promise<number> => new Mutex(at, '/locks/ledger').run(({ fence }) => fence.token);

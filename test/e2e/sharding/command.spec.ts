@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { type RunningServer, startCorral } from '../../interop/harness/index.js';
 import { repositoryRoot } from '../../interop/harness/repository.js';
 import { until } from '../until.js';
+import { withoutWaitingNotice } from '../waiting-notice.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 
@@ -19,7 +20,7 @@ const corral = (...args: string[]): Promise<[number, string]> =>
   new Promise((resolve) => {
     const at = ['--server', `127.0.0.1:${server.clientPort}`];
     const child = execFile(process.execPath, [MAIN_FILE, 'shard', ...args, ...at], (_error, stdout, stderr) => {
-      resolve([child.exitCode ?? -1, stdout + stderr]);
+      resolve([child.exitCode ?? -1, stdout + withoutWaitingNotice(stderr)]);
     });
   });
 
