@@ -51,9 +51,11 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
+  // They reject when they are stopped, which may be before the client has closed.
+  const ended = Promise.allSettled(running);
   stop.abort();
   await client?.close();
-  await Promise.allSettled(running);
+  await ended;
   await server?.stop();
   rmSync(directory, { recursive: true });
 });

@@ -1,6 +1,6 @@
 /** What the examples of the help expect to find: a shop. */
 import { Client } from '@corral/client';
-import { FailoverGroup } from '@corral/failover';
+import { Failover, FailoverGroup } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
 import { formatSessionId } from '@corral/primitives';
 import { Registry } from '@corral/registry';
@@ -63,6 +63,12 @@ export class Stage {
           signal.addEventListener('abort', () => end());
         });
       new FailoverGroup(candidate, 'orders-db', { id }).run(untilStopped).catch(() => undefined);
+      // An example switches over to db-2, so it must not win the first election.
+      await until(
+        'db-1 is active',
+        () => new Failover(client).activeOf('orders-db'),
+        (active) => active?.id === 'db-1',
+      );
     }
     await stage.publish('logging');
     await stage.publish('main');

@@ -60,7 +60,8 @@ export function commandsSuite(stage: ContractStage): void {
       );
       try {
         const status = () => json(`failover status ${way}`);
-        const { active } = await until('both have joined', status, (group) => group.candidates.length === 2);
+        const isComplete = (group: Body): boolean => group.candidates.length === 2 && Boolean(group.active);
+        const { active } = await until('both have joined, and one is active', status, isComplete);
         const to = active.id === 'db-1' ? 'db-2' : 'db-1';
         const switched = () => json(`failover switch ${way} --to ${to}`);
         expect(await until('the standby is ready', switched, () => true)).toMatchObject({ from: active.id, to });
