@@ -22,7 +22,9 @@ export class ConsoleStage {
   }
 
   static async start(): Promise<ConsoleStage> {
-    const ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+    // The demo asks for sessions of 4 s, and no test here waits for one to expire.
+    const configLines = ['minSessionTimeout=20000'];
+    const ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], configLines });
     const leader = await ensemble.leader();
     const follower = ensemble.ids.find((id) => id !== leader) ?? leader;
     const others = ensemble.ids.filter((id) => id !== follower);

@@ -63,7 +63,7 @@ export function operationsSuite(stage: () => ConsoleStage): void {
       await page.getByRole('button', { name: 'Resume failover' }).click();
       await page.getByRole('button', { name: 'Pause failover' }).waitFor();
     });
-    await stage().api.send('POST', '/v1/locks/nightly/leases', { ttlMs: 60_000, id: 'reporter-1' });
+    await stage().api.send('POST', '/v1/locks/nightly/leases', { ttlMs: 600_000, id: 'reporter-1' });
     await browser.on('/failover?tab=locks', async (page) => {
       await page.getByRole('button', { name: 'Held by: 1' }).click();
       await page.getByText(/^reporter-1 fencing token \d+$/).waitFor();

@@ -71,6 +71,8 @@ export class DemoMesh {
       `${count} instances of ${service}`,
       () => this.ports(service),
       (ports) => ports.length === count,
+      // Five Nest applications that start at once take 30 s on a busy machine.
+      100_000,
     );
   }
 

@@ -18,10 +18,11 @@ class Billing {
     print({ leads: fence.token });
   }
 
-  @Cron('*/3 * * * * *')
+  // The period is longer than a stall, after which the job would print the number of the next one.
+  @Cron('*/5 * * * * *')
   @Exclusive('report')
   report(): void {
-    print({ reports: Math.floor(Date.now() / 3000) });
+    print({ reports: Math.floor(Date.now() / 5000) });
   }
 }
 

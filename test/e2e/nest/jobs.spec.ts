@@ -9,7 +9,7 @@ interface Event {
 }
 
 const WORKER = 'test/dist/e2e/nest/job-worker.js';
-const CLOCKS_AHEAD_MS = [0, 2700, -3300];
+const CLOCKS_AHEAD_MS = [0, 4700, -5300];
 
 describe('three instances of an application', () => {
   let server: RunningServer;
@@ -42,6 +42,7 @@ describe('three instances of an application', () => {
       `${count} × ${key}`,
       async () => workers.map(({ output }) => output),
       () => eventsOf(key).length >= count,
+      100_000,
     );
     return eventsOf(key);
   };

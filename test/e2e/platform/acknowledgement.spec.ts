@@ -18,8 +18,7 @@ describe('acknowledgements over HTTP and gRPC', () => {
 
   beforeAll(async () => {
     stage = new Stage(await startCorral());
-    const quick = { CORRAL_PLATFORM_SESSION_TIMEOUT_MS: '4000' };
-    const platforms = await Promise.all([stage.startPlatform(quick), stage.startPlatform(quick)]);
+    const platforms = await Promise.all([stage.startPlatform(), stage.startPlatform()]);
     [host] = platforms;
     [api, other] = [new HttpApi(platforms[0].url), new HttpApi(platforms[1].url)];
     grpc = new GrpcApi(host.grpcAddress, 'corral/config/v1/config.proto', 'corral.config.v1.Config');

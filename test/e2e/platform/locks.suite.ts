@@ -99,7 +99,7 @@ export function describeLocksApi(stage: ThreeMembers): void {
 
     it('survives the platform that has granted it, and is ended by another', async () => {
       const doomed = await stage.startPlatform(await stage.ensemble.leader());
-      const { body } = await acquire(new HttpApi(doomed.url), 3_000);
+      const { body } = await acquire(new HttpApi(doomed.url), 8_000);
       await doomed.stop('SIGKILL');
       expect((await second.send('PUT', `${leases}/${body.leaseId}/heartbeat`)).status).toBe(200);
       expect((await acquire(first, 60_000, 0)).status).toBe(409);

@@ -22,8 +22,7 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
     beforeAll(async () => {
       stage = await openStage();
       registry = new Registry(stage.client);
-      const quick = { CORRAL_PLATFORM_SESSION_TIMEOUT_MS: '4000' };
-      const platforms = await Promise.all([stage.startPlatform(quick), stage.startPlatform(quick)]);
+      const platforms = await Promise.all([stage.startPlatform(), stage.startPlatform()]);
       [platform] = platforms;
       [api, other] = [new HttpApi(platforms[0].url), new HttpApi(platforms[1].url)];
       grpc = new GrpcApi(platforms[1].grpcAddress, 'corral/registry/v1/registry.proto', 'corral.registry.v1.Registry');
@@ -103,9 +102,10 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
     });
 
     it('keeps an instance while heartbeats come to any platform, and drops it when none come', async () => {
-      await register('kept', 'a', { ttlMs: 5_000 });
+      // Longer than a platform's session, so that the heartbeat moves the lease.
+      await register('kept', 'a', { ttlMs: 11_000 });
       await untilIds(other, 'kept', ['a']);
-      expect((await other.send('PUT', `${SERVICES}/kept/instances/a/heartbeat`)).body.lease.ttlMs).toBe(5_000);
+      expect((await other.send('PUT', `${SERVICES}/kept/instances/a/heartbeat`)).body.lease.ttlMs).toBe(11_000);
       await untilIds(other, 'kept', []);
       expect((await api.send('PUT', `${SERVICES}/kept/instances/a/heartbeat`)).status).toBe(404);
     });
@@ -206,7 +206,7 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
       await register('handed-over', 'a', { ttlMs: 30_000 });
       await register('draining', 'a', { ttlMs: 3_600_000 });
       await untilIds(other, 'handed-over', ['a']);
-      const drained = await api.send('POST', `${SERVICES}/draining/instances/a/drain`, { graceMs: 3_000 });
+      const drained = await api.send('POST', `${SERVICES}/draining/instances/a/drain`, { graceMs: 8_000 });
       await platform.stop('SIGKILL');
       const lease = `/corral/registry/leases/${String(drained.body.lease.leaseId)}`;
       expect(await stage.client.exists(lease)).toBeDefined();

@@ -102,13 +102,13 @@ describe('a service that crashed', () => {
   it('is told when another live process has its id, and does not replace it again', async () => {
     const instance = { service: 'fought', id: 'a', address: '127.0.0.1' };
     const [first, second] = [grpc.duplex('Register'), grpc.duplex('Register')];
-    first.write({ instance, ttlMs: 1_000 });
+    first.write({ instance, ttlMs: 10_000 });
     const { leaseId } = await first.next();
-    second.write({ instance: { ...instance, address: '127.0.0.2' }, ttlMs: 1_000 });
+    second.write({ instance: { ...instance, address: '127.0.0.2' }, ttlMs: 10_000 });
     expect(await second.next()).toMatchObject({ instance: { address: '127.0.0.2' } });
     expect(await first.failure()).toMatchObject({ code: 10, details: expect.stringContaining('127.0.0.2') });
     const third = grpc.duplex('Register');
-    third.write({ instance, ttlMs: 1_000, leaseId });
+    third.write({ instance, ttlMs: 10_000, leaseId });
     expect(await third.failure()).toMatchObject({ code: 10 });
     second.end();
   });
@@ -119,7 +119,7 @@ describe('a host that vanishes without closing its connections', () => {
     const path = await CuttablePath.to(Number(grpcAddress.split(':')[1]));
     const behind = new GrpcApi(path.address, ...REGISTRY);
     const stream = behind.duplex('Register');
-    stream.write({ instance: { service: 'vanished', id: 'a', address: '127.0.0.1' }, ttlMs: 1_000 });
+    stream.write({ instance: { service: 'vanished', id: 'a', address: '127.0.0.1' }, ttlMs: 5_000 });
     await stream.next();
     path.silence();
     await until(

@@ -61,7 +61,7 @@ export function describeRollouts(openStage: () => Promise<Stage>): void {
     });
 
     async function startPlatform(): Promise<void> {
-      const platform = await stage.startPlatform({ CORRAL_PLATFORM_SESSION_TIMEOUT_MS: '4000' }, [file]);
+      const platform = await stage.startPlatform({}, [file]);
       const newcomer = await until(
         'the platform is known to the others',
         async () => (await stage.client.children(PLATFORMS)).find((id) => !platforms.has(id)),

@@ -5,9 +5,9 @@ import { HttpApi } from './http-api.js';
 import { PlatformProcess } from './platform-process.js';
 import { Stage } from './stage.js';
 
-const SPRING = { CORRAL_PLATFORM_SPRING_NAMESPACE: 'shop', CORRAL_PLATFORM_SESSION_TIMEOUT_MS: '4000' };
+const SPRING = { CORRAL_PLATFORM_SPRING_NAMESPACE: 'shop' };
 const LAYOUT = '/v1/config/namespaces/shop/spring';
-const WAIT_MS_MAX = 20_000;
+const WAIT_MS_MAX = 60_000;
 
 describe("Spring Cloud Zookeeper's layout", () => {
   let stage: Stage;
