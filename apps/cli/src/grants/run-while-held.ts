@@ -51,8 +51,12 @@ export async function runWhileHeld(hold: Hold, command: readonly string[]): Prom
     if (guard.connected) guard.disconnect();
   };
   signal.addEventListener('abort', stopCommand, { once: true });
+  if (signal.aborted) stopCommand();
   const ended = new AbortController();
-  void confirmUntil(ended.signal, hold, guard);
+  void confirmUntil(ended.signal, hold, guard).then((wasConfirmed) => {
+    // The guard would wait for its first deadline without end.
+    if (!wasConfirmed) stopCommand();
+  });
   try {
     const [code] = (await once(guard, 'exit')) as [number | null];
     // A guard that was killed leaves its command behind.
@@ -66,8 +70,12 @@ export async function runWhileHeld(hold: Hold, command: readonly string[]): Prom
   }
 }
 
-/** Tells the guard how long the grant is surely held, so that the command is stopped in time even while this process is stopped. */
-async function confirmUntil(signal: AbortSignal, hold: Hold, guard: ChildProcess): Promise<void> {
+/**
+ * Tells the guard how long the grant is surely held, so that the command is stopped in time even while this process is stopped. Resolves
+ * with whether it did so at least once.
+ */
+async function confirmUntil(signal: AbortSignal, hold: Hold, guard: ChildProcess): Promise<boolean> {
+  let wasConfirmed = false;
   try {
     for (;;) {
       const { againInMs, leftMs, lifetimeMs } = await hold.confirm(signal);
@@ -75,9 +83,11 @@ async function confirmUntil(signal: AbortSignal, hold: Hold, guard: ChildProcess
       const heldUntilMs = monotonicMs() + leftMs - marginMs;
       const message: GuardMessage = { heldUntilMs, killDelayMs: marginMs / 2 };
       if (guard.connected) guard.send(message, () => undefined);
+      wasConfirmed = true;
       await delay(againInMs, undefined, { signal });
     }
   } catch {
     // The command has ended, or the session, and the grant with it.
+    return wasConfirmed;
   }
 }
