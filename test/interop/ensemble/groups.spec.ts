@@ -9,6 +9,9 @@ import { describeWith, needsApache, needsCorral } from '../harness/requirements.
 const PORTS = { first: 22_700, last: 22_799 };
 const LINES = [
   'tickTime=400',
+  // As long as with the default tick: a member that pauses for 2 s must not cause an election.
+  'initLimit=50',
+  'syncLimit=25',
   'group.1=1',
   'group.2=2',
   'group.3=3:4:5',
@@ -32,7 +35,7 @@ describeWith('an ensemble in groups', [needsApache, needsCorral], () => {
       const members = await TestEnsemble.start({ kinds, ports: PORTS, configLines: LINES });
       ensemble = members;
       const write = async (id: number, path: string): Promise<number> => {
-        const client = await RawClient.connect({ port: members.clientPort(id), handshakeTimeoutMs: 3_000 });
+        const client = await RawClient.connect({ port: members.clientPort(id) });
         try {
           return (await client.request(create(path, Buffer.from('x')))).error;
         } finally {
@@ -44,7 +47,11 @@ describeWith('an ensemble in groups', [needsApache, needsCorral], () => {
       for (const id of [3, 4, 5]) await members.stopMember(id, 'SIGKILL');
       await eventually(
         'two of five members go on',
-        async () => (await write(2, '/two').catch(() => -1)) === ErrorCode.ok,
+        // An attempt whose reply was lost may have created it.
+        async () => {
+          const error = await write(2, '/two').catch(() => -1);
+          return error === ErrorCode.ok || error === ErrorCode.nodeExists;
+        },
         30_000,
       );
 

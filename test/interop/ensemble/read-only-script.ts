@@ -52,7 +52,7 @@ class ReadOnlyScript {
     const owner = await this.#prepare();
     await Promise.all(OTHERS.map((id) => this.#ensemble.stopMember(id, 'SIGKILL')));
     await this.#untilClosed('the connection of a session of the ensemble', owner.connection);
-    await eventually('it is read-only', async () => (await fourLetterWord(this.#port, 'isro')) === 'ro');
+    await eventually('it is read-only', async () => (await this.#isro()) === 'ro');
     const kazoo = new Kazoo(this.#ensemble.clientPorts);
     const idle = await this.#greet('a session that is not heard of', { readOnly: true, timeoutMs: 1 });
     await this.#words();
@@ -68,6 +68,11 @@ class ReadOnlyScript {
     await this.#comeBack(owner);
     await kazoo.ended;
     this.transcript['kazoo'] = kazoo.lines;
+  }
+
+  /** A member that changes its mode closes all connections, which resets one whose word it has not read yet. */
+  #isro(): Promise<string> {
+    return fourLetterWord(this.#port, 'isro').catch(String);
   }
 
   /** What the command says. */
@@ -167,7 +172,7 @@ class ReadOnlyScript {
     await this.#ensemble.startMember(2);
     await this.#untilClosed('the connection of a reader, once there is a quorum', reader.connection);
     await alive;
-    await eventually('it serves writes', async () => (await fourLetterWord(this.#port, 'isro')) === 'rw', 20_000);
+    await eventually('it serves writes', async () => (await this.#isro()) === 'rw', 20_000);
     const { password, sessionId } = reader;
     await this.#greet('the session of the reader, with a quorum', { readOnly: true, sessionId, password });
     const writer = await this.#greet('a client that accepts read-only, with a quorum', { readOnly: true });

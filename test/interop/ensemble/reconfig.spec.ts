@@ -96,6 +96,7 @@ describeWith('a reconfig', [needsApache, needsCorral, needsKazoo], () => {
     await moreWrites();
 
     await load.stop();
+    await ensemble.untilServing(rest);
     expect(
       await verdictOn(
         told,

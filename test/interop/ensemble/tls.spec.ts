@@ -56,11 +56,12 @@ describeWith('an ensemble with TLS between its members', [needsApache, needsCorr
     const { writes } = load.told;
     await eventually('writes are answered', () => writes.length > 100);
     const leader = await ensemble.leader();
-    await ensemble.stopMember(leader, 'SIGKILL');
+    await ensemble.killLeader(leader);
     const before = writes.length;
     await eventually('writes are answered again', () => writes.length > before + 100, 30_000);
     await ensemble.startMember(leader);
     await load.stop();
+    await ensemble.untilServing();
     expect(await verdictOn(load.told, clientPorts)).toEqual([]);
   });
 
@@ -79,6 +80,7 @@ describeWith('an ensemble with TLS between its members', [needsApache, needsCorr
       }
     }
     await load.stop();
+    await ensemble.untilServing();
     // A follower of Apache's 3.8.0 can miss transactions when its leader stops under load (ZOOKEEPER-4712, ZOOKEEPER-4785).
     expect(await verdictOn(load.told, clientPorts.slice(1))).toEqual([]);
   }, 360_000);

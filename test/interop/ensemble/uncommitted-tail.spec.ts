@@ -13,6 +13,9 @@ const NOTHING = Buffer.alloc(0);
 /** Longer than the test: the end of a session would be a write of the new leader. */
 const SESSION_TIMEOUT_MS = 600_000;
 
+/** The other threads of a process run on until the one that got SIGSTOP is scheduled. That is the main thread. */
+const isStopped = (pid: number): boolean => /^State:\tT/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+
 describeWith('the data of an Apache member that was the only one to log something', [needsApache, needsCorral], () => {
   let ensemble: TestEnsemble;
 
@@ -52,6 +55,7 @@ describeWith('the data of an Apache member that was the only one to log somethin
 
     const client = await connect(leader);
     for (const id of others) ensemble.server(id).signal('SIGSTOP');
+    await eventually('the followers have stopped', () => others.every((id) => isStopped(ensemble.server(id).pid)));
     const unanswered = Promise.allSettled(['/lost-1', '/lost-2'].map((path) => client.request(create(path, NOTHING))));
     await eventually('the leader has logged what no other member has', () => hasLogged(leader, '/lost-2'));
     await ensemble.stopMember(leader, 'SIGKILL');
@@ -66,8 +70,6 @@ describeWith('the data of an Apache member that was the only one to log somethin
     const { noNode, ok } = ErrorCode;
     expect(answers).toEqual([ok, ok, noNode, noNode]);
     expect(await request(leader, create('/after', NOTHING))).toEqual([ok]);
-    expect(readFileSync(join(ensemble.dataDirectory(leader), '..', 'server.log'), 'utf8')).toMatch(
-      /truncated the transaction log/,
-    );
+    expect(ensemble.log(leader)).toMatch(/truncated the transaction log/);
   });
 });
