@@ -55,7 +55,8 @@ function tell(start: () => Promise<RunningServer>, knows: (major: number, minor:
   async function connect(
     options: { readonly chroot?: string; readonly sessionTimeoutMs?: number } = {},
   ): Promise<ClientType> {
-    const { chroot = '', sessionTimeoutMs = 10_000 } = options;
+    // The client gives a session up when a restart of the server takes longer.
+    const { chroot = '', sessionTimeoutMs = 40_000 } = options;
     const client = await Client.connect({ connect: `127.0.0.1:${server.clientPort}${chroot}`, sessionTimeoutMs });
     clients.push(client);
     return client;
@@ -238,7 +239,7 @@ function tell(start: () => Promise<RunningServer>, knows: (major: number, minor:
   });
 
   it('keeps its session, its watches and its cache over a killed server', async () => {
-    const client = await connect({ sessionTimeoutMs: 20_000 });
+    const client = await connect();
     const { sessionId } = client;
     await client.create('/mine', 'x', { mode: 'ephemeral' });
     await client.create('/tree/a', '1', { createParents: true });

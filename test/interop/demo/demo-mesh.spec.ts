@@ -3,5 +3,6 @@ import { startApache } from '../harness/index.js';
 import { describeWith, needsApache } from '../harness/requirements.js';
 
 describeWith('the demo mesh on Apache ZooKeeper', [needsApache], () => {
-  demoMeshSuite(() => startApache());
+  // The demo asks for sessions of 4 s, which a busy machine lets expire.
+  demoMeshSuite(() => startApache({ configLines: ['minSessionTimeout=10000'] }));
 });

@@ -141,12 +141,13 @@ describeWith('taking turns with Curator and kazoo', requirements, () => {
         await barrier.remove();
         await passed;
         const both = new DoubleBarrier(client, '/turns/double-barrier', 2);
-        const left = java.ask('double-barrier /turns/double-barrier 2', 'done double-barrier');
         for (let round = 0; round < 2; round += 1) {
+          const left = java.ask('double-barrier /turns/double-barrier 1', 'done double-barrier');
           await both.enter();
           await both.leave();
+          // Curator's leave waits for any member's znode, even one of the next round.
+          await left;
         }
-        await left;
       },
       TIMEOUT_MS,
     );

@@ -274,7 +274,8 @@ function rulesSuite(): void {
 
   beforeAll(async () => {
     await enforce({});
-    const http = createServer(({ headers, url }, response) =>
+    // By default Node closes an idle connection after 5 s, and a request that Envoy sends just then fails.
+    const http = createServer({ keepAliveTimeout: 0 }, ({ headers, url }, response) =>
       response.end(`${url} ${String(headers['x-forwarded-client-cert'])}`),
     );
     const greeter = createTcpServer((socket) => {

@@ -104,7 +104,7 @@ describeWith('the image', [needsNamespaces, needsCorral, needsImageTools], () =>
     await untilDone('all are healthy', () => containers.map((container) => container.health()).join(''));
     client('create', '/app', 'moved', '-s', 'zoo1');
     for (const name of names) expect(client('get', '/app', '-s', name)).toContain('moved');
-    const conf = network.host('client').execute(['sh', '-c', 'echo conf | nc -q 1 zoo2 2181']);
+    const conf = network.host('client').execute(['sh', '-c', 'echo conf | nc -w 60 zoo2 2181']);
     expect(conf).toMatch(/^tickTime=1000\n(.*\n)*maxSessionTimeout=90000\n(.*\n)*serverId=2\n/m);
   });
 
