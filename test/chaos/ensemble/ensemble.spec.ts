@@ -6,7 +6,6 @@ import { describeWith, needsCorral } from '../../interop/harness/requirements.js
 import { ConnectionLostError } from '../client/raw-client.js';
 import { eventually } from '../support/eventually.js';
 import { changeLeader, SUPERUSER_LINE } from '../support/leadership-transfer.js';
-import { untilServing } from '../support/serving.js';
 import { Prng } from '../../prng.js';
 import { Load, type Told } from './load.js';
 import { CuttablePath } from '../support/cuttable-path.js';
@@ -51,7 +50,7 @@ class Network {
 /** With `syncLimit` at two seconds, a stall of a member or of the links in this process causes an election, which interrupts the reads. */
 async function verdictBetweenElections(members: TestEnsemble, told: Told): Promise<string[]> {
   for (let attempt = 1; ; attempt += 1) {
-    await untilServing(members);
+    await members.untilServing();
     try {
       return await verdictOn(told, members.clientPorts);
     } catch (error) {
@@ -151,7 +150,7 @@ describeWith('an ensemble of three', [needsCorral], () => {
     const { members, clients } = await start();
     const { told } = clients;
     await eventually('writes are answered', () => told.writes.length > 200);
-    const leader = await untilServing(members);
+    const leader = await members.untilServing();
     network.isolate(leader);
     const before = told.writes.length;
     await eventually('the others go on', () => told.writes.length > before + 200, 30_000);

@@ -12,7 +12,6 @@ import { create, ErrorCode } from '../client/requests.js';
 import { logFilesOf, recordsOf } from '../disk/log-file.js';
 import { eventually } from '../support/eventually.js';
 import { outputUntil, spawnServer } from '../support/servers.js';
-import { untilServing } from '../support/serving.js';
 
 const PORTS = { first: 21_450, last: 21_499 };
 /** `syncLimit` outlasts a stall, so that only the unfit member causes elections. */
@@ -79,7 +78,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
     execFileSync('cp', ['-a', data, saved]);
     foreign = await foreignData();
     // What the others have since is not in the saved data.
-    await untilServing(ensemble, [1, 2]);
+    await ensemble.untilServing([1, 2]);
     await write(ensemble, 1, 10);
   });
 
@@ -140,7 +139,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
     try {
       expect(await outputUntil(member, says, 100_000)).toMatch(says);
       // A newer epoch causes an election.
-      await untilServing(ensemble, [1, 2]);
+      await ensemble.untilServing([1, 2]);
       await write(ensemble, 1);
       await write(ensemble, 2);
     } finally {
@@ -154,7 +153,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
     set('version-2/acceptedEpoch', '9')();
     set('version-2/currentEpoch', '9')();
     await ensemble.startMember(UNFIT);
-    expect(await untilServing(ensemble)).not.toBe(UNFIT);
+    expect(await ensemble.untilServing()).not.toBe(UNFIT);
     await write(ensemble, 1);
     await write(ensemble, UNFIT);
   });
@@ -175,7 +174,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
       ensemble.startMember(UNFIT),
       rejected.finally(() => ensemble.startMember(2)),
     ]);
-    expect(await untilServing(ensemble)).not.toBe(UNFIT);
+    expect(await ensemble.untilServing()).not.toBe(UNFIT);
     await write(ensemble, UNFIT);
   });
 

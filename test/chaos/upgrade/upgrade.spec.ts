@@ -7,7 +7,6 @@ import { Client, ConnectionLossError } from '@corral/client';
 import { TestEnsemble } from '../../interop/harness/index.js';
 import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
 import { differences, dumpOf } from '../ensemble/compare-members.js';
-import { untilServing } from '../support/serving.js';
 import { buildRelease, previousRelease } from './previous-release.js';
 
 const PORTS = { first: 21_500, last: 21_549 };
@@ -70,10 +69,7 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
     for (const id of [...ensemble.ids.filter((each) => each !== leader), leader]) {
       await ensemble.stopMember(id);
       // A member that returns without data must not take part in the election.
-      await untilServing(
-        ensemble,
-        ensemble.ids.filter((each) => each !== id),
-      );
+      await ensemble.untilServing(ensemble.ids.filter((each) => each !== id));
       if (mainFile !== undefined) {
         // An earlier release cannot read a migrated tree, so a member goes back on a new directory.
         const data = ensemble.dataDirectory(id);

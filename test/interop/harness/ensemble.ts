@@ -185,9 +185,15 @@ export class TestEnsemble {
     throw new Error('the ensemble has no leader');
   }
 
-  /** Waits until these members serve. Writes go on as soon as a majority has a leader; the others join later. */
-  async untilServing(ids: readonly number[] = this.ids): Promise<void> {
-    for (const id of ids) await eventually(`member ${id} serves`, async () => (await this.mode(id)) !== undefined);
+  /** Waits until these members serve and exactly one of them leads, and returns that one. A quorum serves before the others have joined. */
+  async untilServing(ids: readonly number[] = this.ids): Promise<number> {
+    let leaders: number[] = [];
+    await eventually(`members ${ids.join(', ')} serve`, async () => {
+      const modes = await Promise.all(ids.map((id) => this.mode(id)));
+      leaders = ids.filter((_, at) => modes[at] === 'leader');
+      return leaders.length === 1 && !modes.includes(undefined);
+    });
+    return leaders[0]!;
   }
 
   /** Stops a member, with SIGTERM unless told otherwise. */
