@@ -24,3 +24,4 @@ export { type Deadline, withDeadline } from './deadline.js';
 export { type LinkedSignal, linkSignals, onAbort, pause, unlessAborted } from './on-abort.js';
 export { AsyncQueue, type AsyncQueueOptions } from './streams/async-queue.js';
 export { unpooled } from './unpooled.js';
+export { HostClock, type TimeSource } from './ports/host-clock.js';

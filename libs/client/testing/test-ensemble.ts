@@ -8,7 +8,7 @@ import { LoneMember } from './lone-member.js';
 import { MemoryConnection, type ServerTraits } from './memory-connection.js';
 import { seeded } from './seeded.js';
 import { TEST_TICK_MS, type TestServers } from './test-servers.js';
-import { TestProcess } from './test-process.js';
+import { TestHost, type TestHostOptions } from './test-host.js';
 import { ThreeMembers } from './three-members.js';
 import { VirtualTimers } from './virtual-timers.js';
 
@@ -18,17 +18,18 @@ const STEPS_MAX = 1_000_000;
 const WORKER_WAITS_MAX = 6_000;
 const WORKER_WAIT_MS = 5;
 
-/** How one client reaches the ensemble. */
+/** How one host reaches the ensemble. */
 interface Path {
   state: 'open' | 'cut' | 'silent';
   readonly connections: Set<MemoryConnection>;
-  readonly process: TestProcess;
 }
 
 /** How an ensemble differs from one of three members of today. */
 export interface TestEnsembleOptions extends Partial<ServerTraits> {
   /** With three members, clients are connected to followers, and the first client's follower lags behind the others. */
   readonly memberCount?: 1 | 3;
+  /** Of the random numbers of all hosts. Default: 1. */
+  readonly seed?: number;
 }
 
 /**
@@ -44,8 +45,9 @@ export class TestEnsemble {
   readonly #traits: ServerTraits;
   /** How many requests of each type have arrived. */
   readonly #arrived = new Map<OpCode, number>();
-  readonly #paths = new Map<Client, Path>();
-  readonly #random = seeded(1);
+  readonly #paths = new Map<TestHost, Path>();
+  readonly #hosts = new Map<Client, TestHost>();
+  readonly #random: () => number;
   #posted: (() => void)[] = [];
   #nextPort = 40_001;
   #nextAttempt = 0;
@@ -56,7 +58,8 @@ export class TestEnsemble {
   #isPassing = false;
 
   /** `member`: what differs from members that grant any session timeout. */
-  constructor(member: Partial<MemberOptions> = {}, { memberCount = 3, ...traits }: TestEnsembleOptions = {}) {
+  constructor(member: Partial<MemberOptions> = {}, { memberCount = 3, seed = 1, ...traits }: TestEnsembleOptions = {}) {
+    this.#random = seeded(seed);
     this.#traits = {
       lacking: traits.lacking ?? new Set(),
       isMute: traits.isMute ?? false,
@@ -71,18 +74,25 @@ export class TestEnsemble {
     this.#nextTickMs = this.timers.nowMs() + TEST_TICK_MS;
   }
 
-  /** A client on the ensemble. It has begun to connect, and gets further when the ensemble settles. */
-  client(options: Partial<ClientOptions> = {}): Client {
-    const path: Path = { state: 'open', connections: new Set(), process: new TestProcess(this.timers) };
+  /** A host with its own clocks and its own path to the members. Every fault that takes a client takes a host too. */
+  host(options: TestHostOptions = {}): TestHost {
+    const path: Path = { state: 'open', connections: new Set() };
+    const host = new TestHost({ timers: this.timers, random: this.#random, transport: this.#transport(path) }, options);
+    this.#paths.set(host, path);
+    return host;
+  }
+
+  /** A client on the ensemble, by default on a new host. It has begun to connect, and gets further when the ensemble settles. */
+  client(options: Partial<ClientOptions> = {}, host: TestHost = this.host()): Client {
     const client = new Client({
       connect: 'test-ensemble:2181',
-      transport: this.#transport(path),
-      timers: path.process.timers,
-      random: this.#random,
+      transport: host.transport,
+      timers: host.clock,
+      random: host.random,
       logger: silentLogger,
       ...options,
     }).start();
-    this.#paths.set(client, path);
+    this.#hosts.set(client, host);
     return client;
   }
 
@@ -96,7 +106,7 @@ export class TestEnsemble {
   #transport(path: Path): Transport {
     return {
       connect: (_address, listener) => {
-        const connection = this.#connection(path.process.listen(listener));
+        const connection = this.#connection(listener);
         connection.isSilent = path.state === 'silent';
         path.connections.add(connection);
         this.#posted.push(() => {
@@ -113,7 +123,7 @@ export class TestEnsemble {
   }
 
   /** Breaks the client's connection, with all that is on its way, and refuses its next ones until `heal`. */
-  cut(client: Client): void {
+  cut(client: Client | TestHost): void {
     const path = this.#pathOf(client);
     path.state = 'cut';
     for (const connection of path.connections) {
@@ -124,37 +134,43 @@ export class TestEnsemble {
   }
 
   /** Drops the bytes of the client's connection in both directions until `heal`. Neither side gets an event. */
-  silence(client: Client): void {
+  silence(client: Client | TestHost): void {
     const path = this.#pathOf(client);
     path.state = 'silent';
     for (const connection of path.connections) connection.isSilent = true;
   }
 
   /** Ends `cut` or `silence`. What was lost stays lost. */
-  heal(client: Client): void {
+  heal(client: Client | TestHost): void {
     const path = this.#pathOf(client);
     path.state = 'open';
     for (const connection of path.connections) connection.isSilent = false;
   }
 
   /** Breaks the client's connection; it may connect again at once. */
-  drop(client: Client): void {
+  drop(client: Client | TestHost): void {
     this.cut(client);
     this.heal(client);
   }
 
   /** Stops the client's process, as SIGSTOP does, until `resume`. The servers go on. */
-  suspend(client: Client): void {
-    this.#pathOf(client).process.stop();
+  suspend(client: Client | TestHost): void {
+    this.#hostOf(client).freeze();
   }
 
   /** The client's process goes on: first with the timers that are due, then with what has arrived. */
-  resume(client: Client): void {
-    this.#pathOf(client).process.resume();
+  resume(client: Client | TestHost): void {
+    this.#hostOf(client).resume();
+  }
+
+  /** Ends the client's process, as SIGKILL does: its connections break, and its sessions last until they expire. */
+  crash(client: Client | TestHost): void {
+    this.#hostOf(client).halt();
+    this.cut(client);
   }
 
   /** Cuts the follower that the client is connected to off from the other members, until `rejoin`. It still answers what it can answer alone. Without a connection, nothing happens. */
-  isolateFollowerOf(client: Client): void {
+  isolateFollowerOf(client: Client | TestHost): void {
     const connection = [...this.#pathOf(client).connections].find(({ isClosed }) => !isClosed);
     if (connection !== undefined) this.#servers.isolate(connection);
   }
@@ -164,10 +180,19 @@ export class TestEnsemble {
     this.#servers.isolate(undefined);
   }
 
-  #pathOf(client: Client): Path {
-    const path = this.#paths.get(client);
-    if (path === undefined) throw new Error('this client is not on this ensemble');
-    return path;
+  #hostOf(client: Client | TestHost): TestHost {
+    const host = client instanceof TestHost ? client : this.#hosts.get(client);
+    if (host === undefined || !this.#paths.has(host)) throw new Error('this client is not on this ensemble');
+    return host;
+  }
+
+  #pathOf(client: Client | TestHost): Path {
+    return this.#paths.get(this.#hostOf(client))!;
+  }
+
+  /** Runs a delivery of a simulated network in the next step, in order with the traffic of the ensemble. */
+  post(deliver: () => void): void {
+    this.#posted.push(deliver);
   }
 
   /** Ends the client's session on the server, as if its time were up. The client learns it when things settle. */

@@ -18,9 +18,14 @@ export class VirtualTimers implements Timers {
 
   /** The clocks of all servers. */
   readonly serverClock = {
-    wallClockMs: () => WALL_CLOCK_OFFSET_MS + this.#nowMs + this.wallClockStepMs,
+    wallClockMs: () => this.trueWallClockMs + this.wallClockStepMs,
     monotonicMs: () => this.#nowMs,
   };
+
+  /** What a correct wall clock shows. */
+  get trueWallClockMs(): number {
+    return WALL_CLOCK_OFFSET_MS + this.#nowMs;
+  }
 
   nowMs(): number {
     return this.#nowMs;

@@ -1,0 +1,103 @@
+import type { ChannelListener, Transport } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
+import type { VirtualTimers } from './virtual-timers.js';
+
+interface HostTimer {
+  inner: unknown;
+  isCleared: boolean;
+}
+
+/** How the clocks of a host differ from those of the members. */
+export interface TestHostOptions {
+  /** Real hosts count from their own start, so code that compares the monotonic clocks of two hosts is wrong. Default: 0. */
+  readonly monotonicOffsetMs?: number;
+  /** Default: 0. */
+  readonly wallClockOffsetMs?: number;
+}
+
+/**
+ * A simulated host that runs one process. The process can be frozen, as by SIGSTOP: time passes, and timers and input wait for it.
+ * After a crash nothing of it runs again. `TestEnsemble.host` creates one.
+ */
+export class TestHost {
+  readonly clock: HostClock;
+  /** Reaches the members. */
+  readonly transport: Transport;
+  /** Seeded numbers from 0 to 1. */
+  readonly random: () => number;
+  /** Changing it steps the wall clock, as NTP or an operator does. */
+  wallClockOffsetMs: number;
+  #state: 'running' | 'frozen' | 'crashed' = 'running';
+  #dueTimers: (() => void)[] = [];
+  #events: (() => void)[] = [];
+
+  constructor(
+    { random, timers, transport }: { random: () => number; timers: VirtualTimers; transport: Transport },
+    { monotonicOffsetMs = 0, wallClockOffsetMs = 0 }: TestHostOptions,
+  ) {
+    this.random = random;
+    this.wallClockOffsetMs = wallClockOffsetMs;
+    this.transport = { connect: (address, listener) => transport.connect(address, this.#listen(listener)) };
+    this.clock = new HostClock({
+      nowMs: () => timers.nowMs() + monotonicOffsetMs,
+      wallClockMs: () => timers.trueWallClockMs + this.wallClockOffsetMs,
+      setTimeout: (run, delayMs) => {
+        const timer: HostTimer = { inner: undefined, isCleared: false };
+        timer.inner = timers.setTimeout(() => {
+          this.#run(this.#dueTimers, () => {
+            if (!timer.isCleared) run();
+          });
+        }, delayMs);
+        return timer;
+      },
+      clearTimeout: (timer) => {
+        if (timer === undefined) return;
+        (timer as HostTimer).isCleared = true;
+        timers.clearTimeout((timer as HostTimer).inner);
+      },
+      defer: (run) => timers.defer(() => this.deliver(run)),
+      unref: () => undefined,
+    });
+  }
+
+  get hasCrashed(): boolean {
+    return this.#state === 'crashed';
+  }
+
+  /** Hands input to the process: at once if it runs, when it resumes if it is frozen, and never after a crash. */
+  deliver(input: () => void): void {
+    this.#run(this.#events, input);
+  }
+
+  freeze(): void {
+    if (this.#state === 'running') this.#state = 'frozen';
+  }
+
+  /** Goes on as Node does: first the timers that are due, then what has arrived. */
+  resume(): void {
+    if (this.#state !== 'frozen') return;
+    this.#state = 'running';
+    for (const run of [...this.#dueTimers.splice(0), ...this.#events.splice(0)]) run();
+  }
+
+  /** Use `TestEnsemble.crash`, which also breaks the connections. */
+  halt(): void {
+    this.#state = 'crashed';
+    this.#dueTimers = [];
+    this.#events = [];
+  }
+
+  #listen(listener: ChannelListener): ChannelListener {
+    return {
+      onOpened: () => this.deliver(() => listener.onOpened()),
+      onBytes: (chunk) => this.deliver(() => listener.onBytes(chunk)),
+      onDrained: () => this.deliver(() => listener.onDrained()),
+      onClosed: (error) => this.deliver(() => listener.onClosed(error)),
+    };
+  }
+
+  #run(waiting: (() => void)[], run: () => void): void {
+    if (this.#state === 'running') run();
+    else if (this.#state === 'frozen') waiting.push(run);
+  }
+}
