@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '../e2e/until.js';
-import { takeFreePorts } from '../interop/harness/free-ports.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { until } from '../harness/until.js';
+import { takeFreePorts } from '../harness/free-ports.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 const TOOLS = process.env['CORRAL_CONSUL'] ?? join(tmpdir(), 'corral-consul');
 const PORTS = { first: 26_100, last: 26_199 };

@@ -1,7 +1,7 @@
 /** What a reader must know about the machine and the servers to judge the figures. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpus, loadavg, release, totalmem } from 'node:os';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 /** The surroundings of a run, for its heading. */
 export interface Environment {

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 import { type BenchOptions, BenchUsageError } from './options.js';
 import { cpuTimeUs } from './process-stats.js';
 import { LEASES_ROW_NAME, LOAD_ROWS, type LoadRow, MILLION_ROW_NAME } from './rows.js';

@@ -4,7 +4,7 @@
  * two subscribers, validating it, and one to two HTTP requests.
  */
 import { DemoMesh } from '../e2e/demo/demo-mesh.js';
-import { startCorral } from '../interop/harness/index.js';
+import { startCorral } from '../harness/index.js';
 import { DEMO_GOAL } from './rows.js';
 import { percentile } from './statistics.js';
 import type { Figure } from './table.js';

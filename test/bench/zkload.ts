@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 const execute = promisify(execFile);
 

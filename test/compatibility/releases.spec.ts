@@ -14,9 +14,9 @@ import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { buildRelease } from '../chaos/upgrade/previous-release.js';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
-import { until } from '../e2e/until.js';
-import { RunningProgram, startCorral, takeFreePorts, TestEnsemble } from '../interop/harness/index.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { until } from '../harness/until.js';
+import { RunningProgram, startCorral, takeFreePorts, ProcessEnsemble } from '../harness/index.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 /** Add each new release here, with a program in `programs/`. */
 const RELEASES = ['4de507f', 'd3729813'];
@@ -41,7 +41,7 @@ describe.each(RELEASES)('release %s', (release) => {
   const ends: (() => unknown)[] = [() => rmSync(directory, { recursive: true })];
   const hasAllModules = release !== '4de507f';
   let oldMain: string;
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
   let hosts: string;
   let client: Client;
   let platform: PlatformProcess;
@@ -91,7 +91,7 @@ describe.each(RELEASES)('release %s', (release) => {
   beforeAll(async () => {
     oldMain = await buildRelease(release, directory, 'locked');
     [closedPort = 0] = await takeFreePorts(PORTS, 1);
-    ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: oldMain });
+    ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: oldMain });
     ends.push(() => ensemble.stop());
     hosts = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     client = await Client.connect({ connect: hosts, sessionTimeoutMs: 30_000 });

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 import { Surface } from './surface/surface.js';
 
 it('the build has every recorded export, route, field, flag, setting and metric, and each of its own is recorded', () => {

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 import type { LayerTable } from '../tidy/repository.js';
 import { readCli } from './surface/cli.js';
 import { readProtos } from './surface/protos.js';

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { until } from '../e2e/until.js';
-import { describeWith } from '../interop/harness/requirements.js';
+import { until } from '../harness/until.js';
+import { describeWith } from '../harness/requirements.js';
 import { Prng } from '../prng.js';
 import { Cluster, CORRAL, GROUP } from './harness/cluster.js';
 import { PASSWORD, postgres, redis, redisConnection } from './harness/databases.js';

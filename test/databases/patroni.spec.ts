@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { describeWith } from '../interop/harness/requirements.js';
+import { describeWith } from '../harness/requirements.js';
 import { postgres } from './harness/databases.js';
 import { startPatroni } from './harness/rivals.js';
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { examplesOf } from '../e2e/manual/examples.js';
 import { PAGE_MS_MAX, runExamples } from '../e2e/manual/run-examples.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
-import { describeWith } from '../interop/harness/requirements.js';
+import { repositoryRoot } from '../harness/repository.js';
+import { describeWith } from '../harness/requirements.js';
 import { postgres } from './harness/databases.js';
 
 /** Without a user namespace, in which the user `postgres` would not exist. */

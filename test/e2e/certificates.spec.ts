@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { needsOpenssl } from '../interop/client/certificates.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
-import { describeWith } from '../interop/harness/requirements.js';
+import { repositoryRoot } from '../harness/repository.js';
+import { describeWith } from '../harness/requirements.js';
 
 const cwd = mkdtempSync(join(tmpdir(), 'corral-certificates-'));
 afterAll(() => rmSync(cwd, { recursive: true }));

@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { returnPorts, takeFreePorts } from '../interop/harness/index.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { returnPorts, takeFreePorts } from '../harness/index.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 const MAIN = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const SECRET = 'hunter2';

@@ -6,7 +6,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } 
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 const CORRAL = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const DEMO = join(repositoryRoot(), 'apps/demo/dist/main.js');

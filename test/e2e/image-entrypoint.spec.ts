@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 it("passes on the JAAS file and Kerberos configuration from Java's flags", () => {
   const home = mkdtempSync(join(tmpdir(), 'corral-entrypoint-'));

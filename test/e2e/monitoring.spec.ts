@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { AGENT_METRIC_NAMES } from '@corral/agent';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 import { ANY_PORTS, PlatformProcess } from './platform/platform-process.js';
 
 const MONITORING = join(repositoryRoot(), 'config/monitoring');

@@ -4,9 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { returnPorts, RunningProgram, takeFreePorts } from '../interop/harness/index.js';
+import { returnPorts, RunningProgram, takeFreePorts } from '../harness/index.js';
 import { HttpsApi } from './https-api.js';
-import { until } from './until.js';
+import { until } from '../harness/until.js';
 
 const MAIN = 'apps/cli/bin/corral.js';
 /** What three members and a platform on one machine listen at. */

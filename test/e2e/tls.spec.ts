@@ -9,9 +9,9 @@ import { connect } from 'node:tls';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Authority, needsOpenssl } from '../interop/client/certificates.js';
-import { DEFAULT_PORT_RANGE, returnPorts, RunningProgram, takeFreePorts } from '../interop/harness/index.js';
-import { describeWith, needsCorral } from '../interop/harness/requirements.js';
-import { until } from './until.js';
+import { DEFAULT_PORT_RANGE, returnPorts, RunningProgram, takeFreePorts } from '../harness/index.js';
+import { describeWith, needsCorral } from '../harness/requirements.js';
+import { until } from '../harness/until.js';
 import { withoutWaitingNotice } from './waiting-notice.js';
 
 const MAIN_FILE = 'apps/cli/bin/corral.js';

@@ -1,7 +1,7 @@
 /** A project as `nest new` writes it, with Corral added as the manual says. Its compiler and test settings stay as they are. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 import { packageOf, Project } from './project.js';
 
 const TEMPLATES = join(repositoryRoot(), 'test/packages/nest-app');

@@ -4,9 +4,9 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeF
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { until } from '../e2e/until.js';
-import { takeFreePorts } from '../interop/harness/index.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { until } from '../harness/until.js';
+import { takeFreePorts } from '../harness/index.js';
+import { repositoryRoot } from '../harness/repository.js';
 import { packRepository, type Program, Project } from './project.js';
 import { readmeProgram } from './readme-program.js';
 

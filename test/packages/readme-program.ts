@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 /** The first TypeScript block of a README as it is printed, with its addresses replaced by those of the test. */
 export function readmeProgram(readme: string, addresses: Readonly<Record<string, string>>): string {

@@ -5,8 +5,8 @@ import { type CDPSession, chromium, type Page } from 'playwright-core';
 import { DemoMesh } from '../e2e/demo/demo-mesh.js';
 import { HttpApi } from '../e2e/platform/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
-import { TestEnsemble } from '../interop/harness/index.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { ProcessEnsemble } from '../harness/index.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 const FOLDER = join(repositoryRoot(), 'apps/console/pictures');
 const DEMO = ['pricing', 'pricing 2', 'catalog', 'orders', 'orders 2', 'visits', 'visits 2', 'storefront'];
@@ -15,7 +15,7 @@ const ZONES = ['eu-1', 'eu-2', 'eu-3'];
 /** So long the plots have something to show. */
 const FIGURES_MS = 60_000;
 
-const ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+const ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
 const connect = ensemble.ids.map((id) => `127.0.0.1:${ensemble.clientPort(id)}`).join(',');
 const platform = await PlatformProcess.start({
   commandLine: ['platform', '--connect', connect],

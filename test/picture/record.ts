@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DEMO, DemoMesh, type ProductsPage } from '../e2e/demo/demo-mesh.js';
-import { RunningProgram, startCorral } from '../interop/harness/index.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { RunningProgram, startCorral } from '../harness/index.js';
+import { repositoryRoot } from '../harness/repository.js';
 import { type TerminalLine, terminalSvg } from './terminal-svg.js';
 
 const FILE = join(repositoryRoot(), 'apps/demo/demo.svg');

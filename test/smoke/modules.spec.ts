@@ -17,8 +17,8 @@ import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { NestFactory } from '@nestjs/core';
 import { PlatformProcess } from '../e2e/platform/platform-process.js';
-import { until } from '../e2e/until.js';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { until } from '../harness/until.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 /** The bundle, which is what users run. */
 const mainFile = join(repositoryRoot(), 'apps/cli/dist/bundle/corral.cjs');

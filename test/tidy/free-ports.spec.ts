@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { firstOffset } from '../interop/harness/free-ports.js';
+import { firstOffset } from '../harness/free-ports.js';
 
 it('the workers of a run search for ports far from each other, whatever their process ids', () => {
   const distances = Array.from({ length: 1000 }, (_, index) => {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { relative } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { repositoryRoot } from '../interop/harness/repository.js';
+import { repositoryRoot } from '../harness/repository.js';
 
 const linesOf = (program: string, ...args: string[]) =>
   execFileSync(program, args, { cwd: repositoryRoot(), encoding: 'utf8' }).trim().split('\n');

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { DEFAULT_PORT_RANGE, fourLetterWord, returnPorts, takeFreePorts } from '../../interop/harness/index.js';
+import { DEFAULT_PORT_RANGE, fourLetterWord, returnPorts, takeFreePorts } from '../../harness/index.js';
 import { corralProgram } from '../corral-program.js';
 
 const START_MS_MAX = 120_000;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { Caller, requestOf } from './caller.js';
 import type { LeaseTimes, Network } from './route.js';
 import type { SessionHolders } from './session-holders.js';

@@ -12,7 +12,7 @@ import {
   readCreatedPath,
   remove,
 } from '../client/requests.js';
-import type { RunningServer } from '../../interop/harness/index.js';
+import type { RunningServer } from '../../harness/index.js';
 import type { Prng } from '../../prng.js';
 import { spawnServer } from '../support/servers.js';
 import type { ExpectedTree } from './expected-tree.js';

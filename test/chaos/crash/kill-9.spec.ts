@@ -1,7 +1,7 @@
 /** kill -9 at random moments under load: what was acknowledged stays, what was refused does not come, and it serves again. */
 import { expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { describeWith } from '../../harness/requirements.js';
 import { RawClient } from '../client/raw-client.js';
 import { create, CreateMode, ErrorCode, getData } from '../client/requests.js';
 import { Prng } from '../../prng.js';

@@ -3,8 +3,8 @@ import { cpSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
-import { type RunningServer, startCorral } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { type RunningServer, startCorral } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { damageTree, treeFileOf } from './tree-file.js';
 
 /** More than a start verifies. */

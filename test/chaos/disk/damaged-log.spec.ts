@@ -4,8 +4,8 @@ import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs
 import { basename } from 'node:path';
 import { RawClient } from '../client/raw-client.js';
 import { create, ErrorCode, getData, readData, setData } from '../client/requests.js';
-import { describeWith } from '../../interop/harness/requirements.js';
-import type { RunningServer } from '../../interop/harness/index.js';
+import { describeWith } from '../../harness/requirements.js';
+import type { RunningServer } from '../../harness/index.js';
 import { againstApache, needsServer, outcomeOf, spawnServer, startServer } from '../support/servers.js';
 import { logFilesOf, recordsOf, type LogRecord } from './log-file.js';
 

@@ -1,6 +1,6 @@
 /** A full disk: nothing is acknowledged, clients are told, reads go on, and after space is freed everything is there. */
 import { it } from '@jest/globals';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { describeWith } from '../../harness/requirements.js';
 import { needsFaultyDisk } from '../faults/faulty-disk.js';
 import { againstApache, needsServer } from '../support/servers.js';
 import { tellFaultStory } from './fault-story.js';

@@ -2,7 +2,7 @@
 import { expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ErrorCode, getData } from '../client/requests.js';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { describeWith } from '../../harness/requirements.js';
 import { needsFaultyDisk } from '../faults/faulty-disk.js';
 import { eventually } from '../support/eventually.js';
 import { needsServer } from '../support/servers.js';

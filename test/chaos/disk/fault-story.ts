@@ -8,7 +8,7 @@ import { judge } from '../crash/verify.js';
 import { Writer } from '../crash/writer.js';
 import { FaultyDisk, type Faults } from '../faults/faulty-disk.js';
 import { eventually, within } from '../support/eventually.js';
-import type { RunningServer } from '../../interop/harness/index.js';
+import type { RunningServer } from '../../harness/index.js';
 import { Prng } from '../../prng.js';
 import { chaosSeed } from '../support/seed.js';
 import { startServer } from '../support/servers.js';

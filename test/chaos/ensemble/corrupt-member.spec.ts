@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { transferLeadership } from '@corral/client/internal';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { damageTree, forgeValue, movedAsideIn, treeFileOf } from '../disk/tree-file.js';
 import { eventually } from '../support/eventually.js';
 import { operatorAt, SUPERUSER_LINE } from '../support/leadership-transfer.js';
@@ -16,12 +16,12 @@ const WAIT_MS = 60_000;
 const TEST_MS = 120_000;
 
 describeWith('a member with a corrupt tree', [needsCorral], () => {
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
   let client: Client;
   const acknowledged: string[] = [];
 
   beforeAll(async () => {
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['corral', 'corral', 'corral'],
       ports: PORTS,
       configLines: [SUPERUSER_LINE, 'corral.treeScrubIntervalMs=200', 'corral.treeCheckIntervalMs=1000'],

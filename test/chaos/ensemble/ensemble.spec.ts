@@ -1,8 +1,8 @@
 /** Three members under load, and everything that can happen to processes and to the network between them. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it } from '@jest/globals';
-import { type MemberPorts, TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { type MemberPorts, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { ConnectionLostError } from '../client/raw-client.js';
 import { eventually } from '../support/eventually.js';
 import { changeLeader, SUPERUSER_LINE } from '../support/leadership-transfer.js';
@@ -48,7 +48,7 @@ class Network {
 }
 
 /** With `syncLimit` at two seconds, a stall of a member or of the links in this process causes an election, which interrupts the reads. */
-async function verdictBetweenElections(members: TestEnsemble, told: Told): Promise<string[]> {
+async function verdictBetweenElections(members: ProcessEnsemble, told: Told): Promise<string[]> {
   for (let attempt = 1; ; attempt += 1) {
     await members.untilServing();
     try {
@@ -61,7 +61,7 @@ async function verdictBetweenElections(members: TestEnsemble, told: Told): Promi
 }
 
 describeWith('an ensemble of three', [needsCorral], () => {
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
   let load: Load | undefined;
   let network: Network;
 
@@ -73,9 +73,9 @@ describeWith('an ensemble of three', [needsCorral], () => {
     ensemble = undefined;
   });
 
-  const start = async (): Promise<{ members: TestEnsemble; clients: Load }> => {
+  const start = async (): Promise<{ members: ProcessEnsemble; clients: Load }> => {
     network = new Network();
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['corral', 'corral', 'corral'],
       ports: PORTS,
       configLines: ['tickTime=400', SUPERUSER_LINE],

@@ -2,8 +2,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { RawClient } from '../client/raw-client.js';
 import { create, ErrorCode, type Request, setData } from '../client/requests.js';
 import { eventually } from '../support/eventually.js';
@@ -51,7 +51,7 @@ class PatientWriter {
 }
 
 /** What a client reads at the first member, and at the one whose disk was full. */
-async function bothTrees(ensemble: TestEnsemble): Promise<readonly [Dump, Dump]> {
+async function bothTrees(ensemble: ProcessEnsemble): Promise<readonly [Dump, Dump]> {
   let trees: readonly [Dump, Dump] | undefined;
   await eventually(
     'both answer',
@@ -66,7 +66,7 @@ async function bothTrees(ensemble: TestEnsemble): Promise<readonly [Dump, Dump]>
 }
 
 describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
   let disk: SmallFileSystem | undefined;
 
   afterEach(async () => {
@@ -79,7 +79,7 @@ describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
     ['tree', 'data'],
   ])('takes out the member whose %s is on it, and nothing that was acknowledged is lost', async (_what, folder) => {
     const configLines = ['tickTime=400', 'dataLogDir=log'];
-    ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, configLines });
+    ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, configLines });
     const { log, mode } = { log: ensemble.log.bind(ensemble), mode: ensemble.mode.bind(ensemble) };
     await ensemble.stopMember(FULL);
     disk = new SmallFileSystem(join(ensemble.dataDirectory(FULL), '..', folder), SIZES);
@@ -104,7 +104,7 @@ describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
   });
 
   it('keeps a new member from taking the tree, which says so, asks less and less often, and takes it when there is room', async () => {
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['corral', 'corral', 'corral'],
       ports: PORTS,
       configLines: ['tickTime=400'],

@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it } from '@jest/globals';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { RawClient } from '../client/raw-client.js';
 import { create, getData, readData, sync } from '../client/requests.js';
 import { eventually } from '../support/eventually.js';
@@ -18,7 +18,7 @@ const KEEP_IT = /Keep its data directory: it may be the only copy/;
 const WRITTEN = 'by the leader and the other member';
 
 describeWith('an ensemble with a member that lost its disk', [needsCorral], () => {
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
 
   afterEach(async () => {
     await ensemble?.stop();
@@ -26,8 +26,8 @@ describeWith('an ensemble with a member that lost its disk', [needsCorral], () =
   });
 
   /** One member is behind; the other two have acknowledged a write. All are down, and one of the two loses its disk. */
-  async function loseDisk(): Promise<{ members: TestEnsemble; holder: number; behind: number; wiped: number }> {
-    const members = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS });
+  async function loseDisk(): Promise<{ members: ProcessEnsemble; holder: number; behind: number; wiped: number }> {
+    const members = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS });
     ensemble = members;
     const holder = await members.leader();
     const [behind = 0, wiped = 0] = members.ids.filter((id) => id !== holder);
@@ -45,7 +45,7 @@ describeWith('an ensemble with a member that lost its disk', [needsCorral], () =
     return { members, holder, behind, wiped };
   }
 
-  const logOf = (members: TestEnsemble, id: number): string =>
+  const logOf = (members: ProcessEnsemble, id: number): string =>
     readFileSync(join(members.dataDirectory(id), '..', 'server.log'), 'utf8');
 
   it('elects no leader without the writes that this member had acknowledged, also after initLimit', async () => {

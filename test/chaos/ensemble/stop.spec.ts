@@ -1,8 +1,8 @@
 /** SIGTERM of members under load: their clients get the answers that are due to them, those of the others notice nothing, and the processes end well. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { transferLeadership } from '@corral/client/internal';
-import { takeFreePorts, TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { RawClient } from '../client/raw-client.js';
 import { create, ErrorCode, getChildren, readChildren, setData, sync } from '../client/requests.js';
 import { eventually } from '../support/eventually.js';
@@ -44,10 +44,10 @@ async function writeUntilLost(client: RawClient, parent: string, warm: () => voi
 }
 
 describeWith('a member that gets SIGTERM under load', [needsCorral], () => {
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
 
   beforeAll(async () => {
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['corral', 'corral', 'corral'],
       ports: PORTS,
       configLines: CONFIG_LINES,

@@ -5,8 +5,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { RawClient } from '../client/raw-client.js';
 import { create, ErrorCode } from '../client/requests.js';
 import { logFilesOf, recordsOf } from '../disk/log-file.js';
@@ -20,14 +20,14 @@ const LINES = ['tickTime=400', 'syncLimit=50'];
 const UNFIT = 3;
 
 describeWith('a member that does not fit', [needsCorral], () => {
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
   let data: string;
   let saved: string;
   let foreign: string;
   let writes = 0;
 
   /** What all of them can take: one write, or some, acknowledged by a member. */
-  const write = async (to: TestEnsemble, id: number, count = 1): Promise<void> => {
+  const write = async (to: ProcessEnsemble, id: number, count = 1): Promise<void> => {
     const client = await RawClient.connect({ port: to.clientPort(id) });
     for (let at = 0; at < count; at += 1) {
       writes += 1;
@@ -38,7 +38,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
 
   /** Another ensemble, which has seen more leaders than this one. */
   const foreignData = async (): Promise<string> => {
-    const other = await TestEnsemble.start({ kinds: ['corral', 'corral'], ports: PORTS, configLines: LINES });
+    const other = await ProcessEnsemble.start({ kinds: ['corral', 'corral'], ports: PORTS, configLines: LINES });
     await write(other, 1, 5);
     for (let turn = 0; turn < 2; turn += 1) {
       for (const id of other.ids) await other.stopMember(id, 'SIGKILL');
@@ -69,7 +69,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
   };
 
   beforeAll(async () => {
-    ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, configLines: LINES });
+    ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, configLines: LINES });
     data = ensemble.dataDirectory(UNFIT);
     saved = `${data}-saved`;
     // Through this member, so that its log has them.

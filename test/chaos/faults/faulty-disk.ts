@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Requirement } from '../../interop/harness/requirements.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import type { Requirement } from '../../harness/requirements.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** How writes go: they work, or fail with ENOSPC or EIO. */
 export type WriteFault = 'none' | 'no-space' | 'io-error';

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { Mutex } from '@corral/recipes';
-import { RunningProgram, type RunningServer } from '../../interop/harness/index.js';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { RunningProgram, type RunningServer } from '../../harness/index.js';
+import { describeWith } from '../../harness/requirements.js';
 import { eventually } from '../support/eventually.js';
 import { needsServer, startServer } from '../support/servers.js';
 

@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { cpuTimeUs } from '../../bench/process-stats.js';
-import { describeWith } from '../../interop/harness/requirements.js';
-import type { RunningServer } from '../../interop/harness/index.js';
+import { describeWith } from '../../harness/requirements.js';
+import type { RunningServer } from '../../harness/index.js';
 import { RawClient } from '../client/raw-client.js';
 import { RecordBuilder } from '../client/record.js';
 import { create, ErrorCode, getData, multiRead, setData } from '../client/requests.js';

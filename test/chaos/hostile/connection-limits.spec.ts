@@ -1,6 +1,6 @@
 /** The limits of connections: per address and in all; who is over is turned away at once, and who leaves makes room. */
 import { expect, it } from '@jest/globals';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { describeWith } from '../../harness/requirements.js';
 import { RawClient } from '../client/raw-client.js';
 import { ErrorCode, getData } from '../client/requests.js';
 import { eventually, within } from '../support/eventually.js';

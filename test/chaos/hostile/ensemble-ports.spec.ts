@@ -9,8 +9,8 @@ import { type ServerId, zxidOf } from '@corral/primitives';
 import { Registry } from '@corral/registry';
 import { RecordWriter, writeQuorumMessage } from '@corral/wire';
 import { Features } from '@corral/zab';
-import { digestOf, RunningProgram, TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { digestOf, RunningProgram, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith } from '../../harness/requirements.js';
 import { RawClient, type SessionKey } from '../client/raw-client.js';
 import { Load } from '../ensemble/load.js';
 import { verdictOn } from '../ensemble/verdict.js';
@@ -21,13 +21,13 @@ import { openBare } from './socket.js';
 
 describeWith('attacks on the ports of an ensemble', [needsServer], () => {
   let home = '';
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
 
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), 'corral-false-member-'));
     writeFileSync(join(home, 'secret'), 'a secret that only members have, in a file\n');
     // Guessable passwords of Apache's kind are accepted for as long as a session of the first moments may last.
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['corral', 'corral', 'corral'],
       configLines: ['maxSessionTimeout=4000'],
     });

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { cpuTimeUs } from '../../bench/process-stats.js';
-import { describeWith } from '../../interop/harness/requirements.js';
-import type { RunningServer } from '../../interop/harness/index.js';
+import { describeWith } from '../../harness/requirements.js';
+import type { RunningServer } from '../../harness/index.js';
 import { RawClient } from '../client/raw-client.js';
 import { create, ErrorCode, getData } from '../client/requests.js';
 import { eventually, within } from '../support/eventually.js';

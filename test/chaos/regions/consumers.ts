@@ -7,7 +7,7 @@ import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
 import { decode, encode, type OptAnswer } from 'dns-packet';
 import { GrpcApi, PROTO_ROOT } from '../../e2e/platform/grpc-client.js';
 import type { Body } from '../../e2e/platform/http-api.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 const ASSIGNMENT = 'envoy.config.endpoint.v3.ClusterLoadAssignment';
 const ANSWER_MS_MAX = 30_000;

@@ -2,9 +2,9 @@
 import { Client, type ClientOptions } from '@corral/client';
 import { silentLogger } from '@corral/primitives';
 import { PlatformProcess } from '../../e2e/platform/platform-process.js';
-import { TestEnsemble } from '../../interop/harness/ensemble.js';
-import { returnPorts, takeFreePorts } from '../../interop/harness/free-ports.js';
-import { DEFAULT_PORT_RANGE } from '../../interop/harness/server-options.js';
+import { ProcessEnsemble } from '../../harness/process-ensemble.js';
+import { returnPorts, takeFreePorts } from '../../harness/free-ports.js';
+import { DEFAULT_PORT_RANGE } from '../../harness/server-options.js';
 import { LongLink } from './long-link.js';
 
 export const REGIONS = ['eu', 'us', 'ap'] as const;
@@ -25,7 +25,7 @@ interface Path {
 }
 
 export class ThreeRegions {
-  ensemble!: TestEnsemble;
+  ensemble!: ProcessEnsemble;
   readonly #regions: readonly Region[];
   readonly #paths: Path[] = [];
   readonly #platforms = new Map<Region, PlatformProcess>();
@@ -39,7 +39,7 @@ export class ThreeRegions {
   /** `stop` must be called, even if this fails. */
   async start(): Promise<void> {
     this.#ports = await takeFreePorts(DEFAULT_PORT_RANGE, REGIONS.length * 3);
-    this.ensemble = await TestEnsemble.start({
+    this.ensemble = await ProcessEnsemble.start({
       kinds: this.#regions.map(() => 'corral'),
       observers: REGIONS.map((region) => this.observerOf(region)),
       configLines: ['readonlymode.enabled=true'],
@@ -128,7 +128,7 @@ export class ThreeRegions {
   async stop(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
     await Promise.all([...this.#platforms.values()].map((platform) => platform.stop('SIGKILL')));
-    await (this.ensemble as TestEnsemble | undefined)?.stop();
+    await (this.ensemble as ProcessEnsemble | undefined)?.stop();
     await Promise.all(this.#paths.map(({ link }) => link.close()));
     returnPorts(this.#ports);
   }

@@ -1,9 +1,9 @@
 /** The server under test: Corral, or Apache ZooKeeper with CHAOS_SERVER=apache, to see that the checks themselves are right. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import { needsApache, needsCorral, type Requirement } from '../../interop/harness/requirements.js';
-import { startApache, startCorral, type RunningServer, type ServerOptions } from '../../interop/harness/index.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { needsApache, needsCorral, type Requirement } from '../../harness/requirements.js';
+import { startApache, startCorral, type RunningServer, type ServerOptions } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** Whether the suites run against Apache ZooKeeper. */
 export const againstApache = process.env['CHAOS_SERVER'] === 'apache';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Requirement } from '../../interop/harness/requirements.js';
+import type { Requirement } from '../../harness/requirements.js';
 
 /** Elsewhere `disk-full.spec.ts` still tells the same story, with a disk that only says it is full. */
 export const needsMount: Requirement = () => {

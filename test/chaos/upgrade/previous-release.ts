@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { transform } from '@swc/core';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** Until there is a release: the last version without reconfiguration and without the comparison of trees. */
 const BEFORE_RELEASES = '625608b487ce783a65d9ed7485fa4c3dc24a5e0a';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client, ConnectionLossError } from '@corral/client';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { differences, dumpOf } from '../ensemble/compare-members.js';
 import { buildRelease, previousRelease } from './previous-release.js';
 
@@ -46,12 +46,12 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
   }
   const directory = mkdtempSync(join(tmpdir(), 'corral-upgrade-'));
   let previous: string;
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
   let client: Client;
 
   beforeAll(async () => {
     previous = await buildRelease(release, directory);
-    ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: previous });
+    ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: previous });
     const connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     client = await Client.connect({ connect, sessionTimeoutMs: 40_000 });
   });

@@ -3,10 +3,10 @@ import { Failover, type GroupStatus } from '@corral/failover';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CuttablePath } from '../../chaos/support/cuttable-path.js';
-import { until } from '../../e2e/until.js';
-import type { TestEnsemble } from '../../interop/harness/ensemble.js';
-import { returnPorts, takeFreePorts } from '../../interop/harness/free-ports.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { until } from '../../harness/until.js';
+import type { ProcessEnsemble } from '../../harness/process-ensemble.js';
+import { returnPorts, takeFreePorts } from '../../harness/free-ports.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import type { Database } from './databases.js';
 import { Host, makeHome, makeHostDirectory, PORTS, startEnsemble } from './host.js';
 import { Daemon } from './processes.js';
@@ -49,7 +49,7 @@ export class Cluster implements Deployment {
 
   private constructor(
     readonly options: ClusterOptions,
-    readonly ensemble: TestEnsemble,
+    readonly ensemble: ProcessEnsemble,
     readonly client: Client,
   ) {
     this.failover = new Failover(client);

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import type { Cluster } from './cluster.js';
 import type { Host } from './host.js';
 import { signalAll } from './processes.js';

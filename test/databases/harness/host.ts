@@ -1,15 +1,15 @@
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TestEnsemble } from '../../interop/harness/ensemble.js';
+import { ProcessEnsemble } from '../../harness/process-ensemble.js';
 import { type Database, PASSWORD } from './databases.js';
 import { childrenOf, type Daemon, databaseUser, nameOf, signalAll } from './processes.js';
 
 export const PORTS = { first: 24_000, last: 24_999 };
 
 /** A short tick, so that short sessions are granted and expire on time. */
-export const startEnsemble = (): Promise<TestEnsemble> =>
-  TestEnsemble.start({
+export const startEnsemble = (): Promise<ProcessEnsemble> =>
+  ProcessEnsemble.start({
     kinds: ['corral', 'corral', 'corral'],
     ports: PORTS,
     configLines: ['tickTime=250', 'initLimit=80', 'syncLimit=40', 'maxSessionTimeout=60000'],

@@ -2,8 +2,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../e2e/until.js';
-import { returnPorts, takeFreePorts } from '../../interop/harness/free-ports.js';
+import { until } from '../../harness/until.js';
+import { returnPorts, takeFreePorts } from '../../harness/free-ports.js';
 import { type Deployment, serversAt } from './cluster.js';
 import { PASSWORD, postgres, POSTGRES_BIN, redis, redisConnection } from './databases.js';
 import { Host, makeHome, makeHostDirectory, PORTS, startEnsemble } from './host.js';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { type Connection, type Database, readAll } from './databases.js';
 
 const PAUSE_MS = 25;

@@ -6,22 +6,22 @@ import { join } from 'node:path';
 import { Client, Perms } from '@corral/client';
 import { LmdbTreeStore } from '@corral/storage';
 import { withData } from '@corral/znode';
-import { digestOf, RunningProgram, startCorral, TestEnsemble } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { digestOf, RunningProgram, startCorral, ProcessEnsemble } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { withoutWaitingNotice } from '../waiting-notice.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-backup-'));
 const archive = join(directory, 'archive/');
 const authFile = join(directory, 'auth');
 
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 let client: Client;
 /** A follower. */
 let server: string;
 
 beforeAll(async () => {
   const superDigest = `DigestAuthenticationProvider.superDigest=${digestOf('super', 'secret')}`;
-  ensemble = await TestEnsemble.start({
+  ensemble = await ProcessEnsemble.start({
     kinds: ['corral', 'corral', 'corral'],
     configLines: [superDigest, 'corral.treeCheckIntervalMs=500'],
   });

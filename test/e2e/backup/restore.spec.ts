@@ -9,7 +9,7 @@ import { Mutex, Queue } from '@corral/recipes';
 import { GrantLeases } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { LeaseKeeper } from '@corral/registry/internal';
-import { RunningProgram, type RunningServer, startCorral } from '../../interop/harness/index.js';
+import { RunningProgram, type RunningServer, startCorral } from '../../harness/index.js';
 import { withoutWaitingNotice } from '../waiting-notice.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-restore-'));

@@ -1,6 +1,6 @@
 /** Every command of `corral` explains itself, and its examples work as they are printed. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestEnsemble } from '../../interop/harness/index.js';
+import { ProcessEnsemble } from '../../harness/index.js';
 import { type CommandHelp, Commands } from './commands.js';
 import { Stage } from './stage.js';
 
@@ -59,13 +59,13 @@ const KNOWN_LATER: Readonly<Record<string, (stage: Stage) => Promise<string> | s
   HASH: (stage) => stage.planHash(),
 };
 
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 let stage: Stage;
 let commands: Commands;
 let helps: readonly CommandHelp[];
 
 beforeAll(async () => {
-  ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+  ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
   const servers = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join(',');
   const { directory } = ensemble.server(1);
   commands = new Commands(directory, { CORRAL_SERVER: servers, EDITOR: 'true', XDG_STATE_HOME: directory });

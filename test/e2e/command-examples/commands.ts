@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import type { CommandReply } from './run-commands.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'test/dist/e2e/command-examples/run-commands.js');

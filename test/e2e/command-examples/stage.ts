@@ -7,7 +7,7 @@ import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 
 const FILES = {
   'web.yaml': 'port: 80\n',

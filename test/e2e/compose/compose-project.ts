@@ -5,8 +5,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { returnPorts, takeFreePorts } from '../../interop/harness/index.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { returnPorts, takeFreePorts } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { readComposeServices, volumesOf } from './compose-file.js';
 
 /** What the programs listen at in their containers. */

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { HttpsApi } from '../https-api.js';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { ComposeProject, variablesOf } from './compose-project.js';
 
 const APP = '/v1/config/namespaces/shop/applications/pricing';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import axe from 'axe-core';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
-import type { Requirement } from '../../interop/harness/requirements.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import type { Requirement } from '../../harness/requirements.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** Where Debian and others put it; `CHROMIUM` names another place. */
 const CHROMIUM = [

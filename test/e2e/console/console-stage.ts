@@ -1,5 +1,5 @@
 /** What the tests of all views share: an ensemble of three, a platform at a follower, the demo, and a browser. */
-import { TestEnsemble } from '../../interop/harness/index.js';
+import { ProcessEnsemble } from '../../harness/index.js';
 import { DemoMesh } from '../demo/demo-mesh.js';
 import { HttpApi } from '../platform/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../platform/platform-process.js';
@@ -24,7 +24,7 @@ export class ConsoleStage {
   static async start(): Promise<ConsoleStage> {
     // The demo asks for sessions of 4 s, and no test here waits for one to expire.
     const configLines = ['minSessionTimeout=20000'];
-    const ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], configLines });
+    const ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], configLines });
     const leader = await ensemble.leader();
     const follower = ensemble.ids.find((id) => id !== leader) ?? leader;
     const others = ensemble.ids.filter((id) => id !== follower);

@@ -1,6 +1,6 @@
 /** The console in a browser, against an ensemble of three with the demo running. Each view has a suite of its own. */
 import { afterAll, beforeAll, jest } from '@jest/globals';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { accessSuite } from './access.suite.js';
 import { needsChromium } from './browser.js';
 import { configurationSuite } from './configuration.suite.js';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { GrpcApi } from '../platform/grpc-client.js';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import type { ConsoleStage } from './console-stage.js';
 
 const CLUSTER = 'type.googleapis.com/envoy.config.cluster.v3.Cluster';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import type { ConsoleStage } from './console-stage.js';
 
 export function servicesSuite(stage: () => ConsoleStage): void {

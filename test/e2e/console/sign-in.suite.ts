@@ -5,10 +5,10 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { OpenIdProvider } from '../platform/openid-provider.js';
 import { ANY_PORTS, PlatformProcess } from '../platform/platform-process.js';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import type { ConsoleStage } from './console-stage.js';
 
 const GROUPS = 'groups:\n  - { name: pricing-team, grants: [{ role: writer, services: pricing }] }\ntokens:\n';

@@ -1,7 +1,7 @@
 /** What the demo mesh does on any ensemble. Run on Corral by `demo-mesh.spec.ts`, on Apache ZooKeeper by `test/interop/demo`. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { RunningProgram, RunningServer } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import type { RunningProgram, RunningServer } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { DemoMesh } from './demo-mesh.js';
 
 const TEST_MS_MAX = 120_000;

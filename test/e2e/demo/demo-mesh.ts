@@ -3,8 +3,8 @@ import { Client } from '@corral/client';
 import { type AcknowledgementReport, ConfigStore, type PublishOptions, type ReleaseResult } from '@corral/live-config';
 import type { OrderList, OrderReceipt, VisitList } from '@corral/demo';
 import { Registry } from '@corral/registry';
-import { RunningProgram } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { RunningProgram } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 
 /** The demo, as `npm run build` makes it. */
 export const DEMO = 'apps/demo/dist/main.js';

@@ -1,5 +1,5 @@
 import { describe } from '@jest/globals';
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { ordersSuite } from './orders.suite.js';
 
 describe('the pair of the demo on Corral', () => {

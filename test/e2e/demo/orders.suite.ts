@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RunningServer } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import type { RunningServer } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { DemoMesh } from './demo-mesh.js';
 
 const TEST_MS_MAX = 240_000;

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Daemon } from '../../databases/harness/processes.js';
-import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts } from '../../interop/harness/index.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { GrpcApi } from '../platform/grpc-client.js';
 import { HttpApi } from '../platform/http-api.js';
 import { Stage } from '../platform/stage.js';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 
 const CORRAL = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const STEPS = ['promote', 'demote', 'detach', 'follow', 'inspect', 'setStandbys'];

@@ -1,5 +1,5 @@
 import { describe } from '@jest/globals';
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { failoverSuite } from './failover.suite.js';
 
 describe('failover on Corral', () => {

@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { Failover } from '@corral/failover';
-import { RunningProgram, type RunningServer } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { RunningProgram, type RunningServer } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 
 const PROGRAM = 'test/dist/e2e/failover/candidate.js';
 const GROUP = 'orders-db';

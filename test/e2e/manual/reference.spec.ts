@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { GENERATED_PAGES } from './reference/pages.js';
 
 it.each(GENERATED_PAGES)('$file is up to date; otherwise run "npm run docs"', async ({ file, generate }) => {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { PYTHON } from '../../interop/foreign/support/tools.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { OWN_NETWORK } from '../quick-start/quick-start-script.js';
 import type { Example } from './examples.js';
 

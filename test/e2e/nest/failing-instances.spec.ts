@@ -4,8 +4,8 @@ import { Client } from '@corral/client';
 import { ServiceClient } from '@corral/nest';
 import { Registry } from '@corral/registry';
 import { firstValueFrom } from 'rxjs';
-import { type RunningServer, startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { type RunningServer, startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { GreeterProcess } from './greeter-process.js';
 
 /** In turn, three instances would be asked ten times each. */

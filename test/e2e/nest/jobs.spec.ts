@@ -1,7 +1,7 @@
 /** `@Leader` and `@Exclusive` in three NestJS applications, whose clocks differ by seconds. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { RunningProgram, type RunningServer, startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { RunningProgram, type RunningServer, startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 
 interface Event {
   readonly leads?: number;

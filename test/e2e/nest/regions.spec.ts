@@ -7,8 +7,8 @@ import { Client } from '@corral/client';
 import { type ServiceClient, ServiceHttp } from '@corral/nest';
 import { type Registration, Registry } from '@corral/registry';
 import { firstValueFrom } from 'rxjs';
-import { type RunningServer, startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { type RunningServer, startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { startApplication } from './application-context.js';
 import { TcpService } from './tcp-service.js';
 

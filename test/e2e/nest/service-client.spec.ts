@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ServiceClient, type ServiceClientSettings, type ServicePool } from '@corral/nest';
 import { NoInstanceError, type PickedInstance, type PickOptions, type ServiceInstance } from '@corral/registry';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { type IncomingMessage, TcpService } from './tcp-service.js';
 
 /** A pool that takes its instances in turn. */

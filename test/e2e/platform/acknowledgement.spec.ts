@@ -1,7 +1,7 @@
 /** Subscribers in other languages: a release waits for them, and names those that lag or refuse it. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { GrpcApi, problemIn } from './grpc-client.js';
 import { type Answer, HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';

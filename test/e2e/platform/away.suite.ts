@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@corral/client';
 import { ConfigSubscription } from '@corral/live-config/internal';
 import { type InstancePool, type Registration, Registry } from '@corral/registry';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { GrpcApi } from './grpc-client.js';
 import { HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';

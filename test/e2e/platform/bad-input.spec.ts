@@ -1,6 +1,6 @@
 /** Bad input gets 400 with the field, and nothing is stored. What each field must not be is tried beside the code; here is what happens to the whole request. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { type EventReader, HttpApi } from './http-api.js';
 import { Stage } from './stage.js';
 

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
-import { startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { HttpApi } from './http-api.js';
 import { ProbedServers } from './probed-servers.js';
 import { Stage } from './stage.js';

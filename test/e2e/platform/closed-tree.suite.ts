@@ -14,8 +14,8 @@ import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { RawClient } from '../../chaos/client/raw-client.js';
 import { Op } from '../../interop/differential/raw/op-codes.js';
 import { auth, pathOnly } from '../../interop/differential/raw/requests.js';
-import { digestOf, type ServerKind, TestEnsemble } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { digestOf, type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { GrpcApi, problemIn } from './grpc-client.js';
 import { HttpApi } from './http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
@@ -100,7 +100,7 @@ const OPERATIONS: Readonly<
 /** What holds with members of either kind. */
 export function describeClosedTree(kind: ServerKind): void {
   let directory: string;
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
   let platform: PlatformProcess;
   let api: HttpApi;
   let before: Registration;
@@ -122,7 +122,7 @@ export function describeClosedTree(kind: ServerKind): void {
     directory = mkdtempSync(join(tmpdir(), 'corral-acls-'));
     writeFileSync(join(directory, 'acl.yaml'), ACCESS);
     writeFileSync(join(directory, 'platform.auth'), 'digest:platform:secret\n');
-    ensemble = await TestEnsemble.start({ kinds: [kind, kind, kind] });
+    ensemble = await ProcessEnsemble.start({ kinds: [kind, kind, kind] });
     const connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join(',');
     platform = await PlatformProcess.start({
       commandLine: ['platform', '--connect', connect],

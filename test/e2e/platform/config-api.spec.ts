@@ -1,4 +1,4 @@
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { describeConfigApi } from './config-api.suite.js';
 import { Stage } from './stage.js';
 

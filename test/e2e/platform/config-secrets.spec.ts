@@ -5,8 +5,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { subscribe } from '@corral/live-config';
-import { RunningProgram, startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { RunningProgram, startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { HttpApi } from './http-api.js';
 import { Stage } from './stage.js';
 

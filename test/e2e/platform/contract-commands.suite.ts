@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { corral, type Environment, outputOf } from './command-in-process.js';
 import { type ContractStage, CORRAL, tokenOf } from './contract-stage.js';
 import type { Body } from './http-api.js';

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { corral, outputOf, type Ran } from './command-in-process.js';
 import { type ContractStage, tokenOf } from './contract-stage.js';
 import { GrpcApi, problemIn } from './grpc-client.js';

@@ -5,9 +5,9 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
-import { until } from '../until.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { until } from '../../harness/until.js';
 import { type Environment, outputOf } from './command-in-process.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
@@ -28,7 +28,7 @@ export const tokenOf = (name: string): string => `secret-of-${name}`;
 
 export class ContractStage {
   readonly home = mkdtempSync(join(tmpdir(), 'corral-contract-'));
-  ensemble!: TestEnsemble;
+  ensemble!: ProcessEnsemble;
   /** The members that were followers at the start. */
   connect!: string;
   client!: Client;
@@ -38,7 +38,7 @@ export class ContractStage {
   async start(): Promise<void> {
     // Loading a command blocks this process, for longer than a session lasts on a busy machine.
     for (const name of ['config', 'failover', 'lock', 'service', 'shard']) await outputOf([name, '--help'], {});
-    this.ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+    this.ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
     const leader = await this.ensemble.leader();
     const followers = this.ensemble.ids
       .filter((id) => id !== leader)

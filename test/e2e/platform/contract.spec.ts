@@ -3,7 +3,7 @@
  * before and after the loss of the leader. What was stored is always read back over HTTP.
  */
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { commandsSuite, platformLossSuite } from './contract-commands.suite.js';
 import { deliverySuite } from './contract-delivery.suite.js';
 import * as interfaces from './contract-drivers.js';

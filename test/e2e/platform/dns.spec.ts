@@ -5,8 +5,8 @@ import { FailoverGroup } from '@corral/failover';
 import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
-import { startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { HttpApi } from './http-api.js';
 import { Stage } from './stage.js';
 

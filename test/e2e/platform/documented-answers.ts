@@ -1,7 +1,7 @@
 /** Holds what a platform answers against its OpenAPI document: what is not described there is as wrong as what is missing. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** As much of a document as is needed here. */
 interface OpenApiDocument {

@@ -1,6 +1,6 @@
 /** Wrong messages to every gRPC method of the .proto files: each is told which field is wrong, nothing is stored, and the platform goes on. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { GrpcApi, type GrpcDialogue, type GrpcMessages, problemIn } from './grpc-client.js';
 import { HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';

@@ -1,6 +1,6 @@
 /** Bad requests to every endpoint that the OpenAPI document names: each is told what is wrong, and the platform goes on. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { type Answer, type Body, HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';
 import { Stage } from './stage.js';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { GrpcApi, type GrpcMessages } from './grpc-client.js';
 import { type Body, HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';

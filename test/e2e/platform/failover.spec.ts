@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { FailoverGroup } from '@corral/failover';
-import { startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { GrpcApi } from './grpc-client.js';
 import { HttpApi } from './http-api.js';
 import { Stage } from './stage.js';

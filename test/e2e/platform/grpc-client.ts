@@ -13,7 +13,7 @@ import {
 import { loadSync } from '@grpc/proto-loader';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import type { Body } from './http-api.js';
 
 /** Where the .proto files are. */

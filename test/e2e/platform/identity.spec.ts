@@ -6,8 +6,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { needsOpenssl } from '../../interop/client/certificates.js';
-import { startCorral } from '../../interop/harness/index.js';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { startCorral } from '../../harness/index.js';
+import { describeWith } from '../../harness/requirements.js';
 import { corral } from './command-in-process.js';
 import { GrpcApi } from './grpc-client.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';

@@ -1,4 +1,4 @@
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { describeMidRelease } from './mid-release.suite.js';
 import { Stage } from './stage.js';
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Prng } from '../../prng.js';
 import { chaosSeed } from '../../chaos/support/seed.js';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { HttpApi } from './http-api.js';
 import { NumberedApplication } from './numbered-application.js';
 import type { PlatformProcess } from './platform-process.js';

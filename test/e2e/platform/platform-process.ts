@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const START_MS_MAX = 100_000;

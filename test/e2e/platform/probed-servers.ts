@@ -7,8 +7,8 @@ import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Certificate } from '../../interop/client/certificates.js';
-import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../interop/harness/index.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** What a server makes of a request: an HTTP status, or nothing at all. */
 export type Behaviour = number | 'silent';

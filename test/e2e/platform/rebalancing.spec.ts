@@ -2,8 +2,8 @@
 import { PlatformClient } from '@corral/platform-client';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { setMaxListeners } from 'node:events';
-import { DEFAULT_PORT_RANGE, takeFreePorts, TestEnsemble } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { HttpApi } from './http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
@@ -12,7 +12,7 @@ const INSTANCES = '/v1/registry/services/pricing/instances';
 const stopped = new AbortController();
 setMaxListeners(0, stopped.signal);
 const platforms: PlatformProcess[] = [];
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 
 function startPlatform(member: number, port = '0') {
   return PlatformProcess.start({
@@ -22,7 +22,7 @@ function startPlatform(member: number, port = '0') {
 }
 
 beforeAll(async () => {
-  ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+  ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
   await ensemble.leader();
   // The second one restarts at its port. The system could meanwhile give an ephemeral port to another process.
   const [port] = await takeFreePorts(DEFAULT_PORT_RANGE, 1);

@@ -1,4 +1,4 @@
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { describeRegistryApi } from './registry-api.suite.js';
 import { Stage } from './stage.js';
 

@@ -1,7 +1,7 @@
 /** The registry over HTTP and gRPC: the same assertions on Corral and on Apache ZooKeeper. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Registry } from '@corral/registry';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { GrpcApi, problemIn } from './grpc-client.js';
 import { HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';

@@ -1,8 +1,8 @@
 /** What platforms owe services that restart, vanish, and read what they have just written. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CuttablePath } from '../../chaos/support/cuttable-path.js';
-import { startCorral } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { GrpcApi } from './grpc-client.js';
 import { HttpApi } from './http-api.js';
 import { Stage } from './stage.js';

@@ -3,8 +3,8 @@ import { createServer, type AddressInfo } from 'node:net';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { corral, outputOf } from './command-in-process.js';
 import { GrpcApi } from './grpc-client.js';
 import { type Body, HttpApi } from './http-api.js';
@@ -13,7 +13,7 @@ import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 const DB = '/v1/registry/services/db';
 
 const database = createServer((socket) => socket.destroy());
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 let hosts: string;
 let platforms: PlatformProcess[] = [];
 let api: HttpApi;
@@ -36,7 +36,7 @@ const hasHealth = (health: string) =>
 
 beforeAll(async () => {
   await once(database.listen(0, '127.0.0.1'), 'listening');
-  ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+  ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
   hosts = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
   await startPlatforms(2);
   grpc = new GrpcApi(platforms[0]!.grpcAddress, 'corral/registry/v1/registry.proto', 'corral.registry.v1.Registry');

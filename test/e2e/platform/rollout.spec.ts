@@ -1,4 +1,4 @@
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { describeRollouts } from './rollout.suite.js';
 import { Stage } from './stage.js';
 

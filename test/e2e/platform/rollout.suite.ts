@@ -1,7 +1,7 @@
 /** Gradual releases whose platform is killed on the way: the next one carries them on. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigSubscription } from '@corral/live-config/internal';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 import { type Answer, type Body, HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';
 import type { Stage } from './stage.js';

@@ -1,6 +1,6 @@
 /** Platforms keep a namespace written where programs with Spring Cloud Zookeeper read, and take over what stands there. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCorral } from '../../interop/harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { HttpApi } from './http-api.js';
 import { PlatformProcess } from './platform-process.js';
 import { Stage } from './stage.js';

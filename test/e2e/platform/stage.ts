@@ -1,7 +1,7 @@
 /** An ensemble with platforms on it: the same assertions run on Corral and on Apache ZooKeeper. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@corral/client';
-import type { RunningServer } from '../../interop/harness/index.js';
+import type { RunningServer } from '../../harness/index.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 /** One coordinator and the platforms that were started on it. */

@@ -1,13 +1,13 @@
 /** An ensemble of three members with a platform at each follower, which suites of one file share. */
 import { afterAll, beforeAll } from '@jest/globals';
 import { Client } from '@corral/client';
-import { type ServerKind, TestEnsemble } from '../../interop/harness/index.js';
+import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
 import { HttpApi } from './http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 /** Started before the first test, and stopped after the last one. */
 export class ThreeMembers {
-  ensemble!: TestEnsemble;
+  ensemble!: ProcessEnsemble;
   /** At the leader. */
   client!: Client;
   readonly platforms: PlatformProcess[] = [];
@@ -15,7 +15,7 @@ export class ThreeMembers {
 
   constructor(readonly kind: ServerKind) {
     beforeAll(async () => {
-      this.ensemble = await TestEnsemble.start({ kinds: [kind, kind, kind] });
+      this.ensemble = await ProcessEnsemble.start({ kinds: [kind, kind, kind] });
       const leader = await this.ensemble.leader();
       for (const id of this.ensemble.ids) if (id !== leader) await this.startPlatform(id);
       this.apis.push(...this.platforms.map(({ url }) => new HttpApi(url)));

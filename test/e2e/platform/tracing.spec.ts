@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { AuditEvent } from '@corral/primitives';
-import { DEFAULT_PORT_RANGE, returnPorts, takeFreePorts } from '../../interop/harness/index.js';
-import { describeWith, needsCorral } from '../../interop/harness/requirements.js';
+import { DEFAULT_PORT_RANGE, returnPorts, takeFreePorts } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { GrpcApi } from './grpc-client.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 

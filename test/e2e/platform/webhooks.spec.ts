@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { Webhook } from 'standardwebhooks';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { until } from '../until.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
 import { HttpApi } from './http-api.js';
 import type { PlatformProcess } from './platform-process.js';
 import { Stage } from './stage.js';
@@ -40,7 +40,7 @@ const receiver = createServer((request, response) => {
 });
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-webhooks-'));
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 let stage: Stage;
 let store: ConfigStore;
 let first: PlatformProcess;
@@ -68,7 +68,7 @@ beforeAll(async () => {
   };
   const registry = { checks: { deniedNetworks: ['127.0.0.2/32'] } };
   writeFileSync(file, JSON.stringify({ platform: { sessionTimeoutMs: 6000, registry, webhooks } }));
-  ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+  ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
   const leader = await ensemble.leader();
   stage = new Stage(ensemble.server(ensemble.ids.find((id) => id !== leader)!));
   store = new ConfigStore(stage.client);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** A command and what came of it. */
 export interface CommandOutcome {

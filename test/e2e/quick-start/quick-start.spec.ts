@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import ts from 'typescript';
 import { expect, it } from '@jest/globals';
-import { describeWith, type Requirement } from '../../interop/harness/requirements.js';
+import { describeWith, type Requirement } from '../../harness/requirements.js';
 import { type CommandOutcome, hasOwnNetwork, runCommands } from './quick-start-script.js';
 import { commandsOf, type ReadmeBlock, readmeBlocks } from './readme-commands.js';
 

@@ -1,7 +1,7 @@
 /** What the README tells its reader to type. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../interop/harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** A block of code of the README. */
 export interface ReadmeBlock {

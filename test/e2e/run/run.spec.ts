@@ -7,11 +7,11 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../interop/harness/index.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
-import { describeWith, type Requirement } from '../../interop/harness/requirements.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, type Requirement } from '../../harness/requirements.js';
 import { ContractStage, CORRAL } from '../platform/contract-stage.js';
-import { until } from '../until.js';
+import { until } from '../../harness/until.js';
 
 const APP = join(repositoryRoot(), 'test/dist/e2e/run/app.js');
 const QUICK = ['--drain', '100', '--min-healthy', '100', '--health-timeout', '60000', '--wait', '90000'];

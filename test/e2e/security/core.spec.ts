@@ -10,13 +10,13 @@ import { RawClient } from '../../chaos/client/raw-client.js';
 import { create, CreateMode } from '../../chaos/client/requests.js';
 import { eventually } from '../../chaos/support/eventually.js';
 import { Authority, type Certificate, needsOpenssl } from '../../interop/client/certificates.js';
-import { TestEnsemble } from '../../interop/harness/index.js';
-import { describeWith } from '../../interop/harness/requirements.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { describeWith } from '../../harness/requirements.js';
 
 const PORTS = { first: 23_100, last: 23_199 };
 
 let home: string;
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 let certificate: Certificate | undefined;
 const clients: Client[] = [];
 
@@ -26,7 +26,7 @@ beforeAll(async () => {
   const token = `{ name: deploy, sha256: ${sha256}, grants: [{ role: writer, namespace: shop }] }`;
   const billing = '{ name: billing, x509: CN=a test, grants: [{ role: writer, namespace: bank }] }';
   const tls = needsOpenssl() === undefined ? issueCertificates() : [];
-  ensemble = await TestEnsemble.start({
+  ensemble = await ProcessEnsemble.start({
     kinds: ['corral', 'corral', 'corral'],
     ports: PORTS,
     configLines: [

@@ -4,9 +4,9 @@ import { Client } from '@corral/client';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { type RunningServer, startCorral } from '../../interop/harness/index.js';
-import { repositoryRoot } from '../../interop/harness/repository.js';
-import { until } from '../until.js';
+import { type RunningServer, startCorral } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { until } from '../../harness/until.js';
 import { withoutWaitingNotice } from '../waiting-notice.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');

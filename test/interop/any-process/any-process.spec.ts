@@ -10,10 +10,10 @@ import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Client } from '@corral/client';
 import { ConfigStore, publish } from '@corral/live-config';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { needsJavaCompiler, needsMaven, PYTHON, whyNoFile } from '../foreign/support/tools.js';
-import { type RunningProgram, takeFreePorts, TestEnsemble } from '../harness/index.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { type RunningProgram, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { buildSpring, nest, NGINX, nginx, type Placement, type Program, python, spring } from './programs.js';
 import { PROMETHEUS, Prometheus } from './prometheus.js';
 import { ask, Traffic } from './traffic.js';
@@ -35,7 +35,7 @@ interface Instance extends Placement {
 
 const started: Instance[] = [];
 let directory: string;
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 let connect: string;
 let platform: PlatformProcess;
 let client: Client;
@@ -119,7 +119,7 @@ describeWith('programs with and without Corral code', requirements, () => {
   beforeAll(async () => {
     if (HAS_SPRING) buildSpring();
     directory = mkdtempSync(join(tmpdir(), 'corral-any-process-'));
-    ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+    ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
     connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     platform = await PlatformProcess.start({ commandLine: ['platform', '--connect', connect], environment: ANY_PORTS });
     client = await Client.connect({ connect, sessionTimeoutMs: 30_000 });

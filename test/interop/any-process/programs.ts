@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileJava, javaCommand, mavenClassPath } from '../foreign/support/java.js';
 import { PYTHON } from '../foreign/support/tools.js';
-import { RunningProgram } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
+import { RunningProgram } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 export const NGINX = '/usr/sbin/nginx';
 const HERE = join(repositoryRoot(), 'test/interop/any-process');

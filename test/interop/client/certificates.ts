@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Requirement } from '../harness/requirements.js';
+import type { Requirement } from '../../harness/requirements.js';
 
 /** Needs the `openssl` command. */
 export const needsOpenssl: Requirement = () => {

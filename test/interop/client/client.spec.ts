@@ -15,8 +15,8 @@ import {
 } from '@corral/client';
 import { Perms } from '@corral/model';
 import { TreeCache } from '@corral/recipes';
-import { isApacheSince, type RunningServer, startApache, startCorral } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { isApacheSince, type RunningServer, startApache, startCorral } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const extendedTypes = ['extendedTypesEnabled=true'];
 

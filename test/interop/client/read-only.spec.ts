@@ -14,8 +14,8 @@ import {
   startApache,
   startCorral,
   takeFreePorts,
-} from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+} from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 describeWith('the client on an Apache member without a quorum', [needsApache], () => {
   // Before 3.7 a member without a quorum gives sessions zxids of its own, which make the client too new for the server that is started here.

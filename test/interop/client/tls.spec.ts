@@ -13,8 +13,8 @@ import {
   startApache,
   startCorral,
   takeFreePorts,
-} from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+} from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { Authority, type Certificate, needsOpenssl } from './certificates.js';
 
 let home = '';

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, type Requirement } from '../harness/requirements.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, type Requirement } from '../../harness/requirements.js';
 
 const directory = join(repositoryRoot(), 'config/monitoring');
 const promtool = (...args: string[]): string =>

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { JAR_DIRECTORY } from '../foreign/support/tools.js';
-import { repositoryRoot } from '../harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import type { Understood } from './understood-by-corral.js';
 
 const SOURCE = join(repositoryRoot(), 'test/interop/configuration/ReadZooCfg.java');

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { needsJavaCompiler } from '../foreign/support/tools.js';
-import { describeWith, needsApache } from '../harness/requirements.js';
+import { describeWith, needsApache } from '../../harness/requirements.js';
 import { differences } from './differences.js';
 import { prepareZooCfg } from './prepare-zoo-cfg.js';
 import { understoodByApache } from './understood-by-apache.js';

@@ -1,9 +1,9 @@
 /** The same requests on Apache ZooKeeper and on Corral: every field of every reply and event is the same, or listed. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startApache, startCorral } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
-import { repositoryRoot } from '../harness/repository.js';
+import { startApache, startCorral } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { allDifferences, covers, listedDifferences, type ListedDifference } from './listed-differences.js';
 import { groups } from './scenarios/index.js';
 import { compareTranscripts, describeDifference } from './stage/compare.js';

@@ -1,5 +1,5 @@
 /** The differences that are meant. The README beside this folder says why, under the same names. */
-import { isApacheSince } from '../harness/apache.js';
+import { isApacheSince } from '../../harness/apache.js';
 import type { Difference } from './stage/compare.js';
 
 /** A place where Corral answers otherwise on purpose. */

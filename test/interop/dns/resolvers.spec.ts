@@ -13,10 +13,10 @@ import { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
 import { decode, encode } from 'dns-packet';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
-import { until } from '../../e2e/until.js';
-import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { until } from '../../harness/until.js';
+import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 
 const needs = (program: string) => () =>
   existsSync(`/usr/sbin/${program}`) ? undefined : `${program} is missing (Debian: dnsmasq-base, unbound, haproxy)`;

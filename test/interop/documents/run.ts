@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from '@corral/client';
-import { startCorral } from '../harness/index.js';
+import { startCorral } from '../../harness/index.js';
 import { compare, type Difference } from './differences.js';
 import { documentsIn } from './documents.js';
 import { readWithCorral, readWithJava } from './readings.js';

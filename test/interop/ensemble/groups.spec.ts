@@ -3,8 +3,8 @@ import { afterEach, expect, it } from '@jest/globals';
 import { RawClient } from '../../chaos/client/raw-client.js';
 import { create, ErrorCode, exists, sync } from '../../chaos/client/requests.js';
 import { eventually } from '../../chaos/support/eventually.js';
-import { type ServerKind, TestEnsemble } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_700, last: 22_799 };
 const LINES = [
@@ -19,7 +19,7 @@ const LINES = [
 ];
 
 describeWith('an ensemble in groups', [needsApache, needsCorral], () => {
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
 
   afterEach(async () => {
     await ensemble?.stop();
@@ -32,7 +32,7 @@ describeWith('an ensemble in groups', [needsApache, needsCorral], () => {
   ])(
     'of %s goes on with two groups of three, though most members are gone, and stops with one',
     async (_title, kinds) => {
-      const members = await TestEnsemble.start({ kinds, ports: PORTS, configLines: LINES });
+      const members = await ProcessEnsemble.start({ kinds, ports: PORTS, configLines: LINES });
       ensemble = members;
       const write = async (id: number, path: string): Promise<number> => {
         const client = await RawClient.connect({ port: members.clientPort(id) });

@@ -20,8 +20,8 @@ import {
 import { Load } from '../../chaos/ensemble/load.js';
 import { verdictOn } from '../../chaos/ensemble/verdict.js';
 import { eventually } from '../../chaos/support/eventually.js';
-import { APACHE_APPLY_MS, type ServerKind, TestEnsemble } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { APACHE_APPLY_MS, type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_500, last: 22_699 };
 
@@ -35,8 +35,8 @@ const COMPOSITIONS: readonly (readonly ServerKind[])[] = [
   ['corral', 'apache', 'apache'],
 ];
 
-/** Under load, unless followers of Apache would lose their leader in the middle of a write: see `TestEnsemble.killLeader`. */
-async function stopGracefully(ensemble: TestEnsemble, id: number, load: Load): Promise<void> {
+/** Under load, unless followers of Apache would lose their leader in the middle of a write: see `ProcessEnsemble.killLeader`. */
+async function stopGracefully(ensemble: ProcessEnsemble, id: number, load: Load): Promise<void> {
   await ensemble.untilServing();
   if (!ensemble.hasApacheBesides(id) || (await ensemble.leader()) !== id) return ensemble.stopMember(id);
   await load.pauseFor(async () => {
@@ -46,7 +46,7 @@ async function stopGracefully(ensemble: TestEnsemble, id: number, load: Load): P
 }
 
 describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
   let load: Load | undefined;
 
   afterEach(async () => {
@@ -59,7 +59,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
   it.each(COMPOSITIONS)(
     'of %s, %s and %s replicates, survives the loss of its leader, and takes the lost member back',
     async (...kinds) => {
-      ensemble = await TestEnsemble.start({ kinds, ports: PORTS });
+      ensemble = await ProcessEnsemble.start({ kinds, ports: PORTS });
       const { clientPorts } = ensemble;
       const apachePorts = clientPorts.filter((_, at) => kinds[at] === 'apache');
       load = await Load.start(clientPorts, 6, apachePorts);
@@ -82,7 +82,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
     ['Corral leads', ['apache', 'corral', 'corral'] as const],
     ['Apache leads', ['corral', 'corral', 'apache'] as const],
   ])('answers a client of any member alike when %s', async (_, kinds) => {
-    ensemble = await TestEnsemble.start({ kinds, ports: PORTS });
+    ensemble = await ProcessEnsemble.start({ kinds, ports: PORTS });
     const clients = await Promise.all(ensemble.clientPorts.map((port) => RawClient.connect({ port })));
     for (const [at, client] of clients.entries()) {
       const path = `/member${at + 1}`;
@@ -121,7 +121,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
     ['Corral leads', ['apache', 'corral', 'corral'] as const],
     ['Apache leads', ['corral', 'corral', 'apache'] as const],
   ])('logs only what members of 3.8.0 can load, when %s and clients speak the protocol of 3.9', async (_, kinds) => {
-    ensemble = await TestEnsemble.start({ kinds, ports: PORTS });
+    ensemble = await ProcessEnsemble.start({ kinds, ports: PORTS });
     for (const [at, port] of ensemble.clientPorts.entries()) {
       const client = await RawClient.connect({ port });
       const create2 = { ...create(`/of-member${at + 1}`, Buffer.alloc(0)), opCode: OpCode.create2 };
@@ -144,7 +144,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
   });
 
   it('lets a session move from member to member, and keeps its ephemerals', async () => {
-    ensemble = await TestEnsemble.start({ kinds: ['apache', 'corral', 'corral'], ports: PORTS });
+    ensemble = await ProcessEnsemble.start({ kinds: ['apache', 'corral', 'corral'], ports: PORTS });
     const [first = 0, ...others] = ensemble.clientPorts;
     let client = await RawClient.connect({ port: first });
     const { session } = client;
@@ -161,7 +161,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
   });
 
   it('moves from Apache to Corral one member at a time under load, and back, and loses nothing', async () => {
-    ensemble = await TestEnsemble.start({ kinds: ['apache', 'apache', 'apache'], ports: PORTS });
+    ensemble = await ProcessEnsemble.start({ kinds: ['apache', 'apache', 'apache'], ports: PORTS });
     load = await Load.start(ensemble.clientPorts, 6, ensemble.clientPorts);
     const { told } = load;
     await eventually('writes are answered', () => told.writes.length > 300);

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, expect, it } from '@jest/globals';
 import { needsKazoo, PYTHON } from '../foreign/support/tools.js';
-import { type ServerKind, TestEnsemble } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_500, last: 22_699 };
 const PROGRAM = join(repositoryRoot(), 'test/interop/ensemble/pipelined.py');
 const CLIENTS_PER_MEMBER = 3;
 
 describeWith('requests sent without waiting for answers', [needsApache, needsCorral, needsKazoo], () => {
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
 
   afterEach(async () => {
     await ensemble?.stop();
@@ -25,7 +25,7 @@ describeWith('requests sent without waiting for answers', [needsApache, needsCor
     ['Apache and Corral followers of a Corral leader', ['apache', 'corral', 'corral']],
     ['Apache and Corral followers of an Apache leader', ['apache', 'corral', 'apache']],
   ])('are answered in order by %s', async (_title, kinds) => {
-    ensemble = await TestEnsemble.start({ kinds, ports: PORTS });
+    ensemble = await ProcessEnsemble.start({ kinds, ports: PORTS });
     const runs = ensemble.clientPorts.flatMap((port) =>
       Array.from({ length: CLIENTS_PER_MEMBER }, async (_, client) => {
         const path = `/pipelined-${port}-${client}`;

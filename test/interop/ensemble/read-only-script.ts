@@ -9,8 +9,8 @@ import { errorName, Flag, Op, opName, Xid } from '../differential/raw/op-codes.j
 import { decodeFrame, decodeHandshake, type Fields } from '../differential/raw/replies.js';
 import * as requests from '../differential/raw/requests.js';
 import { PYTHON } from '../foreign/support/tools.js';
-import { fourLetterWord, type TestEnsemble } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
+import { fourLetterWord, type ProcessEnsemble } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
 
 /** What is recorded of each step, by its name. */
 export type Transcript = Record<string, unknown>;
@@ -32,7 +32,7 @@ interface Greeted {
 }
 
 /** Plays the script on an ensemble of three that serves. */
-export async function playReadOnly(ensemble: TestEnsemble): Promise<Transcript> {
+export async function playReadOnly(ensemble: ProcessEnsemble): Promise<Transcript> {
   const script = new ReadOnlyScript(ensemble);
   await script.play();
   return script.transcript;
@@ -40,10 +40,10 @@ export async function playReadOnly(ensemble: TestEnsemble): Promise<Transcript> 
 
 class ReadOnlyScript {
   readonly transcript: Transcript = {};
-  readonly #ensemble: TestEnsemble;
+  readonly #ensemble: ProcessEnsemble;
   readonly #port: number;
 
-  constructor(ensemble: TestEnsemble) {
+  constructor(ensemble: ProcessEnsemble) {
     this.#ensemble = ensemble;
     this.#port = ensemble.clientPort(LAST);
   }

@@ -1,8 +1,8 @@
 /** Read-only mode: what clients see of a member that is cut off from the quorum, on Apache ZooKeeper and on Corral. */
 import { expect, it } from '@jest/globals';
 import { needsKazoo } from '../foreign/support/tools.js';
-import { type ServerKind, TestEnsemble } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { playReadOnly, type Transcript } from './read-only-script.js';
 
 const PORTS = { first: 22_500, last: 22_699 };
@@ -16,7 +16,7 @@ const CONFIG_LINES = [
 ];
 
 async function play(kind: ServerKind): Promise<Transcript> {
-  const ensemble = await TestEnsemble.start({
+  const ensemble = await ProcessEnsemble.start({
     kinds: [kind, kind, kind],
     ports: PORTS,
     configLines: CONFIG_LINES,

@@ -6,12 +6,12 @@ import { promisify } from 'node:util';
 import { afterEach, expect, it } from '@jest/globals';
 import { Load } from '../../chaos/ensemble/load.js';
 import { verdictOn } from '../../chaos/ensemble/verdict.js';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { javaCommand } from '../foreign/support/java.js';
 import { needsKazoo, PYTHON } from '../foreign/support/tools.js';
-import { digestOf, RunningProgram, TestEnsemble } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { digestOf, RunningProgram, ProcessEnsemble } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_500, last: 22_699 };
 const PROGRAM = join(repositoryRoot(), 'test/interop/ensemble/reconfig.py');
@@ -22,7 +22,7 @@ const CONFIG_LINES = [
 ];
 
 describeWith('a reconfig', [needsApache, needsCorral, needsKazoo], () => {
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
   let load: Load | undefined;
 
   afterEach(async () => {
@@ -31,7 +31,7 @@ describeWith('a reconfig', [needsApache, needsCorral, needsKazoo], () => {
   });
 
   it('makes five members of three and three of five, the leader among those that leave, and loses no write', async () => {
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['apache', 'corral', 'corral'],
       ports: PORTS,
       configLines: CONFIG_LINES,

@@ -7,15 +7,15 @@ import { Load } from '../../chaos/ensemble/load.js';
 import { verdictOn } from '../../chaos/ensemble/verdict.js';
 import { eventually } from '../../chaos/support/eventually.js';
 import { Authority, needsOpenssl } from '../client/certificates.js';
-import { type ServerKind, TestEnsemble } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_300, last: 22_499 };
 
 describeWith('an ensemble with TLS between its members', [needsApache, needsCorral, needsOpenssl], () => {
   let home = '';
   let stores: string[] = [];
-  let ensemble: TestEnsemble | undefined;
+  let ensemble: ProcessEnsemble | undefined;
   let load: Load | undefined;
 
   beforeAll(() => {
@@ -46,7 +46,7 @@ describeWith('an ensemble with TLS between its members', [needsApache, needsCorr
     ['corral', 'apache', 'corral'],
     ['apache', 'corral', 'apache'],
   ])('of %s, %s and %s replicates, and takes a lost leader back', async (...kinds) => {
-    ensemble = await TestEnsemble.start({ kinds, ports: PORTS, configLines: ['sslQuorum=true', ...stores] });
+    ensemble = await ProcessEnsemble.start({ kinds, ports: PORTS, configLines: ['sslQuorum=true', ...stores] });
     const { clientPorts } = ensemble;
     load = await Load.start(
       clientPorts,
@@ -66,7 +66,7 @@ describeWith('an ensemble with TLS between its members', [needsApache, needsCorr
   });
 
   it('goes from plain connections to TLS one member at a time under load, with a member of Apache', async () => {
-    ensemble = await TestEnsemble.start({ kinds: ['apache', 'corral', 'corral'], ports: PORTS });
+    ensemble = await ProcessEnsemble.start({ kinds: ['apache', 'corral', 'corral'], ports: PORTS });
     const { clientPorts } = ensemble;
     load = await Load.start(clientPorts, 4, clientPorts.slice(0, 1));
     const { writes } = load.told;

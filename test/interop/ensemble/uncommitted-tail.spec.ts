@@ -5,8 +5,8 @@ import { afterEach, expect, it } from '@jest/globals';
 import { RawClient } from '../../chaos/client/raw-client.js';
 import { create, ErrorCode, exists, sync } from '../../chaos/client/requests.js';
 import { eventually } from '../../chaos/support/eventually.js';
-import { TestEnsemble } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_900, last: 22_999 };
 const NOTHING = Buffer.alloc(0);
@@ -17,7 +17,7 @@ const SESSION_TIMEOUT_MS = 600_000;
 const isStopped = (pid: number): boolean => /^State:\tT/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
 
 describeWith('the data of an Apache member that was the only one to log something', [needsApache, needsCorral], () => {
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
 
   afterEach(async () => {
     await ensemble.stop();
@@ -44,7 +44,7 @@ describeWith('the data of an Apache member that was the only one to log somethin
   };
 
   it('is taken over, and loses just that', async () => {
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['apache', 'apache', 'apache'],
       ports: PORTS,
       configLines: [`maxSessionTimeout=${SESSION_TIMEOUT_MS}`],

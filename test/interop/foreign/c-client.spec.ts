@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { needsOpenssl } from '../client/certificates.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { itBehavesTheSameOnBothServers } from './support/compare.js';
 import { FOREIGN_DIRECTORY, buildDirectory, needsCClient } from './support/tools.js';
 

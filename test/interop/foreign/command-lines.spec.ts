@@ -1,7 +1,7 @@
 /** ZooKeeper's own command lines, the Java one and the C one, fed the same commands. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { itBehavesTheSameOnBothServers } from './support/compare.js';
 import { javaCommand } from './support/java.js';
 import { separate, zkCliLines } from './support/printed-lines.js';

@@ -14,8 +14,8 @@ import {
   type RunningServer,
   startCorral,
   takeFreePorts,
-} from '../harness/index.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+} from '../../harness/index.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { APPLICATIONS, generateRepository, PROFILES } from './support/config-repository.js';
 import { Dialogue } from './support/dialogue.js';
 import { compileJava, javaCommand, mavenClassPath } from './support/java.js';

@@ -1,5 +1,5 @@
 /** Curator's recipes: our program that uses them with several clients at once. */
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { itBehavesTheSameOnBothServers } from './support/compare.js';
 import { compileJava, javaCommand } from './support/java.js';
 import { needsCurator, needsJavaCompiler } from './support/tools.js';

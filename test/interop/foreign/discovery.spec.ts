@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { Registry, type ServiceInstance } from '@corral/registry';
-import type { ServerKind } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import type { ServerKind } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { ControlledServer } from './support/controlled-server.js';
 import { Dialogue } from './support/dialogue.js';
 import { compileJava, javaCommand } from './support/java.js';

@@ -15,9 +15,9 @@ import {
   remove,
   setData,
 } from '../../chaos/client/requests.js';
-import { type RunningServer, startApache, startCorral } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { type RunningServer, startApache, startCorral } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_840, last: 22_879 };
 

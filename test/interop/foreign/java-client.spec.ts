@@ -1,6 +1,6 @@
 /** ZooKeeper's Java client, over TLS: our program that goes through its whole interface. */
 import { needsOpenssl } from '../client/certificates.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { itBehavesTheSameOnBothServers } from './support/compare.js';
 import { compileJava, javaCommand } from './support/java.js';
 import { needsJavaCompiler } from './support/tools.js';

@@ -1,8 +1,8 @@
 /** kazoo's own tests: whatever passes on Apache ZooKeeper passes on Corral, over TLS too. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { needsOpenssl } from '../client/certificates.js';
-import { type ServerKind, TestEnsemble } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { KAZOO_EXCLUDED, KAZOO_ON_ENSEMBLE } from './kazoo/excluded.js';
 import { type KazooOutcomes, type KazooRun, runKazooTests } from './kazoo/run.js';
 import { ClientTls } from './support/client-tls.js';
@@ -64,7 +64,7 @@ describeWith("kazoo's own tests", [needsApache, needsCorral, needsKazoo, needsOp
 describeWith("kazoo's tests of an ensemble", [needsCorral, needsKazoo], () => {
   it('pass through a follower', async () => {
     const configLines = ['reconfigEnabled=true', '4lw.commands.whitelist=*'];
-    const ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'], configLines });
+    const ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], configLines });
     try {
       const leader = await ensemble.leader();
       const clientPort = ensemble.clientPort(ensemble.ids.find((id) => id !== leader)!);

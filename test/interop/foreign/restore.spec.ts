@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { publish } from '@corral/live-config';
-import { RunningProgram, type RunningServer, startApache } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { RunningProgram, type RunningServer, startApache } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 describeWith('a restore to Apache ZooKeeper', [needsApache, needsCorral], () => {
   let directory = '';

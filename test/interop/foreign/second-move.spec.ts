@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
-import { RunningProgram, startApache, startCorral } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import { RunningProgram, startApache, startCorral } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 describeWith('a second move to Corral', [needsApache, needsCorral], () => {
   let directory = '';

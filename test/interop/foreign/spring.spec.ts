@@ -5,7 +5,7 @@ import { ConfigStore } from '@corral/live-config';
 import { SpringView } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
 import { changeAvailability } from '@corral/registry/internal';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { ControlledServer } from './support/controlled-server.js';
 import { Dialogue } from './support/dialogue.js';
 import { compileJava, javaCommand, mavenClassPath } from './support/java.js';

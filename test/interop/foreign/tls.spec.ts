@@ -5,8 +5,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Authority, needsOpenssl } from '../client/certificates.js';
-import { DEFAULT_PORT_RANGE, returnPorts, type RunningServer, startCorral, takeFreePorts } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import {
+  DEFAULT_PORT_RANGE,
+  returnPorts,
+  type RunningServer,
+  startCorral,
+  takeFreePorts,
+} from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { javaCommand } from './support/java.js';
 import { buildDirectory, needsKazoo, PYTHON } from './support/tools.js';
 

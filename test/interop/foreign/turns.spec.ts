@@ -14,8 +14,8 @@ import {
   ReadWriteLock,
   Semaphore,
 } from '@corral/recipes';
-import type { ServerKind } from '../harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../harness/requirements.js';
+import type { ServerKind } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { ControlledServer } from './support/controlled-server.js';
 import { Dialogue } from './support/dialogue.js';
 import { compileJava, javaCommand } from './support/java.js';

@@ -2,9 +2,9 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { until } from '../../e2e/until.js';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { until } from '../../harness/until.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { ControlPlane, needsKubernetes } from './control-plane.js';
 
 const IDS = [1, 2, 3, 4, 5];

@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { until } from '../../e2e/until.js';
-import { DEFAULT_PORT_RANGE, takeFreePorts } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
-import type { Requirement } from '../harness/requirements.js';
+import { until } from '../../harness/until.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import type { Requirement } from '../../harness/requirements.js';
 
 const START_MS_MAX = 400_000;
 const CONTROLLERS =

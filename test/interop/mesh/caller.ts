@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 
 /** A program that calls the service all the time. */
 export class Caller {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
 import { PROTO_ROOT } from '../../e2e/platform/grpc-client.js';
-import { describeWith } from '../harness/requirements.js';
+import { describeWith } from '../../harness/requirements.js';
 import { needsMeshTools, tools } from './tools.js';
 
 interface Field {

@@ -12,11 +12,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { outputOf } from '../../e2e/platform/command-in-process.js';
 import { HttpApi } from '../../e2e/platform/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { Authority, needsOpenssl } from '../client/certificates.js';
-import { DEFAULT_PORT_RANGE, returnPorts, RunningProgram, takeFreePorts, TestEnsemble } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import {
+  DEFAULT_PORT_RANGE,
+  returnPorts,
+  RunningProgram,
+  takeFreePorts,
+  ProcessEnsemble,
+} from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { callOnce } from './call-once.js';
 import { Caller } from './caller.js';
 import { answerGrpc, readTlsFiles, type TlsFiles, TlsInstance } from './tls-instance.js';
@@ -44,7 +50,7 @@ describeWith('mutual TLS', [needsCorral, needsMeshTools, needsGoCaller, needsOpe
   const app = createServer().on('stream', (stream) => answerGrpc(stream, 'from the sidecar'));
   let ports: readonly number[] = [];
   let [appPort, inboundPort, outboundPort] = [0, 0, 0];
-  let ensemble: TestEnsemble;
+  let ensemble: ProcessEnsemble;
   let client: Client;
   let registry: Registry;
   /** Of the platform that is not killed. */
@@ -140,7 +146,7 @@ describeWith('mutual TLS', [needsCorral, needsMeshTools, needsGoCaller, needsOpe
     ports = await takeFreePorts(DEFAULT_PORT_RANGE, 7);
     [appPort = 0, inboundPort = 0, outboundPort = 0] = ports;
     await once(app.listen(appPort, '127.0.0.1'), 'listening');
-    ensemble = await TestEnsemble.start({
+    ensemble = await ProcessEnsemble.start({
       kinds: ['corral', 'corral', 'corral'],
       configLines: [`maxSessionTimeout=${SESSION_TIMEOUT_MS}`],
     });

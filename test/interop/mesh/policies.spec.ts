@@ -15,11 +15,11 @@ import { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
 import { HttpApi } from '../../e2e/platform/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { Authority, needsOpenssl } from '../client/certificates.js';
-import { DEFAULT_PORT_RANGE, takeFreePorts, TestEnsemble } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { Caller } from './caller.js';
 import { PricingInstance } from './pricing-instance.js';
 import { GO_CALLER, needsGoCaller, needsMeshTools, tools } from './tools.js';
@@ -107,7 +107,7 @@ describeWith('policies', [needsCorral, needsMeshTools, needsGoCaller, needsOpens
   beforeAll(async () => {
     authority = new Authority(join(directory, 'ca'));
     writeFileSync(caFile, authority.cert);
-    const ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+    const ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
     ends.push(() => ensemble.stop());
     const hosts = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     const start = async () => {

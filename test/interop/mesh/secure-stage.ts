@@ -8,9 +8,9 @@ import { Client } from '@corral/client';
 import { type Registration, Registry } from '@corral/registry';
 import { HttpApi } from '../../e2e/platform/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
-import { until } from '../../e2e/until.js';
-import { DEFAULT_PORT_RANGE, takeFreePorts, TestEnsemble } from '../harness/index.js';
-import { repositoryRoot } from '../harness/repository.js';
+import { until } from '../../harness/until.js';
+import { DEFAULT_PORT_RANGE, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import { Caller } from './caller.js';
 import { tools } from './tools.js';
 
@@ -39,13 +39,13 @@ export class SecureStage {
   readonly platforms: PlatformProcess[] = [];
   /** Run in reverse order by `stop`. */
   readonly ends: (() => unknown)[] = [() => rmSync(this.directory, { recursive: true })];
-  ensemble!: TestEnsemble;
+  ensemble!: ProcessEnsemble;
   client!: Client;
   registry!: Registry;
   #proxyCount = 0;
 
   async start(): Promise<void> {
-    this.ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+    this.ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
     this.ends.push(() => this.ensemble.stop());
     const connect = this.ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     const keyFile = join(this.directory, 'keys');

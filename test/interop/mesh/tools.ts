@@ -1,7 +1,7 @@
 /** Where Envoy and the gRPC libraries with xDS are; `install-tools.sh` puts them there. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Requirement } from '../harness/requirements.js';
+import type { Requirement } from '../../harness/requirements.js';
 
 const TOOLS = process.env['CORRAL_MESH_TOOLS'] ?? '/tmp/corral-mesh-tools';
 

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repositoryRoot } from '../harness/repository.js';
-import type { Requirement } from '../harness/requirements.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import type { Requirement } from '../../harness/requirements.js';
 
 /** What Debian's slim images leave out. */
 const NOT_SLIM = [

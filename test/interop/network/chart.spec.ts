@@ -3,8 +3,8 @@ import { expect, it } from '@jest/globals';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
-import { repositoryRoot } from '../harness/repository.js';
-import { describeWith } from '../harness/requirements.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { describeWith } from '../../harness/requirements.js';
 import { readManifest } from './kubernetes-pods.js';
 
 const needsHelm = (): string | undefined =>

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { once } from 'node:events';
-import { until } from '../../e2e/until.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { until } from '../../harness/until.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { CORRAL, startMember } from './members.js';
 import { needsNamespaces, VirtualNetwork } from './virtual-network.js';
 

@@ -2,7 +2,7 @@
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { repositoryRoot } from '../harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import type { ContainerOptions } from './image.js';
 
 interface EnvironmentVariable {

@@ -1,7 +1,7 @@
 /** Members of an ensemble from plain files, each on a host of its own that has the member's name. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../harness/repository.js';
+import { repositoryRoot } from '../../harness/repository.js';
 import type { VirtualHost, VirtualNetwork } from './virtual-network.js';
 
 /** The `corral` command of this build. */

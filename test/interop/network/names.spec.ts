@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../e2e/until.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { until } from '../../harness/until.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { CORRAL } from './members.js';
 import { needsNamespaces, VirtualNetwork } from './virtual-network.js';
 

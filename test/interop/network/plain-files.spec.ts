@@ -1,7 +1,7 @@
 /** An ensemble from files as operators of Apache ZooKeeper have them, each member on a host of its own, and a client on another. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { until } from '../../e2e/until.js';
-import { describeWith, needsCorral } from '../harness/requirements.js';
+import { until } from '../../harness/until.js';
+import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { CORRAL, startMember } from './members.js';
 import { needsNamespaces, VirtualNetwork } from './virtual-network.js';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Requirement } from '../harness/requirements.js';
+import type { Requirement } from '../../harness/requirements.js';
 
 /** Reserved for tests and documentation (RFC 5737), so it belongs to no real network. */
 const NETWORK = '192.0.2';

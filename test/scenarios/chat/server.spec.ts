@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { ShardGroup } from '@corral/sharding';
-import { until } from '../../e2e/until.js';
-import type { RunningProgram } from '../../interop/harness/index.js';
+import { until } from '../../harness/until.js';
+import type { RunningProgram } from '../../harness/index.js';
 import { scenario } from '../support/scenario.js';
 
 const ROOMS = ['lobby', 'kitchen', 'garden', 'attic', 'cellar', 'garage'];

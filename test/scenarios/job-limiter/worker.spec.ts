@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { Queue } from '@corral/recipes';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { scenario } from '../support/scenario.js';
 import { Service } from '../support/service.js';
 

@@ -3,7 +3,7 @@ import { Failover } from '@corral/failover';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { scenario } from '../support/scenario.js';
 
 scenario('a pair of name nodes', 'namenode/namenode', (stage) => {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { scenario } from '../support/scenario.js';
 
 const SHOPS = 3;

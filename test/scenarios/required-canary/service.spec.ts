@@ -7,8 +7,8 @@ import { Client } from '@corral/client';
 import { bucketOf, ConfigStore, publish, type ScopeStatus } from '@corral/live-config';
 import { Registry } from '@corral/registry';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
-import { until } from '../../e2e/until.js';
-import { RunningProgram, TestEnsemble } from '../../interop/harness/index.js';
+import { until } from '../../harness/until.js';
+import { RunningProgram, ProcessEnsemble } from '../../harness/index.js';
 
 const FAULTS = ['invalid', 'crash', 'unhealthy', 'late-crash'];
 const RELEASES = Array.from(
@@ -27,7 +27,7 @@ const directory = mkdtempSync(join(tmpdir(), 'corral-canary-'));
 /** All processes that each instance has had; the last one is running. */
 const processes = new Map<string, RunningProgram[]>(IDS.map((id) => [id, []]));
 const platforms: PlatformProcess[] = [];
-let ensemble: TestEnsemble;
+let ensemble: ProcessEnsemble;
 let connect: string;
 let client: Client;
 let store: ConfigStore;
@@ -71,7 +71,7 @@ async function release(fault: string): Promise<ScopeStatus> {
 }
 
 beforeAll(async () => {
-  ensemble = await TestEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
+  ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
   await ensemble.leader();
   connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
   const file = join(directory, 'platform.yaml');

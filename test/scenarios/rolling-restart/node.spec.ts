@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { Group, RollingRestart } from '@corral/recipes';
-import { until } from '../../e2e/until.js';
-import type { RunningProgram } from '../../interop/harness/index.js';
+import { until } from '../../harness/until.js';
+import type { RunningProgram } from '../../harness/index.js';
 import { scenario } from '../support/scenario.js';
 
 const NAMES = ['a', 'b', 'c', 'd'];

@@ -1,6 +1,6 @@
 import { it } from '@jest/globals';
-import { until } from '../../e2e/until.js';
-import type { RunningProgram } from '../../interop/harness/index.js';
+import { until } from '../../harness/until.js';
+import type { RunningProgram } from '../../harness/index.js';
 import { scenario } from '../support/scenario.js';
 
 scenario('a shared cache', 'shared-cache/server', (stage) => {

@@ -1,15 +1,9 @@
 /** What every scenario has in common: a server, a client for the test, and processes of one program. */
 import { afterAll, afterEach, beforeAll } from '@jest/globals';
 import { Client } from '@corral/client';
-import { until } from '../../e2e/until.js';
-import {
-  fourLetterWord,
-  RunningProgram,
-  type RunningServer,
-  startApache,
-  startCorral,
-} from '../../interop/harness/index.js';
-import { describeWith, needsApache, needsCorral } from '../../interop/harness/requirements.js';
+import { until } from '../../harness/until.js';
+import { fourLetterWord, RunningProgram, type RunningServer, startApache, startCorral } from '../../harness/index.js';
+import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const SERVERS = [
   { id: 'corral', name: 'Corral', needs: needsCorral, start: startCorral },

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '../../e2e/until.js';
+import { until } from '../../harness/until.js';
 import { scenario } from '../support/scenario.js';
 
 scenario('locks of a table', 'table-locks/query', (stage) => {

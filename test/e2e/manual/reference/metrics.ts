@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../../interop/harness/repository.js';
+import { repositoryRoot } from '../../../harness/repository.js';
 
 const INTRODUCTION = `Members serve Prometheus metrics at \`/metrics\` on the admin port, and platforms on their HTTP port. The standard \`process_*\` and \`nodejs_*\` metrics are omitted here. See [Monitoring](monitoring.md) for alerts and dashboards.`;
 

@@ -1,7 +1,7 @@
 /** docs/settings.md, from the annotated sample files. The servers' own tests compare those with the code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../../interop/harness/repository.js';
+import { repositoryRoot } from '../../../harness/repository.js';
 
 const INTRODUCTION = `Settings are validated at startup. An error names the file, the key and the allowed values. Uncommented values below are the defaults; commented ones are examples.`;
 

@@ -1,7 +1,7 @@
 /** Authentication and access lists. */
 import { Flag, Op, Perm } from '../raw/op-codes.js';
 import * as requests from '../raw/requests.js';
-import { digestOf } from '../../harness/index.js';
+import { digestOf } from '../../../harness/index.js';
 import { SUPER_PASSWORD } from '../stage/observer.js';
 import type { Session } from '../stage/session.js';
 import type { Scenario } from '../stage/scenario.js';

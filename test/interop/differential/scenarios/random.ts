@@ -2,7 +2,7 @@
  * Requests drawn from a seed, for cases that no script covers, with a `kill -9` in the middle. The same seed draws the same
  * requests on both servers.
  */
-import { digestOf } from '../../harness/index.js';
+import { digestOf } from '../../../harness/index.js';
 import { Flag, Perm } from '../raw/op-codes.js';
 import { op, OPEN, type AclEntry, type MultiOp } from '../raw/requests.js';
 import { drawFrom, type Draw } from '../stage/draw.js';

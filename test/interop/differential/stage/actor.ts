@@ -1,6 +1,6 @@
 /** One client of a scenario: sends requests by hand and writes down everything its server answers. */
 import type { ConnectionOptions } from 'node:tls';
-import { isApacheSince } from '../../harness/apache.js';
+import { isApacheSince } from '../../../harness/apache.js';
 import type { StringField } from '../raw/bytes.js';
 import { CLOSED, RawConnection } from '../raw/connection.js';
 import { errorName, Op, opName, Xid } from '../raw/op-codes.js';

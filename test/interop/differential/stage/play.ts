@@ -1,5 +1,5 @@
 /** Plays groups of scenarios on a server and returns the transcripts. */
-import { digestOf, type RunningServer, type ServerOptions } from '../../harness/index.js';
+import { digestOf, type RunningServer, type ServerOptions } from '../../../harness/index.js';
 import { Observer, SUPER_PASSWORD } from './observer.js';
 import type { ScenarioGroup } from './scenario.js';
 import { Stage, type House, type Step } from './stage.js';

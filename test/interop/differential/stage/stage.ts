@@ -5,7 +5,7 @@ import { CLOSED } from '../raw/connection.js';
 import { Op, Xid } from '../raw/op-codes.js';
 import type { Fields, Reply, WatchEvent } from '../raw/replies.js';
 import type { HandshakeFields } from '../raw/requests.js';
-import { fourLetterWord, type RunningServer } from '../../harness/index.js';
+import { fourLetterWord, type RunningServer } from '../../../harness/index.js';
 import { Actor, describeEvent, describeReply, type RawRequest } from './actor.js';
 import { Naming } from './naming.js';
 import { Observer } from './observer.js';

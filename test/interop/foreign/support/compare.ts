@@ -1,6 +1,6 @@
 /** The shape that the suites of our own client programs share: one run per server, judged alone and then together. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { ServerKind } from '../../harness/index.js';
+import type { ServerKind } from '../../../harness/index.js';
 import { ClientTls } from './client-tls.js';
 import { ControlledServer } from './controlled-server.js';
 import { runScripted, type ProgramCommand, type ProgramRun } from './scripted-program.js';

@@ -6,7 +6,7 @@ import {
   type RunningServer,
   type ServerKind,
   type ServerOptions,
-} from '../../harness/index.js';
+} from '../../../harness/index.js';
 import type { ConnectionOptions } from 'node:tls';
 import { CuttablePath } from '../../../chaos/support/cuttable-path.js';
 

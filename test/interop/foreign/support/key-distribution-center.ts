@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_PORT_RANGE, returnPorts, takeFreePorts } from '../../harness/index.js';
-import type { Requirement } from '../../harness/requirements.js';
+import { DEFAULT_PORT_RANGE, returnPorts, takeFreePorts } from '../../../harness/index.js';
+import type { Requirement } from '../../../harness/requirements.js';
 import { buildDirectory, whyNoFile } from './tools.js';
 
 const REALM = 'EXAMPLE.TEST';

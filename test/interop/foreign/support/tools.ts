@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../harness/repository.js';
-import type { Requirement } from '../../harness/requirements.js';
+import { repositoryRoot } from '../../../harness/repository.js';
+import type { Requirement } from '../../../harness/requirements.js';
 
 /** Where Debian puts jars; another place can be named, for other distributions. */
 export const JAR_DIRECTORY = process.env['CORRAL_JAVA_JARS'] ?? '/usr/share/java';

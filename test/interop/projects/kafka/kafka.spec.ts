@@ -1,7 +1,7 @@
 /** Kafka in ZooKeeper mode through the loss of the ensemble's leader, and then of its own controller. The tests build on each other. */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { needsJavaCompiler, needsMaven } from '../../foreign/support/tools.js';
-import { describeWith } from '../../harness/requirements.js';
+import { describeWith } from '../../../harness/requirements.js';
 import type { ProjectProcess } from '../support/project-process.js';
 import { SETUP_TIMEOUT_MS, Stage, needsServer } from '../support/stage.js';
 import { BROKER_IDS, CHROOT, type KafkaCluster, startKafka } from './cluster.js';

@@ -4,9 +4,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from '@jest/globals';
 import { Client } from '@corral/client';
 import { removeBuildDirectories } from '../../foreign/support/tools.js';
-import { DEFAULT_PORT_RANGE, type ServerKind, TestEnsemble, returnPorts, takeFreePorts } from '../../harness/index.js';
-import { repositoryRoot } from '../../harness/repository.js';
-import { type Requirement, needsApache, needsCorral } from '../../harness/requirements.js';
+import {
+  DEFAULT_PORT_RANGE,
+  type ServerKind,
+  ProcessEnsemble,
+  returnPorts,
+  takeFreePorts,
+} from '../../../harness/index.js';
+import { repositoryRoot } from '../../../harness/repository.js';
+import { type Requirement, needsApache, needsCorral } from '../../../harness/requirements.js';
 import type { ProjectProcess } from './project-process.js';
 
 export const PROJECTS_DIRECTORY = join(repositoryRoot(), 'test/interop/projects');
@@ -29,13 +35,13 @@ export const needsServer: Requirement = KIND === 'apache' ? needsApache : needsC
 export class Stage {
   readonly #processes: ProjectProcess[] = [];
   readonly #ports: number[] = [];
-  #ensemble: TestEnsemble | undefined;
+  #ensemble: ProcessEnsemble | undefined;
 
   async start(): Promise<void> {
-    this.#ensemble = await TestEnsemble.start({ kinds: [KIND, KIND, KIND] });
+    this.#ensemble = await ProcessEnsemble.start({ kinds: [KIND, KIND, KIND] });
   }
 
-  get ensemble(): TestEnsemble {
+  get ensemble(): ProcessEnsemble {
     if (this.#ensemble === undefined) throw new Error('the ensemble has not started');
     return this.#ensemble;
   }

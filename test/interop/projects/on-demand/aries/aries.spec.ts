@@ -1,7 +1,7 @@
 /** Apache Aries Remote Service Admin: one OSGi container discovers the endpoints of another. The tests build on each other. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { buildDirectory, needsJavaCompiler, needsMaven } from '../../../foreign/support/tools.js';
-import { describeWith } from '../../../harness/requirements.js';
+import { describeWith } from '../../../../harness/requirements.js';
 import { installJavaProject } from '../../support/java-project.js';
 import type { ProjectProcess } from '../../support/project-process.js';
 import { SESSION_TIMEOUT_MS, SETUP_TIMEOUT_MS, Stage, needsServer } from '../../support/stage.js';

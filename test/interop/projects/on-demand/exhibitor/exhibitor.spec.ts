@@ -1,7 +1,7 @@
 /** Netflix Exhibitor's monitoring, which parses `ruok`, `srvr` and `mntr`. The tests build on each other. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { buildDirectory, needsJavaCompiler, needsMaven } from '../../../foreign/support/tools.js';
-import { describeWith } from '../../../harness/requirements.js';
+import { describeWith } from '../../../../harness/requirements.js';
 import { installJavaProject } from '../../support/java-project.js';
 import type { ProjectProcess } from '../../support/project-process.js';
 import { SETUP_TIMEOUT_MS, Stage, needsServer } from '../../support/stage.js';

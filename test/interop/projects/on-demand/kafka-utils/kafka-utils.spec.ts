@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { buildDirectory, needsJavaCompiler, needsMaven, needsPip } from '../../../foreign/support/tools.js';
-import { describeWith } from '../../../harness/requirements.js';
+import { describeWith } from '../../../../harness/requirements.js';
 import { BROKER_IDS, CHROOT, startKafka } from '../../kafka/cluster.js';
 import type { ProjectProcess } from '../../support/project-process.js';
 import { installPythonProject } from '../../support/python-project.js';

@@ -3,7 +3,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { buildDirectory, needsJavaCompiler, needsMaven } from '../../../foreign/support/tools.js';
-import { describeWith } from '../../../harness/requirements.js';
+import { describeWith } from '../../../../harness/requirements.js';
 import { installJavaProject } from '../../support/java-project.js';
 import type { ProjectProcess } from '../../support/project-process.js';
 import { PROJECTS_DIRECTORY, SESSION_TIMEOUT_MS, SETUP_TIMEOUT_MS, Stage, needsServer } from '../../support/stage.js';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { eventually } from '../../chaos/support/eventually.js';
+import { eventually } from '../chaos/support/eventually.js';
 import { startApache } from './apache.js';
 import { startCorral } from './corral.js';
 import { fourLetterWord } from './four-letter-word.js';
@@ -49,7 +49,7 @@ interface Member extends MemberPorts {
 }
 
 /** An ensemble of processes on loopback. `stop` must be called. */
-export class TestEnsemble {
+export class ProcessEnsemble {
   readonly #options: EnsembleTestOptions;
   readonly #home: string;
   readonly #ports: number[];
@@ -68,9 +68,9 @@ export class TestEnsemble {
   }
 
   /** Starts all members and returns when each of them serves. */
-  static async start(options: EnsembleTestOptions): Promise<TestEnsemble> {
+  static async start(options: EnsembleTestOptions): Promise<ProcessEnsemble> {
     const ports = await takeFreePorts(options.ports ?? DEFAULT_PORT_RANGE, options.kinds.length * 3);
-    const ensemble = new TestEnsemble(options, ports);
+    const ensemble = new ProcessEnsemble(options, ports);
     await ensemble.#layOut();
     try {
       await Promise.all(ensemble.#members.map((member) => ensemble.#start(member)));
