@@ -31,6 +31,7 @@ export default {
   projects: [
     { ...jestProject('unit', unit, seconds(120)), testPathIgnorePatterns: [EXHAUSTIVE] },
     { ...jestProject('exhaustive', undefined, seconds(120)), testRegex: `/(?:libs|apps)/[^/]+/src\\b.*${EXHAUSTIVE}` },
+    jestProject('platform', inTest('contract'), seconds(120)),
     jestProject('smoke', inTest('smoke'), seconds(120)),
     jestProject('compatibility', inTest('compatibility'), seconds(300)),
     jestProject('tidy', inTest('tidy'), seconds(180)),

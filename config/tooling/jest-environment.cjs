@@ -1,5 +1,5 @@
 /**
- * Jest's Node environment, with fast access to built-in globals.
+ * Jest's Node environment, with fast access to built-in globals, and the hooks of test/harness/spec-hooks.ts.
  *
  * In a `vm` context every read of a global such as `Math` or `Map` goes through an interceptor, which V8 cannot optimize. A constant in the
  * script scope is found first and is optimized as usual. Globals that tests or fake timers replace must not be listed here.
@@ -7,15 +7,42 @@
 
 const { runInContext } = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
+const ProcessLogs = require('./process-logs.cjs');
 
 const BUILT_INS = `
   AbortController AbortSignal Array ArrayBuffer BigInt Boolean Buffer DataView Error Float64Array Int32Array JSON Map Math Number Object
   Promise Reflect RegExp Set String Symbol Uint8Array Uint16Array Uint32Array WeakMap WeakSet
 `;
 
-module.exports = class FastGlobalsEnvironment extends TestEnvironment {
+module.exports = class CorralEnvironment extends TestEnvironment {
+  #logs = new ProcessLogs();
+  #cleanups = [];
+
   async setup() {
     await super.setup();
     runInContext(`const { ${BUILT_INS.trim().split(/\s+/).join(', ')} } = globalThis;`, this.getVmContext());
+    this.global.specHooks = { cleanups: this.#cleanups, processes: this.#logs.processes };
+  }
+
+  handleTestEvent(event, state) {
+    if (event.name === 'test_done') {
+      if (event.test.errors.length > 0) this.#addLogs(event.test.errors);
+      this.#logs.forgetEnded();
+    } else if (event.name === 'hook_failure' && event.hook.type === 'afterAll') {
+      // The failures of all other hooks belong to a test.
+      this.#addLogs(state.unhandledErrors);
+    }
+  }
+
+  async teardown() {
+    for (const cleanup of this.#cleanups) cleanup();
+    await super.teardown();
+  }
+
+  #addLogs(errors) {
+    const report = this.#logs.report();
+    if (report === '') return;
+    const message = `Output of the processes:\n${report}`;
+    errors.push(Object.assign(new Error(message), { stack: message }));
   }
 };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from './repository.js';
 import { RunningServer } from './running-server.js';
 import type { ServerOptions } from './server-options.js';
+import { inheritedEnvironment } from './test-process.js';
 import { prepareWorkplace } from './workplace.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');
@@ -21,17 +22,11 @@ export async function startCorral(options: ServerOptions = {}): Promise<RunningS
     kind: 'corral',
     command: process.execPath,
     arguments: [...(options.nodeArguments ?? []), options.mainFile ?? MAIN_FILE, 'serve', place.configFile],
-    environment: withoutTestRunnerFlags({ ...process.env, ...options.environment }),
+    environment: { ...inheritedEnvironment(), ...options.environment },
     directory: place.directory,
     clientPort: place.clientPort,
     adminPort: place.adminPort,
     startTimeoutMs: options.startTimeoutMs ?? 100_000,
     release: place.release,
   });
-}
-
-/** Jest in ESM mode needs a flag in NODE_OPTIONS; the server shall run as a user runs it, without. */
-function withoutTestRunnerFlags(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const { NODE_OPTIONS: _ignored, ...rest } = environment;
-  return rest;
 }

@@ -5,6 +5,7 @@ export { APACHE_APPLY_MS, ProcessEnsemble, type EnsembleTestOptions, type Member
 export { fourLetterWord } from './four-letter-word.js';
 export { returnPorts, takeFreePorts, type PortRange } from './free-ports.js';
 export { RunningProgram } from './running-program.js';
-export { RunningServer, type ProcessEnd, type ServerKind } from './running-server.js';
+export { RunningServer, type ServerKind } from './running-server.js';
 export { DEFAULT_PORT_RANGE, type ServerOptions } from './server-options.js';
+export { inheritedEnvironment, TestProcess, type ProcessEnd, type TestProcessOptions } from './test-process.js';
 export { digestOf } from './zoo-cfg.js';

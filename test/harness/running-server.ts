@@ -1,17 +1,11 @@
 /** A server process under test: its log, and how it ends. */
-import { spawn, type ChildProcess } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fourLetterWord } from './four-letter-word.js';
+import { type ProcessEnd, TestProcess } from './test-process.js';
 
 /** Which server it is. */
 export type ServerKind = 'apache' | 'corral';
-
-/** How a process ended. */
-export interface ProcessEnd {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-}
 
 /** What is known of a process before it is started. */
 export interface ServerLaunch {
@@ -28,26 +22,19 @@ export interface ServerLaunch {
   readonly release: () => void;
 }
 
-/** Servers that run. A test process that dies before it stops them must not leave them behind. */
-const running = new Set<ChildProcess>();
-process.once('exit', () => {
-  for (const child of running) child.kill('SIGKILL');
-});
-
 /** The output of all servers, by their directory. The file lags behind it, because it is written asynchronously. */
 const outputs = new Map<string, string>();
 
-/** A started server. `stop` or `kill` must be called; otherwise it ends with this process. */
+/** A started server. `stop` or `kill` must be called; otherwise it is killed when the spec file ends. */
 export class RunningServer {
   readonly kind: ServerKind;
   readonly host = '127.0.0.1';
   readonly clientPort: number;
   readonly adminPort: number;
   readonly directory: string;
-  readonly #child: ChildProcess;
+  readonly #process: TestProcess;
   readonly #launch: ServerLaunch;
   readonly #ended: Promise<ProcessEnd>;
-  #end: ProcessEnd | undefined;
 
   private constructor(launch: ServerLaunch) {
     this.#launch = launch;
@@ -60,28 +47,14 @@ export class RunningServer {
       outputs.set(this.directory, this.log() + text);
       log.write(text);
     };
-    this.#child = spawn(launch.command, [...launch.arguments], {
+    this.#process = new TestProcess(launch.command, launch.arguments, {
       cwd: launch.directory,
       env: launch.environment,
-      stdio: ['ignore', 'pipe', 'pipe'],
+      onOutput: record,
     });
-    running.add(this.#child);
-    for (const stream of [this.#child.stdout, this.#child.stderr]) {
-      stream?.setEncoding('utf8').on('data', record);
-    }
-    this.#ended = new Promise((resolve) => {
-      const end = (code: number | null, signal: NodeJS.Signals | null): void => {
-        this.#end = { code, signal };
-        running.delete(this.#child);
-        log.end();
-        launch.release();
-        resolve(this.#end);
-      };
-      this.#child.once('error', (error) => {
-        record(`${String(error)}\n`);
-        end(null, null);
-      });
-      this.#child.once('close', end);
+    this.#ended = this.#process.ended().finally(() => {
+      log.end();
+      launch.release();
     });
   }
 
@@ -98,9 +71,7 @@ export class RunningServer {
   }
 
   get pid(): number {
-    const pid = this.#child.pid;
-    if (pid === undefined) throw new Error(`${this.kind} was never started`);
-    return pid;
+    return this.#process.pid;
   }
 
   /** Where standard output and standard error go. */
@@ -115,7 +86,7 @@ export class RunningServer {
 
   /** Set once the process has ended. */
   get ended(): ProcessEnd | undefined {
-    return this.#end;
+    return this.#process.end;
   }
 
   /** Resolves when the process ends, by whatever cause. */
@@ -125,8 +96,8 @@ export class RunningServer {
 
   /** Sends the signal and waits for the end; a process that outlives `timeoutMs` is killed and reported. */
   async stop(signal: NodeJS.Signals = 'SIGTERM', timeoutMs = 10_000): Promise<ProcessEnd> {
-    if (this.#end !== undefined) return this.#end;
-    this.#child.kill(signal);
+    if (this.ended !== undefined) return this.#ended;
+    this.signal(signal);
     const timeout = new AbortController();
     const end = await Promise.race([
       this.#ended,
@@ -134,7 +105,7 @@ export class RunningServer {
     ]);
     timeout.abort();
     if (end !== undefined) return end;
-    this.#child.kill('SIGKILL');
+    this.signal('SIGKILL');
     await this.#ended;
     throw new Error(`${this.kind} did not end within ${timeoutMs} ms of ${signal}; it was killed`);
   }
@@ -146,20 +117,20 @@ export class RunningServer {
 
   /** Sends any signal, such as SIGSTOP, without waiting. */
   signal(signal: NodeJS.Signals): void {
-    this.#child.kill(signal);
+    this.#process.signal(signal);
   }
 
   /** Starts the same command on the same directory and ports, once this process has ended. */
   async restart(): Promise<RunningServer> {
-    if (this.#end === undefined) throw new Error(`${this.kind} still runs; stop it before restarting it`);
+    if (this.ended === undefined) throw new Error(`${this.kind} still runs; stop it before restarting it`);
     return RunningServer.start(this.#launch);
   }
 
   async #untilServing(): Promise<void> {
     const deadlineMs = Date.now() + this.#launch.startTimeoutMs;
     for (;;) {
-      if (this.#end !== undefined) {
-        throw new Error(`${this.kind} ended during its start (${JSON.stringify(this.#end)}):\n${this.log()}`);
+      if (this.ended !== undefined) {
+        throw new Error(`${this.kind} ended during its start (${JSON.stringify(this.ended)}):\n${this.log()}`);
       }
       const answer = await fourLetterWord(this.clientPort, 'srvr', 1_000).catch(() => '');
       // Both servers answer `srvr` whatever the whitelist says; the mode is named only while requests are served.

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { returnPorts, takeFreePorts } from './free-ports.js';
 import { DEFAULT_PORT_RANGE, type ServerOptions } from './server-options.js';
+import { atTestExit } from './spec-hooks.js';
 import { zooCfg } from './zoo-cfg.js';
 
 /** What a launcher needs of the place its server will run in. */
@@ -15,11 +16,11 @@ export interface Workplace {
   readonly release: () => void;
 }
 
-/** Directories made here, removed when the test process exits. Callers' own directories are theirs. */
+/** Directories made here, removed when the spec file ends. Callers' own directories are theirs. */
 const ownDirectories = new Set<string>();
-process.once('exit', () => {
+atTestExit(() => {
   if (process.env['CORRAL_KEEP_DIRECTORIES'] === '1') return;
-  for (const directory of ownDirectories) rmSync(directory, { recursive: true, force: true });
+  for (const directory of ownDirectories) rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
 });
 
 /** Takes ports, makes `data/` and writes `zoo.cfg`. */

@@ -1,17 +1,9 @@
 /** A `corral` process under test that runs a platform, alone or beside a coordinator. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../harness/repository.js';
+import { TestProcess } from '../../harness/test-process.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');
-const START_MS_MAX = 100_000;
-
-/** A test process that dies before it stops them must not leave them behind. */
-const running = new Set<ChildProcess>();
-process.once('exit', () => {
-  for (const child of running) child.kill('SIGKILL');
-});
 
 /** How a process is started. */
 export interface PlatformStart {
@@ -34,10 +26,7 @@ export const ANY_PORTS = {
 
 /** A started process. */
 export class PlatformProcess {
-  readonly #child: ChildProcess;
-  readonly #ended: Promise<number | null>;
-  #output = '';
-  #hasEnded = false;
+  readonly #process: TestProcess;
 
   private constructor({
     commandLine,
@@ -46,21 +35,9 @@ export class PlatformProcess {
     nodeArguments = [],
     mainFile = MAIN_FILE,
   }: PlatformStart) {
-    // Jest's own flags are not for programs under test.
-    const { NODE_OPTIONS: _ignored, ...inherited } = process.env;
-    this.#child = spawn(process.execPath, [...nodeArguments, mainFile, ...commandLine], {
-      env: { ...inherited, CORRAL_PLATFORM_LOG_FORMAT: 'text', ...environment },
+    this.#process = new TestProcess(process.execPath, [...nodeArguments, mainFile, ...commandLine], {
+      environment: { CORRAL_PLATFORM_LOG_FORMAT: 'text', ...environment },
       cwd: directory,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    running.add(this.#child);
-    for (const stream of [this.#child.stdout, this.#child.stderr]) {
-      stream?.setEncoding('utf8').on('data', (text: string) => (this.#output += text));
-    }
-    this.#ended = once(this.#child, 'close').then(([code]) => {
-      running.delete(this.#child);
-      this.#hasEnded = true;
-      return code as number | null;
     });
   }
 
@@ -80,15 +57,15 @@ export class PlatformProcess {
   /** Runs it to its end, for starts that are refused. */
   static async run(start: PlatformStart): Promise<{ readonly code: number | null; readonly output: string }> {
     const started = new PlatformProcess(start);
-    return { code: await started.#ended, output: started.output };
+    return { code: (await started.#process.ended()).code, output: started.output };
   }
 
   get output(): string {
-    return this.#output;
+    return this.#process.output;
   }
 
   get pid(): number {
-    return this.#child.pid ?? 0;
+    return this.#process.pid;
   }
 
   /** Where HTTP is served. */
@@ -108,25 +85,17 @@ export class PlatformProcess {
 
   /** Resolves when the process has printed something. */
   async untilOutput(pattern: RegExp): Promise<void> {
-    const deadline = AbortSignal.timeout(START_MS_MAX);
-    while (!pattern.test(this.#output)) {
-      if (this.#hasEnded) throw new Error(`the process ended without ${String(pattern)}:\n${this.#output}`);
-      const printed = once(this.#child.stdout ?? this.#child, 'data', { signal: deadline }).catch((cause: unknown) => {
-        throw new Error(`not printed in time: ${String(pattern)}:\n${this.#output}`, { cause });
-      });
-      await Promise.race([printed, this.#ended]);
-    }
+    await this.#process.untilOutput(pattern);
   }
 
   /** Sends a signal and waits for the end; the exit code. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
-    if (!this.#hasEnded) this.#child.kill(signal);
-    return this.#ended;
+    return (await this.#process.stop(signal)).code;
   }
 
   #find(pattern: RegExp): string {
-    const found = pattern.exec(this.#output)?.[1];
-    if (found === undefined) throw new Error(`${String(pattern)} is not in the output:\n${this.#output}`);
+    const found = pattern.exec(this.output)?.[1];
+    if (found === undefined) throw new Error(`${String(pattern)} is not in the output:\n${this.output}`);
     return found;
   }
 }
