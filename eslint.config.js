@@ -113,6 +113,23 @@ export default tseslint.config(
   },
   { files: ['test/**/*.ts', 'apps/cli/src/**/*.ts'], rules: { 'no-console': 'off' } },
   {
+    files: ['test/**/*.ts'],
+    ignores: ['test/harness/test-process.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          paths: ['node:child_process', 'child_process'].map((name) => ({
+            name,
+            importNames: ['default', 'spawn', 'fork'],
+            message:
+              'Use TestProcess of test/harness, which prints the output on failure and kills what a spec leaves behind.',
+          })),
+        },
+      ],
+    },
+  },
+  {
     files: unitTests,
     rules: {
       'no-restricted-properties': [

@@ -42,7 +42,6 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   #addLogs(errors) {
     const report = this.#logs.report();
     if (report === '') return;
-    const message = `Output of the processes:\n${report}`;
-    errors.push(Object.assign(new Error(message), { stack: message }));
+    errors.push(Object.assign(new Error('Output of the processes:'), { stack: `Output of the processes:\n${report}` }));
   }
 };

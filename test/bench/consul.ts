@@ -1,9 +1,9 @@
 /** A Consul server that keeps its data on disk, and consul-template beside it. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TestProcess } from '../harness/test-process.js';
 import { until } from '../harness/until.js';
 import { takeFreePorts } from '../harness/free-ports.js';
 import { repositoryRoot } from '../harness/repository.js';
@@ -15,7 +15,7 @@ export class Consul {
   /** Of the HTTP port. */
   readonly address: string;
   readonly #directory: string;
-  readonly #processes: ChildProcess[] = [];
+  readonly #processes: TestProcess[] = [];
 
   private constructor(directory: string, httpPort: number) {
     this.#directory = directory;
@@ -69,11 +69,14 @@ export class Consul {
   }
 
   async stop(): Promise<void> {
-    for (const child of this.#processes.toReversed()) if (child.kill('SIGKILL')) await once(child, 'exit');
+    for (const child of this.#processes.toReversed()) await child.kill();
   }
 
-  #run(name: string, args: readonly string[]): ChildProcess {
-    const child = spawn(join(TOOLS, name), args, { cwd: this.#directory, stdio: ['ignore', 'ignore', 'inherit'] });
+  #run(name: string, args: readonly string[]): TestProcess {
+    const child = new TestProcess(join(TOOLS, name), args, {
+      cwd: this.#directory,
+      stdio: ['ignore', 'ignore', 'inherit'],
+    });
     this.#processes.push(child);
     return child;
   }

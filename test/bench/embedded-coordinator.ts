@@ -1,20 +1,13 @@
 /** A coordinator inside the process that measures, as it runs embedded: it syncs every write. */
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { serve } from '@corral/coordinator';
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as { port: number };
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
+import { takeFreePorts } from '../harness/free-ports.js';
+import { DEFAULT_PORT_RANGE } from '../harness/server-options.js';
 
 /** Starts a coordinator in this process, with its data in the directory; returns its address. It ends with the process. */
 export async function startCoordinator(directory: string): Promise<string> {
-  const port = await freePort();
+  const [port] = await takeFreePorts(DEFAULT_PORT_RANGE, 1);
   const file = join(directory, 'zoo.cfg');
   const lines = [
     `dataDir=${join(directory, 'data')}`,

@@ -4,7 +4,6 @@
  *
  *   node test/dist/bench/registry-mesh.js --instances 10000 --services 100 --dir /var/tmp
  */
-import { fork } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Client } from '@corral/client';
 import { type Registration, Registry } from '@corral/registry';
+import { TestProcess } from '../harness/test-process.js';
 import { startCoordinator } from './embedded-coordinator.js';
 import { percentile } from './statistics.js';
 
@@ -93,21 +93,27 @@ async function leave(watcher: Registry, registration: Registration): Promise<num
 }
 
 async function die(watcher: Registry, connect: string, id: string): Promise<number> {
-  const victim = fork(fileURLToPath(import.meta.url), ['--victim', id, '--connect', connect]);
-  await new Promise((resolve) => victim.once('message', resolve));
+  const victim = new TestProcess(process.execPath, [
+    fileURLToPath(import.meta.url),
+    '--victim',
+    id,
+    '--connect',
+    connect,
+  ]);
+  await victim.untilOutput(/registered/);
   let ready = (): void => undefined;
   const isReady = new Promise<void>((resolve) => (ready = resolve));
   const isGone = gone(watcher, 'mortal', id, ready);
   await isReady;
   const startMs = performance.now();
-  victim.kill('SIGKILL');
+  victim.signal('SIGKILL');
   return (await isGone) - startMs - SESSION_TIMEOUT_MS;
 }
 
 async function beVictim(connect: string, id: string): Promise<void> {
   const client = await Client.connect({ connect, sessionTimeoutMs: SESSION_TIMEOUT_MS });
   await new Registry(client).register({ service: 'mortal', id, address: '127.0.10.1', port: 80 });
-  process.send?.('registered');
+  console.log('registered');
 }
 
 async function measure(connect: string, instances: number, services: number): Promise<RegistryMeshResult> {

@@ -1,5 +1,5 @@
 /** Database failover: Corral's agents beside Patroni and Redis Sentinel. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { makeHome } from '../databases/harness/host.js';
 import { measureOutage } from '../databases/harness/outages.js';
 import { FASTEST_SESSION_TIMEOUT_MS, runRandomFaults } from '../databases/harness/random-faults.js';
 import { startPatroni, startSentinel } from '../databases/harness/rivals.js';
+import { TestProcess } from '../harness/test-process.js';
 import type { BenchOptions } from './options.js';
 import type { Goal } from './rows.js';
 import { median } from './statistics.js';
@@ -139,7 +140,7 @@ export async function countFalseFailovers(options: Options, progress: Progress):
       Promise.all(clusters.map(async (cluster) => (await cluster.status()).replication?.timeline ?? 0));
     const before = await timelines();
     for (let count = 0; count < burnerCount; count += 1)
-      burners.push(spawn(process.execPath, ['-e', 'for (;;);'], { stdio: 'ignore' }));
+      burners.push(new TestProcess(process.execPath, ['-e', 'for (;;);'], { stdio: 'ignore' }));
     for (let minute = 1; minute <= contentionMinutes; minute += 1) {
       await delay(60_000);
       progress(
@@ -155,7 +156,7 @@ export async function countFalseFailovers(options: Options, progress: Progress):
       goal: NONE,
     }));
   } finally {
-    for (const burner of burners) burner.kill('SIGKILL');
+    for (const burner of burners) burner.signal('SIGKILL');
     for (const cluster of clusters) await cluster.stop();
   }
 }

@@ -1,9 +1,7 @@
 /** What a start costs: a member, the whole server, and three members after a power cut. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+import { TestProcess } from '../harness/test-process.js';
 import { corralProgram } from './corral-program.js';
 import type { BenchOptions } from './options.js';
 import { anonymousMemoryMb, cpuTimeUs, settled } from './process-stats.js';
@@ -91,17 +89,14 @@ platform: { enabled: true, http: { port: ${BENCH_PORT + 2} }, grpc: { port: ${BE
   );
   // As `npm start` does.
   const command = ['--max-semi-space-size=32', ...nodeArguments, corralProgram(), 'serve', configuration];
-  const child = spawn(process.execPath, command, { stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = once(child, 'exit');
+  const server = new TestProcess(process.execPath, command);
   try {
-    for await (const line of createInterface(child.stdout)) if (line.includes('platform at')) break;
-    child.stdout.resume();
-    const pid = child.pid ?? 0;
+    await server.untilOutput(/platform at/);
+    const { pid } = server;
     const cpuMs = cpuTimeUs(pid) / 1000;
     // A server that is quiet for ten seconds gives back what its start has left.
     return { cpuMs, memoryMb: await settled(() => anonymousMemoryMb(pid), 12) };
   } finally {
-    child.kill();
-    await ended;
+    await server.stop();
   }
 }

@@ -1,5 +1,4 @@
 /** The row of `corral run`: from a change to the rendered file beside consul-template, and its memory and CPU at rest. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -7,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
+import { TestProcess } from '../harness/test-process.js';
 import { until } from '../harness/until.js';
 import { RunningProgram } from '../harness/running-program.js';
 import { Consul } from './consul.js';
@@ -143,8 +143,8 @@ async function measureRest(
   pids: Readonly<Record<'sidecar' | 'supervisor' | 'rival', number>>,
   ends: Cleanup,
 ): Promise<Figure[]> {
-  const idle = spawn(process.execPath, ['-e', 'setInterval(() => undefined, 1e6)'], { stdio: 'ignore' });
-  ends.push(() => idle.kill());
+  const idle = new TestProcess(process.execPath, ['-e', 'setInterval(() => undefined, 1e6)'], { stdio: 'ignore' });
+  ends.push(() => idle.signal('SIGTERM'));
   await delay(SETTLE_MS);
   const before = new Map(Object.values(pids).map((pid) => [pid, threadTimeUs(pid)]));
   await delay(REST_MS);
@@ -153,7 +153,7 @@ async function measureRest(
     const figure = (title: string, unit: string, corral: number, goal: Figure['goal'], rival?: number): Figure => ({
       ...{ title: `run, ${role} at rest: ${title}`, unit, corral, goal, rival, apache: undefined },
     });
-    const above = (read: (pid: number) => number): number => read(pids[role]) - read(idle.pid!);
+    const above = (read: (pid: number) => number): number => read(pids[role]) - read(idle.pid);
     return [
       figure('anonymous memory above idle Node', 'MB', above(anonymousMemoryMb), RUN_GOALS.memoryMb),
       figure('resident memory above idle Node', 'MB', above(residentMemoryMb), undefined),

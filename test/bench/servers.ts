@@ -1,7 +1,8 @@
 /** Starts and stops the servers under comparison, each as its users start it. */
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, type ChildProcess } from 'node:child_process';
 import { appendFileSync, mkdirSync, openSync, closeSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { TestProcess } from '../harness/test-process.js';
 import { corralProgram } from './corral-program.js';
 import { millisecondsToFirstSession } from './handshake.js';
 
@@ -97,7 +98,7 @@ export async function startServer(start: ServerStart): Promise<RunningServer> {
   const logPath = join(start.directory, 'server.log');
   const log = openSync(logPath, 'a');
   const [command, commandArguments] = commandOf(start, configuration);
-  const child = spawn(command, commandArguments, { cwd: start.directory, stdio: ['ignore', log, log] });
+  const { child } = new TestProcess(command, commandArguments, { cwd: start.directory, stdio: ['ignore', log, log] });
   closeSync(log);
   const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   const startMs = await Promise.race([millisecondsToFirstSession(start.port, START_TIMEOUT_MS), failure(child)]).catch(

@@ -2,12 +2,11 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { formatSessionId } from '@corral/primitives';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunningServer, startCorral } from '../harness/index.js';
 import { repositoryRoot } from '../harness/repository.js';
+import { TestProcess } from '../harness/test-process.js';
 import { until } from '../harness/until.js';
 import { withoutWaitingNotice } from './waiting-notice.js';
 
@@ -21,29 +20,19 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  for (const child of running) child.kill('SIGKILL');
   await server.stop();
 });
 
-const running = new Set<ChildProcess>();
-
-function start(...args: string[]): ChildProcess {
-  const { NODE_OPTIONS: _testRunners, ...env } = process.env;
-  const child = spawn(process.execPath, [MAIN_FILE, ...args], { env, stdio: ['pipe', 'pipe', 'pipe'] });
-  running.add(child);
-  child.once('close', () => running.delete(child));
-  return child;
+function start(...args: string[]): TestProcess {
+  return new TestProcess(process.execPath, [MAIN_FILE, ...args], { stdio: 'pipe' });
 }
 
 /** Runs a command to its end. */
-async function run(args: readonly string[], input = ''): Promise<{ code: number; out: string; err: string }> {
-  const child = start(...args);
-  let out = '';
-  let err = '';
-  child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()));
-  child.stderr?.on('data', (chunk: Buffer) => (err += chunk.toString()));
-  child.stdin?.end(input);
-  const [code] = (await once(child, 'close')) as [number];
+async function run(args: readonly string[], input = ''): Promise<{ code: number | null; out: string; err: string }> {
+  const command = start(...args);
+  command.child.stdin?.end(input);
+  const { code } = await command.ended();
+  const { stdout: out, stderr: err } = command;
   return { code, out, err: args.includes(NO_SERVER) ? err : withoutWaitingNotice(err) };
 }
 
@@ -87,18 +76,12 @@ describe('the corral command', () => {
 
   it('watches a znode until it is told to stop', async () => {
     const child = start('watch', '/watched', '--server', `127.0.0.1:${server.clientPort}`);
-    let out = '';
-    child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()));
-    const says = async (text: string): Promise<void> => {
-      while (!out.includes(text)) await once(child.stdout!, 'data');
-    };
-    await says('does not exist\n');
+    await child.untilOutput(/does not exist\n/);
     await corral('create', '/watched', 'one');
-    await says('version 0: one\n');
+    await child.untilOutput(/version 0: one\n/);
     await corral('set', '/watched', 'two');
-    await says('version 1: two\n');
-    child.kill('SIGINT');
-    expect(await once(child, 'close')).toEqual([0, null]);
+    await child.untilOutput(/version 1: two\n/);
+    expect(await child.stop('SIGINT')).toEqual({ code: 0, signal: null });
   });
 
   it.each([
@@ -149,11 +132,9 @@ describe('the corral command', () => {
   });
 
   it('ends quietly when its reader has had enough, as head does', async () => {
-    const child = start('--help');
-    child.stdout?.destroy();
-    let err = '';
-    child.stderr?.on('data', (chunk: Buffer) => (err += chunk.toString()));
-    expect([(await once(child, 'close'))[0], err]).toEqual([141, '']);
+    const help = start('--help');
+    help.child.stdout?.destroy();
+    expect([(await help.ended()).code, help.stderr]).toEqual([141, '']);
   });
 
   it('says that no server answers', async () => {

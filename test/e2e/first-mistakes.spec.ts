@@ -1,12 +1,12 @@
 /** What a person sees who gets something wrong the first time: one sentence, an exit code, no stack. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repositoryRoot } from '../harness/repository.js';
+import { TestProcess } from '../harness/test-process.js';
 
 const CORRAL = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const DEMO = join(repositoryRoot(), 'apps/demo/dist/main.js');
@@ -56,14 +56,8 @@ interface Ended {
 }
 
 async function run(program: string, args: readonly string[], environment = {}): Promise<Ended> {
-  const { NODE_OPTIONS: _testRunners, ...inherited } = process.env;
-  const env = { ...inherited, ...environment };
-  const child = spawn(process.execPath, [program, ...args], { cwd: directory, env, ...OTHER_USER });
-  let said = '';
-  child.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()));
-  child.stdout.resume();
-  const [code] = (await once(child, 'close')) as [number | null];
-  return { code, said };
+  const child = new TestProcess(process.execPath, [program, ...args], { cwd: directory, environment, ...OTHER_USER });
+  return { code: (await child.ended()).code, said: child.stderr };
 }
 
 describe('corral', () => {

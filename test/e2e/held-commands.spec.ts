@@ -1,13 +1,12 @@
 /** `corral lock|elect|semaphore run` as users see it: real processes on a real server. */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type RunningServer, startCorral } from '../harness/index.js';
 import { repositoryRoot } from '../harness/repository.js';
+import { TestProcess } from '../harness/test-process.js';
 import { until } from '../harness/until.js';
 import { withoutWaitingNotice } from './waiting-notice.js';
 
@@ -18,7 +17,7 @@ const STUBBORN = `trap '' TERM; echo $$ > "$0"; while :; do sleep 0.1; done`;
 
 let server: RunningServer;
 let directory: string;
-const running = new Set<ChildProcess>();
+const running = new Set<TestProcess>();
 
 beforeAll(async () => {
   server = await startCorral();
@@ -27,8 +26,8 @@ beforeAll(async () => {
 
 afterEach(async () => {
   // Their commands end with them.
-  for (const child of running) child.kill('SIGKILL');
-  await Promise.all([...running].map((child) => once(child, 'close')));
+  await Promise.all([...running].map((child) => child.kill()));
+  running.clear();
 });
 
 afterAll(async () => {
@@ -37,21 +36,17 @@ afterAll(async () => {
 });
 
 class Corral {
-  readonly child: ChildProcess;
+  readonly child: TestProcess;
   readonly ended: Promise<{ readonly code: number | null; readonly out: string; readonly err: string }>;
 
   constructor(args: readonly string[], command: readonly string[]) {
-    const { NODE_OPTIONS: _testRunners, ...env } = process.env;
     const at = ['--server', `127.0.0.1:${server.clientPort}`];
-    this.child = spawn(process.execPath, [MAIN_FILE, ...args, ...at, '--', ...command], { env });
-    let [out, err] = ['', ''];
-    this.child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()));
-    this.child.stderr?.on('data', (chunk: Buffer) => (err += chunk.toString()));
-    running.add(this.child);
-    this.ended = once(this.child, 'close').then(([code]) => {
-      running.delete(this.child);
-      return { code: code as number | null, out, err: withoutWaitingNotice(err) };
-    });
+    const child = new TestProcess(process.execPath, [MAIN_FILE, ...args, ...at, '--', ...command], { stdio: 'pipe' });
+    running.add(child);
+    this.child = child;
+    this.ended = child
+      .ended()
+      .then(({ code }) => ({ code, out: child.stdout, err: withoutWaitingNotice(child.stderr) }));
   }
 }
 
@@ -100,7 +95,7 @@ describe.each([
     const { code, err } = await new Corral([...args, '--timeout', '200'], ['true']).ended;
     expect(code).toBe(124);
     expect(err).toMatch(/^corral: gave up waiting for \/\w+\/report after 200 ms\n$/);
-    corral.child.kill('SIGTERM');
+    corral.child.signal('SIGTERM');
     expect((await corral.ended).code).toBe(143);
   });
 });
@@ -109,16 +104,16 @@ describe('corral lock run', () => {
   it('ends the command after kill -9 of the holder, before the next one begins', async () => {
     const { corral, pid } = await hold(['lock', 'run', 'killed']);
     const next = new Corral(['lock', 'run', 'killed'], ['sh', '-c', `kill -0 ${pid} && echo alive || echo dead`]);
-    corral.child.kill('SIGKILL');
+    corral.child.signal('SIGKILL');
     expect(await next.ended).toMatchObject({ code: 0, out: 'dead\n' });
   });
 
   it('ends the command in time while the holder is stopped', async () => {
     const { corral, pid } = await hold(['lock', 'run', 'stopped']);
     const next = new Corral(['lock', 'run', 'stopped'], ['sh', '-c', `kill -0 ${pid} && echo alive || echo dead`]);
-    corral.child.kill('SIGSTOP');
+    corral.child.signal('SIGSTOP');
     expect(await next.ended).toMatchObject({ code: 0, out: 'dead\n' });
-    corral.child.kill('SIGCONT');
+    corral.child.signal('SIGCONT');
     expect(await corral.ended).toMatchObject({ code: 125 });
   });
 
@@ -135,7 +130,7 @@ describe('corral lock run', () => {
   it('passes signals on', async () => {
     const script = `trap 'exit 5' USR2; echo $$ > "$0"; while :; do sleep 0.1; done`;
     const { corral } = await hold(['lock', 'run', 'signalled'], script);
-    corral.child.kill('SIGUSR2');
+    corral.child.signal('SIGUSR2');
     expect((await corral.ended).code).toBe(5);
   });
 

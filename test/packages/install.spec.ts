@@ -7,9 +7,9 @@ import { Client } from '@corral/client';
 import { publish } from '@corral/live-config';
 import { Registry } from '@corral/registry';
 import { until } from '../harness/until.js';
-import { takeFreePorts } from '../harness/index.js';
+import { takeFreePorts, type TestProcess } from '../harness/index.js';
 import { generateProject } from './generated-project.js';
-import { packageOf, packRepository, type Program, Project } from './project.js';
+import { packageOf, packRepository, Project } from './project.js';
 import { readmeProgram } from './readme-program.js';
 
 const PORTS = { first: 28_000, last: 28_499 };
@@ -37,11 +37,11 @@ const nestProject = (type: 'commonjs' | 'module', major: 11 | 12, files: readonl
 
 const nest11 = nestProject('commonjs', 11, forServices);
 const nest12 = nestProject('module', 12, tarballs);
-const running: Program[] = [];
+const running: TestProcess[] = [];
 let client: Client;
 
 /** Starts a program that is stopped after the tests, and fails early if the program does. */
-const start = (project: Project, file: string, ...args: string[]): Program => {
+const start = (project: Project, file: string, ...args: string[]): TestProcess => {
   const program = project.start(file, ...args);
   running.unshift(program);
   return program;
@@ -73,7 +73,7 @@ describe.each([
     await project.compile({ main });
     const application = start(project, 'dist/main.js');
     const price = async (): Promise<unknown> => {
-      if (application.child.exitCode !== null) return application.output();
+      if (application.child.exitCode !== null) return application.output;
       return (await fetch(`http://127.0.0.1:${port}/price`)).json();
     };
 
@@ -144,10 +144,10 @@ describe('a plain script from the README', () => {
     const program = start(nest12, `dist/${name}.js`);
     await until(
       `${name} prints ${prints}`,
-      async () => program.output(),
+      async () => program.output,
       (seen) => prints.test(seen) || program.child.exitCode !== null,
     );
-    expect(program.output()).toMatch(prints);
+    expect(program.output).toMatch(prints);
     await program.stop();
   });
 });

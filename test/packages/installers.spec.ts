@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { until } from '../harness/until.js';
-import { takeFreePorts } from '../harness/index.js';
+import { takeFreePorts, type TestProcess } from '../harness/index.js';
 import { repositoryRoot } from '../harness/repository.js';
-import { packRepository, type Program, Project } from './project.js';
+import { packRepository, Project } from './project.js';
 import { readmeProgram } from './readme-program.js';
 
 const PORTS = { first: 28_600, last: 28_699 };
@@ -54,7 +54,7 @@ describe.each([
   },
 ])('$title into an empty folder', ({ name, install }) => {
   const project = new Project(join(folder, name), { type: 'module', tarballs: [], npm: {} });
-  const running: Program[] = [];
+  const running: TestProcess[] = [];
 
   beforeAll(async () => {
     mkdirSync(project.folder);
@@ -91,14 +91,12 @@ describe.each([
     // The program gives up after 15 s, which a first start can exceed on a busy machine.
     await until(
       'it serves',
-      async () => server.output(),
+      async () => server.output,
       (output) => output.includes('serving ZooKeeper clients'),
     );
     const hello = project.start('hello.mjs');
     running.push(hello);
     const isOver = (output: string) => output.includes('EUR') || hello.child.exitCode !== null;
-    expect(await until('it prints', async () => hello.output(), isOver)).toMatch(
-      /the price is 42\nthe currency is EUR/,
-    );
+    expect(await until('it prints', async () => hello.output, isOver)).toMatch(/the price is 42\nthe currency is EUR/);
   });
 });

@@ -1,16 +1,15 @@
 /** An empty project outside the repository, with Corral from its tarballs. */
-import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { repositoryRoot } from '../harness/repository.js';
+import { inheritedEnvironment, TestProcess } from '../harness/test-process.js';
 
 const run = promisify(execFile);
 const TSC = join(repositoryRoot(), 'node_modules/typescript/bin/tsc');
 
-/** Jest's own flags are not for programs under test. */
-const { NODE_OPTIONS: _ofJest, ...environment } = process.env;
+const environment = inheritedEnvironment();
 
 /** Packs the built repository into a folder, as a release does, and returns the tarballs. */
 export function packRepository(into: string): string[] {
@@ -39,15 +38,6 @@ export interface ProjectOptions {
   readonly tarballs: readonly string[];
   /** Other packages, with their versions. */
   readonly npm: Readonly<Record<string, string>>;
-}
-
-/** A program that runs in the project. */
-export interface Program {
-  readonly child: ChildProcess;
-  /** All that it has printed. */
-  output(): string;
-  /** Ends it, and waits for the end. */
-  stop(): Promise<void>;
 }
 
 export class Project {
@@ -86,31 +76,17 @@ export class Project {
   }
 
   /** Starts a command of an installed package, or a compiled program (`dist/x.js`). */
-  start(file: string, ...args: string[]): Program {
+  start(file: string, ...args: string[]): TestProcess {
     return this.#spawn(process.execPath, [join(this.folder, file), ...args]);
   }
 
   /** Starts a command as a shell does: pnpm installs shell scripts, not links. */
-  startCommand(name: string, ...args: string[]): Program {
+  startCommand(name: string, ...args: string[]): TestProcess {
     return this.#spawn(join(this.folder, 'node_modules/.bin', name), args);
   }
 
-  #spawn(program: string, args: readonly string[]): Program {
-    const child = spawn(program, args, {
-      cwd: this.folder,
-      env: { ...environment, NO_COLOR: '1' },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    let output = '';
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text: string) => (output += text));
-    }
-    const ended = once(child, 'close');
-    const stop = async (): Promise<void> => {
-      child.kill();
-      await ended;
-    };
-    return { child, output: () => output, stop };
+  #spawn(program: string, args: readonly string[]): TestProcess {
+    return new TestProcess(program, args, { cwd: this.folder, environment: { NO_COLOR: '1' } });
   }
 
   /** Runs a program in the project to its end, and resolves with what it prints. @throws Error if it fails */

@@ -1,10 +1,9 @@
 /** Three members and two platforms as processes, each of which can be killed and started again at the same address. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DEFAULT_PORT_RANGE, fourLetterWord, returnPorts, takeFreePorts } from '../../harness/index.js';
+import { TestProcess } from '../../harness/test-process.js';
 import { corralProgram } from '../corral-program.js';
 
 const START_MS_MAX = 120_000;
@@ -19,7 +18,7 @@ export interface ClusterOptions {
 
 /** One server process. `port` is that of ZooKeeper clients, or of HTTP. */
 export class Server {
-  #child: ChildProcess | undefined;
+  #process: TestProcess | undefined;
 
   constructor(
     readonly name: string,
@@ -32,26 +31,22 @@ export class Server {
   }
 
   get pid(): number {
-    return this.#child?.pid ?? 0;
+    return this.#process?.pid ?? 0;
   }
 
   start(): void {
     const log = openSync(join(this.directory, 'server.log'), 'a');
-    // Jest's own flags are not for programs under test.
-    const { NODE_OPTIONS: _ignored, ...inherited } = process.env;
-    const env = { ...inherited, ...this.environment };
-    const child = spawn(process.execPath, this.commandLine, { cwd: this.directory, env, stdio: ['ignore', log, log] });
+    const { directory: cwd, environment } = this;
+    this.#process = new TestProcess(process.execPath, this.commandLine, {
+      cwd,
+      environment,
+      stdio: ['ignore', log, log],
+    });
     closeSync(log);
-    const kill = (): void => void child.kill('SIGKILL');
-    process.once('exit', kill);
-    child.once('exit', () => process.off('exit', kill));
-    this.#child = child;
   }
 
   async kill(): Promise<void> {
-    if (!this.#isRunning) return;
-    this.#child!.kill('SIGKILL');
-    await once(this.#child!, 'exit');
+    await this.#process?.kill();
   }
 
   /** Waits until `isReady` says so. @throws Error with the end of the log if the process ends first */
@@ -67,7 +62,7 @@ export class Server {
   }
 
   get #isRunning(): boolean {
-    return this.#child?.exitCode === null && this.#child.signalCode === null;
+    return this.#process !== undefined && this.#process.end === undefined;
   }
 }
 

@@ -1,10 +1,10 @@
 /** The servers that `peers` compares. Each is one process with empty data, and syncs every write before it acknowledges it. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { TestProcess } from '../../harness/test-process.js';
 import { until } from '../../harness/until.js';
 import { takeFreePorts } from '../../harness/free-ports.js';
 import { repositoryRoot } from '../../harness/repository.js';
@@ -44,10 +44,6 @@ export function buildGo(name: string, goPackage: string): string {
   return program;
 }
 
-async function kill(child: ChildProcess): Promise<void> {
-  if (child.kill('SIGKILL')) await once(child, 'exit');
-}
-
 /** The member and the platform share the process, so its figures cover both. */
 async function startCorral(directory: string, nodeArguments: readonly string[]): Promise<RunningSystem> {
   writeFileSync(join(directory, 'corral.yaml'), CORRAL_CONFIGURATION);
@@ -59,10 +55,13 @@ async function startCorral(directory: string, nodeArguments: readonly string[]):
 
 async function startBareNode(directory: string, args: readonly string[]): Promise<RunningSystem> {
   const program = join(import.meta.dirname, 'bare-server.js');
-  const child = spawn(process.execPath, [program, ...args], { cwd: directory, stdio: ['ignore', 'pipe', 'inherit'] });
-  const ports = String(await once(child.stdout, 'data')).trim();
+  const child = new TestProcess(process.execPath, [program, ...args], {
+    cwd: directory,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const ports = (await child.untilOutput(/.+\n/))[0].trim();
   const [http = '', grpc = ''] = ports.split(' ').map((port) => `127.0.0.1:${port}`);
-  return { http, grpc, pid: child.pid!, stop: () => kill(child) };
+  return { http, grpc, pid: child.pid, stop: async () => void (await child.kill()) };
 }
 
 async function startEtcd(directory: string): Promise<RunningSystem> {
@@ -74,7 +73,7 @@ async function startEtcd(directory: string): Promise<RunningSystem> {
   const member = ['--initial-advertise-peer-urls', peer, '--initial-cluster', `default=${peer}`];
   // With a port of its own for HTTP, as etcd recommends for production, gRPC shares its port with nothing.
   const http = `127.0.0.1:${(await takeFreePorts(ETCD_PORTS, 1)).join()}`;
-  const child = spawn(program, [...urls, ...member, '--listen-client-http-urls', `http://${http}`], {
+  const child = new TestProcess(program, [...urls, ...member, '--listen-client-http-urls', `http://${http}`], {
     cwd: directory,
     stdio: 'ignore',
   });
@@ -85,10 +84,10 @@ async function startEtcd(directory: string): Promise<RunningSystem> {
       ({ ok }) => ok,
     );
   } catch (error) {
-    await kill(child);
+    await child.kill();
     throw error;
   }
-  return { http, grpc: address, pid: child.pid!, stop: () => kill(child) };
+  return { http, grpc: address, pid: child.pid, stop: async () => void (await child.kill()) };
 }
 
 async function startConsul(directory: string): Promise<RunningSystem> {

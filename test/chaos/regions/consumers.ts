@@ -1,13 +1,11 @@
 /** What programs in a region see through DNS, xDS and `corral run`. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
 import { decode, encode, type OptAnswer } from 'dns-packet';
 import { GrpcApi, PROTO_ROOT } from '../../e2e/platform/grpc-client.js';
 import type { Body } from '../../e2e/platform/http-api.js';
-import { repositoryRoot } from '../../harness/repository.js';
+import { RunningProgram } from '../../harness/running-program.js';
 
 const ASSIGNMENT = 'envoy.config.endpoint.v3.ClusterLoadAssignment';
 const ANSWER_MS_MAX = 30_000;
@@ -58,21 +56,12 @@ export async function prioritiesOf(grpcAddress: string, service: string): Promis
 }
 
 /** A `corral run` as a sidecar. */
-export class Sidecar {
-  log = '';
-  readonly #child: ChildProcess;
-  readonly #ended: Promise<unknown>;
-
+export class Sidecar extends RunningProgram {
   constructor(flags: readonly string[]) {
-    const { NODE_OPTIONS: _ignored, ...env } = process.env;
-    const command = [join(repositoryRoot(), 'apps/cli/bin/corral.js'), 'run', ...flags];
-    this.#child = spawn(process.execPath, command, { env, stdio: ['ignore', 'ignore', 'pipe'] });
-    this.#child.stderr!.setEncoding('utf8').on('data', (text: string) => (this.log += text));
-    this.#ended = once(this.#child, 'close');
+    super('apps/cli/bin/corral.js', ['run', ...flags]);
   }
 
-  async kill(): Promise<void> {
-    this.#child.kill('SIGKILL');
-    await this.#ended;
+  get log(): string {
+    return this.stderr;
   }
 }

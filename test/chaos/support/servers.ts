@@ -1,9 +1,10 @@
 /** The server under test: Corral, or Apache ZooKeeper with CHAOS_SERVER=apache, to see that the checks themselves are right. */
-import { spawn, type ChildProcess } from 'node:child_process';
+import { type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { needsApache, needsCorral, type Requirement } from '../../harness/requirements.js';
 import { startApache, startCorral, type RunningServer, type ServerOptions } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
+import { TestProcess } from '../../harness/test-process.js';
 
 /** Whether the suites run against Apache ZooKeeper. */
 export const againstApache = process.env['CHAOS_SERVER'] === 'apache';
@@ -41,12 +42,7 @@ export function spawnServer(directory: string, environment: NodeJS.ProcessEnv = 
   const [command, commandArguments] = againstApache
     ? ['java', ['-cp', '/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar', APACHE_MAIN, configuration]]
     : [process.execPath, [join(repositoryRoot(), 'apps/cli/bin/corral.js'), 'serve', configuration]];
-  const { NODE_OPTIONS: _ignored, ...inherited } = process.env;
-  return spawn(command, commandArguments, {
-    cwd: directory,
-    env: { ...inherited, ...environment },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+  return new TestProcess(command, commandArguments, { cwd: directory, environment }).child;
 }
 
 const APACHE_MAIN = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';

@@ -1,6 +1,7 @@
-import { type ChildProcess, execFileSync, spawn, type SpawnOptions } from 'node:child_process';
+import { type ChildProcess, execFileSync, type SpawnOptions } from 'node:child_process';
 import { appendFileSync, readFileSync, readlinkSync } from 'node:fs';
 import { connect } from 'node:net';
+import { TestProcess } from '../../harness/test-process.js';
 
 export function childrenOf(pid: number): number[] {
   try {
@@ -70,19 +71,15 @@ export class Daemon {
   start(): void {
     if (this.pid !== undefined) return;
     const [program = '', ...args] = this.command;
-    const { NODE_OPTIONS: _options, ...env } = process.env;
-    this.#child = spawn(program, args, { env, ...this.options, stdio: ['ignore', 'pipe', 'pipe'] });
-    const take = (chunk: Buffer): void => {
+    const onOutput = (text: string): void => {
       try {
-        appendFileSync(this.log, chunk);
+        appendFileSync(this.log, text);
       } catch {
         // A watchdog may write after the directory is gone.
       }
-      this.onOutput?.(String(chunk));
+      this.onOutput?.(text);
     };
-    this.#child.on('error', (error) => take(Buffer.from(`${error.message}\n`)));
-    this.#child.stdout?.on('data', take);
-    this.#child.stderr?.on('data', take);
+    this.#child = new TestProcess(program, args, { ...this.options, onOutput }).child;
   }
 
   async stop(signal: NodeJS.Signals): Promise<void> {

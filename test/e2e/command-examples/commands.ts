@@ -1,7 +1,8 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../harness/repository.js';
+import { TestProcess } from '../../harness/test-process.js';
 import type { CommandReply } from './run-commands.js';
 
 const MAIN_FILE = join(repositoryRoot(), 'test/dist/e2e/command-examples/run-commands.js');
@@ -19,8 +20,11 @@ export class Commands {
   readonly #child: ChildProcess;
 
   constructor(cwd: string, environment: NodeJS.ProcessEnv) {
-    const { NODE_OPTIONS: _testRunners, ...env } = process.env;
-    this.#child = fork(MAIN_FILE, { cwd, env: { ...env, ...environment }, silent: true });
+    this.#child = new TestProcess(process.execPath, [MAIN_FILE], {
+      cwd,
+      environment,
+      stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
+    }).child;
   }
 
   async run(args: readonly string[], { isEndless = false } = {}): Promise<CommandReply> {

@@ -1,12 +1,11 @@
 /** The services of docker-compose.yml as processes of this machine: the same commands, with the same configuration, on loopback. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { returnPorts, takeFreePorts } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
+import { TestProcess, type TestProcessOptions } from '../../harness/test-process.js';
 import { readComposeServices, volumesOf } from './compose-file.js';
 
 /** What the programs listen at in their containers. */
@@ -36,7 +35,7 @@ export class ComposeProject {
   readonly services = readComposeServices();
   readonly #directory = mkdtempSync(join(tmpdir(), 'corral-compose-'));
   readonly #ports = new Map<string, number>();
-  readonly #running = new Map<string, ChildProcess>();
+  readonly #running = new Map<string, TestProcess>();
   /** What all services have printed. */
   output = '';
 
@@ -64,16 +63,17 @@ export class ComposeProject {
   }
 
   /** Starts a service. */
-  start(name: string): ChildProcess {
+  start(name: string): TestProcess {
     const { command, entrypoint = [], environment } = this.#service(name);
     this.#configure(name);
-    const child = this.#spawn(name, nodeArguments([...entrypoint, ...command]), {
+    const variables = {
       ...Object.fromEntries(Object.entries(environment ?? {}).map(([key, text]) => [key, this.#here(name, text)])),
       ...this.#ownPorts(name),
+    };
+    const child = this.#spawn(name, nodeArguments([...entrypoint, ...command]), {
+      environment: variables,
+      onOutput: (text) => (this.output += text),
     });
-    for (const stream of [child.stdout, child.stderr]) {
-      stream?.on('data', (text: Buffer) => (this.output += String(text)));
-    }
     this.#running.set(name, child);
     return child;
   }
@@ -81,7 +81,7 @@ export class ComposeProject {
   /** Like `docker compose run`, with other variables where a test wants them. */
   run(name: string, command: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Ended> {
     const { entrypoint = ['node', `--env-file=${CONFIGURATION}/env`, 'corral.cjs'] } = this.#service(name);
-    return endOf(this.#spawn(name, nodeArguments([...entrypoint, ...command]), environment));
+    return endOf(this.#spawn(name, nodeArguments([...entrypoint, ...command]), { environment }));
   }
 
   /** Runs the health check of a service. `own` is its port, where the operating system has chosen it. */
@@ -95,10 +95,7 @@ export class ComposeProject {
   }
 
   async kill(name: string): Promise<void> {
-    const child = this.#running.get(name);
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    child.kill('SIGKILL');
-    await once(child, 'close');
+    await this.#running.get(name)?.kill();
   }
 
   async close(): Promise<void> {
@@ -113,13 +110,12 @@ export class ComposeProject {
     return service;
   }
 
-  #spawn(name: string, words: readonly string[], environment: Readonly<Record<string, string>> = {}): ChildProcess {
-    const { NODE_OPTIONS: _ofJest, ...inherited } = process.env;
-    return spawn(
+  #spawn(name: string, words: readonly string[], options: TestProcessOptions = {}): TestProcess {
+    return new TestProcess(
       process.execPath,
       // What `init` writes is for containers; `#configure` adapts it.
       words.map((word) => (/^--(config|data)-dir=/.test(word) ? word : this.#here(name, word))),
-      { cwd: repositoryRoot(), env: { ...inherited, ...environment }, stdio: ['ignore', 'pipe', 'pipe'] },
+      { cwd: repositoryRoot(), ...options },
     );
   }
 
@@ -170,9 +166,6 @@ export class ComposeProject {
 /** Reads the variables that `init` wrote. */
 export const variablesOf = (text: string): Readonly<Record<string, string>> => parseEnv(text) as Record<string, string>;
 
-async function endOf(child: ChildProcess): Promise<Ended> {
-  let text = '';
-  for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => (text += String(chunk)));
-  const [code] = (await once(child, 'close')) as [number | null];
-  return { code, text };
+async function endOf(child: TestProcess): Promise<Ended> {
+  return { code: (await child.ended()).code, text: child.output };
 }

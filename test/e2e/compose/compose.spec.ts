@@ -1,6 +1,5 @@
 /** What docker-compose.yml describes, as processes: the same commands, the same configuration, on the ports of this machine. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { once } from 'node:events';
 import { HttpsApi } from '../https-api.js';
 import { until } from '../../harness/until.js';
 import { ComposeProject, variablesOf } from './compose-project.js';
@@ -25,7 +24,7 @@ describe('docker-compose.yml', () => {
       ({ code }) => code === 0,
       START_MS_MAX,
     );
-  const toItsEnd = async (name: string): Promise<unknown> => (await once(project.start(name), 'close'))[0];
+  const toItsEnd = async (name: string): Promise<unknown> => (await project.start(name).ended()).code;
   const api = (name: string): HttpsApi => {
     const token = variablesOf(project.configuration('operator', 'env'))['CORRAL_TOKEN'];
     const ca = project.configuration('operator', 'ca.pem');

@@ -1,10 +1,9 @@
 /** Runs the examples of a page as a reader would: in order, in one shell, in an empty project. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
+import { TestProcess } from '../../harness/test-process.js';
 import { PYTHON } from '../../interop/foreign/support/tools.js';
 import { repositoryRoot } from '../../harness/repository.js';
 import { OWN_NETWORK } from '../quick-start/quick-start-script.js';
@@ -101,14 +100,9 @@ async function runScript(
   const [unshare = '', ...options] = isolation;
   const PATH = [join(directory, 'bin'), dirname(process.execPath), process.env['PATH']].join(':');
   const limit = ['timeout', '--kill-after=5', String(timeoutMs / 1000)];
-  const shell = spawn(unshare, [...options, ...limit, 'bash', 'page.sh'], {
+  const shell = new TestProcess(unshare, [...options, ...limit, 'bash', 'page.sh'], {
     cwd: directory,
     env: { PATH, HOME: directory, NO_COLOR: '1' },
-    stdio: ['ignore', 'pipe', 'pipe'],
   });
-  let output = '';
-  for (const stream of [shell.stdout, shell.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => (output += text));
-  const [code] = (await once(shell, 'close')) as [number | null];
-  return code === 0 ? undefined : output;
+  return (await shell.ended()).code === 0 ? undefined : shell.output;
 }

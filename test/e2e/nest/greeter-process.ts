@@ -1,47 +1,31 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
-import { repositoryRoot } from '../../harness/repository.js';
-
-const MAIN_FILE = join(repositoryRoot(), 'test/dist/e2e/nest/greeter.js');
-
-/** A test process that dies before it stops them must not leave them behind. */
-const running = new Set<ChildProcess>();
-process.once('exit', () => {
-  for (const child of running) child.kill('SIGKILL');
-});
+import { RunningProgram } from '../../harness/running-program.js';
 
 /** `greeter.ts` as a process. */
 export class GreeterProcess {
-  readonly #child: ChildProcess;
+  readonly #program: RunningProgram;
   readonly port: number;
 
-  private constructor(child: ChildProcess, port: number) {
-    this.#child = child;
+  private constructor(program: RunningProgram, port: number) {
+    this.#program = program;
     this.port = port;
   }
 
   /** Returns when it listens. */
   static async start(): Promise<GreeterProcess> {
-    const { NODE_OPTIONS: _ofJest, ...env } = process.env;
-    const child = spawn(process.execPath, [MAIN_FILE], { env, stdio: ['ignore', 'pipe', 'inherit'] });
-    running.add(child);
-    child.once('close', () => running.delete(child));
-    const [line] = (await once(child.stdout, 'data')) as [Buffer];
-    return new GreeterProcess(child, Number(/greeter at (\d+)/.exec(line.toString())?.[1]));
+    const program = new RunningProgram('test/dist/e2e/nest/greeter.js', []);
+    const [, port] = await program.untilOutput(/greeter at (\d+)/);
+    return new GreeterProcess(program, Number(port));
   }
 
   get pid(): number {
-    return this.#child.pid ?? 0;
+    return this.#program.pid;
   }
 
   signal(signal: NodeJS.Signals): void {
-    this.#child.kill(signal);
+    this.#program.signal(signal);
   }
 
   async stop(): Promise<void> {
-    if (!running.has(this.#child)) return;
-    this.#child.kill('SIGKILL');
-    await once(this.#child, 'close');
+    await this.#program.kill();
   }
 }

@@ -1,10 +1,10 @@
 /** Turns the README's commands into one script, and runs it as a reader would: in order, from the root of the repository. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../harness/repository.js';
+import { TestProcess } from '../../harness/test-process.js';
 
 /** A command and what came of it. */
 export interface CommandOutcome {
@@ -52,19 +52,13 @@ export async function runCommands(
   const directory = mkdtempSync(join(tmpdir(), 'corral-quick-start-'));
   for (const name of LINKED) symlinkSync(join(repositoryRoot(), name), join(directory, name));
   const [program = '', ...options] = OWN_NETWORK;
-  const { NODE_OPTIONS: _ofJest, ...environment } = process.env;
-  const child = spawn(program, [...options, 'bash', '-c', scriptOf(commands, running)], {
+  const child = new TestProcess(program, [...options, 'bash', '-c', scriptOf(commands, running)], {
     cwd: directory,
-    env: { ...environment, NO_COLOR: '1' },
-    stdio: ['ignore', 'pipe', 'inherit'],
+    environment: { NO_COLOR: '1' },
   });
-  let printed = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text));
-  const limit = setTimeout(() => child.kill('SIGKILL'), RUN_MS_MAX);
-  await once(child, 'close');
-  clearTimeout(limit);
+  await child.ended(RUN_MS_MAX);
   rmSync(directory, { recursive: true });
-  return outcomesOf(printed);
+  return outcomesOf(child.stdout);
 }
 
 function scriptOf(commands: readonly string[], running: readonly LongRunning[]): string {

@@ -124,7 +124,7 @@ describeWith('programs with and without Corral code', requirements, () => {
     platform = await PlatformProcess.start({ commandLine: ['platform', '--connect', connect], environment: ANY_PORTS });
     client = await Client.connect({ connect, sessionTimeoutMs: 30_000 });
     for (const program of PROGRAMS) await publish(client, `shop/${program.name}`, valuesOf(program, 'one', 512));
-    prometheus = new Prometheus(directory, (await takeFreePorts(PORTS, 1))[0]!, platform.url);
+    prometheus = new Prometheus(directory, platform.url);
     proxies = await startInstances([nginx], 1);
     backends = await startInstances(BACKENDS, 1);
     for (const { port } of proxies) {

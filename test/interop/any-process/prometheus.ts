@@ -1,7 +1,6 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { TestProcess } from '../../harness/test-process.js';
 
 export const PROMETHEUS = '/usr/bin/prometheus';
 
@@ -20,19 +19,12 @@ type Labelled<Key extends string> = readonly Readonly<Record<Key, { readonly ins
 
 /** A Prometheus that finds its targets at a platform. */
 export class Prometheus {
-  readonly #port: number;
-  readonly #process: ChildProcess;
-  readonly #ended: Promise<unknown>;
+  readonly #process: TestProcess;
 
-  constructor(directory: string, port: number, platformUrl: string) {
+  constructor(directory: string, platformUrl: string) {
     writeFileSync(join(directory, 'prometheus.yml'), configuration(platformUrl));
-    const flags = ['--config.file=prometheus.yml', '--storage.tsdb.path=series', '--log.level=error'];
-    this.#port = port;
-    this.#process = spawn(PROMETHEUS, [...flags, `--web.listen-address=127.0.0.1:${port}`], {
-      cwd: directory,
-      stdio: ['ignore', 'ignore', 'inherit'],
-    });
-    this.#ended = once(this.#process, 'exit');
+    const flags = ['--config.file=prometheus.yml', '--storage.tsdb.path=series', '--web.listen-address=127.0.0.1:0'];
+    this.#process = new TestProcess(PROMETHEUS, flags, { cwd: directory });
   }
 
   /** The sorted ids of its current targets of which it has stored a sample. */
@@ -46,11 +38,11 @@ export class Prometheus {
   }
 
   async stop(): Promise<void> {
-    this.#process.kill('SIGKILL');
-    await this.#ended;
+    await this.#process.kill();
   }
 
   async #get<T>(path: string): Promise<T> {
-    return ((await (await fetch(`http://127.0.0.1:${this.#port}/api/v1/${path}`)).json()) as { data: T }).data;
+    const [, address] = await this.#process.untilOutput(/msg="Listening on" address=(\S+)/);
+    return ((await (await fetch(`http://${address}/api/v1/${path}`)).json()) as { data: T }).data;
   }
 }

@@ -1,5 +1,4 @@
 /** The resolver recipes of the manual, on Debian's dnsmasq, unbound and HAProxy. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
@@ -13,6 +12,7 @@ import { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
 import { decode, encode } from 'dns-packet';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { TestProcess } from '../../harness/test-process.js';
 import { until } from '../../harness/until.js';
 import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
@@ -43,10 +43,9 @@ describeWith('resolvers', [needsCorral, needs('dnsmasq'), needs('unbound'), need
     return join(directory, name);
   }
 
-  function start(program: string, ...args: string[]): ChildProcess {
-    const child = spawn(`/usr/sbin/${program}`, args, { stdio: 'ignore' });
-    ends.push(() => child.kill('SIGKILL'));
-    return child;
+  function start(program: string, ...args: string[]): void {
+    const child = new TestProcess(`/usr/sbin/${program}`, args);
+    ends.push(() => child.kill());
   }
 
   async function resolverAt(port: number | string): Promise<Resolver> {

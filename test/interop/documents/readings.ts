@@ -1,9 +1,8 @@
 /** One document, read by Spring Boot, by java.util.Properties and through Corral. */
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
 import type { Client } from '@corral/client';
 import { ConfigStore, type ConfigTree, LiveConfigError } from '@corral/live-config';
 import { SpringView } from '@corral/live-config/internal';
+import { TestProcess } from '../../harness/test-process.js';
 import { compileJava, javaCommand, mavenClassPath } from '../foreign/support/java.js';
 import type { FileDocument } from './documents.js';
 
@@ -35,10 +34,11 @@ export async function readWithJava(documents: readonly FileDocument[]): Promise<
   const classPath = mavenClassPath('documents');
   const classes = compileJava(['documents'], classPath);
   const { command, arguments: args } = javaCommand(classes, 'documents.SpringReader', [], 0, classPath);
-  const program = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
-  program.stdin.end(documents.map(({ path }) => `${path}\n`).join(''));
+  const program = new TestProcess(command, args, { stdio: 'pipe' });
+  program.child.stdin?.end(documents.map(({ path }) => `${path}\n`).join(''));
+  await program.ended();
   let found: Record<string, Map<string, string>> = {};
-  for await (const line of createInterface({ input: program.stdout })) {
+  for (const line of program.lines) {
     if (line !== '') {
       const [reader = '', name = '', value = ''] = line.split('\t').map(unescape);
       (found[reader] ??= new Map()).set(name, value);

@@ -1,11 +1,11 @@
 /** A real Kubernetes control plane on loopback. It has no kubelet, so pods are admitted and scheduled but never run. */
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { TestProcess } from '../../harness/test-process.js';
 import { until } from '../../harness/until.js';
 import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
@@ -24,8 +24,7 @@ export const needsKubernetes: Requirement = () =>
 export class ControlPlane {
   readonly directory = mkdtempSync(join(tmpdir(), 'corral-kubernetes-'));
   readonly #kubeconfig = join(this.directory, 'kubeconfig');
-  readonly #children: ChildProcess[] = [];
-  #output = '';
+  readonly #children: TestProcess[] = [];
 
   async start(): Promise<void> {
     const [clientPort, peerPort, port] = await takeFreePorts(DEFAULT_PORT_RANGE, 3);
@@ -58,7 +57,7 @@ export class ControlPlane {
       Boolean,
       START_MS_MAX,
     ).catch((cause: unknown) => {
-      throw new Error(this.#output, { cause });
+      throw new Error('the API server did not become ready', { cause });
     });
     const client = { kubeconfig: this.#kubeconfig, 'leader-elect': false, 'secure-port': 0 };
     this.#start('kube-controller-manager', { ...client, controllers: CONTROLLERS });
@@ -78,7 +77,7 @@ export class ControlPlane {
   }
 
   async stop(): Promise<void> {
-    for (const child of this.#children.reverse()) if (child.kill('SIGKILL')) await once(child, 'close');
+    for (const child of this.#children.reverse()) await child.kill();
     rmSync(this.directory, { recursive: true, force: true });
   }
 
@@ -99,8 +98,6 @@ export class ControlPlane {
 
   #start(program: string, flags: Readonly<Record<string, string | number | boolean | undefined>>): void {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    const child = spawn(program, args, { cwd: this.directory, stdio: ['ignore', 'ignore', 'pipe'] });
-    child.stderr.on('data', (chunk: Buffer) => (this.#output = `${this.#output}${chunk.toString()}`.slice(-4000)));
-    this.#children.push(child);
+    this.#children.push(new TestProcess(program, args, { cwd: this.directory }));
   }
 }

@@ -1,10 +1,10 @@
 /** Hosts with addresses of their own on one machine: network namespaces that a bridge joins. All of it is gone with its processes. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { type ChildProcess, execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Requirement } from '../../harness/requirements.js';
+import { inheritedEnvironment, TestProcess } from '../../harness/test-process.js';
 
 /** Reserved for tests and documentation (RFC 5737), so it belongs to no real network. */
 const NETWORK = '192.0.2';
@@ -21,12 +21,12 @@ export const needsNamespaces: Requirement = () => {
 
 /** One host: a program that runs there sees its address, its name and the names of the others. */
 export class VirtualHost {
-  readonly #children = new Set<ChildProcess>();
+  readonly #children = new Set<TestProcess>();
 
   constructor(
     readonly name: string,
     readonly address: string,
-    readonly holder: ChildProcess,
+    readonly holder: TestProcess,
   ) {}
 
   /** A command line that runs `command` on this host. */
@@ -37,26 +37,20 @@ export class VirtualHost {
   /** Runs a command to its end; returns what it printed. @throws when it fails */
   execute(command: readonly string[]): string {
     const [program = '', ...args] = this.commandLine(command);
-    return execFileSync(program, args, { encoding: 'utf8', stdio: 'pipe', env: ownEnvironment() });
+    return execFileSync(program, args, { encoding: 'utf8', stdio: 'pipe', env: inheritedEnvironment() });
   }
 
   /** Starts a program that goes on running, until the network closes. */
   start(command: readonly string[]): { readonly child: ChildProcess; readonly output: () => string } {
     const [program = '', ...args] = this.commandLine(command);
-    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env: ownEnvironment() });
-    this.#children.add(child);
-    let output = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
-    return { child, output: () => output };
+    const started = new TestProcess(program, args);
+    this.#children.add(started);
+    return { child: started.child, output: () => started.output };
   }
 
   /** Kills everything that runs here. */
   async close(): Promise<void> {
-    for (const child of [...this.#children, this.holder]) {
-      if (child.exitCode !== null || child.signalCode !== null) continue;
-      child.kill('SIGKILL');
-      await once(child, 'close');
-    }
+    for (const child of [...this.#children, this.holder]) await child.kill();
   }
 }
 
@@ -64,9 +58,9 @@ export class VirtualHost {
 export class VirtualNetwork {
   readonly hosts = new Map<string, VirtualHost>();
   readonly directory = mkdtempSync(join(tmpdir(), 'corral-network-'));
-  readonly #bridge: ChildProcess;
+  readonly #bridge: TestProcess;
 
-  private constructor(bridge: ChildProcess) {
+  private constructor(bridge: TestProcess) {
     this.#bridge = bridge;
   }
 
@@ -107,23 +101,15 @@ export class VirtualNetwork {
 
   async close(): Promise<void> {
     await Promise.all([...this.hosts.values()].map((host) => host.close()));
-    this.#bridge.kill('SIGKILL');
+    await this.#bridge.kill();
     rmSync(this.directory, { recursive: true, force: true });
   }
 }
 
 /** A process that keeps new namespaces alive; returns when it has them. */
-async function hold(namespaces: readonly string[]): Promise<ChildProcess> {
+async function hold(namespaces: readonly string[]): Promise<TestProcess> {
   const script = 'echo ready; exec sleep infinity';
-  const child = spawn('unshare', ['--net', ...namespaces, 'sh', '-c', script], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  await once(child.stdout, 'data');
+  const child = new TestProcess('unshare', ['--net', ...namespaces, 'sh', '-c', script]);
+  await child.untilOutput(/ready/);
   return child;
-}
-
-/** The flags of the test runner are not for the programs under test. */
-function ownEnvironment(): NodeJS.ProcessEnv {
-  const { NODE_OPTIONS: _ignored, ...environment } = process.env;
-  return environment;
 }

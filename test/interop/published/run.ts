@@ -1,5 +1,6 @@
 /** Runs the published tests of Apache Curator and ZooKeeper against this build. Started by `run.sh`; see README.md. */
 import { execFileSync } from 'node:child_process';
+import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import {
   curatorModules,
@@ -18,7 +19,8 @@ const wanted = named.length === 0 ? representative : named;
 const place: Workplace = {
   directory,
   classPath: process.env['CLASSPATH'] ?? '',
-  jobs: Number(process.env['JOBS'] ?? 4),
+  // Many tests allow a server 2.5 s, which it exceeds if JVMs compete for the cores.
+  jobs: Number(process.env['JOBS'] ?? Math.max(1, Math.floor(availableParallelism() / 2))),
 };
 
 /** A class and the methods of it that run; none named means all. */
@@ -61,14 +63,14 @@ function select(): Selected[] {
     });
 }
 
-async function runAll(classes: readonly Selected[], round: string, jobs: number): Promise<Ended[]> {
+async function runAll(classes: readonly Selected[], jobs: number): Promise<Ended[]> {
   const todo = [...classes];
   const ended: Ended[] = [];
   const work = async (slot: number): Promise<void> => {
     for (let next = todo.shift(); next !== undefined; next = todo.shift()) {
       const { className, methods } = next;
       const startedAtMs = performance.now();
-      const logs = join(directory, round, shortNameOf(className));
+      const logs = join(directory, 'logs', shortNameOf(className));
       const results = await runTestClass(className, methods, logs, place, slot);
       for (const [test, result] of results) ended.push({ className, test, ...result });
       const seconds = Math.round((performance.now() - startedAtMs) / 1000);
@@ -88,27 +90,9 @@ function judge(result: Ended): Ended {
   return isExcused ? { ...result, status: 'skipped' } : result;
 }
 
-/** Many tests allow a server 2.5 s, which a busy machine exceeds: what failed runs once more, one class at a time. */
-async function repeatFailures(first: readonly Ended[]): Promise<Ended[]> {
-  const failed = first.filter(({ status }) => status === 'failed');
-  const again = [...new Set(failed.map(({ className }) => className))].map((className) => {
-    const tests = failed.filter((result) => result.className === className);
-    const methods = [...new Set(tests.map(({ test }) => test.replace(/#.*/, '')))];
-    return { className, methods: methods.includes('(class)') ? [] : methods };
-  });
-  if (again.length > 0) console.log(`repeating ${failed.length} failed tests`);
-  const second = (await runAll(again, 'repeated', 1)).map(judge);
-  return [...first.filter(({ status }) => status !== 'failed'), ...second.filter(isNews)];
-
-  /** A whole class runs again if the class itself has failed; its tests that passed before are known. */
-  function isNews({ className, test }: Ended): boolean {
-    return !first.some((each) => each.className === className && each.test === test && each.status !== 'failed');
-  }
-}
-
 const classes = select();
 if (classes.length === 0) throw new Error(`there is no test class ${wanted.join(', ')}`);
-const results = await repeatFailures((await runAll(classes, 'first', place.jobs)).map(judge));
+const results = (await runAll(classes, place.jobs)).map(judge);
 const count = (status: TestResult['status']): number => results.filter((result) => result.status === status).length;
 for (const { className, remark, status, test } of results) {
   if (status === 'failed') console.log(`FAILED ${shortNameOf(className)}#${test}: ${remark.slice(0, 200)}`);

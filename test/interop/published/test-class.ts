@@ -1,7 +1,7 @@
 /** Runs one published test class in a Java virtual machine of its own. */
-import { spawn } from 'node:child_process';
 import { createWriteStream, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { TestProcess } from '../../harness/test-process.js';
 
 /** A class that hangs is ended after this time, and its unfinished test has failed. */
 const CLASS_MS_MAX = 900_000;
@@ -65,15 +65,11 @@ export async function runTestClass(
 ): Promise<Map<string, TestResult>> {
   mkdirSync(logs, { recursive: true });
   const output = createWriteStream(join(logs, 'output.txt'));
-  const java = spawn('java', javaArguments(className, methods, logs, place, slot), {
+  const java = new TestProcess('java', javaArguments(className, methods, logs, place, slot), {
     cwd: join(place.directory, 'tmp'),
-    stdio: ['ignore', 'pipe', 'pipe'],
+    onOutput: (text) => output.write(text),
   });
-  java.stdout.pipe(output, { end: false });
-  java.stderr.pipe(output, { end: false });
-  const timer = setTimeout(() => java.kill('SIGKILL'), CLASS_MS_MAX);
-  const exitCode = await new Promise<number | null>((resolve) => java.on('close', resolve));
-  clearTimeout(timer);
+  const { code: exitCode } = await java.ended(CLASS_MS_MAX);
   output.end();
   const results = readResults(join(logs, 'results.tsv'));
   const hasFailed = [...results.values()].some(({ status }) => status === 'failed');

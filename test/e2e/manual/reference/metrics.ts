@@ -1,10 +1,9 @@
 /** docs/metrics.md, from what a running member and platform expose. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../../harness/repository.js';
+import { TestProcess } from '../../../harness/test-process.js';
 
 const INTRODUCTION = `Members serve Prometheus metrics at \`/metrics\` on the admin port, and platforms on their HTTP port. The standard \`process_*\` and \`nodejs_*\` metrics are omitted here. See [Monitoring](monitoring.md) for alerts and dashboards.`;
 
@@ -16,26 +15,20 @@ platform: { enabled: true, http: { port: 0 }, grpc: { port: 0 }, dns: { port: 0 
 export async function metricsReference(): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'corral-metrics-'));
   writeFileSync(join(directory, 'corral.yaml'), FREE_PORTS);
-  const server = spawn(process.execPath, [join(repositoryRoot(), 'apps/cli/bin/corral.js'), 'serve', 'corral.yaml'], {
-    cwd: directory,
-    env: {},
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const closed = once(server, 'close');
+  const server = new TestProcess(
+    process.execPath,
+    [join(repositoryRoot(), 'apps/cli/bin/corral.js'), 'serve', 'corral.yaml'],
+    {
+      cwd: directory,
+      env: {},
+    },
+  );
   try {
-    let log = '';
-    for await (const chunk of server.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false })) {
-      log += String(chunk);
-      const [, member] = /admin pages at (http:\/\/[\d.:]+)\//.exec(log) ?? [];
-      const [, platform] = /platform at (http:\/\/[\d.:]+),/.exec(log) ?? [];
-      if (member === undefined || platform === undefined) continue;
-      return [INTRODUCTION, '## Member', await tableOf(member), '## Platform', await tableOf(platform)].join('\n\n');
-    }
-    throw new Error(`the server did not start:\n${log}`);
+    const [, member = ''] = await server.untilOutput(/admin pages at (http:\/\/[\d.:]+)\//);
+    const [, platform = ''] = await server.untilOutput(/platform at (http:\/\/[\d.:]+),/);
+    return [INTRODUCTION, '## Member', await tableOf(member), '## Platform', await tableOf(platform)].join('\n\n');
   } finally {
-    server.stdout.resume();
-    server.kill('SIGKILL');
-    await closed;
+    await server.kill();
     rmSync(directory, { recursive: true });
   }
 }

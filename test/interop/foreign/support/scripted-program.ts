@@ -1,6 +1,5 @@
 /** Runs a client program that prints a transcript, and restarts the server when the program asks for it. */
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
+import { TestProcess } from '../../../harness/test-process.js';
 import type { ControlledServer } from './controlled-server.js';
 
 /** How to start a program; an argument `%direct` or `%cuttable` is replaced by that address of the server. */
@@ -32,42 +31,31 @@ export function withErrorsInTranscript(program: ProgramCommand): ProgramCommand 
 }
 
 /** Runs the program against the server to its end. */
-export function runScripted(program: ProgramCommand, server: ControlledServer): Promise<ProgramRun> {
-  const child = spawn(
+export async function runScripted(program: ProgramCommand, server: ControlledServer): Promise<ProgramRun> {
+  const client = new TestProcess(
     program.command,
     program.arguments.map((argument) =>
       argument.replace('%direct', server.address).replace('%cuttable', server.cuttableAddress),
     ),
-    { stdio: ['pipe', 'pipe', 'pipe'] },
+    { stdio: 'pipe' },
   );
-  if (program.input !== undefined) child.stdin.end(program.input);
+  if (program.input !== undefined) client.child.stdin?.end(program.input);
   const transcript: string[] = [];
   let errors = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));
-  // A program that has ended reads no answers; its exit code tells the rest.
-  child.stdin.on('error', () => undefined);
-  createInterface(child.stdout).on('line', (line) => {
+  client.onLine((line) => {
     if (program.input !== undefined || !line.startsWith(REQUEST_MARK)) {
       transcript.push(line);
       return;
     }
     server.obey(line.slice(REQUEST_MARK.length)).then(
-      () => child.stdin.write('done\n'),
+      () => client.child.stdin?.write('done\n'),
       (error: unknown) => {
         errors += `${String(error)}\n`;
-        child.kill('SIGKILL');
+        client.signal('SIGKILL');
       },
     );
   });
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => {
-      errors += `killed after ${program.timeoutMs} ms\n`;
-      child.kill('SIGKILL');
-    }, program.timeoutMs);
-    child.once('error', reject);
-    child.once('close', (code) => {
-      clearTimeout(timer);
-      resolve({ code, transcript, errors });
-    });
-  });
+  const { code, signal } = await client.ended(program.timeoutMs);
+  if (signal !== null) errors += `ended with ${signal}; the time limit is ${program.timeoutMs} ms\n`;
+  return { code, transcript, errors: client.stderr + errors };
 }
