@@ -8,3 +8,4 @@ export {
 } from './errors.js';
 export type { PlatformClientOptions } from './options.js';
 export { PlatformClient, type RequestOptions } from './platform-client.js';
+export type { PlatformTimers } from './timers.js';

@@ -1,5 +1,7 @@
+import type { Duplex } from 'node:stream';
 import type { SecureContextOptions } from 'node:tls';
 import { InvalidPlatformOptionError } from './errors.js';
+import type { PlatformTimers } from './timers.js';
 
 export interface PlatformClientOptions {
   /** Platforms of one ensemble, such as `https://corral-1:8181`. They are tried in order. */
@@ -11,6 +13,15 @@ export interface PlatformClientOptions {
   readonly acceptStale?: boolean | undefined;
   /** How long to keep retrying while platforms are rate-limited or have no ensemble. Default: 10000. */
   readonly retryMs?: number | undefined;
+  /** Measures every timeout and pause. Default: the clock of this process. */
+  readonly timers?: PlatformTimers | undefined;
+  /** Numbers from 0 to 1, for jitter and for the choice of another platform. Default: `Math.random`. */
+  readonly random?: (() => number) | undefined;
+  /**
+   * Opens a connection in place of TCP and TLS. A stream that is not connected yet has `connecting` set, and emits `connect` or `error`,
+   * as a `net.Socket` does.
+   */
+  readonly createConnection?: ((target: { readonly host: string; readonly port: number }) => Duplex) | undefined;
 }
 
 /** Returns the URLs without a trailing slash. Invalid values are not quoted: they may hold a secret. */

@@ -1,11 +1,12 @@
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import type { IncomingMessage } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { EventOf, Method, PathWith, RequestInput, ResponseOf, Schemas } from './api-types.js';
 import { PlatformProblemError, PlatformUnreachableError, UnknownOutcomeError } from './errors.js';
 import { checkOptions, type PlatformClientOptions } from './options.js';
 import { requestTarget, type TargetInput } from './request-target.js';
+import { systemTimers } from './system-timers.js';
+import { type PlatformTimers, sleep } from './timers.js';
 import { type Exchange, NotSentError, Transport } from './transport.js';
 
 const ANSWER_MS = 20_000;
@@ -44,6 +45,8 @@ export class PlatformClient {
   readonly #urls: readonly string[];
   readonly #options: PlatformClientOptions;
   readonly #transport: Transport;
+  readonly #timers: PlatformTimers;
+  readonly #random: () => number;
   #preferred = 0;
   #hasAcceptedStale = false;
 
@@ -51,7 +54,9 @@ export class PlatformClient {
   constructor(options: PlatformClientOptions) {
     this.#urls = checkOptions(options);
     this.#options = options;
-    this.#transport = new Transport(options.tls);
+    this.#timers = options.timers ?? systemTimers;
+    this.#random = options.random ?? Math.random;
+    this.#transport = new Transport(options, this.#timers);
   }
 
   /** With `acceptStale`: whether any response so far was only the last known state. */
@@ -106,7 +111,7 @@ export class PlatformClient {
           if (id !== undefined) headers['last-event-id'] = id;
           yield { id, event, data: JSON.parse(data) as unknown } as EventOf<P>;
         }
-        await delay(jittered(RETRY_PAUSE_MS), undefined, { signal });
+        await this.#pause(RETRY_PAUSE_MS, signal);
       }
     } catch (error) {
       if (signal?.aborted !== true) throw error;
@@ -125,7 +130,7 @@ export class PlatformClient {
 
   async #atAnyPlatform<T>(exchange: Exchange, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
     const { isIdempotent, signal } = exchange;
-    const endsAtMs = performance.now() + (this.#options.retryMs ?? RETRY_MS);
+    const endsAtMs = this.#timers.nowMs() + (this.#options.retryMs ?? RETRY_MS);
     for (;;) {
       const failures: { url: string; cause: Error }[] = [];
       for (const url of [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)]) {
@@ -147,15 +152,20 @@ export class PlatformClient {
       const problems = failures.map(({ cause }) => cause).filter((cause) => cause instanceof PlatformProblemError);
       if (problems[0] === undefined) throw new PlatformUnreachableError(failures);
       const pauseMs = Math.min(...problems.map(pauseAfter));
-      if (performance.now() + pauseMs > endsAtMs) throw problems[0];
-      await delay(jittered(pauseMs), undefined, { signal }).catch(() => signal?.throwIfAborted());
+      if (this.#timers.nowMs() + pauseMs > endsAtMs) throw problems[0];
+      await this.#pause(pauseMs, signal);
     }
+  }
+
+  /** With jitter: clients that failed together must not return together. */
+  #pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    return sleep(this.#timers, ms * (1 + this.#random() / 4), signal);
   }
 
   /** At random, so that the clients of one platform do not all go to the same other one. */
   #moveFrom(index: number): void {
     const { length } = this.#urls;
-    this.#preferred = (index + 1 + Math.floor(Math.random() * (length - 1))) % length;
+    this.#preferred = (index + 1 + Math.floor(this.#random() * (length - 1))) % length;
   }
 
   /** Resolves with a successful response whose body has not been read. */
@@ -184,9 +194,6 @@ export class PlatformClient {
 function pauseAfter({ kind, retryAfterMs = RETRY_PAUSE_MS }: PlatformProblemError): number {
   return kind === 'too-many-requests' ? retryAfterMs : RETRY_PAUSE_MS;
 }
-
-/** Clients that failed together must not return together. */
-const jittered = (ms: number): number => ms * (1 + Math.random() / 4);
 
 function mayRepeat(error: Error, isIdempotent: boolean): boolean {
   if (!(error instanceof PlatformProblemError)) return isIdempotent || error instanceof NotSentError;

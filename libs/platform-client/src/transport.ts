@@ -1,6 +1,8 @@
-import http, { type IncomingMessage } from 'node:http';
+import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import type { Duplex } from 'node:stream';
 import type { PlatformClientOptions } from './options.js';
+import type { PlatformTimers } from './timers.js';
 
 const CONNECT_MS_MAX = 5000;
 const KEEPALIVE_MS = 5000;
@@ -19,42 +21,51 @@ export interface Exchange {
 /** The connection failed before a byte of the request was sent. */
 export class NotSentError extends Error {}
 
+type Scheme = 'http' | 'https';
+type TransportOptions = Pick<PlatformClientOptions, 'createConnection' | 'tls'>;
+
 /** One HTTP request to one platform. Redirects are not followed, so the token goes nowhere else. */
 export class Transport {
-  readonly #tls: PlatformClientOptions['tls'];
-  readonly #agents = { http: new http.Agent({ keepAlive: true }), https: new https.Agent({ keepAlive: true }) };
+  readonly #options: TransportOptions;
+  readonly #timers: PlatformTimers;
+  readonly #pools: Readonly<Record<Scheme, http.Agent>>;
 
-  constructor(tls: PlatformClientOptions['tls']) {
-    this.#tls = tls;
+  constructor(options: TransportOptions, timers: PlatformTimers) {
+    this.#options = options;
+    this.#timers = timers;
+    this.#pools = { http: this.#agent('http', true), https: this.#agent('https', true) };
   }
 
   /** Resolves when the head of the response has arrived. */
   send(url: string, exchange: Exchange): Promise<IncomingMessage> {
     const { body, headers, isIdempotent, method, signal, target, timeoutMs } = exchange;
+    const { createConnection, tls } = this.#options;
+    const timers = this.#timers;
     const scheme = url.startsWith('https:') ? 'https' : 'http';
     // A server may close an idle connection just as it is reused, which would leave the outcome of a write unknown.
-    const agent = isIdempotent && this.#agents[scheme];
+    const agent = isIdempotent ? this.#pools[scheme] : this.#agent(scheme, false);
     return new Promise((resolve, reject) => {
-      const request = { http, https }[scheme].request(url + target, { ...this.#tls, agent, method, headers, signal });
+      const request = { http, https }[scheme].request(url + target, { ...tls, agent, method, headers, signal });
       let response: IncomingMessage | undefined;
       let isConnected = false;
       const giveUp = (message: string): void => void (response ?? request).destroy(new Error(message));
       const connectMs = Math.min(CONNECT_MS_MAX, timeoutMs);
-      const connecting = setTimeout(giveUp, connectMs, `no connection within ${connectMs} ms`);
-      const connected = (): void => {
-        isConnected = true;
-        clearTimeout(connecting);
-        // Finds a vanished host during a long wait.
-        request.setSocketKeepAlive(true, KEEPALIVE_MS);
-        request.setTimeout(timeoutMs, () => giveUp(`no answer within ${timeoutMs} ms`));
-      };
+      const connecting = timers.setTimeout(() => giveUp(`no connection within ${connectMs} ms`), connectMs);
       request.once('socket', (socket) => {
-        if (request.reusedSocket) connected();
-        else socket.once(scheme === 'https' ? 'secureConnect' : 'connect', connected);
+        const connected = (): void => {
+          isConnected = true;
+          timers.clearTimeout(connecting);
+          // Finds a vanished host during a long wait.
+          socket.setKeepAlive(true, KEEPALIVE_MS);
+          this.#onSilence(request, socket, timeoutMs, () => giveUp(`no answer within ${timeoutMs} ms`));
+        };
+        const isOwn = createConnection === undefined;
+        if (request.reusedSocket || !(isOwn || socket.connecting)) connected();
+        else socket.once(isOwn && scheme === 'https' ? 'secureConnect' : 'connect', connected);
       });
       request.once('response', (head) => resolve((response = head)));
       request.on('error', (cause: NodeJS.ErrnoException) => {
-        clearTimeout(connecting);
+        timers.clearTimeout(connecting);
         // With several addresses for a host name, the error has only a code.
         reject(isConnected ? cause : new NotSentError(cause.message.trim() || cause.code, { cause }));
       });
@@ -63,6 +74,41 @@ export class Transport {
   }
 
   close(): void {
-    for (const agent of Object.values(this.#agents)) agent.destroy();
+    for (const agent of Object.values(this.#pools)) agent.destroy();
   }
+
+  #agent(scheme: Scheme, keepAlive: boolean): http.Agent {
+    const agent = new { http, https }[scheme].Agent({ keepAlive });
+    const { createConnection } = this.#options;
+    if (createConnection !== undefined) {
+      agent.createConnection = ({ host, port }) => asSocket(createConnection({ host: host!, port: Number(port) }));
+    }
+    return agent;
+  }
+
+  /** Calls `giveUp` when nothing has arrived for `timeoutMs`, until the exchange ends. The upload of the body counts as activity. */
+  #onSilence(request: ClientRequest, socket: Duplex, timeoutMs: number, giveUp: () => void): void {
+    const timers = this.#timers;
+    let activeAtMs = timers.nowMs();
+    const touch = (): void => void (activeAtMs = timers.nowMs());
+    const check = (): void => {
+      const leftMs = activeAtMs + timeoutMs - timers.nowMs();
+      if (leftMs > 0) timer = timers.setTimeout(check, leftMs);
+      else giveUp();
+    };
+    let timer = timers.setTimeout(check, timeoutMs);
+    socket.on('data', touch);
+    request.once('finish', touch).once('close', () => {
+      timers.clearTimeout(timer);
+      socket.off('data', touch);
+    });
+  }
+}
+
+/** Node's agent calls these methods of a socket on the connections that it keeps. */
+function asSocket(stream: Duplex): Duplex {
+  for (const name of ['ref', 'unref', 'setKeepAlive', 'setTimeout']) {
+    if (!(name in stream)) Object.assign(stream, { [name]: () => stream });
+  }
+  return stream;
 }

@@ -1,0 +1,8 @@
+import type { PlatformTimers } from './timers.js';
+
+/** The process's own clock. */
+export const systemTimers: PlatformTimers = {
+  nowMs: () => performance.now(),
+  setTimeout: (run, delayMs) => setTimeout(run, delayMs),
+  clearTimeout: (timer) => clearTimeout(timer as NodeJS.Timeout),
+};

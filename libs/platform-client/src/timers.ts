@@ -1,0 +1,24 @@
+/** The clock and the timers of a client. Tests and simulators replace them. */
+export interface PlatformTimers {
+  /** Milliseconds of a monotonic clock. */
+  nowMs(): number;
+  /** Calls `run` after `delayMs`. Returns the argument for `clearTimeout`. */
+  setTimeout(run: () => void, delayMs: number): unknown;
+  /** Does nothing if the timer has fired. */
+  clearTimeout(timer: unknown): void;
+}
+
+/** Resolves after `delayMs`. @throws the signal's reason when it aborts first */
+export async function sleep(timers: PlatformTimers, delayMs: number, signal: AbortSignal | undefined): Promise<void> {
+  signal?.throwIfAborted();
+  await new Promise<void>((resolve) => {
+    const end = (): void => {
+      timers.clearTimeout(timer);
+      signal?.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = timers.setTimeout(end, delayMs);
+    signal?.addEventListener('abort', end);
+  });
+  signal?.throwIfAborted();
+}
