@@ -77,6 +77,7 @@ async function stageCommand(name, staging) {
   const { lmdb } = readJson('libs/storage/package.json').dependencies;
   Object.assign(manifest, { dependencies: { lmdb }, peerDependencies, peerDependenciesMeta });
   manifest.files = ['bin', 'dist'];
+  delete manifest.exports['./internal'];
   const folder = join(staging, name);
   const types = ['index', 'run', 'deprecated', 'command'].map((file) => `dist/${file}.d.ts`);
   for (const part of ['README.md', 'bin', ...types]) {

@@ -237,6 +237,7 @@ const layers = {
   cli: {
     floor: 'app',
     home: 'apps/cli',
+    internal: true,
     mayImport: [
       ...pure,
       'wire',

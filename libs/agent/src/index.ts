@@ -6,3 +6,4 @@ export { AgentSetupError } from './failover/setup-error.js';
 export { AGENT_METRIC_NAMES } from './failover/metrics.js';
 export { FailoverProxy, type ProxyOptions } from './failover/proxy.js';
 export type { Tool } from './failover/tools/run-tool.js';
+export type { Watchdog } from './failover/watchdog.js';

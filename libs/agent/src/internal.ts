@@ -1,8 +1,11 @@
 /** For Corral's own packages: it may change in any release. It loads neither the failover drivers nor the modules. */
+export { OutputTail } from './process/output-tail.js';
 export { killTree } from './process/process-tree.js';
-export { reapOrphans } from './process/reap-orphans.js';
-export { FORWARDED_SIGNALS, isForegroundJob, isKeyboardSignal, onSignals } from './process/signals.js';
-export { SupervisedProcess } from './process/supervised-process.js';
+export type { Processes, StartedProcess } from './process/processes.js';
+export { FORWARDED_SIGNALS, isKeyboardSignal } from './process/signals.js';
+export type { ProcessExit, ProcessOptions } from './process/supervised-process.js';
+export { systemProcesses } from './process/system-processes.js';
 export { RunFailedError } from './run/errors.js';
+export { httpPost } from './run/http-post.js';
 export type * from './run/options.js';
 export { runProcess } from './run/run-process.js';

@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import type { CommandHost } from '../host/command-host.js';
 
 /** Adds arguments, options and the action to a command that has a name and a summary. */
 export type DefineCommand = (command: Command, line: CommandLine) => unknown;
@@ -6,6 +7,8 @@ export type DefineCommand = (command: Command, line: CommandLine) => unknown;
 /** The whole command line, for commands that run or complete others. */
 export interface CommandLine {
   readonly commands: CommandTable;
+  /** Default: this machine. */
+  readonly host?: CommandHost | undefined;
   /** Resolves with the exit code. */
   run(argv: readonly string[]): Promise<number>;
 }

@@ -21,6 +21,7 @@ export function programOf(line: CommandLine): CommandUnknownOpts {
     .addHelpText('after', '\n"corral COMMAND --help" shows help and examples for a command.')
     .hook('preSubcommand', (_program, command) => load(line, command))
     .hook('preAction', passConnection)
+    .hook('preAction', (_program, command) => passHost(line, command))
     .hook('preAction', (_program, command) => reportIgnoredVariable(command));
   for (const [name, { heading, summary }] of line.commands) {
     program
@@ -45,4 +46,9 @@ function passConnection(program: Pick<Command, 'opts'>, command: CommandUnknownO
     if (!isKnown) command.error(`error: '${command.name()}' does not take the options of a connection`);
     if (command.getOptionValueSource(name) === undefined) command.setOptionValue(name, value);
   }
+}
+
+function passHost({ host }: CommandLine, command: CommandUnknownOpts): void {
+  const connects = command.options.some((option) => option.attributeName() === 'server');
+  if (connects && host !== undefined) command.setOptionValue('commandHost', host);
 }

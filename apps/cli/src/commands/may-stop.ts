@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { mayStop, type StopAnswer } from '@corral/platform/internal';
 import { Exit } from '../command.js';
 import type { DefineCommand } from '../command-line/command-table.js';
@@ -6,6 +5,7 @@ import { notes } from '../command-line/help-text.js';
 import { wholeNumber } from '../command-line/parsers.js';
 import { connected } from '../ensemble/connection-options.js';
 import { withClient } from '../ensemble/with-client.js';
+import { hostOf } from '../host/system-host.js';
 import { outputOption, show } from '../output/output-option.js';
 
 const RESERVE_MS = 60_000;
@@ -33,12 +33,13 @@ export const mayStopCommand: DefineCommand = (command) =>
       }),
     )
     .action(async (instance, { reserve: reserveMs, wait: waitMs, ...options }) => {
-      const endsAtMs = performance.now() + waitMs;
+      const { clock } = hostOf(options);
+      const endsAtMs = clock.nowMs() + waitMs;
       const answer = await withClient(options, async (client) => {
         for (;;) {
           const given = await mayStop(client, instance, { reserveMs });
-          if (given.mayStop || performance.now() + ASK_AGAIN_MS >= endsAtMs) return given;
-          await delay(ASK_AGAIN_MS);
+          if (given.mayStop || clock.nowMs() + ASK_AGAIN_MS >= endsAtMs) return given;
+          await clock.sleep(ASK_AGAIN_MS);
         }
       });
       await show(options, answer, () =>

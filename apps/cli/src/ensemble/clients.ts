@@ -1,6 +1,7 @@
 import { CallTimeoutError, Client, type ClientOptions, InvalidOptionError } from '@corral/client';
 import { errorCodeOf } from '@corral/primitives';
 import { CommandFailedError, UsageError } from '../command.js';
+import { hostOf } from '../host/system-host.js';
 import { connectOptionsOf } from './connect-options.js';
 import type { ConnectionOptions } from './connection-options.js';
 import { inWords } from './errors-in-words.js';
@@ -53,7 +54,7 @@ async function connect(options: ConnectionOptions): Promise<Client> {
   let client: Client | undefined;
   try {
     client = new Client(target);
-    await connected(client, Math.max(CONNECT_TIMEOUT_MS, options.connectTimeoutMs ?? 0));
+    await connected(client, Math.max(CONNECT_TIMEOUT_MS, options.connectTimeoutMs ?? 0), hostOf(options).writeError);
     return client;
   } catch (error) {
     await client?.close();
@@ -63,12 +64,12 @@ async function connect(options: ConnectionOptions): Promise<Client> {
   }
 }
 
-async function connected(client: Client, timeoutMs: number): Promise<void> {
+async function connected(client: Client, timeoutMs: number, writeError: (text: string) => void): Promise<void> {
   try {
     await client.connected({ timeoutMs: QUIET_MS });
   } catch (error) {
     if (!(error instanceof CallTimeoutError)) throw error;
-    console.error(`corral: waiting up to ${timeoutMs / 1000} s for ${describe(error)}`);
+    writeError(`corral: waiting up to ${timeoutMs / 1000} s for ${describe(error)}\n`);
     await client.connected({ timeoutMs: timeoutMs - QUIET_MS });
   }
 }

@@ -4,11 +4,13 @@ import { silentLogger } from '@corral/primitives';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import { UsageError } from '../command.js';
 import { readTextFile } from '../config-import/read-text-file.js';
+import { hostOf } from '../host/system-host.js';
 import type { ConnectionOptions } from './connection-options.js';
 
 /** What the options say, or the environment where they are silent. @throws UsageError, CommandFailedError if a file cannot be read */
 export function connectOptionsOf(options: ConnectionOptions): ClientOptions {
   const { auth, authFile, readOnly = false } = options;
+  const { clock, random, transport } = hostOf(options);
   const credentials = (): AuthInfo[] => [
     ...(authFile === undefined ? [] : parseCredentials(authFile, readTextFile(authFile))),
     ...(auth ?? []).flatMap((text) => parseCredentials('--auth', text)),
@@ -16,6 +18,9 @@ export function connectOptionsOf(options: ConnectionOptions): ClientOptions {
   return withUsageErrors(() => ({
     ...connectOptionsFromEnvironment(environmentOf(options)),
     ...((authFile ?? auth) !== undefined && { auth: credentials() }),
+    ...(transport && { transport }),
+    timers: clock,
+    random,
     readOnly,
     logger: silentLogger,
   }));

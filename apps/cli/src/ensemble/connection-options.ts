@@ -1,5 +1,6 @@
 /** How commands reach and authenticate to the ensemble. `--auth` is deprecated, because every user of the machine can see a command line. */
 import { type Command, Option, type OptionValues } from '@commander-js/extra-typings';
+import type { CommandHost } from '../host/command-host.js';
 
 /** The heading of these options in the help; it comes last. */
 export const CONNECTION_HEADING = 'Connection:';
@@ -17,6 +18,8 @@ export type ConnectionOptions = {
   readonly readOnly?: true | undefined;
   /** How long a command that waits anyway tries to connect, if that is longer than others do. */
   readonly connectTimeoutMs?: number | undefined;
+  /** Not a flag: `runOn` passes it to every command that connects. Read it with `hostOf`. */
+  readonly commandHost?: CommandHost | undefined;
 };
 
 const OPTIONS = [

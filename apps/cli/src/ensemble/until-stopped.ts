@@ -1,15 +1,20 @@
+import type { CommandHost } from '../host/command-host.js';
+
 const STOPPING_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** Runs what prints until Ctrl-C, or until the reader, such as `head`, closes the pipe. */
-export async function untilStopped(run: (signal: AbortSignal) => Promise<void>): Promise<void> {
+export async function untilStopped(
+  { processes }: CommandHost,
+  run: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();
-  for (const signal of STOPPING_SIGNALS) process.on(signal, stop);
+  const stopHandling = processes.onSignals(STOPPING_SIGNALS, stop);
   process.stdout.once('error', stop);
   try {
     await run(stopping.signal);
   } finally {
-    for (const signal of STOPPING_SIGNALS) process.removeListener(signal, stop);
+    stopHandling();
     process.stdout.removeListener('error', stop);
   }
 }

@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { ExitCode } from '../command.js';
-import { monotonicMs } from './guard-message.js';
+import { monotonicMs } from './machine-clock.js';
 
 const GUARD_FILE = join(process.cwd(), 'apps/cli/dist/grants/command-guard.js');
 

@@ -1,8 +1,8 @@
 import { createSigningRequest, generatePrivateKey, type IssuedCertificate, renewalDelayMs } from '@corral/identity';
 import type { PlatformClient } from '@corral/platform-client';
 import { describeError, describeSystemError } from '@corral/primitives';
-import { setTimeout as delay } from 'node:timers/promises';
 import { CommandFailedError } from '../command.js';
+import type { CommandHost } from '../host/command-host.js';
 import { foreignFiles, writeCertificateFiles } from './certificate-files.js';
 
 const CHECK_MS = { min: 1000, max: 30_000 };
@@ -20,6 +20,7 @@ export interface RenewalListener {
  */
 export class CertificateRenewer {
   readonly #platform: Pick<PlatformClient, 'request'>;
+  readonly #host: Pick<CommandHost, 'clock' | 'random'>;
   readonly #service: string;
   readonly #directory: string;
   #request: { readonly key: string; readonly csr: string } | undefined;
@@ -28,7 +29,12 @@ export class CertificateRenewer {
   #renewsAtMs = 0;
 
   /** @throws CommandFailedError if the directory has other files of the same names */
-  constructor(platform: Pick<PlatformClient, 'request'>, service: string, directory: string) {
+  constructor(
+    platform: Pick<PlatformClient, 'request'>,
+    host: Pick<CommandHost, 'clock' | 'random'>,
+    service: string,
+    directory: string,
+  ) {
     const foreign = foreignFiles(directory);
     if (foreign.length > 0) {
       throw new CommandFailedError(
@@ -36,6 +42,7 @@ export class CertificateRenewer {
       );
     }
     this.#platform = platform;
+    this.#host = host;
     this.#service = service;
     this.#directory = directory;
   }
@@ -54,7 +61,7 @@ export class CertificateRenewer {
       throw new CommandFailedError(describeSystemError(cause, this.#directory) ?? describeError(cause), { cause });
     }
     this.#issued = issued;
-    this.#renewsAtMs = Date.now() + renewalDelayMs(issued);
+    this.#renewsAtMs = this.#host.clock.wallClockMs() + renewalDelayMs(issued, this.#host.random());
     return issued;
   }
 
@@ -63,7 +70,7 @@ export class CertificateRenewer {
     let lastReason: string | undefined;
     while (!signal.aborted) {
       try {
-        await delay(this.#tenthOfLifetime(CHECK_MS), undefined, { signal });
+        await this.#host.clock.sleep(this.#tenthOfLifetime(CHECK_MS), signal);
         if (await this.#isDue(signal)) renewed(await this.renew(signal));
         lastReason = undefined;
       } catch (error) {
@@ -75,7 +82,7 @@ export class CertificateRenewer {
   }
 
   async #isDue(signal: AbortSignal): Promise<boolean> {
-    if (Date.now() >= this.#renewsAtMs) return true;
+    if (this.#host.clock.wallClockMs() >= this.#renewsAtMs) return true;
     const timeoutMs = this.#tenthOfLifetime(ANSWER_MS);
     const { bundle, issuerId } = await this.#platform.request('get', '/v1/identity/bundle', { timeoutMs, signal });
     return bundle !== this.#issued?.bundle || issuerId !== this.#issued.issuerId;

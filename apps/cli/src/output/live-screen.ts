@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { untilStopped } from '../ensemble/until-stopped.js';
+import type { CommandHost } from '../host/command-host.js';
 
 const ENTER = '\u001b[?1049h\u001b[?25l';
 const LEAVE = '\u001b[?1049l\u001b[?25h';
@@ -9,18 +9,22 @@ const TO_END_OF_LINE = '\u001b[K';
 const TO_END_OF_SCREEN = '\u001b[J';
 
 /** Fills the terminal with lines that are drawn again and again, until q or Ctrl-C. The last ones stay. */
-export async function liveScreen(intervalMs: number, linesOf: () => Promise<readonly string[]>): Promise<void> {
+export async function liveScreen(
+  host: CommandHost,
+  intervalMs: number,
+  linesOf: () => Promise<readonly string[]>,
+): Promise<void> {
   let lines: readonly string[] = [];
   const keys = new Keys();
   process.stdout.write(ENTER);
   try {
-    await untilStopped(async (signal) => {
+    await untilStopped(host, async (signal) => {
       const stopped = AbortSignal.any([signal, keys.quit]);
       while (!stopped.aborted) {
         lines = (await linesOf()).slice(0, process.stdout.rows - 1);
         const cut = lines.map((line) => `${line.slice(0, process.stdout.columns)}${TO_END_OF_LINE}\n`);
         process.stdout.write(`${HOME}${cut.join('')}${TO_END_OF_SCREEN}`);
-        await delay(intervalMs, undefined, { signal: stopped }).catch(() => undefined);
+        await host.clock.sleep(intervalMs, stopped).catch(() => undefined);
       }
     });
   } finally {

@@ -8,6 +8,7 @@ import {
 import { CommandFailedError, UsageError } from '../command.js';
 import { readTextFile } from '../config-import/read-text-file.js';
 import { tlsOf } from '../ensemble/connect-options.js';
+import { hostOf } from '../host/system-host.js';
 import type { PlatformOptions } from './platform-options.js';
 
 const OPTION_NAMES: Readonly<Record<string, string>> = {
@@ -23,9 +24,18 @@ export async function withPlatform<T>(
 ): Promise<T> {
   const token = tokenOf(options);
   const { ca, cert, key } = tlsOf(options) ?? {};
+  const { clock: timers, createConnection, random } = hostOf(options);
   let platform: PlatformClient | undefined;
   try {
-    platform = new PlatformClient({ urls, token, tls: { ca, cert, key }, acceptStale: options.readOnly });
+    platform = new PlatformClient({
+      urls,
+      token,
+      tls: { ca, cert, key },
+      acceptStale: options.readOnly,
+      createConnection,
+      random,
+      timers,
+    });
     return await run(platform);
   } catch (error) {
     if (error instanceof InvalidPlatformOptionError) {

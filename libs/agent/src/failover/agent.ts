@@ -1,4 +1,4 @@
-import type { Client } from '@corral/client';
+import type { Client, Timers } from '@corral/client';
 import {
   type CandidateOptions,
   Failover,
@@ -13,7 +13,8 @@ import type { Driver } from './driver.js';
 import { createEndpoints } from './endpoints.js';
 import { FailsafeLink } from './failsafe-link.js';
 import { listen } from './listen.js';
-import { Watchdog } from './watchdog.js';
+import type { Tool } from './tools/run-tool.js';
+import { ProcessWatchdog, type Watchdog } from './watchdog.js';
 
 export interface AgentOptions {
   readonly group: string;
@@ -24,18 +25,20 @@ export interface AgentOptions {
   readonly listen?: Address;
   /** Requires `listen`. `address` is where the other agents reach it. */
   readonly failsafe?: { readonly address: string; readonly secret: string };
+  /** Starts the watchdog of the driver's emergency stop. Default: a separate process. */
+  readonly startWatchdog?: ((emergencyStop: Tool) => Watchdog) | undefined;
   readonly logger: Logger;
   /** Hands a primary over to a standby, and ends the agent. */
   readonly signal: AbortSignal;
 }
 
-/** Runs a database as a candidate of a failover group until the signal aborts. @throws AgentSetupError, InvalidOptionError */
+/** Runs a database as a candidate of a failover group until the signal aborts, on the client's timers. @throws AgentSetupError, InvalidOptionError */
 export async function runFailoverAgent(client: Client, options: AgentOptions): Promise<void> {
   const { candidate, driver, group: name, logger, signal } = options;
   const { id, root } = candidate;
   const failsafe =
     options.failsafe && new FailsafeLink(options.failsafe.address, { ...options.failsafe, group: name, id });
-  const watchdog = new Watchdog(driver.emergencyStop, logger);
+  const watchdog = options.startWatchdog?.(driver.emergencyStop) ?? new ProcessWatchdog(driver.emergencyStop, logger);
   const watching = new AbortController();
   let endpoints: ReturnType<typeof createEndpoints> | undefined;
   try {
@@ -44,7 +47,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
       ...candidate,
       replication,
       logger,
-      lifecycle: guarded(driver, watchdog),
+      lifecycle: guarded(driver, watchdog, client.lifetime.timers),
     });
     let status: GroupStatus | undefined;
     if (options.listen !== undefined) {
@@ -76,7 +79,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
 }
 
 /** The watchdog is armed from before a promotion until a demotion has succeeded. */
-function guarded(driver: Driver, watchdog: Watchdog): Lifecycle {
+function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle {
   let isDemoted = true;
   let leaseEndMs = 0;
   return {
@@ -88,7 +91,7 @@ function guarded(driver: Driver, watchdog: Watchdog): Lifecycle {
     setStandbys: driver.setStandbys?.bind(driver),
     promote(promotion, signal) {
       isDemoted = false;
-      watchdog.arm(leaseEndMs - performance.now());
+      watchdog.arm(leaseEndMs - timers.nowMs());
       return driver.promote(promotion, signal);
     },
     async demote(demotion, signal) {
@@ -97,7 +100,7 @@ function guarded(driver: Driver, watchdog: Watchdog): Lifecycle {
       watchdog.disarm();
     },
     renewLease(remainingMs) {
-      leaseEndMs = performance.now() + remainingMs;
+      leaseEndMs = timers.nowMs() + remainingMs;
       if (!isDemoted) watchdog.arm(remainingMs);
     },
   };

@@ -51,6 +51,3 @@ export function checkRoom(directory: string, sizeBytes: number): void {
     `a copy of its diverged data requires ${needed} free in ${directory}; delete old copies, or set onDiverged to discard`,
   );
 }
-
-/** For the name of a copy of diverged data. */
-export const divergedSuffix = (): string => `diverged-${new Date().toISOString().replace(/[-:.]/g, '')}`;

@@ -1,3 +1,4 @@
+import { systemTimers, type Timers } from '@corral/client';
 import type { GroupStatus } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
 import { connect, createServer, type Socket } from 'node:net';
@@ -10,6 +11,8 @@ export interface ProxyOptions {
   readonly holdMs: number;
   readonly connectionsMax: number;
   readonly logger: Logger;
+  /** Default: the clock of this process. */
+  readonly timers?: Timers | undefined;
 }
 
 const RETRY_MS = 100;
@@ -27,6 +30,7 @@ interface Route {
 /** Passes TCP connections to the active of a group. It holds new ones while there is none, and closes those to a former one. */
 export class FailoverProxy {
   readonly #options: ProxyOptions;
+  readonly #timers: Timers;
   readonly #server = createServer({
     allowHalfOpen: true,
     noDelay: true,
@@ -37,11 +41,12 @@ export class FailoverProxy {
   readonly #held = new Set<Socket>();
   #route: Route | undefined;
   #isAccepting = false;
-  #retry: NodeJS.Timeout | undefined;
+  #retry: unknown;
   #warnedAtMs = -Infinity;
 
   private constructor(options: ProxyOptions) {
     this.#options = options;
+    this.#timers = options.timers ?? systemTimers;
     this.#server.maxConnections = options.connectionsMax;
     this.#server.on('connection', (client) => this.#accept(client));
     this.#server.on('drop', () =>
@@ -82,22 +87,22 @@ export class FailoverProxy {
   }
 
   close(): void {
-    clearTimeout(this.#retry);
+    this.#timers.clearTimeout(this.#retry);
     this.#server.close();
     for (const client of this.#clients) client.destroy();
   }
 
   #accept(client: Socket): void {
     const { holdMs } = this.#options;
-    const limit = setTimeout(() => {
+    const limit = this.#timers.setTimeout(() => {
       this.#warn('closed a connection that found no primary', { holdMs });
       client.destroy();
     }, holdMs);
     this.#clients.add(client);
     client.on('error', () => undefined);
-    client.once('linked', () => clearTimeout(limit));
+    client.once('linked', () => this.#timers.clearTimeout(limit));
     client.once('close', () => {
-      clearTimeout(limit);
+      this.#timers.clearTimeout(limit);
       this.#clients.delete(client);
       this.#held.delete(client);
     });
@@ -137,7 +142,7 @@ export class FailoverProxy {
       client.off('close', abort);
       if (client.destroyed) return;
       this.#held.add(client);
-      this.#retry ??= setTimeout(() => {
+      this.#retry ??= this.#timers.setTimeout(() => {
         this.#retry = undefined;
         this.#release();
       }, RETRY_MS);
@@ -146,8 +151,8 @@ export class FailoverProxy {
 
   /** At most once a second, because clients cause these. */
   #warn(message: string, fields: Record<string, string | number>): void {
-    if (performance.now() - this.#warnedAtMs < 1000) return;
-    this.#warnedAtMs = performance.now();
+    if (this.#timers.nowMs() - this.#warnedAtMs < 1000) return;
+    this.#warnedAtMs = this.#timers.nowMs();
     this.#options.logger('warn', message, fields);
   }
 }

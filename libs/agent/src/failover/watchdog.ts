@@ -31,8 +31,17 @@ const PROGRAM = `
     });
 `;
 
-/** A separate process that stops the primary when its agent is killed or frozen. */
-export class Watchdog {
+/** Stops the primary when its agent is killed or frozen, so it runs outside the agent's process. */
+export interface Watchdog {
+  /** Runs the emergency stop after this time, unless it is called again. */
+  arm(remainingMs: number): void;
+  disarm(): void;
+  /** Runs the emergency stop if it is still armed. */
+  close(): void;
+}
+
+/** A watchdog in a process of its own. */
+export class ProcessWatchdog implements Watchdog {
   readonly #tool: Tool;
   readonly #logger: Logger;
   #child: ChildProcessByStdio<Writable, null, null> | undefined;
@@ -43,7 +52,6 @@ export class Watchdog {
     this.#send(0);
   }
 
-  /** Runs the tool after this time, unless it is called again. */
   arm(remainingMs: number): void {
     this.#send(Number(process.hrtime.bigint() / 1_000_000n) + Math.floor(remainingMs));
   }
@@ -52,7 +60,6 @@ export class Watchdog {
     this.#send(0);
   }
 
-  /** Runs the tool if it is still armed. */
   close(): void {
     this.#child?.stdin.end();
     this.#child = undefined;

@@ -16,7 +16,7 @@ const ERROR_PATTERN = /\[emerg\]/;
 export interface DeliveryParts {
   readonly options: Pick<
     RunOptions,
-    'check' | 'command' | 'config' | 'errorPattern' | 'logger' | 'once' | 'reload' | 'timing'
+    'check' | 'command' | 'config' | 'errorPattern' | 'host' | 'logger' | 'once' | 'reload' | 'timing'
   >;
   readonly outputs: Outputs;
   readonly program: Program;
@@ -30,7 +30,7 @@ export interface DeliveryParts {
 /** Puts releases and changes of instances into effect, one at a time. A change that the program does not survive is undone. */
 export class Delivery implements ReleaseTarget {
   readonly #parts: DeliveryParts;
-  readonly #backoff = new Backoff({ minMs: 1000, maxMs: 60_000 }, Math.random);
+  readonly #backoff: Backoff;
   /** What the program runs with; absent before its start. */
   #current: { readonly release: Release; readonly variables: Variables } | undefined;
   /** Another source may offer the same release again; the program is started on each only once. */
@@ -38,11 +38,12 @@ export class Delivery implements ReleaseTarget {
   #queue: Promise<unknown> = Promise.resolve();
   #queued = 0;
   #isRefreshQueued = false;
-  #retry: NodeJS.Timeout | undefined;
+  #retry: unknown;
   #hasBegun = false;
 
   constructor(parts: DeliveryParts) {
     this.#parts = parts;
+    this.#backoff = new Backoff({ minMs: 1000, maxMs: 60_000 }, parts.options.host.random);
   }
 
   /** Whether a release has been valid, so that the start no longer waits for Corral. */
@@ -75,7 +76,7 @@ export class Delivery implements ReleaseTarget {
     const { drained, options, stopping } = this.#parts;
     if (this.#isRefreshQueued || options.once) return;
     this.#isRefreshQueued = true;
-    clearTimeout(this.#retry);
+    options.host.clock.clearTimeout(this.#retry);
     const signal = options.reload.kind === 'restart' ? stopping : drained;
     void this.#inTurn(async () => {
       this.#isRefreshQueued = false;
@@ -90,7 +91,7 @@ export class Delivery implements ReleaseTarget {
         options.logger('warn', 'failed to apply a change of instances; keeping the previous files', { error });
         // Repeated restarts would do more harm than an outdated list.
         if (options.reload.kind === 'restart') return;
-        this.#retry = setTimeout(() => this.refresh(), this.#backoff.nextDelayMs()).unref();
+        this.#retry = options.host.clock.background.setTimeout(() => this.refresh(), this.#backoff.nextDelayMs());
       }
     });
   }
@@ -142,7 +143,9 @@ export class Delivery implements ReleaseTarget {
     if (options.once) return;
     if (options.config === undefined) {
       // A reload signal would end a process that has not installed its handler yet.
-      return options.reload.kind === 'signal' ? pause(options.timing.minHealthyMs, stopping) : undefined;
+      return options.reload.kind === 'signal'
+        ? pause(options.host.clock, options.timing.minHealthyMs, stopping)
+        : undefined;
     }
     try {
       await program.confirm({ ...this.#trial('start'), whileFailing: () => this.#catchUp(release) }, stopping);
@@ -178,7 +181,7 @@ export class Delivery implements ReleaseTarget {
       hasWritten ||= outputs.differ(output);
       outputs.write(output);
       if ((await program.failure(stopping)) === undefined) break;
-      await pause(SIDECAR_POLL_MS, stopping, superseded);
+      await pause(options.host.clock, SIDECAR_POLL_MS, stopping, superseded);
       stopping.throwIfAborted();
       superseded.throwIfAborted();
     }
@@ -200,7 +203,12 @@ export class Delivery implements ReleaseTarget {
       // It serves nothing, so it need not wait for its turn.
       await program.changing(() => this.#restart(output));
     } else if (hasNewVariables || (options.reload.kind === 'restart' && outputs.differ(output))) {
-      const letNextGo = await withLimit(Infinity, [signal, ...(superseded ? [superseded] : [])], stagger);
+      const letNextGo = await withLimit(
+        options.host.clock,
+        Infinity,
+        [signal, ...(superseded ? [superseded] : [])],
+        stagger,
+      );
       try {
         output = await outputs.prepare(release, signal);
         await program.changing(() => this.#restart(output));

@@ -1,8 +1,20 @@
 import type { Client } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import type { Logger } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
 import type { InstanceSpec } from '@corral/registry';
+import type { Processes } from '../process/processes.js';
+
+/** What a run takes from its machine, apart from files. */
+export interface RunHost {
+  readonly clock: HostClock;
+  /** Numbers from 0 to 1. */
+  readonly random: () => number;
+  readonly processes: Processes;
+  /** Sends an empty POST. @throws an error with the answer, unless its status is 2xx */
+  readonly httpPost: (url: string, signal: AbortSignal) => Promise<void>;
+}
 
 /** It need not be connected yet. */
 export type Connection =
@@ -57,6 +69,7 @@ export interface Timing {
 }
 
 export interface RunOptions {
+  readonly host: RunHost;
   readonly connection: Connection;
   /** Absent for a sidecar. */
   readonly command?: readonly string[] | undefined;
@@ -88,3 +101,6 @@ export interface RunOptions {
   readonly timing: Timing;
   readonly logger: Logger;
 }
+
+/** What a command line says about a run. */
+export type RunSettings = Omit<RunOptions, 'connection' | 'host' | 'logger'>;

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
 import { messageOf } from './errors.js';
@@ -9,9 +10,9 @@ const THRESHOLDS = { rise: 2, fall: 3 };
 const STARTING_INTERVAL_MS = 250;
 
 /** Resolves with why the check fails, if it does. */
-export async function failureOf(check: Probe | undefined, timeoutMs: number, signal: AbortSignal) {
+export async function failureOf(clock: HostClock, check: Probe | undefined, timeoutMs: number, signal: AbortSignal) {
   try {
-    if (check !== undefined) await withLimit(timeoutMs, [signal], check);
+    if (check !== undefined) await withLimit(clock, timeoutMs, [signal], check);
     return undefined;
   } catch (error) {
     // With several addresses for a host name, the error has only a code.
@@ -24,6 +25,7 @@ export class Presence {
   readonly #registrar: Registrar | undefined;
   readonly #check: Probe | undefined;
   readonly #timing: Timing;
+  readonly #clock: HostClock;
   readonly #logger: Logger;
   readonly #onUnhealthy: (error: string) => void;
   #monitoring: AbortController | undefined;
@@ -31,13 +33,14 @@ export class Presence {
   /** `onUnhealthy` is called after each failed check of a process that has turned unhealthy. */
   constructor(
     registrar: Registrar | undefined,
-    { check, logger, timing }: Pick<RunOptions, 'check' | 'logger' | 'timing'>,
+    { check, host, logger, timing }: Pick<RunOptions, 'check' | 'host' | 'logger' | 'timing'>,
     onUnhealthy: (error: string) => void,
   ) {
     this.#onUnhealthy = onUnhealthy;
     this.#registrar = registrar;
     this.#check = check;
     this.#timing = timing;
+    this.#clock = host.clock;
     this.#logger = logger;
   }
 
@@ -52,8 +55,8 @@ export class Presence {
   async drain(skip: AbortSignal): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
-    await Promise.race([this.#registrar.set('DRAINING'), pause(this.#timing.drainMs, skip)]);
-    await pause(this.#timing.drainMs, skip);
+    await Promise.race([this.#registrar.set('DRAINING'), pause(this.#clock, this.#timing.drainMs, skip)]);
+    await pause(this.#clock, this.#timing.drainMs, skip);
   }
 
   leave(): void {
@@ -71,7 +74,7 @@ export class Presence {
     let state: HealthState | undefined;
     let waitedMs = 0;
     while (!signal.aborted) {
-      const error = await failureOf(this.#check, checkTimeoutMs, signal);
+      const error = await failureOf(this.#clock, this.#check, checkTimeoutMs, signal);
       if (signal.aborted) return;
       const before = state?.health;
       if (state !== undefined) state = stepHealth(state, error === undefined, THRESHOLDS);
@@ -80,11 +83,11 @@ export class Presence {
       else void this.#registrar.set(error === undefined ? 'UP' : 'DOWN').then(onChecked);
       if (state?.health !== before && error !== undefined) this.#logger('warn', 'the health check fails', { error });
       if (state?.health === 'failing' && error !== undefined) this.#onUnhealthy(error);
-      if (this.#check === undefined) return pause(Infinity, signal);
+      if (this.#check === undefined) return pause(this.#clock, Infinity, signal);
       const isStarting = state === undefined && waitedMs < this.#timing.startTimeoutMs;
       if (isStarting) waitedMs += STARTING_INTERVAL_MS;
       if (isStarting && waitedMs === 40 * STARTING_INTERVAL_MS) this.#logger('warn', 'not healthy yet', { error });
-      await pause(isStarting ? Math.min(STARTING_INTERVAL_MS, checkIntervalMs) : checkIntervalMs, signal);
+      await pause(this.#clock, isStarting ? Math.min(STARTING_INTERVAL_MS, checkIntervalMs) : checkIntervalMs, signal);
     }
   }
 }

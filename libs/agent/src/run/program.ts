@@ -1,7 +1,7 @@
+import type { HostClock } from '@corral/client/internal';
 import { withOutput } from '../process/output-tail.js';
-import { runToEnd } from '../process/run-to-end.js';
-import { type ProcessExit, SupervisedProcess } from '../process/supervised-process.js';
-import { httpPost } from './http-post.js';
+import type { StartedProcess } from '../process/processes.js';
+import type { ProcessExit } from '../process/supervised-process.js';
 import type { RunOptions } from './options.js';
 import { failureOf, type Presence } from './presence.js';
 import { pause, withLimit } from './waiting.js';
@@ -12,7 +12,7 @@ const RELOAD_MS_MAX = 30_000;
 export type Variables = Readonly<Record<string, string>>;
 
 export interface ProgramParts {
-  readonly options: Pick<RunOptions, 'check' | 'command' | 'logger' | 'reload' | 'stopSignal' | 'timing'>;
+  readonly options: Pick<RunOptions, 'check' | 'command' | 'host' | 'logger' | 'reload' | 'stopSignal' | 'timing'>;
   readonly presence: Presence | undefined;
   readonly sharesTerminal: boolean;
   readonly keepsOutput: boolean;
@@ -34,7 +34,8 @@ export interface Trial {
 /** The program across its restarts. For a sidecar it has no process, only a check and a way to reload. */
 export class Program {
   readonly #parts: ProgramParts;
-  #process: SupervisedProcess | undefined;
+  readonly #clock: HostClock;
+  #process: StartedProcess | undefined;
   /** Aborts when the process exits. */
   #alive = new AbortController();
   /** While set, an exit is a result of the change, and does not end the run. */
@@ -42,6 +43,7 @@ export class Program {
 
   constructor(parts: ProgramParts) {
     this.#parts = parts;
+    this.#clock = parts.options.host.clock;
   }
 
   get isRunning(): boolean {
@@ -58,7 +60,7 @@ export class Program {
     if (options.command === undefined) return;
     const env = { ...process.env, ...variables };
     const alive = (this.#alive = new AbortController());
-    this.#process = new SupervisedProcess(options.command, {
+    this.#process = options.host.processes.start(options.command, {
       env,
       sharesTerminal,
       keepsOutput,
@@ -87,7 +89,9 @@ export class Program {
 
   async drain(skip: AbortSignal): Promise<void> {
     if (this.exit !== undefined) return;
-    await withLimit(Infinity, [skip, this.#alive.signal], async (over) => this.#parts.presence?.drain(over));
+    await withLimit(this.#clock, Infinity, [skip, this.#alive.signal], async (over) =>
+      this.#parts.presence?.drain(over),
+    );
   }
 
   /** Runs what may stop or crash the process. If there is no process afterwards, the run ends. */
@@ -107,17 +111,18 @@ export class Program {
   }
 
   async reload(signal: AbortSignal): Promise<void> {
-    const { reload } = this.#parts.options;
+    const { host, reload } = this.#parts.options;
     this.#process?.output.clear();
     if (reload.kind === 'signal') this.signal(reload.signal);
-    if (reload.kind === 'command') await runToEnd(reload.command, { timeoutMs: RELOAD_MS_MAX, signal });
-    if (reload.kind === 'http') await withLimit(RELOAD_MS_MAX, [signal], (limit) => httpPost(reload.url, limit));
+    if (reload.kind === 'command') await host.processes.runToEnd(reload.command, { timeoutMs: RELOAD_MS_MAX, signal });
+    if (reload.kind === 'http')
+      await withLimit(this.#clock, RELOAD_MS_MAX, [signal], (limit) => host.httpPost(reload.url, limit));
   }
 
   /** Resolves with why the check fails now, if it does. */
   failure(signal: AbortSignal): Promise<string | undefined> {
     const { check, timing } = this.#parts.options;
-    return failureOf(check, timing.checkTimeoutMs, signal);
+    return failureOf(this.#clock, check, timing.checkTimeoutMs, signal);
   }
 
   /**
@@ -128,10 +133,10 @@ export class Program {
     const { errorPattern, minHealthyMs, readLogs, timeoutMs, whileFailing } = trial;
     const { check, command } = this.#parts.options;
     if (check === undefined && command === undefined) return;
-    const startedMs = performance.now();
+    const startedMs = this.#clock.nowMs();
     let healthySinceMs: number | undefined;
     for (;;) {
-      const askedMs = performance.now();
+      const askedMs = this.#clock.nowMs();
       const failure = await this.failure(signal);
       signal.throwIfAborted();
       if (this.exit !== undefined) throw await this.errorWith(this.exit.description);
@@ -141,11 +146,11 @@ export class Program {
       if (reported?.length) throw withOutput('the process reported an error', reported.join('\n'));
       healthySinceMs = failure === undefined ? (healthySinceMs ?? askedMs) : undefined;
       if (healthySinceMs !== undefined && askedMs - healthySinceMs >= minHealthyMs) return;
-      if (failure !== undefined && performance.now() - startedMs >= timeoutMs) {
+      if (failure !== undefined && this.#clock.nowMs() - startedMs >= timeoutMs) {
         throw withOutput(`not healthy within ${timeoutMs} ms (${failure})`, output);
       }
       if (failure !== undefined && askedMs - startedMs >= minHealthyMs) await whileFailing?.();
-      await pause(POLL_MS, signal, this.#alive.signal);
+      await pause(this.#clock, POLL_MS, signal, this.#alive.signal);
     }
   }
 

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { InstanceStatus } from '@corral/registry';
 import type { InstanceWriter } from './backend.js';
@@ -8,6 +9,7 @@ const RETRY_MS = 1000;
 const SETTLE_MS_MAX = 5000;
 
 export interface RegistrarParts {
+  readonly clock: HostClock;
   readonly writer: InstanceWriter;
   readonly isTransient: (error: unknown) => boolean;
   /** Called if the first registration is denied or invalid. */
@@ -44,7 +46,7 @@ export class Registrar {
       if (this.#settled.signal.aborted) this.#settled = new AbortController();
       this.#changed.abort();
     }
-    return pause(SETTLE_MS_MAX, this.#settled.signal, this.#closed.signal);
+    return pause(this.#parts.clock, SETTLE_MS_MAX, this.#settled.signal, this.#closed.signal);
   }
 
   async close(): Promise<void> {
@@ -59,7 +61,7 @@ export class Registrar {
     let hasRegistered = false;
     let isFailing = false;
     for (;;) {
-      await pause(isFailing ? RETRY_MS : (writer.renewMs ?? Infinity), this.#changed.signal, signal);
+      await pause(this.#parts.clock, isFailing ? RETRY_MS : (writer.renewMs ?? Infinity), this.#changed.signal, signal);
       if (signal.aborted) return;
       this.#changed = new AbortController();
       const status = this.#wanted;

@@ -1,7 +1,6 @@
 import type { Probe } from '@corral/probes';
 import { constants } from 'node:os';
-import { reapOrphans } from '../process/reap-orphans.js';
-import { FORWARDED_SIGNALS, onSignals } from '../process/signals.js';
+import { FORWARDED_SIGNALS } from '../process/signals.js';
 import type { Backend } from './backend.js';
 import { messageOf, RunFailedError } from './errors.js';
 import type { Companion, RunOptions } from './options.js';
@@ -11,12 +10,13 @@ import type { Companion, RunOptions } from './options.js';
  * @throws RunFailedError
  */
 export async function runProcess(options: RunOptions): Promise<number> {
+  const { processes } = options.host;
   // PID 1 ignores a signal without a handler, so one that comes while the modules load is kept.
   const early: NodeJS.Signals[] = [];
   let handle = (signal: NodeJS.Signals): void => void early.push(signal);
-  const stopHandling = onSignals(FORWARDED_SIGNALS, (signal) => handle(signal));
+  const stopHandling = processes.onSignals(FORWARDED_SIGNALS, (signal) => handle(signal));
   try {
-    if (!(await reapOrphans())) {
+    if (!(await processes.reapOrphans())) {
       options.logger('warn', 'cannot reap orphaned processes as PID 1; install koffi beside Corral, or use an init');
     }
     const { Run } = await import('./run.js');
@@ -33,9 +33,9 @@ export async function runProcess(options: RunOptions): Promise<number> {
   }
 }
 
-async function backendOf({ connection, logger, region }: RunOptions): Promise<Backend> {
+async function backendOf({ connection, host, logger, region }: RunOptions): Promise<Backend> {
   if ('platform' in connection) {
-    return (await import('./backends/platform-backend.js')).platformBackend(connection.platform, logger);
+    return (await import('./backends/platform-backend.js')).platformBackend(connection.platform, host, logger);
   }
   const { ensembleBackend } = await import('./backends/ensemble-backend.js');
   return ensembleBackend(connection.client, connection.keyFile, logger, region);

@@ -1,6 +1,8 @@
+import type { HostClock } from '@corral/client/internal';
 import { constants } from 'node:os';
-import { isForegroundJob, isKeyboardSignal } from '../process/signals.js';
-import { type ProcessExit, SupervisedProcess } from '../process/supervised-process.js';
+import type { StartedProcess } from '../process/processes.js';
+import { isKeyboardSignal } from '../process/signals.js';
+import type { ProcessExit } from '../process/supervised-process.js';
 import type { Backend, ConfigFollower, Release } from './backend.js';
 import { Delivery } from './delivery.js';
 import { messageOf, RunFailedError } from './errors.js';
@@ -21,10 +23,11 @@ const COMPANION_POLL_MS = 100;
 export class Run {
   readonly #options: RunOptions;
   readonly #backend: Backend;
-  readonly #sharesTerminal = isForegroundJob();
+  readonly #clock: HostClock;
+  readonly #sharesTerminal: boolean;
   readonly #stopping = new AbortController();
   readonly #drained = new AbortController();
-  readonly #companions: SupervisedProcess[] = [];
+  readonly #companions: StartedProcess[] = [];
   #registrar: Registrar | undefined;
   #discovery: Discovery | undefined;
   #program: Program | undefined;
@@ -38,6 +41,8 @@ export class Run {
   constructor(options: RunOptions, backend: Backend) {
     this.#options = options;
     this.#backend = backend;
+    this.#clock = options.host.clock;
+    this.#sharesTerminal = options.host.processes.isForegroundJob();
   }
 
   /** @throws RunFailedError */
@@ -52,7 +57,7 @@ export class Run {
       this.#fail(new RunFailedError(messageOf(error), isOwnExit ? exit.code : undefined));
     }
     if (this.#program?.exit !== undefined || (once && command === undefined)) this.#stopping.abort();
-    await pause(Infinity, this.#stopping.signal);
+    await pause(this.#clock, Infinity, this.#stopping.signal);
     const exit = await this.#shutDown();
     if (this.#failure !== undefined) throw this.#failure;
     if (exit?.hasStarted === false) throw new RunFailedError(exit.description, exit.code);
@@ -86,14 +91,14 @@ export class Run {
     if (signal.aborted) return;
     this.#follower = config && (await this.#backend.followConfig({ ...config, once, localCopy }, delivery));
     const started = this.#follower?.started ?? delivery.apply(NO_RELEASE, new AbortController().signal);
-    this.#isStarted = await within(config ? timing.waitMs : Infinity, started, signal);
+    this.#isStarted = await within(this.#clock, config ? timing.waitMs : Infinity, started, signal);
     if (!this.#isStarted && !delivery.hasBegun && !signal.aborted) {
       const cause = this.#backend.outage ?? 'the servers did not answer';
       const copy =
         localCopy === undefined ? 'use --local-copy to start during an outage' : 'there is no usable local copy';
       throw new Error(`got no configuration within ${timing.waitMs} ms: ${cause}; ${copy}`);
     }
-    this.#isStarted ||= await within(Infinity, started, signal);
+    this.#isStarted ||= await within(this.#clock, Infinity, started, signal);
     if (!once) return;
     await this.#follower?.close();
     this.#discovery?.close();
@@ -106,6 +111,7 @@ export class Run {
     this.#registrar =
       instance &&
       new Registrar({
+        clock: this.#clock,
         writer: await backend.instanceWriter(instance),
         isTransient: (error) => backend.isTransient(error),
         onDenied: (error) => this.#fail(new RunFailedError(`failed to register: ${messageOf(error)}`)),
@@ -133,7 +139,7 @@ export class Run {
       options,
       outputs: await Outputs.load(options, this.#discovery),
       program,
-      stagger: staggerByLock(backend, `restart.${group}`, logger),
+      stagger: staggerByLock(backend, `restart.${group}`, options),
       stopping: this.#stopping.signal,
       drained: this.#drained.signal,
     });
@@ -144,7 +150,7 @@ export class Run {
     for (const { command, env, name } of this.#options.companions ?? []) {
       // Outside of the terminal's group, so that Ctrl-C does not stop it before the program.
       const options = { env: { ...process.env, ...env }, sharesTerminal: false, endsWithSupervisor: true };
-      const companion = new SupervisedProcess(command, options);
+      const companion = this.#options.host.processes.start(command, options);
       this.#companions.push(companion);
       void companion.exited.then(({ description }) => {
         this.#fail(new RunFailedError(`cannot run without ${name}: ${description}`));
@@ -156,12 +162,13 @@ export class Run {
   async #untilHealthy({ check, name }: Companion): Promise<void> {
     const { logger, timing } = this.#options;
     const { signal } = this.#stopping;
-    const endsAtMs = performance.now() + timing.waitMs;
+    const endsAtMs = this.#clock.nowMs() + timing.waitMs;
     for (;;) {
-      const error = await failureOf(check, timing.checkTimeoutMs, signal);
+      const error = await failureOf(this.#clock, check, timing.checkTimeoutMs, signal);
       if (error === undefined || signal.aborted) return;
-      if (performance.now() >= endsAtMs) return logger('warn', 'starting without a healthy companion', { name, error });
-      await pause(COMPANION_POLL_MS, signal);
+      if (this.#clock.nowMs() >= endsAtMs)
+        return logger('warn', 'starting without a healthy companion', { name, error });
+      await pause(this.#clock, COMPANION_POLL_MS, signal);
     }
   }
 
@@ -200,7 +207,7 @@ export class Run {
     const exit = await this.#program?.stop(this.#stopSignal);
     await this.#registrar?.close();
     await Promise.all(this.#companions.map((each) => each.stop('SIGTERM', this.#options.timing.stopTimeoutMs)));
-    await within(CLOSE_MS_MAX, unsubscribed);
+    await within(this.#clock, CLOSE_MS_MAX, unsubscribed);
     return exit;
   }
 }

@@ -1,5 +1,5 @@
-import type { Logger } from '@corral/primitives';
 import type { Backend } from './backend.js';
+import type { RunOptions } from './options.js';
 import { pause, within } from './waiting.js';
 
 const RETRY_MS = 1000;
@@ -10,17 +10,21 @@ const RELEASE_MS_MAX = 5000;
 export type Stagger = (signal: AbortSignal) => Promise<() => Promise<unknown>>;
 
 export const staggerByLock =
-  (backend: Pick<Backend, 'isTransient' | 'lock'>, name: string, logger: Logger): Stagger =>
+  (
+    backend: Pick<Backend, 'isTransient' | 'lock'>,
+    name: string,
+    { host: { clock, random }, logger }: Pick<RunOptions, 'host' | 'logger'>,
+  ): Stagger =>
   async (signal) => {
     for (;;) {
       try {
         const release = await backend.lock(name, signal);
-        return () => within(RELEASE_MS_MAX, release()).catch(() => false);
+        return () => within(clock, RELEASE_MS_MAX, release()).catch(() => false);
       } catch (error) {
         signal.throwIfAborted();
         const isDenied = !backend.isTransient(error);
         if (isDenied) logger('warn', 'failed to take the restart lock; waiting at random', { lock: name, error });
-        await pause(isDenied ? Math.random() * RANDOM_DELAY_MS_MAX : RETRY_MS, signal);
+        await pause(clock, isDenied ? random() * RANDOM_DELAY_MS_MAX : RETRY_MS, signal);
         signal.throwIfAborted();
         if (isDenied) return async () => undefined;
       }

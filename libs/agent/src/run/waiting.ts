@@ -1,22 +1,29 @@
+import type { Timers } from '@corral/client';
+
 /** Resolves after `ms`, or as soon as one of the signals aborts. It leaves no listener behind. */
-export function pause(ms: number, ...signals: readonly AbortSignal[]): Promise<void> {
+export function pause(timers: Timers, ms: number, ...signals: readonly AbortSignal[]): Promise<void> {
   return new Promise((resolve) => {
     if (signals.some(({ aborted }) => aborted)) return resolve();
     const done = (): void => {
-      clearTimeout(timer);
+      timers.clearTimeout(timer);
       for (const signal of signals) signal.removeEventListener('abort', done);
       resolve();
     };
-    const timer = ms === Infinity ? undefined : setTimeout(done, ms);
+    const timer = ms === Infinity ? undefined : timers.setTimeout(done, ms);
     for (const signal of signals) signal.addEventListener('abort', done);
   });
 }
 
 /** Waits for a promise, at most `ms` and until a signal aborts. Resolves with whether it was fulfilled by then. */
-export async function within(ms: number, promise: Promise<unknown>, ...signals: AbortSignal[]): Promise<boolean> {
+export async function within(
+  timers: Timers,
+  ms: number,
+  promise: Promise<unknown>,
+  ...signals: AbortSignal[]
+): Promise<boolean> {
   const over = new AbortController();
   try {
-    return await Promise.race([promise.then(() => true), pause(ms, over.signal, ...signals).then(() => false)]);
+    return await Promise.race([promise.then(() => true), pause(timers, ms, over.signal, ...signals).then(() => false)]);
   } finally {
     over.abort();
   }
@@ -24,13 +31,15 @@ export async function within(ms: number, promise: Promise<unknown>, ...signals: 
 
 /** Runs with a signal that aborts after `ms` or with one of `signals`. `AbortSignal.any` would leak on long-lived ones. */
 export async function withLimit<T>(
+  timers: Timers,
   ms: number,
   signals: readonly AbortSignal[],
   run: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const limit = new AbortController();
   const follow = (): void => limit.abort(signals.find(({ aborted }) => aborted)?.reason);
-  const timer = ms === Infinity ? undefined : setTimeout(() => limit.abort(new Error(`no answer within ${ms} ms`)), ms);
+  const timer =
+    ms === Infinity ? undefined : timers.setTimeout(() => limit.abort(new Error(`no answer within ${ms} ms`)), ms);
   for (const signal of signals) signal.addEventListener('abort', follow);
   if (signals.some(({ aborted }) => aborted)) follow();
   try {
@@ -38,7 +47,7 @@ export async function withLimit<T>(
   } catch (error) {
     throw limit.signal.aborted ? limit.signal.reason : error;
   } finally {
-    clearTimeout(timer);
+    timers.clearTimeout(timer);
     for (const signal of signals) signal.removeEventListener('abort', follow);
   }
 }

@@ -1,6 +1,8 @@
+import type { HostClock } from '@corral/client/internal';
 import type { AcknowledgementReport } from '@corral/live-config';
-import { followRollout, type RolloutProgress } from '@corral/live-config/internal';
-import { setTimeout as delay } from 'node:timers/promises';
+import { type Clock, followRollout, type RolloutProgress } from '@corral/live-config/internal';
+import type { ConnectionOptions } from '../../ensemble/connection-options.js';
+import { hostOf } from '../../host/system-host.js';
 import type { OutputOptions } from '../../output/output-option.js';
 import { printLines } from '../../print-lines.js';
 import { printable } from './as-code/plan-lines.js';
@@ -13,11 +15,24 @@ const POLL_MS = 250;
 /** Prints a line of progress. */
 export type Say = (line: string) => Promise<void>;
 
+/** How a command waits for a release. */
+export interface Waiting {
+  readonly wait: number | true | undefined;
+  readonly say: Say;
+  readonly clock: HostClock;
+}
+
 /** Progress goes to standard error while standard output is for a program. */
-export const sayWith =
+const sayWith =
   ({ output }: OutputOptions): Say =>
   async (line) =>
     output === 'table' ? printLines([printable(line)]) : console.error(printable(line));
+
+export const waitingOf = (options: ConnectionOptions & OutputOptions, wait: Waiting['wait']): Waiting => ({
+  wait,
+  say: sayWith(options),
+  clock: hostOf(options).clock,
+});
 
 export const isApplied = ({ acknowledged, subscribers }: AcknowledgementReport): boolean =>
   acknowledged >= SHARE * subscribers;
@@ -30,12 +45,12 @@ export async function awaitRelease(
   store: ConfigPort,
   scope: string,
   release: number,
-  { say, wait }: { readonly wait: number | true | undefined; readonly say: Say },
+  { clock, say, wait }: Waiting,
 ): Promise<string | undefined> {
-  const signal = typeof wait === 'number' ? AbortSignal.timeout(wait) : undefined;
+  const signal = typeof wait === 'number' ? clock.timeout(wait) : undefined;
   const failure = async (reason: string): Promise<string> => say(reason).then(() => reason);
   try {
-    for await (const progress of followRollout(store, scope, release, { signal })) {
+    for await (const progress of followRollout(store, scope, release, { clock: configClock(clock), signal })) {
       const line = `${scope} ${release}: ${progressInWords(scope, progress)}`;
       if (progress.stages > 0) await say(line);
       else if (progress.status !== 'completed') return await failure(line);
@@ -44,13 +59,21 @@ export async function awaitRelease(
     if (signal?.aborted !== true) throw error;
     return failure(`${scope} ${release}: not finished after ${wait} ms; the rollout continues`);
   }
-  for (const ends = signal ?? AbortSignal.timeout(APPLY_MS); ; await delay(POLL_MS)) {
+  for (const ends = signal ?? clock.timeout(APPLY_MS); ; await clock.sleep(POLL_MS)) {
     const report = await store.acknowledgement(scope, release);
     const { laggingCount, summary } = report;
     if (isApplied(report)) return say(summary).then(() => undefined);
     if (laggingCount === 0 || ends.aborted) return failure(summary);
   }
 }
+
+const configClock = (clock: HostClock): Clock => ({
+  nowMs: clock.wallClockMs,
+  after: (ms, callback) => {
+    const timer = clock.setTimeout(callback, ms);
+    return () => clock.clearTimeout(timer);
+  },
+});
 
 function progressInWords(scope: string, { applied, reason, selected, stage, stages, status }: RolloutProgress): string {
   if (stages === 0) return `${status.replace('-', ' ')}: ${reason}`;

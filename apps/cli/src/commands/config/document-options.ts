@@ -6,7 +6,7 @@ import { wholeNumber } from '../../command-line/parsers.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { awaitRelease, sayWith } from './await-release.js';
+import { awaitRelease, waitingOf } from './await-release.js';
 import { type StoreOptions, withStore } from './with-store.js';
 
 /** A command about the configuration of a scope. */
@@ -77,7 +77,7 @@ export async function printRelease(
   ]);
   if (acknowledgement?.reached === false) throw new Exit();
   if (!staged || options.wait === undefined) return;
-  const waiting = { wait: options.wait, say: sayWith(options) };
+  const waiting = waitingOf(options, options.wait);
   if ((await withStore(options, (store) => awaitRelease(store, scope, release, waiting))) !== undefined)
     throw new Exit();
 }

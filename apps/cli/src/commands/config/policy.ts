@@ -7,7 +7,7 @@ import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../table.js';
 import { diffLines, printable } from './as-code/plan-lines.js';
-import { awaitRelease, sayWith } from './await-release.js';
+import { awaitRelease, waitingOf } from './await-release.js';
 import { keyFileOption, readSpec, waitOption } from './document-options.js';
 import { withStore } from './with-store.js';
 
@@ -59,8 +59,7 @@ export function definePolicy(parent: Command): void {
           `approved ${id}: ${release === undefined ? `removed ${scope}` : `${scope} ${release}`}`,
         ]);
         if (wait === undefined || release === undefined) return;
-        if ((await awaitRelease(store, scope, release, { wait, say: sayWith(options) })) !== undefined)
-          throw new Exit();
+        if ((await awaitRelease(store, scope, release, waitingOf(options, wait))) !== undefined) throw new Exit();
       }),
     );
   ofNamespace(parent, 'reject', 'reject or withdraw a proposed change')

@@ -1,10 +1,11 @@
 import { CallTimeoutError, type Client } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
 import { Failover, type GroupStatus, SwitchoverRejectedError, type Transition } from '@corral/failover';
 import { type PlatformClient, PlatformUnreachableError } from '@corral/platform-client';
-import { setTimeout as delay } from 'node:timers/promises';
 import { CommandFailedError } from '../../command.js';
 import { namesBelow } from '../../ensemble/names-below.js';
 import { recordAct } from '../../ensemble/with-journal.js';
+import { hostOf } from '../../host/system-host.js';
 import type { PlatformOptions } from '../../platform/platform-options.js';
 import { isProblem } from '../../platform/problems.js';
 import { localAuthor, withEither } from '../../platform/with-either.js';
@@ -36,7 +37,7 @@ export async function withGroups<T>(options: PlatformOptions, run: (groups: Fail
   try {
     return await withEither(options, {
       ensemble: (client) => run(onEnsemble(client)),
-      platform: (platform) => run(onPlatform(platform)),
+      platform: (platform) => run(onPlatform(platform, hostOf(options).clock)),
     });
   } catch (error) {
     const isRejected = error instanceof Error && isProblem(error.cause, 'conflict');
@@ -86,7 +87,7 @@ function onEnsemble(client: Client): FailoverPort {
   };
 }
 
-function onPlatform(platform: PlatformClient): FailoverPort {
+function onPlatform(platform: PlatformClient, clock: HostClock): FailoverPort {
   return {
     groups: async () => (await platform.request('get', '/v1/failover', {})).groups,
     status: async (group) => {
@@ -116,7 +117,7 @@ function onPlatform(platform: PlatformClient): FailoverPort {
         } catch (error) {
           if (!(error instanceof PlatformUnreachableError || isProblem(error, 'ensemble-away'))) throw error;
         }
-        await delay(WATCH_RETRY_MS, undefined, { signal }).catch(() => undefined);
+        await clock.sleep(WATCH_RETRY_MS, signal).catch(() => undefined);
       }
     },
   };

@@ -7,28 +7,25 @@ import {
   runFailoverAgent,
 } from '@corral/agent';
 import { Client, InvalidOptionError } from '@corral/client';
-import { formatLogLine, type Logger } from '@corral/primitives';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { connectOptionsOf } from '../../ensemble/connect-options.js';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 import { inWords } from '../../ensemble/errors-in-words.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
+import type { CommandHost } from '../../host/command-host.js';
+import { hostLogger } from '../../host/host-logger.js';
+import { hostOf } from '../../host/system-host.js';
 import type { PlatformOptions } from '../../platform/platform-options.js';
 import { withGroups } from './failover-port.js';
-
-const logger: Logger = (level, message, fields) => {
-  if (level === 'debug') return;
-  process.stderr.write(
-    formatLogLine({ time: new Date().toISOString(), level, component: 'failover', message, fields }),
-  );
-};
 
 /** Unlike other commands it waits for the ensemble without a limit: after a power cut, the agent may start first. */
 export function runAgent(
   group: string,
   options: ConnectionOptions & { readonly driver: DriverName; readonly config: string },
 ): Promise<void> {
-  return reporting(async (signal) => {
+  const host = hostOf(options);
+  const logger = hostLogger(host, 'failover');
+  return reporting(host, async (signal) => {
     const { sessionTimeoutMs, ...config } = readAgentConfig(options.config, { driver: options.driver, group, logger });
     const client = new Client({ ...connectOptionsOf(options), readOnly: false, sessionTimeoutMs, logger }).start();
     client.onState((state) => {
@@ -57,9 +54,11 @@ export function runProxy(
 ): Promise<void> {
   const listen = parseAddress(address);
   if (listen === undefined) throw new UsageError(`--listen must be HOST:PORT, such as 127.0.0.1:6432, not ${address}`);
-  return reporting((signal) =>
+  const host = hostOf(options);
+  const logger = hostLogger(host, 'failover');
+  return reporting(host, (signal) =>
     withGroups(options, async (groups) => {
-      const proxy = await FailoverProxy.start({ listen, holdMs, connectionsMax, logger });
+      const proxy = await FailoverProxy.start({ listen, holdMs, connectionsMax, logger, timers: host.clock });
       logger('info', 'listening', { group, host: listen.host, port: listen.port });
       try {
         if ((await groups.status(group)) === undefined) logger('warn', 'the group has no candidates yet', { group });
@@ -71,9 +70,9 @@ export function runProxy(
   );
 }
 
-async function reporting(run: (signal: AbortSignal) => Promise<void>): Promise<void> {
+async function reporting(host: CommandHost, run: (signal: AbortSignal) => Promise<void>): Promise<void> {
   try {
-    await untilStopped(run);
+    await untilStopped(host, run);
   } catch (error) {
     if (error instanceof InvalidOptionError) throw new UsageError(error.message);
     throw error instanceof AgentSetupError ? new CommandFailedError(error.message, { cause: error }) : inWords(error);

@@ -10,8 +10,8 @@ it('confirms so often that a command outlasts an outage of almost 5 s', async ()
   const hold = await ensemble.result(locks.acquire('a', { signal, timeoutMs: undefined, permits: 1 }));
   const leftAtNextMs: number[] = [];
   while (leftAtNextMs.length < 20) {
-    const { leftMs, againInMs } = await ensemble.result(hold!.confirm(signal));
-    leftAtNextMs.push(leftMs - againInMs);
+    const { heldUntilMs, againInMs } = await ensemble.result(hold!.confirm(signal));
+    leftAtNextMs.push(heldUntilMs - ensemble.timers.nowMs() - againInMs);
     await ensemble.pass(againInMs);
   }
   await ensemble.result(client.close());

@@ -65,7 +65,7 @@ function holdOf(client: Client, grant: Grant): Hold {
     fence: grant.fence,
     signal: grant.signal,
     confirm: async (signal) => ({
-      leftMs: (await lifetime.confirm({ signal })) - lifetime.timers.nowMs(),
+      heldUntilMs: await lifetime.confirm({ signal }),
       lifetimeMs: client.sessionTimeoutMs,
       // As often as the grant itself, or the command would be stopped in outages that the grant outlasts.
       againInMs: lifetime.confirmIntervalMs / CONFIRMATIONS_PER_INTERVAL,

@@ -1,6 +1,6 @@
+import type { HostClock } from '@corral/client/internal';
 import type { PlatformClient, Schemas } from '@corral/platform-client';
 import { hostname } from 'node:os';
-import { setTimeout as delay } from 'node:timers/promises';
 import { UsageError } from '../../command.js';
 import type { Hold } from '../../grants/run-while-held.js';
 import { isProblem, isTransient } from '../../platform/problems.js';
@@ -14,7 +14,7 @@ const WAIT_MS_MAX = 86_400_000;
 
 type Kind = HeldKind['plural'];
 
-export function platformHolding(platform: PlatformClient, { plural: kind }: HeldKind): HoldingPort {
+export function platformHolding(platform: PlatformClient, clock: HostClock, { plural: kind }: HeldKind): HoldingPort {
   return {
     names: async () => (await platform.request('get', `/v1/${kind}`, {})).names,
     contenders: async (name) => {
@@ -26,7 +26,7 @@ export function platformHolding(platform: PlatformClient, { plural: kind }: Held
     },
     acquire: async (name, acquisition) => {
       const lease = await leaseOf(platform, kind, name, acquisition);
-      return lease && holdOf(platform, kind, name, lease);
+      return lease && holdOf(platform, clock, kind, name, lease);
     },
   };
 }
@@ -58,13 +58,19 @@ async function leaseOf(
   }
 }
 
-async function holdOf(platform: PlatformClient, kind: Kind, name: string, lease: Schemas['HeldLease']): Promise<Hold> {
+async function holdOf(
+  platform: PlatformClient,
+  clock: HostClock,
+  kind: Kind,
+  name: string,
+  lease: Schemas['HeldLease'],
+): Promise<Hold> {
   const route = `/v1/${kind}/{name}/leases/{leaseId}` as const;
   const input = { path: { name, leaseId: lease.leaseId }, idempotent: true, timeoutMs: HEARTBEAT_MS };
   const lost = new AbortController();
   /** Counts from before the request: the platform may have renewed the lease at any moment since. */
   const renew = async (signal?: AbortSignal): Promise<number> => {
-    const askedAtMs = performance.now();
+    const askedAtMs = clock.nowMs();
     return askedAtMs + (await platform.request('put', `${route}/heartbeat`, { ...input, signal })).ttlMs;
   };
   // After a wait in line, the age of the lease is unknown.
@@ -81,13 +87,13 @@ async function holdOf(platform: PlatformClient, kind: Kind, name: string, lease:
         } catch (error) {
           if (!signal.aborted && !isTransient(error)) lost.abort(error);
           if (!isTransient(error)) throw error;
-          await delay(RETRY_MS, undefined, { signal });
+          await clock.sleep(RETRY_MS, signal);
         }
       }
       // The guard gets its first deadline without a request, which might never be answered.
       isFirst = false;
-      const leftMs = heldUntilMs - performance.now();
-      return { leftMs, lifetimeMs: TTL_MS, againInMs: Math.max(0, leftMs - TTL_MS + HEARTBEAT_MS) };
+      const leftMs = heldUntilMs - clock.nowMs();
+      return { heldUntilMs, lifetimeMs: TTL_MS, againInMs: Math.max(0, leftMs - TTL_MS + HEARTBEAT_MS) };
     },
     release: () => platform.request('delete', route, input),
   };

@@ -4,6 +4,8 @@ import { CommandFailedError, Exit, ExitCode } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { type Hold, runWhileHeld } from '../../grants/run-while-held.js';
+import type { CommandHost } from '../../host/command-host.js';
+import { hostOf } from '../../host/system-host.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
 import { type Acquisition, type HeldKind, pathOf } from './holding-port.js';
 import { withHolding } from './with-holding.js';
@@ -43,13 +45,14 @@ export async function runHolding(
   command: readonly string[],
 ): Promise<never> {
   const { permits = 1, timeout } = options;
-  const startedMs = performance.now();
+  const host = hostOf(options);
+  const startedMs = host.clock.nowMs();
   const exitCode = await withHolding({ ...options, connectTimeoutMs: timeout }, kind, async (holding) => {
-    const hold = await waitFor(pathOf(kind, name), timeout, startedMs, (call) =>
+    const hold = await waitFor(host, pathOf(kind, name), timeout, startedMs, (call) =>
       holding.acquire(name, { ...call, permits }),
     );
     try {
-      return await runWhileHeld(hold, command);
+      return await runWhileHeld(host, hold, command);
     } finally {
       await hold.release().catch(() => undefined);
     }
@@ -65,6 +68,7 @@ function asWrapperFailure(error: unknown): never {
 
 /** Waits for the grant. A signal ends the wait, and with it the place in line. */
 async function waitFor(
+  { clock, processes }: CommandHost,
   path: string,
   timeoutMs: number | undefined,
   startedMs: number,
@@ -75,15 +79,15 @@ async function waitFor(
     const exitCode = ExitCode.signalled + constants.signals[signal];
     stopping.abort(new CommandFailedError(`stopped waiting for ${path}: ${signal}`, { exitCode }));
   };
-  for (const signal of ENDING_SIGNALS) process.on(signal, stop);
+  const stopHandling = processes.onSignals(ENDING_SIGNALS, stop);
   try {
     // Connecting has taken its part of the time.
-    const leftMs = timeoutMs && Math.max(1, Math.round(startedMs + timeoutMs - performance.now()));
+    const leftMs = timeoutMs && Math.max(1, Math.round(startedMs + timeoutMs - clock.nowMs()));
     const hold = await acquire({ signal: stopping.signal, timeoutMs: leftMs });
     if (hold !== undefined) return hold;
     const message = `gave up waiting for ${path} after ${timeoutMs} ms`;
     throw new CommandFailedError(message, { exitCode: ExitCode.waitTimeout });
   } finally {
-    for (const signal of ENDING_SIGNALS) process.removeListener(signal, stop);
+    stopHandling();
   }
 }

@@ -1,3 +1,4 @@
+import { hostOf } from '../../host/system-host.js';
 import type { PlatformOptions } from '../../platform/platform-options.js';
 import { withEither } from '../../platform/with-either.js';
 import { ensembleHolding, type HeldKind, type HoldingPort } from './holding-port.js';
@@ -11,6 +12,6 @@ export function withHolding<T>(
 ): Promise<T> {
   return withEither(options, {
     ensemble: (client) => run(ensembleHolding(client, kind)),
-    platform: (platform) => run(platformHolding(platform, kind)),
+    platform: (platform) => run(platformHolding(platform, hostOf(options).clock, kind)),
   });
 }

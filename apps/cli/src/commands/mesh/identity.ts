@@ -5,6 +5,7 @@ import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
+import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { type PlatformOptions, platformUrlsOf, viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../table.js';
@@ -53,9 +54,10 @@ function defineCertificate(group: Command): void {
         void process.stdout.write(`${spiffeId} is valid until ${timeOf(expiresAtMs)}\n`);
       const failed = (reason: string): void => console.error(`corral: warning: failed to renew; retrying: ${reason}`);
       await withIdentity(options, async (platform) => {
-        const renewer = new CertificateRenewer(platform, service, directory);
+        const renewer = new CertificateRenewer(platform, hostOf(options), service, directory);
         renewed(await renewer.renew());
-        if (options.watch) await untilStopped((signal) => renewer.keepRenewing(signal, { renewed, failed }));
+        if (options.watch)
+          await untilStopped(hostOf(options), (signal) => renewer.keepRenewing(signal, { renewed, failed }));
       });
     });
 }

@@ -1,12 +1,12 @@
 /** `corral run --mesh`: Envoy as a companion of the program. */
-import type { RunOptions } from '@corral/agent/internal';
-import { tcpProbe } from '@corral/probes';
+import type { RunSettings } from '@corral/agent/internal';
 import { accessSync, constants, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { CommandFailedError, ExitCode, UsageError } from '../../command.js';
+import { hostOf } from '../../host/system-host.js';
 import {
   type BootstrapSettings,
   ENVOY_DRAIN_ARGUMENTS,
@@ -19,8 +19,6 @@ import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
 import { tokenOf } from '../../platform/with-platform.js';
 import { type Place, runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
-
-type Settings = Omit<RunOptions, 'connection' | 'logger'>;
 
 const LOOPBACK = '127.0.0.1';
 const INBOUND_PORT = 15_006;
@@ -46,7 +44,7 @@ export interface MeshRun {
 }
 
 /** Calls `run` with settings that start Envoy, and register its port in place of the program's. @throws UsageError, CommandFailedError */
-export async function withSidecar(mesh: MeshRun, run: (settings: Settings) => Promise<number>): Promise<number> {
+export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) => Promise<number>): Promise<number> {
   const { command, flags, place } = mesh;
   const { service, zone, ...unregistered } = flags;
   if (service === undefined) throw new UsageError('--mesh requires --service, which is the identity of the program');
@@ -73,7 +71,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: Settings) => Pr
   try {
     const file = join(directory, 'envoy.yaml');
     writeFileSync(file, envoyBootstrap({ ...bootstrap, ...platformTls(mesh, directory) }), { mode: 0o600 });
-    const listeners = [bootstrap.listen, ...(inbound ? [inbound.listen] : [])].map(tcpProbe);
+    const listeners = [bootstrap.listen, ...(inbound ? [inbound.listen] : [])].map(hostOf(flags).probes.tcpProbe);
     const check = (signal: AbortSignal): Promise<unknown> => Promise.all(listeners.map((probe) => probe(signal)));
     return await run({
       ...settings,
@@ -117,7 +115,7 @@ async function requireFreePorts({ inbound, listen, upstreams = [] }: BootstrapSe
   for (const { port } of upstreams) await requireFreePort('--upstream', { host: listen.host, port });
 }
 
-function behind<I extends NonNullable<Settings['instance']>>({ app, listen }: Inbound, instance: I): I {
+function behind<I extends NonNullable<RunSettings['instance']>>({ app, listen }: Inbound, instance: I): I {
   const metadata = { ...instance.metadata, meshPort: String(listen.port), meshAppPort: String(app.port) };
   return { ...instance, address: listen.host, port: listen.port, metadata };
 }

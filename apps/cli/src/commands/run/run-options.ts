@@ -1,7 +1,8 @@
-import type { ConfigSpec, FileSpec, RunOptions, Timing } from '@corral/agent/internal';
-import { commandProbe, grpcProbe, httpProbe, type Probe, tcpProbe } from '@corral/probes';
+import type { ConfigSpec, FileSpec, RunSettings, Timing } from '@corral/agent/internal';
+import type { Probe } from '@corral/probes';
 import { resolve } from 'node:path';
 import { UsageError } from '../../command.js';
+import { hostOf } from '../../host/system-host.js';
 import {
   commandOf,
   fileOf,
@@ -37,11 +38,7 @@ export interface Place {
 }
 
 /** @throws UsageError */
-export function runOptionsOf(
-  flags: RunFlags,
-  words: readonly string[],
-  place: Place,
-): Omit<RunOptions, 'connection' | 'logger'> {
+export function runOptionsOf(flags: RunFlags, words: readonly string[], place: Place): RunSettings {
   const command = words.length === 0 ? undefined : words;
   const files = [...(flags.template ?? []).map(templateOf), ...(flags.file ?? []).map(fileOf)];
   const reload = reloadOf(flags.reload ?? (command === undefined ? 'none' : 'restart'));
@@ -117,7 +114,9 @@ function checkCombination(flags: RunFlags, hasCommand: boolean, files: readonly 
 }
 
 /** The check goes to the registered address, so it also fails for a program that listens only on another one. */
-function checkOf({ check, checkCommand, port, service, address }: RunFlags, registered: string): Probe | undefined {
+function checkOf(flags: RunFlags, registered: string): Probe | undefined {
+  const { address, check, checkCommand, port, service } = flags;
+  const { commandProbe, grpcProbe, httpProbe, tcpProbe } = hostOf(flags).probes;
   if (checkCommand !== undefined) {
     if (check !== undefined) throw new UsageError('use either --check or --check-command');
     const [program = '', ...args] = commandOf('--check-command', checkCommand);

@@ -1,17 +1,14 @@
-import { type Connection, RunFailedError, type RunOptions, runProcess } from '@corral/agent/internal';
-import { formatLogLine, type Logger } from '@corral/primitives';
+import { type Connection, RunFailedError, type RunOptions, runProcess, type RunSettings } from '@corral/agent/internal';
+import type { Logger } from '@corral/primitives';
 import { hostname } from 'node:os';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { DEFAULT_SERVER } from '../../ensemble/connection-options.js';
+import { hostLogger } from '../../host/host-logger.js';
+import { hostOf } from '../../host/system-host.js';
 import { platformUrlsOf } from '../../platform/platform-options.js';
 import { ownAddress } from './own-address.js';
 import { runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
-
-const logger: Logger = (level, message, fields) => {
-  if (level === 'debug') return;
-  process.stderr.write(formatLogLine({ time: new Date().toISOString(), level, component: 'run', message, fields }));
-};
 
 /** Resolves with the exit code. */
 export async function startRun(flags: RunFlags, command: readonly string[]): Promise<number> {
@@ -24,14 +21,12 @@ export async function startRun(flags: RunFlags, command: readonly string[]): Pro
   return withSidecar({ flags, command, place, urls }, (settings) => runWith(flags, urls, settings));
 }
 
-async function runWith(
-  flags: RunFlags,
-  urls: readonly string[] | undefined,
-  settings: Omit<RunOptions, 'connection' | 'logger'>,
-): Promise<number> {
+async function runWith(flags: RunFlags, urls: readonly string[] | undefined, settings: RunSettings): Promise<number> {
   if (settings.instance !== undefined) (await import('./check-instance.js')).checkInstance(settings.instance);
-  return withConnection(flags, urls, async (connection) => {
-    const options: RunOptions = { ...settings, connection, logger };
+  const host = hostOf(flags);
+  const logger = hostLogger(host, 'run');
+  return withConnection(flags, urls, logger, async (connection) => {
+    const options: RunOptions = { ...settings, connection, host, logger };
     try {
       return await runProcess(options);
     } catch (error) {
@@ -45,6 +40,7 @@ async function runWith(
 async function withConnection(
   flags: RunFlags,
   urls: readonly string[] | undefined,
+  logger: Logger,
   run: (connection: Connection) => Promise<number>,
 ): Promise<number> {
   if (urls !== undefined) {

@@ -3,6 +3,7 @@ import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
+import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 import { nameOf, type PathUsage, type Usage } from '../../usage/usage.js';
@@ -38,7 +39,7 @@ export const top: DefineCommand = (command) =>
           return show({ output }, usage, () => linesOf(usage, rows ?? 10));
         }
         const { liveScreen } = await import('../../output/live-screen.js');
-        return liveScreen(interval, async () => {
+        return liveScreen(hostOf(options), interval, async () => {
           const fitting = Math.max(1, Math.floor((process.stdout.rows - LINES_AROUND) / 2));
           const usage = await survey.ask({ waits: false });
           return linesOf(usage, rows ?? fitting, survey.countedZnodes);

@@ -1,5 +1,5 @@
 import type { PlatformClient } from '@corral/platform-client';
-import { setTimeout as delay } from 'node:timers/promises';
+import type { CommandHost } from '../../host/command-host.js';
 import { isProblem, isTransient } from '../../platform/problems.js';
 import type { RegistryPort } from './registry-port.js';
 
@@ -7,7 +7,7 @@ const SERVICE = '/v1/registry/services/{service}';
 const INSTANCE = `${SERVICE}/instances/{id}` as const;
 const STATIC_INSTANCE = `${SERVICE}/static-instances/{id}` as const;
 
-export function platformRegistry(platform: PlatformClient): RegistryPort {
+export function platformRegistry(platform: PlatformClient, host: CommandHost): RegistryPort {
   return {
     services: async () => (await platform.request('get', '/v1/registry/services', {})).services,
     instances: async (service) =>
@@ -35,13 +35,14 @@ export function platformRegistry(platform: PlatformClient): RegistryPort {
           return false;
         },
       ),
-    keepRegistered: (...input) => keepRegistered(platform, ...input),
+    keepRegistered: (...input) => keepRegistered(platform, host, ...input),
   };
 }
 
 /** Renews the lease, and registers again under the same id if it has ended during an outage. */
 async function keepRegistered(
   platform: PlatformClient,
+  { clock, writeError }: CommandHost,
   ...[{ service, ...fields }, signal, onRegistered]: Parameters<RegistryPort['keepRegistered']>
 ): Promise<void> {
   const register = (id: string | undefined) =>
@@ -55,7 +56,7 @@ async function keepRegistered(
     // A platform waits one default interval for the ensemble before it names that as the cause.
     const timeoutMs = Math.round(heartbeatEveryMs * 1.3);
     try {
-      await delay(heartbeatEveryMs, undefined, { signal });
+      await clock.sleep(heartbeatEveryMs, signal);
       await platform.request('put', `${INSTANCE}/heartbeat`, { ...own(), signal, timeoutMs }).catch(async (error) => {
         if (!isProblem(error, 'not-found')) throw error;
         held = await register(id);
@@ -63,7 +64,7 @@ async function keepRegistered(
     } catch (error) {
       if (signal.aborted) break;
       if (!isTransient(error)) throw error;
-      console.error(`corral: failed to renew the registration: ${error.message}`);
+      writeError(`corral: failed to renew the registration: ${error.message}\n`);
     }
   }
   await platform.request('delete', INSTANCE, own());

@@ -4,6 +4,7 @@ import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
+import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { metadataOption, tagOption } from './filter-options.js';
@@ -57,7 +58,7 @@ export function defineRegister(group: Command): void {
         const named = { ...spec, id: id ?? `${address}:${spec.port}` };
         await report(await withRegistry(options, (registry) => registry.registerStatic(named)));
       } else {
-        await untilStopped((signal) =>
+        await untilStopped(hostOf(options), (signal) =>
           withRegistry(options, (registry) => registry.keepRegistered(spec, signal, report)),
         );
       }

@@ -5,6 +5,7 @@ import { CommandFailedError, Exit } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
+import { hostOf } from '../../host/system-host.js';
 import { outputOption, show, showEvent } from '../../output/output-option.js';
 import { Progress } from '../../output/progress.js';
 import { viaPlatform } from '../../platform/platform-options.js';
@@ -28,7 +29,7 @@ export const service: DefineCommand = (group) => {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral service watch pricing'] }))
     .action((name, options) =>
-      untilStopped((signal) =>
+      untilStopped(hostOf(options), (signal) =>
         withRegistry(options, async (registry) => {
           for await (const update of registry.watch(name, signal, filterOf(options))) {
             await showEvent(options, update, () => changesIn(update));

@@ -1,6 +1,7 @@
 import type { Client } from '@corral/client';
 import { type BadInstance, InvalidInstanceError, Registry, RegistryError } from '@corral/registry';
 import { CommandFailedError, UsageError } from '../../command.js';
+import { hostOf } from '../../host/system-host.js';
 import type { PlatformOptions } from '../../platform/platform-options.js';
 import { withEither } from '../../platform/with-either.js';
 import { platformRegistry } from './platform-registry.js';
@@ -10,7 +11,7 @@ import { ensembleRegistry, type RegistryPort } from './registry-port.js';
 export function withRegistry<T>(options: PlatformOptions, run: (registry: RegistryPort) => Promise<T>): Promise<T> {
   return withEither(options, {
     ensemble: (client) => onEnsemble(client, run),
-    platform: (platform) => run(platformRegistry(platform)),
+    platform: (platform) => run(platformRegistry(platform, hostOf(options))),
   });
 }
 

@@ -4,6 +4,7 @@ import { notes } from '../../command-line/help-text.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
 import { withClient } from '../../ensemble/with-client.js';
+import { hostOf } from '../../host/system-host.js';
 import { type OutputOptions, outputOption, showEvent } from '../../output/output-option.js';
 import { dataInWords } from './get.js';
 
@@ -18,7 +19,7 @@ export const watch: DefineCommand = (command) =>
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral watch /shop/price', 'corral watch /shop --recursive'] }))
     .action((path, { recursive, ...options }) =>
-      untilStopped((signal) =>
+      untilStopped(hostOf(options), (signal) =>
         withClient(options, async (client) => {
           const stopListening = client.onState((state) => {
             if (state !== 'closed') console.error(`corral: ${state}`);

@@ -70,3 +70,6 @@ function withFile(file: number, use: (file: number) => void): void {
     closeSync(file);
   }
 }
+
+/** For the name of a copy of diverged data. */
+export const divergedSuffix = (): string => `diverged-${new Date().toISOString().replace(/[-:.]/g, '')}`;

@@ -34,7 +34,7 @@ export function ensembleRegistry({ client, logger, onStale, region }: RegistryAc
         remove: async (signal) => {
           const left = registration?.leave();
           registration = undefined;
-          if (left !== undefined) await within(Infinity, left, signal);
+          if (left !== undefined) await within(client.lifetime.timers, Infinity, left, signal);
         },
       };
     },

@@ -1,7 +1,10 @@
+import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import { silentLogger } from '@corral/primitives';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { platformBackend } from './platform-backend.js';
+
+const HOST = { clock: HostClock.system, random: () => 0.5 };
 
 afterEach(() => void jest.useRealTimers());
 
@@ -13,7 +16,7 @@ it('keeps the lease alive while an overloaded platform delays a change of status
     if (method === 'patch') await new Promise((_, reject) => setTimeout(reject, 10_000, new Error('overloaded')));
     return { lease: { leaseId: 'lease', heartbeatEveryMs: 3_000 } };
   };
-  const backend = platformBackend({ request } as unknown as PlatformClient, silentLogger);
+  const backend = platformBackend({ request } as unknown as PlatformClient, HOST, silentLogger);
   const writer = await backend.instanceWriter({ service: 'pricing', id: 'p1', address: '127.0.0.7' });
   const { signal } = new AbortController();
   await writer.write('DOWN', signal);
@@ -31,7 +34,7 @@ it('waits for a platform to report that the ensemble is unreachable, but leaves 
     if (method === 'put') timeoutMs = input.timeoutMs;
     return { lease };
   };
-  const backend = platformBackend({ request } as unknown as PlatformClient, silentLogger);
+  const backend = platformBackend({ request } as unknown as PlatformClient, HOST, silentLogger);
   const writer = await backend.instanceWriter({ service: 'pricing', id: 'p1', address: '127.0.0.7' });
   const { signal } = new AbortController();
   await writer.write('UP', signal);

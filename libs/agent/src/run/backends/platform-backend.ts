@@ -1,8 +1,10 @@
+import type { HostClock } from '@corral/client/internal';
 import type { PlatformClient, Schemas } from '@corral/platform-client';
 import type { Logger } from '@corral/primitives';
 import type { InstanceSpec, InstanceStatus } from '@corral/registry';
 import { hostname } from 'node:os';
 import type { Backend, InstanceWriter, ListedInstance } from '../backend.js';
+import type { RunHost } from '../options.js';
 import { applyUpdate } from './instance-updates.js';
 import { PlatformConfigFollower } from './platform-config.js';
 import { isProblem, isTransient } from './platform-problems.js';
@@ -20,12 +22,16 @@ const HEARTBEAT_MS = 5000;
  */
 const TIMEOUT_INTERVALS = 1.3;
 
-export function platformBackend(platform: PlatformClient, logger: Logger): Backend {
+export function platformBackend(
+  platform: PlatformClient,
+  host: Pick<RunHost, 'clock' | 'random'>,
+  logger: Logger,
+): Backend {
   let follower: PlatformConfigFollower | undefined;
   const onStale = stalenessLog(logger);
   return {
     followConfig: async (request, target) =>
-      (follower = new PlatformConfigFollower(platformReleases(platform, request, onStale), target, logger)),
+      (follower = new PlatformConfigFollower(platformReleases(platform, request, onStale), target, host, logger)),
     async *instances(service, signal) {
       const known = new Map<string, ListedInstance>();
       const events = platform.events('/v1/registry/services/{service}/watch', { path: { service }, signal, onStale });
@@ -35,8 +41,8 @@ export function platformBackend(platform: PlatformClient, logger: Logger): Backe
       const events = platform.events('/v1/failover/{group}/watch', { path: { group }, signal });
       for await (const { data } of events) yield data.active;
     },
-    instanceWriter: async (spec) => new LeasedInstance(platform, spec),
-    lock: (name, signal) => lock(platform, name, signal),
+    instanceWriter: async (spec) => new LeasedInstance(platform, host.clock, spec),
+    lock: (name, signal) => lock(platform, host.clock, name, signal),
     isTransient,
     get outage() {
       return follower?.outage;
@@ -47,13 +53,15 @@ export function platformBackend(platform: PlatformClient, logger: Logger): Backe
 /** Renews a lease, and registers again under the same id if the lease has ended during an outage. */
 class LeasedInstance implements InstanceWriter {
   readonly #platform: PlatformClient;
+  readonly #clock: HostClock;
   readonly #spec: InstanceSpec & { readonly id: string };
   #lease: { readonly leaseId: string; readonly heartbeatEveryMs: number } | undefined;
   /** Unknown while a change has not been answered. */
   #status: InstanceStatus | undefined;
 
-  constructor(platform: PlatformClient, spec: InstanceSpec & { readonly id: string }) {
+  constructor(platform: PlatformClient, clock: HostClock, spec: InstanceSpec & { readonly id: string }) {
     this.#platform = platform;
+    this.#clock = clock;
     this.#spec = spec;
   }
 
@@ -85,11 +93,11 @@ class LeasedInstance implements InstanceWriter {
     if (status === this.#status) return;
     this.#status = undefined;
     // An overloaded platform delays a change, but not a heartbeat.
-    const heartbeats = setInterval(() => void heartbeat().catch(() => undefined), this.renewMs);
+    const stopHeartbeats = this.#clock.every(this.renewMs!, () => void heartbeat().catch(() => undefined));
     try {
       await this.#platform.request('patch', `${INSTANCES}/{id}`, { ...own, body: { status } });
     } finally {
-      clearInterval(heartbeats);
+      stopHeartbeats();
     }
   }
 
@@ -106,7 +114,12 @@ class LeasedInstance implements InstanceWriter {
   }
 }
 
-async function lock(platform: PlatformClient, name: string, signal: AbortSignal): Promise<() => Promise<void>> {
+async function lock(
+  platform: PlatformClient,
+  clock: HostClock,
+  name: string,
+  signal: AbortSignal,
+): Promise<() => Promise<void>> {
   const body = { id: `${hostname()}:${process.pid}`, ttlMs: LOCK_TTL_MS, waitMs: LOCK_WAIT_MS };
   const request = { path: { name }, body, waitMs: LOCK_WAIT_MS, signal, idempotent: true };
   let lease: Schemas['HeldLease'] | undefined;
@@ -120,9 +133,9 @@ async function lock(platform: PlatformClient, name: string, signal: AbortSignal)
   const held = { path: { name, leaseId: lease.leaseId }, idempotent: true, timeoutMs: HEARTBEAT_MS };
   // A lost lock only lets two restarts overlap.
   const renew = (): void => void platform.request('put', `${LEASE}/heartbeat`, held).catch(() => undefined);
-  const heartbeats = setInterval(renew, HEARTBEAT_MS);
+  const stopHeartbeats = clock.every(HEARTBEAT_MS, renew);
   return () => {
-    clearInterval(heartbeats);
+    stopHeartbeats();
     return platform.request('delete', LEASE, held);
   };
 }

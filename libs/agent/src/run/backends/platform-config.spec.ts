@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { PlatformUnreachableError } from '@corral/platform-client';
 import { silentLogger } from '@corral/primitives';
@@ -43,6 +44,7 @@ class Stage {
           this.applied.push(revision);
         },
       },
+      { clock: HostClock.system, random: () => 0.5 },
       silentLogger,
     );
   }

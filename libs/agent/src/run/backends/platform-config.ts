@@ -1,7 +1,9 @@
+import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import { type ConfigFollower, LOCAL_COPY_AFTER_MS, type Release, type ReleaseTarget } from '../backend.js';
 import { messageOf } from '../errors.js';
+import type { RunHost } from '../options.js';
 import { pause, withLimit } from '../waiting.js';
 import { isTransient } from './platform-problems.js';
 import type { ReleaseSource } from './platform-releases.js';
@@ -17,6 +19,8 @@ export class PlatformConfigFollower implements ConfigFollower {
   outage: string | undefined;
   readonly #source: ReleaseSource;
   readonly #target: ReleaseTarget;
+  readonly #clock: HostClock;
+  readonly #random: () => number;
   readonly #logger: Logger;
   readonly #closed = new AbortController();
   /** Aborts when there is something to apply or to report, and is then replaced. */
@@ -31,9 +35,11 @@ export class PlatformConfigFollower implements ConfigFollower {
   #queue: Promise<void> = Promise.resolve();
   #start!: { readonly resolve: (value?: unknown) => void; readonly reject: (error: unknown) => void };
 
-  constructor(source: ReleaseSource, target: ReleaseTarget, logger: Logger) {
+  constructor(source: ReleaseSource, target: ReleaseTarget, host: Pick<RunHost, 'clock' | 'random'>, logger: Logger) {
     this.#source = source;
     this.#target = target;
+    this.#clock = host.clock;
+    this.#random = host.random;
     this.#logger = logger;
     this.started = new Promise((resolve, reject) => (this.#start = { resolve, reject }));
     void this.#watch();
@@ -44,7 +50,7 @@ export class PlatformConfigFollower implements ConfigFollower {
     const { signal } = this.#closed;
     const release = this.#running;
     if (release === undefined || release.revision === this.#stableRevision || this.outage !== undefined) return;
-    const stable = await withLimit(STABLE_MS_MAX, [signal], (limit) => this.#source.stable(limit)).catch(
+    const stable = await withLimit(this.#clock, STABLE_MS_MAX, [signal], (limit) => this.#source.stable(limit)).catch(
       () => undefined,
     );
     if (stable === undefined) return;
@@ -88,17 +94,17 @@ export class PlatformConfigFollower implements ConfigFollower {
         if (!isTransient(error) && this.#wanted === undefined) this.#start.reject(error);
         if (this.outage === undefined) this.#logger('warn', 'failed to watch the configuration', { error });
         this.outage = messageOf(error);
-        await pause(RETRY_MS * (0.5 + Math.random()), signal);
+        await pause(this.#clock, RETRY_MS * (0.5 + this.#random()), signal);
       }
     }
   }
 
   async #work(): Promise<void> {
     const { signal } = this.#closed;
-    await pause(LOCAL_COPY_AFTER_MS, this.#arrived.signal, signal);
+    await pause(this.#clock, LOCAL_COPY_AFTER_MS, this.#arrived.signal, signal);
     if (this.#wanted === undefined) await this.#useLocalCopy();
     for (;;) {
-      await pause(Infinity, this.#arrived.signal, signal);
+      await pause(this.#clock, Infinity, this.#arrived.signal, signal);
       if (signal.aborted) return;
       await this.#inTurn(async () => {
         this.#arrived = new AbortController();
@@ -164,7 +170,7 @@ export class PlatformConfigFollower implements ConfigFollower {
         return;
       } catch (error) {
         if (attempt === 1 && !signal.aborted) this.#logger('warn', 'failed to report the release', { error });
-        await pause(RETRY_MS, this.#arrived.signal, signal);
+        await pause(this.#clock, RETRY_MS, this.#arrived.signal, signal);
         if (this.#arrived.signal.aborted) return;
       }
     }

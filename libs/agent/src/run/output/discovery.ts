@@ -25,17 +25,17 @@ interface Watch {
 /** Watches the services and groups that templates use, and keeps a local copy of them. */
 export class Discovery {
   readonly #backend: Pick<Backend, 'active' | 'instances' | 'isTransient' | 'outage'>;
-  readonly #options: Pick<RunOptions, 'localCopy' | 'logger' | 'region' | 'timing'>;
+  readonly #options: Pick<RunOptions, 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>;
   readonly #onChange: () => void;
   readonly #copy: JsonCopy<Record<string, unknown>> | undefined;
   readonly #watches = new Map<Subject, Watch>();
-  #saving: NodeJS.Timeout | undefined;
+  #saving: unknown;
   #saved: Promise<Record<string, unknown> | undefined> | undefined;
   #isClosed = false;
 
   constructor(
     backend: Pick<Backend, 'active' | 'instances' | 'isTransient' | 'outage'>,
-    options: Pick<RunOptions, 'localCopy' | 'logger' | 'region' | 'timing'>,
+    options: Pick<RunOptions, 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>,
     onChange: () => void,
   ) {
     const { localCopy } = options;
@@ -55,7 +55,7 @@ export class Discovery {
   async load(subject: Subject, signal: AbortSignal): Promise<void> {
     const { logger, timing } = this.#options;
     const watch = this.#watches.get(subject) ?? this.#start(subject);
-    const wait = (ms: number): Promise<void> => pause(ms, watch.answered.signal, signal);
+    const wait = (ms: number): Promise<void> => pause(this.#options.host.clock, ms, watch.answered.signal, signal);
     // Read before any answer is saved over it.
     const saved = await (this.#saved ??= this.#copy?.read(logger));
     await wait(saved?.[subject] === undefined ? timing.waitMs : LOCAL_COPY_AFTER_MS);
@@ -112,7 +112,7 @@ export class Discovery {
         watch.error = messageOf(error);
         if (!this.#backend.isTransient(error)) watch.answered.abort();
       }
-      await pause(RETRY_MS * (0.5 + Math.random()), signal);
+      await pause(this.#options.host.clock, RETRY_MS * (0.5 + this.#options.host.random()), signal);
     }
   }
 
@@ -122,12 +122,13 @@ export class Discovery {
     delete watch.error;
     watch.answered.abort();
     if (isDeepStrictEqual(value, before)) return;
-    if (this.#copy !== undefined) this.#saving ??= setTimeout(() => this.#save(), SAVE_AFTER_MS);
+    if (this.#copy !== undefined)
+      this.#saving ??= this.#options.host.clock.setTimeout(() => this.#save(), SAVE_AFTER_MS);
     if (before !== undefined) this.#onChange();
   }
 
   #save(): void {
-    clearTimeout(this.#saving);
+    this.#options.host.clock.clearTimeout(this.#saving);
     this.#saving = undefined;
     const all = Object.fromEntries([...this.#watches].map(([subject, { value }]) => [subject, value]));
     this.#copy?.write(all, this.#options.logger);

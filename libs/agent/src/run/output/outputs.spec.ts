@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemProcesses } from '../../process/system-processes.js';
 import { parse } from 'yaml';
 import type { ListedInstance } from '../backend.js';
 import { serviceView, type Subject } from './discovery.js';
@@ -42,7 +43,14 @@ async function prepare(text: string | Buffer, values: ConfigTree = {}, validator
   fs.writeFileSync(template, text);
   const loaded = new Map<Subject, unknown>();
   const outputs = await Outputs.load(
-    { env: ENV, exportsEnv: false, fileMode: 0o600, files: [{ template, path: join(directory, 'out') }], validators },
+    {
+      host: { processes: systemProcesses },
+      env: ENV,
+      exportsEnv: false,
+      fileMode: 0o600,
+      files: [{ template, path: join(directory, 'out') }],
+      validators,
+    },
     {
       get: (subject) => loaded.get(subject),
       load: async (subject) => void loaded.set(subject, REGISTRY[subject] ?? []),
@@ -213,7 +221,7 @@ it('drops the byte order mark of a template, and rejects other encodings than UT
 describe('the files in effect', () => {
   const load = () =>
     Outputs.load(
-      { env: ENV, exportsEnv: false, fileMode: 0o600, files: [], validators: [] },
+      { host: { processes: systemProcesses }, env: ENV, exportsEnv: false, fileMode: 0o600, files: [], validators: [] },
       { get: () => undefined, load: async () => undefined, keepOnly: () => undefined },
     );
 

@@ -2,7 +2,7 @@ import { describeSystemError } from '@corral/primitives';
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { runToEnd } from '../../process/run-to-end.js';
+import type { Processes } from '../../process/processes.js';
 import type { Release } from '../backend.js';
 import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
@@ -23,7 +23,9 @@ export interface Output {
   readonly subjects: ReadonlySet<Subject>;
 }
 
-type OutputOptions = Pick<RunOptions, 'env' | 'exportsEnv' | 'fileMode' | 'files' | 'validators'>;
+type OutputOptions = Pick<RunOptions, 'env' | 'exportsEnv' | 'fileMode' | 'files' | 'validators'> & {
+  readonly host: { readonly processes: Pick<Processes, 'runToEnd'> };
+};
 type Lookups = Pick<Discovery, 'get' | 'keepOnly' | 'load'>;
 
 /** Renders, validates and writes the files and variables of a run. */
@@ -142,7 +144,8 @@ export class Outputs {
       const fill = (word: string): string =>
         word.replaceAll(/\{([^{}]*)\}/g, (all, path: string) => staged.get(path || (files[0]?.path ?? '')) ?? all);
       const options = { env: { ...process.env, ...variables }, timeoutMs: VALIDATE_MS_MAX, signal };
-      for (const command of this.#options.validators) await runToEnd(command.map(fill), options);
+      const { host, validators } = this.#options;
+      for (const command of validators) await host.processes.runToEnd(command.map(fill), options);
     } catch (cause) {
       const message = [...staged].reduce((text, [path, place]) => text.replaceAll(place, () => path), messageOf(cause));
       throw new Error(`validation failed: ${message}`, { cause });

@@ -9,7 +9,7 @@ import {
 import { describeScope, hasChanges, rolloutUnder } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
 import { isProblem } from '../../../platform/problems.js';
-import { awaitRelease, isApplied, type Say } from '../await-release.js';
+import { awaitRelease, isApplied, type Say, type Waiting } from '../await-release.js';
 import type { ConfigPort } from '../config-port.js';
 import { releasesOf } from './checked-plan.js';
 
@@ -22,10 +22,8 @@ export interface Applied {
   readonly error?: string;
 }
 
-export interface ApplyOptions {
+export interface ApplyOptions extends Waiting {
   readonly note: Pick<ReleaseRequest, 'comment' | 'rollout' | 'source' | 'strategy'>;
-  readonly wait: number | true | undefined;
-  readonly say: Say;
 }
 
 /**
@@ -60,7 +58,7 @@ export async function applyPlan(
       // The next step is validated against what all subscribers have.
       const mustWait = outcome === 'rolling-out' && step !== steps.at(-1);
       if (release === undefined || (wait === undefined && !mustWait)) continue;
-      const error = await awaitRelease(store, name, release, { wait, say });
+      const error = await awaitRelease(store, name, release, options);
       results.set(scope, {
         scope: name,
         release,

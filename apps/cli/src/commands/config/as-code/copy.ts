@@ -5,7 +5,7 @@ import { CommandFailedError } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { ask } from '../../../output/ask.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
-import { sayWith } from '../await-release.js';
+import { waitingOf } from '../await-release.js';
 import type { ConfigPort } from '../config-port.js';
 import { keyFileOption, releasing, rolloutOf } from '../document-options.js';
 import { withStore } from '../with-store.js';
@@ -46,7 +46,7 @@ export function defineCopy(parent: Command): void {
           throw new CommandFailedError('nothing was released');
         }
         const note = { comment: comment ?? `copy of ${from} ${release}`, ...rollout };
-        return showResults(options, plan, await applyPlan(store, request, plan, { note, wait, say: sayWith(options) }));
+        return showResults(options, plan, await applyPlan(store, request, plan, { note, ...waitingOf(options, wait) }));
       }),
     );
 }

@@ -5,7 +5,7 @@ import { CommandFailedError, Exit, ExitCode } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
-import { sayWith } from '../await-release.js';
+import { waitingOf } from '../await-release.js';
 import { keyFileOption, releasing, rolloutOf } from '../document-options.js';
 import { withStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
@@ -70,8 +70,7 @@ export function definePlanAndApply(parent: Command): void {
           const source = { plan: plan.hash, commit: commit ?? commitOf(folder) };
           const results = await applyPlan(store, request, plan, {
             note: { ...note, source },
-            wait,
-            say: sayWith(options),
+            ...waitingOf(options, wait),
           });
           await showResults(options, plan, results);
         });

@@ -6,16 +6,9 @@ import { closeSync, existsSync, openSync, statSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { addressOf, formatAddress } from '../../address.js';
-import {
-  checkMayOverwrite,
-  checkRoom,
-  divergedCopiesOf,
-  divergedSuffix,
-  type Driver,
-  type DriverContext,
-} from '../../driver.js';
+import { checkMayOverwrite, checkRoom, divergedCopiesOf, type Driver, type DriverContext } from '../../driver.js';
 import { AgentSetupError } from '../../setup-error.js';
-import { readIfExists, writeDurably } from '../../tools/files.js';
+import { divergedSuffix, readIfExists, writeDurably } from '../../tools/files.js';
 import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
 import { environmentOf, requireProgram, runTool, type Tool } from '../../tools/run-tool.js';
 import {

@@ -1,0 +1,20 @@
+import type { RunToEndOptions } from './run-to-end.js';
+import type { ProcessOptions, SupervisedProcess } from './supervised-process.js';
+
+export type StartedProcess = Pick<
+  SupervisedProcess,
+  'exit' | 'exited' | 'output' | 'pid' | 'signal' | 'signalAll' | 'stop'
+>;
+
+/** The processes and signals of a host: the operating system's, or a simulator's. */
+export interface Processes {
+  start(command: readonly string[], options: ProcessOptions): StartedProcess;
+  /** Runs a short command. @throws an error with its output, unless it exits with 0 */
+  runToEnd(command: readonly string[], options: RunToEndOptions): Promise<void>;
+  /** Handles signals to this process until the returned function is called. */
+  onSignals(signals: readonly NodeJS.Signals[], handle: (signal: NodeJS.Signals) => void): () => void;
+  /** Whether this process runs in the foreground of a terminal. */
+  isForegroundJob(): boolean;
+  /** As PID 1, starts to reap orphans. Resolves with false if that is needed and impossible. */
+  reapOrphans(): Promise<boolean>;
+}

@@ -1,0 +1,13 @@
+import type { Processes } from './processes.js';
+import { reapOrphans } from './reap-orphans.js';
+import { runToEnd } from './run-to-end.js';
+import { isForegroundJob, onSignals } from './signals.js';
+import { SupervisedProcess } from './supervised-process.js';
+
+export const systemProcesses: Processes = {
+  start: (command, options) => new SupervisedProcess(command, options),
+  runToEnd,
+  onSignals,
+  isForegroundJob,
+  reapOrphans,
+};
