@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,8 +13,6 @@ import { DEFAULT_CLIENT_LIMITS } from './limits.js';
 import { Traffic } from './traffic.js';
 import { WriterPool } from './writer-pool.js';
 
-/** What a pipe of Linux takes before it is full. */
-const PIPE_BYTES = 65_536;
 const ignore = (): void => undefined;
 
 /** Requests that wait for room were never answered: a stream that has little left tells of no drain. */
@@ -24,12 +22,16 @@ it('tells the member to go on when the kernel has taken all but a few bytes', as
   execFileSync('mkfifo', [pipe]);
   const fd = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK);
   try {
+    // The capacity of a pipe depends on the system and its page size.
+    const filler = Buffer.alloc(4 * 1024 * 1024);
+    const pipeBytes = writeSync(fd, filler);
+    expect(readSync(fd, filler)).toBe(pipeBytes);
     const socket = new Duplex({ read: ignore, write: ignore });
     Object.assign(socket, { _handle: { fd }, setTimeout: ignore });
     let drains = 0;
     const handler: Partial<ClientHandler> = { onDrained: () => void (drains += 1), onClosed: ignore };
     const connection = new ClientConnection(socket as unknown as Socket, {
-      limits: { ...DEFAULT_CLIENT_LIMITS, unsentBytesPause: PIPE_BYTES / 2 },
+      limits: { ...DEFAULT_CLIENT_LIMITS, unsentBytesPause: pipeBytes / 2 },
       traffic: new Traffic(),
       pool: new WriterPool(),
       readBuffer: Buffer.alloc(1024),
@@ -39,7 +41,7 @@ it('tells the member to go on when the kernel has taken all but a few bytes', as
       closed: ignore,
     });
     connection.start(handler as ClientHandler);
-    const reply = Buffer.alloc(PIPE_BYTES + 1000);
+    const reply = Buffer.alloc(pipeBytes + 1000);
     connection.outgoing().writeBytes(reply, 0, reply.length);
     connection.flush();
     expect([socket.writableLength, socket.writableNeedDrain]).toEqual([1000, false]);

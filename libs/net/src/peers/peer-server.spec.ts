@@ -1,7 +1,7 @@
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import type { Logger, ServerId } from '@corral/primitives';
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { EventEmitter, once } from 'node:events';
+import { type AddressInfo, connect, createServer, Server, type Socket } from 'node:net';
 import { AllowList } from './allow-list.js';
 import { PeerServer } from './peer-server.js';
 import { PeerSecurity } from './security/peer-security.js';
@@ -24,8 +24,26 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-async function open(port: number, localAddress: string): Promise<Socket> {
-  const socket = connect({ host: '127.0.0.1', port, localAddress }).on('error', () => undefined);
+/** The next connection to a server of this process appears to come from `address`. macOS cannot bind a second loopback address. */
+function disguiseNextClient(address: string): Promise<void> {
+  return new Promise((resolve) => {
+    const emit = jest.spyOn(Server.prototype, 'emit').mockImplementation(function (
+      this: Server,
+      event: string,
+      ...args: unknown[]
+    ) {
+      if (event === 'connection') {
+        Object.defineProperty(args[0], 'remoteAddress', { value: address });
+        emit.mockRestore();
+        resolve();
+      }
+      return EventEmitter.prototype.emit.call(this, event, ...args);
+    });
+  });
+}
+
+async function open(port: number): Promise<Socket> {
+  const socket = connect({ host: '127.0.0.1', port }).on('error', () => undefined);
   sockets.push(socket.resume());
   await once(socket, 'connect');
   return socket;
@@ -60,8 +78,8 @@ it('closes the oldest silent connection of the same address, so that members can
   const port = await freePort();
   server = newServer(port, 2);
   await server.listen();
-  const member = await open(port, '127.0.0.2');
-  const silent = [await open(port, '127.0.0.1'), await open(port, '127.0.0.1'), await open(port, '127.0.0.1')];
+  const [, member] = await Promise.all([disguiseNextClient('127.0.0.2'), open(port)]);
+  const silent = [await open(port), await open(port), await open(port)];
   if (!silent[0]!.closed) await once(silent[0]!, 'close');
   expect([member, ...silent].map(({ destroyed }) => destroyed)).toEqual([false, true, false, false]);
 });
@@ -70,7 +88,7 @@ it('moves to another port, and keeps the connections of the old one', async () =
   const [port, next] = [await freePort(), await freePort()];
   server = newServer(port);
   await server.listen();
-  const member = await open(port, '127.0.0.1');
+  const member = await open(port);
   server.listenAt([port, next]);
   await untilPortIs('open', next);
   server.listenAt([next]);

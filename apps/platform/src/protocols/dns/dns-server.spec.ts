@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { type Answer, decode, encode } from 'dns-packet';
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import { EventEmitter, once } from 'node:events';
+import { connect, Server, type Socket } from 'node:net';
 import { RateLimiter } from '../../core/limits/rate-limiter.js';
 import type { DnsAnswers } from './dns-answers.js';
 import { DnsForwarder } from './dns-forwarder.js';
@@ -44,6 +44,24 @@ const rcodeOf = async (type: 'AXFR' | 'SRV'): Promise<number> => {
   return reply.readUInt16BE(2) & 0xf;
 };
 
+/** The next connection to a server of this process appears to come from `address`. macOS cannot bind a second loopback address. */
+function disguiseNextClient(address: string): Promise<void> {
+  return new Promise((resolve) => {
+    const emit = jest.spyOn(Server.prototype, 'emit').mockImplementation(function (
+      this: Server,
+      event: string,
+      ...args: unknown[]
+    ) {
+      if (event === 'connection') {
+        Object.defineProperty(args[0], 'remoteAddress', { value: address });
+        emit.mockRestore();
+        resolve();
+      }
+      return EventEmitter.prototype.emit.call(this, event, ...args);
+    });
+  });
+}
+
 it('answers that it failed when no record can hold what is registered', async () => {
   expect(await rcodeOf('SRV')).toBe(RCODES['server failure']);
 });
@@ -53,15 +71,15 @@ it('refuses to transfer a zone', async () => {
 });
 
 it('closes further TCP connections of an address that has 100, and serves others', async () => {
-  const connected = async (localAddress: string): Promise<Socket> => {
-    const socket = connect({ host: HOST, port, localAddress });
+  const connected = async (): Promise<Socket> => {
+    const socket = connect({ host: HOST, port });
     await once(socket, 'connect');
     return socket.resume();
   };
-  const idle = await Promise.all(Array.from({ length: 100 }, () => connected('127.0.0.2')));
-  await once(await connected('127.0.0.2'), 'close');
+  const idle = await Promise.all(Array.from({ length: 100 }, () => connected()));
+  await once(await connected(), 'close');
   expect(idle.filter(({ closed }) => closed)).toEqual([]);
-  const other = await connected('127.0.0.3');
+  const [, other] = await Promise.all([disguiseNextClient('127.0.0.2'), connected()]);
   other.write(framed(encode({ type: 'query', id: 7, questions: [{ type: 'AXFR', name }] })));
   const [reply] = (await once(other, 'data')) as [Buffer];
   expect(decode(reply.subarray(2)).id).toBe(7);
