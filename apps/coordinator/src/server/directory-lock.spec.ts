@@ -1,10 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DirectoryInUseError, DirectoryLock } from './directory-lock.js';
+
+const BUILT_MODULE = new URL('../../dist/server/directory-lock.js', import.meta.url).href;
+const PATH = process.env['PATH'];
 
 let directory: string;
 
@@ -13,6 +16,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
+  process.env['PATH'] = PATH;
   rmSync(directory, { recursive: true });
 });
 
@@ -26,13 +30,33 @@ describe('DirectoryLock', () => {
   });
 
   it('keeps another process out, and is released when its holder is killed', async () => {
-    const hold = `exec 3>>${join(directory, 'lock')}; flock 3; echo held; exec sleep 600`;
-    const holder = spawn('sh', ['-c', hold], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const hold = `const { DirectoryLock } = await import(process.argv[1]);
+      await DirectoryLock.take(process.argv[2]);
+      console.log('held');
+      process.stdin.resume();`;
+    const holder = spawn(process.execPath, ['--input-type=module', '-e', hold, BUILT_MODULE, directory], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
     await once(holder.stdout, 'data');
     await expect(DirectoryLock.take(directory)).rejects.toThrow(DirectoryInUseError);
     holder.kill('SIGKILL');
     await once(holder, 'close');
     (await DirectoryLock.take(directory)).release();
+  });
+
+  it('is the same lock with and without the flock command', async () => {
+    const perl = execFileSync('sh', ['-c', 'command -v perl'], { encoding: 'utf8' }).trim();
+    symlinkSync(perl, join(directory, 'perl'));
+    for (const [holderPath, otherPath] of [
+      [PATH, directory],
+      [directory, PATH],
+    ]) {
+      process.env['PATH'] = holderPath;
+      const lock = await DirectoryLock.take(directory);
+      process.env['PATH'] = otherPath;
+      await expect(DirectoryLock.take(directory)).rejects.toThrow(DirectoryInUseError);
+      lock.release();
+    }
   });
 
   it('goes to one of many that want it at the same moment', async () => {

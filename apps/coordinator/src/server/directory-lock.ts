@@ -22,6 +22,15 @@ export class LockUnsupportedError extends Error {
 const LOCK_FILE = 'lock';
 /** `open` on macOS takes the lock itself. Node has no name for the flag. */
 const MACOS_O_EXLOCK = 0x20;
+/**
+ * Commands that lock descriptor 3; the first that is installed is used. Each exits with 1, silently, if another process has the lock.
+ * They get no environment but the PATH, because Perl warns about a locale that is not installed.
+ */
+const LOCK_COMMANDS = [
+  ['flock', '-n', '3'],
+  // 6 is LOCK_EX | LOCK_NB.
+  ['perl', '-e', 'open(F, "+<&=3") && flock(F, 6) and exit 0; $!{EWOULDBLOCK} or print STDERR $!; exit 1'],
+] as const;
 
 /**
  * An exclusive lock (`flock`) on the file `lock` of a directory. The system releases it when the process ends, however it ends, so nothing
@@ -67,18 +76,28 @@ function openLockFile(directory: string): number {
 }
 
 /**
- * Node cannot call `flock`, but the command of that name can, on a file that it inherits. The lock belongs to the open file, which this process
- * keeps when the command has ended.
+ * Node cannot call `flock`, but a command can, on a file that it inherits. The lock belongs to the open file, which this process keeps when
+ * the command has ended.
  */
 async function lockOpenFile(fd: number, directory: string): Promise<void> {
-  const command = spawn('flock', ['-n', '3'], { stdio: ['ignore', 'ignore', 'pipe', fd] });
-  let said = '';
-  command.stderr!.on('data', (chunk: Buffer) => (said += chunk.toString()));
-  const [code] = (await once(command, 'close').catch((error: unknown) => {
-    throw new LockUnsupportedError('the command flock cannot be run', { cause: error });
-  })) as [number | null];
-  if (code === 0) return;
-  // It says nothing when another process has the lock.
-  if (code === 1 && said === '') throw new DirectoryInUseError(directory);
-  throw new LockUnsupportedError(`flock failed: ${said.trim()}`);
+  const causes: unknown[] = [];
+  for (const [program, ...args] of LOCK_COMMANDS) {
+    const command = spawn(program, args, {
+      stdio: ['ignore', 'ignore', 'pipe', fd],
+      env: { PATH: process.env['PATH'] },
+    });
+    let said = '';
+    command.stderr?.on('data', (chunk: Buffer) => (said += chunk.toString()));
+    let code: unknown;
+    try {
+      [code] = (await once(command, 'close')) as unknown[];
+    } catch (error) {
+      causes.push(error);
+      continue;
+    }
+    if (code === 0) return;
+    if (code === 1 && said === '') throw new DirectoryInUseError(directory);
+    throw new LockUnsupportedError(`${program} failed: ${said.trim()}`);
+  }
+  throw new LockUnsupportedError('neither flock nor perl can be run; install one of them', { cause: causes[0] });
 }
