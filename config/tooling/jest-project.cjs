@@ -1,7 +1,6 @@
 /** What every Jest project shares: TypeScript by SWC, ES modules, and Corral packages resolved to their sources. */
 
 const path = require('node:path');
-const { entryPoints } = require('./layers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
 
@@ -17,20 +16,18 @@ const swc = {
   sourceMaps: true,
 };
 
-const entryPointMapper = Object.fromEntries(
-  Object.entries(entryPoints).map(([specifier, file]) => [`^${specifier}$`, `<rootDir>/${file}`]),
-);
-
 /** A Jest project called `displayName` that runs the specs matching `testMatch`, each test within `testTimeoutMs`. */
 exports.jestProject = (displayName, testMatch, testTimeoutMs) => ({
   displayName,
   rootDir,
+  // With one id, the projects share the file map and the compiled files.
+  id: 'corral',
+  cacheDirectory: '<rootDir>/node_modules/.cache/jest',
   testMatch,
   testEnvironment: '<rootDir>/config/tooling/jest-environment.cjs',
   extensionsToTreatAsEsm: ['.ts'],
-  transform: { '\\.ts$': ['@swc/jest', swc] },
-  // Sources say './x.js', as Node wants it after the build; here the file is still x.ts.
-  moduleNameMapper: { ...entryPointMapper, '^(\\.{1,2}/.*)\\.js$': ['$1.ts', '$1.js'] },
+  transform: { '\\.ts$': ['<rootDir>/config/tooling/jest-transformer.cjs', swc] },
+  resolver: '<rootDir>/config/tooling/jest-resolver.cjs',
   modulePathIgnorePatterns: ['<rootDir>/(apps|libs)/[^/]+/dist/', '<rootDir>/test/dist/'],
   globals: { testTimeoutMs },
   setupFilesAfterEnv: ['<rootDir>/config/tooling/jest-timeout.js', '<rootDir>/config/tooling/jest-seed.js'],
