@@ -2,15 +2,14 @@
 
 import { availableParallelism } from 'node:os';
 import jestProjectModule from './config/tooling/jest-project.cjs';
+import tiersModule from './config/tooling/tiers.cjs';
 
 const { jestProject } = jestProjectModule;
+const { EXHAUSTIVE } = tiersModule;
 const inTest = (folder) => [`<rootDir>/test/${folder}/**/*.spec.ts`];
 const unit = ['<rootDir>/libs/*/src/**/*.spec.ts', '<rootDir>/apps/*/src/**/*.spec.ts'];
 
-/** Specs beside the code that try many damages or random schedules. They take minutes, so `npm test` leaves them to `npm run test:all`. */
-const EXHAUSTIVE = '(?:/znodes|/crash|-storm|-random|-model|plan-properties|-faults)\\.spec\\.ts$';
-
-/** Other projects' programs that CI has no time for: `npm run test:projects` and `npm run soak` run them. */
+/** Other projects' programs that `npm run test:interop` leaves to `npm run test:projects`. */
 const ON_DEMAND = 'interop/projects/on-demand';
 
 // A limit is there to end a test that hangs; it is far above what the test needs on a busy machine.

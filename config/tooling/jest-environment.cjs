@@ -1,22 +1,45 @@
 /**
- * Jest's Node environment, with fast access to built-in globals, and the hooks of test/harness/spec-hooks.ts.
+ * Jest's Node environment, with fast access to built-in globals, the hooks of test/harness/spec-hooks.ts, and CI's selection of tests.
  *
  * In a `vm` context every read of a global such as `Math` or `Map` goes through an interceptor, which V8 cannot optimize. A constant in the
  * script scope is found first and is optimized as usual. Globals that tests or fake timers replace must not be listed here.
  */
 
+const { AsyncLocalStorage } = require('node:async_hooks');
+const { setFlagsFromString } = require('node:v8');
 const { runInContext } = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const ProcessLogs = require('./process-logs.cjs');
+const { selectedTests } = require('./tier-plan.cjs');
 
 const BUILT_INS = `
   AbortController AbortSignal Array ArrayBuffer BigInt Boolean Buffer DataView Error Float64Array Int32Array JSON Map Math Number Object
   Promise Reflect RegExp Set String Symbol Uint8Array Uint16Array Uint32Array WeakMap WeakSet
 `;
 
+// Optimized code is lost with each spec's context, so V8 waits ten times as long before it optimizes. Later versions lack the flag.
+if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=675840');
+
+/**
+ * Jest makes an AsyncLocalStorage for each spec and never disables it. Before Node.js 24, every promise of every later spec in the worker
+ * then pays for all of them.
+ */
+const storages = new Set();
+const { run } = AsyncLocalStorage.prototype;
+AsyncLocalStorage.prototype.run = function (...args) {
+  storages.add(this);
+  return run.apply(this, args);
+};
+
 module.exports = class CorralEnvironment extends TestEnvironment {
   #logs = new ProcessLogs();
   #cleanups = [];
+  #selected;
+
+  constructor(config, context) {
+    super(config, context);
+    this.#selected = selectedTests(context.testPath);
+  }
 
   async setup() {
     await super.setup();
@@ -25,7 +48,9 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   }
 
   handleTestEvent(event, state) {
-    if (event.name === 'test_done') {
+    if (event.name === 'run_start' && this.#selected !== undefined) {
+      state.testNamePattern = this.#selected.pattern;
+    } else if (event.name === 'test_done') {
       if (event.test.errors.length > 0) this.#addLogs(event.test.errors);
       this.#logs.forgetEnded();
     } else if (event.name === 'hook_failure' && event.hook.type === 'afterAll') {
@@ -36,6 +61,8 @@ module.exports = class CorralEnvironment extends TestEnvironment {
 
   async teardown() {
     for (const cleanup of this.#cleanups) cleanup();
+    for (const storage of storages) storage.disable();
+    storages.clear();
     await super.teardown();
   }
 
