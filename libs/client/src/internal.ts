@@ -25,3 +25,5 @@ export { type LinkedSignal, linkSignals, onAbort, pause, unlessAborted } from '.
 export { AsyncQueue, type AsyncQueueOptions } from './streams/async-queue.js';
 export { unpooled } from './unpooled.js';
 export { HostClock, type TimeSource } from './ports/host-clock.js';
+export type { ClientHost } from './ports/client-host.js';
+export { offLoop, offLoopWork } from './ports/off-loop.js';

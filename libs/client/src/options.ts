@@ -12,6 +12,7 @@ import {
 } from './check-option.js';
 import { InvalidOptionError } from './errors/connection-errors.js';
 import { logWarnings } from './log-warnings.js';
+import { type ClientHost, clientHostOf } from './ports/client-host.js';
 import { TcpTransport } from './ports/tcp-transport.js';
 import { systemTimers, type Timers } from './ports/timers.js';
 import type { Transport } from './ports/transport.js';
@@ -132,6 +133,7 @@ export interface ClientSettings {
   readonly transport: Transport;
   readonly timers: Timers;
   readonly random: () => number;
+  readonly host: ClientHost;
 }
 
 const DEFAULT_SESSION_TIMEOUT_MS = 10_000;
@@ -173,6 +175,7 @@ export function resolveOptions(target: string | ClientOptions): ClientSettings {
     transport: options.transport ?? socketTransport(options),
     timers: options.timers ?? systemTimers,
     random,
+    host: clientHostOf(options.timers, options.random),
   };
 }
 

@@ -256,13 +256,13 @@ export class TestEnsemble {
 
   /** A step, and a turn of the real loop for the promises. */
   async #turn(): Promise<boolean> {
-    const happened = this.#step();
+    const happened = this.step();
     await new Promise((resolve) => setImmediate(resolve));
     return happened;
   }
 
-  /** Everything that waits now. Says whether there was anything. */
-  #step(): boolean {
+  /** Does everything that waits now, for a driver of its own. Says whether there was anything. */
+  step(): boolean {
     const deliveries = this.#posted;
     this.#posted = [];
     for (const deliver of deliveries) deliver();
@@ -276,7 +276,7 @@ export class TestEnsemble {
   untilRequest(type: OpCode): void {
     for (let steps = 0; steps < STEPS_MAX; steps += 1) {
       const before = this.#arrived.get(type) ?? 0;
-      this.#step();
+      this.step();
       if ((this.#arrived.get(type) ?? 0) > before) return;
     }
     throw new Error(`no request of type ${type} arrives`);
@@ -289,15 +289,20 @@ export class TestEnsemble {
     try {
       await this.settle();
       while (this.timers.nowMs() < untilMs) {
-        this.timers.moveTo(Math.min(untilMs, this.#nextTickMs, this.timers.nextDueMs));
-        if (this.timers.nowMs() >= this.#nextTickMs) {
-          this.#nextTickMs += TEST_TICK_MS;
-          this.#servers.tick();
-        }
-        if (this.#step()) await this.settle();
+        this.advance(untilMs);
+        if (this.step()) await this.settle();
       }
     } finally {
       this.#isPassing = false;
+    }
+  }
+
+  /** Moves time to the next timer or tick, but not past `untilMs`. The next `step` runs what is due. */
+  advance(untilMs = Infinity): void {
+    this.timers.moveTo(Math.min(untilMs, this.#nextTickMs, this.timers.nextDueMs));
+    if (this.timers.nowMs() >= this.#nextTickMs) {
+      this.#nextTickMs += TEST_TICK_MS;
+      this.#servers.tick();
     }
   }
 
@@ -325,7 +330,7 @@ export class TestEnsemble {
   /** From now on settles by itself, turn by turn of the real loop; time still moves by `pass` only. `stopAutomatic` ends it. */
   automatic(): void {
     const run = (): void => {
-      this.#step();
+      this.step();
       this.#drive = setImmediate(run);
     };
     this.#drive ??= setImmediate(run);

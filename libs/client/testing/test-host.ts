@@ -10,9 +10,9 @@ interface HostTimer {
 /** How the clocks of a host differ from those of the members. */
 export interface TestHostOptions {
   /** Real hosts count from their own start, so code that compares the monotonic clocks of two hosts is wrong. Default: 0. */
-  readonly monotonicOffsetMs?: number;
+  readonly monotonicOffsetMs?: number | undefined;
   /** Default: 0. */
-  readonly wallClockOffsetMs?: number;
+  readonly wallClockOffsetMs?: number | undefined;
 }
 
 /**

@@ -1,7 +1,6 @@
 import { type Client, NodeExistsError, type Znode } from '@corral/client';
 import { decodeRecord, describeError, encodeRecord, type Logger, newerRecordError } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
-import { setTimeout as delay } from 'node:timers/promises';
 import { AuthorityUnavailableError } from './errors.js';
 import type { Authority } from './rotation.js';
 
@@ -61,7 +60,7 @@ export class AuthorityStore {
       } catch (error) {
         if (!signal.aborted) this.#report(`failed to load the CA from ${AUTHORITIES_PATH}: ${describeError(error)}`);
       }
-      await delay(RETRY_MS, undefined, { signal }).catch(() => undefined);
+      await this.#client.lifetime.host.clock.sleep(RETRY_MS, signal).catch(() => undefined);
     }
   }
 
@@ -88,7 +87,7 @@ export class AuthorityStore {
     if (this.#accept(znode && this.#decode(znode))) return;
     if (this.#known !== undefined) {
       // Platforms with different keys of the same id would otherwise overwrite each other in a tight loop.
-      if (znode !== undefined) await delay(RETRY_MS, undefined, { signal });
+      if (znode !== undefined) await this.#client.lifetime.host.clock.sleep(RETRY_MS, signal);
       if (await this.#write(this.#known, znode, signal)) {
         this.#options.logger('warn', 'restored the CA from memory', { path: AUTHORITIES_PATH });
       }

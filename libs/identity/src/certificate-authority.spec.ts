@@ -100,6 +100,8 @@ it('restores a deleted, damaged or outdated record', async () => {
   const [current, { bundle }] = [await read(), ca.trustBundle()];
   for (const damage of [undefined, '{"encrypted":"plain"}', outdated]) {
     await (damage === undefined ? client.delete(AUTHORITIES_PATH) : client.set(AUTHORITIES_PATH, damage));
+    // A record is overwritten only after a pause.
+    await ensemble.pass(1000);
     await until(async () => (await read()) === current);
     expect(ca.trustBundle().bundle).toBe(bundle);
   }

@@ -1,4 +1,5 @@
 import type { Client } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
 import { type Logger, silentLogger } from '@corral/primitives';
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { AuthorityStore, type Cipher } from './authority-store.js';
@@ -69,19 +70,21 @@ export interface RotateOptions {
 export class CertificateAuthority {
   readonly #trustDomain: string;
   readonly #lifetimeMs: number;
+  readonly #clock: HostClock;
   readonly #nowMs: () => number;
   readonly #store: AuthorityStore;
   readonly #listeners = new Set<() => void>();
   readonly #stop = new AbortController();
   readonly #ready: Promise<void>;
   #signer: { readonly id: string; readonly sign: Promise<Signer> } | undefined;
-  #stepTimer: NodeJS.Timeout | undefined;
+  #stepTimer: unknown;
   /** Issuing is serialized, so that a thousand reconnecting proxies do not block the event loop together. */
   #queue: Promise<unknown> = Promise.resolve();
   #queueLength = 0;
 
   constructor(client: Client, options: CertificateAuthorityOptions) {
-    const { cipher, lifetimeMs, logger = silentLogger, nowMs = Date.now, trustDomain } = options;
+    this.#clock = client.lifetime.host.clock.background;
+    const { cipher, lifetimeMs, logger = silentLogger, nowMs = this.#clock.wallClockMs, trustDomain } = options;
     this.#trustDomain = trustDomain;
     this.#lifetimeMs = lifetimeMs;
     this.#nowMs = nowMs;
@@ -100,7 +103,7 @@ export class CertificateAuthority {
 
   stop(): void {
     this.#stop.abort();
-    clearTimeout(this.#stepTimer);
+    this.#clock.clearTimeout(this.#stepTimer);
   }
 
   /** Resolves once the ensemble has answered, with authorities or with a `problem`. */
@@ -223,9 +226,9 @@ export class CertificateAuthority {
   }
 
   #awaitStep(stepMs: number): void {
-    clearTimeout(this.#stepTimer);
+    this.#clock.clearTimeout(this.#stepTimer);
     if (stepMs === Infinity || this.#stop.signal.aborted) return;
     const check = (): void => (this.#nowMs() < stepMs ? this.#awaitStep(stepMs) : this.#changed());
-    this.#stepTimer = setTimeout(check, Math.min(stepMs - this.#nowMs(), STEP_CHECK_MS)).unref();
+    this.#stepTimer = this.#clock.setTimeout(check, Math.min(stepMs - this.#nowMs(), STEP_CHECK_MS));
   }
 }

@@ -1,3 +1,4 @@
+import { offLoop } from '@corral/client/internal';
 import { generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 
@@ -7,7 +8,7 @@ export const SUPPORTED_KEYS = `P-256, P-384, or RSA with ${RSA_BITS.min} to ${RS
 
 /** A P-256 key. */
 export async function generatePrivateKey(): Promise<KeyObject> {
-  return (await promisify(generateKeyPair)('ec', { namedCurve: 'P-256' })).privateKey;
+  return (await offLoop(promisify(generateKeyPair)('ec', { namedCurve: 'P-256' }))).privateKey;
 }
 
 /** Whether both Envoy and gRPC accept keys of this kind. */

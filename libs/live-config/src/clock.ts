@@ -1,5 +1,5 @@
-import { systemTimers, type Timers } from '@corral/client';
-import { pause as pauseOn } from '@corral/client/internal';
+import { type Client, systemTimers, type Timers } from '@corral/client';
+import { checkClient, pause as pauseOn } from '@corral/client/internal';
 
 /** Time as this package needs it. A test may hand in its own. */
 export interface Clock {
@@ -39,6 +39,18 @@ export const systemClock: Clock = {
     return () => clearTimeout(timer);
   },
 };
+
+/** The clock of the host that a client runs on: this machine's, unless the client is simulated. */
+export function clockOf(client: Pick<Client, 'lifetime'>): Clock {
+  const { clock } = checkClient(client).lifetime.host;
+  return {
+    nowMs: clock.wallClockMs,
+    after: (ms, callback) => {
+      const timer = clock.setTimeout(callback, ms);
+      return () => clock.clearTimeout(timer);
+    },
+  };
+}
 
 /** A clock in the form that the waits of the client take. */
 export function timersOf(clock: Clock): Timers {

@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import { type CallOptions, type Client, isConnected, systemTimers, type Timers, type Znode } from '@corral/client';
+import { type CallOptions, type Client, isConnected, type Timers, type Znode } from '@corral/client';
 import { checkClient, logWarnings } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import {
@@ -55,8 +54,8 @@ export class Registry {
   /** See `RegistryOptions.region`. */
   readonly region: string | undefined;
   readonly #client: Client;
-  readonly #options: RegistryOptions;
   readonly #timers: Timers;
+  readonly #wallClockMs: () => number;
   readonly #random: () => number;
   readonly #parts: CacheParts;
   readonly #registrations = new Set<SessionRegistration>();
@@ -70,21 +69,22 @@ export class Registry {
   constructor(client: Client, options: RegistryOptions = {}) {
     checkOptionNames(options, REGISTRY_OPTIONS);
     this.#client = checkClient(client);
-    this.#options = options;
     this.layout = new Layout(
       checkRoot('root', options.root ?? '/services'),
       checkRoot('stateRoot', options.stateRoot ?? options.notesRoot ?? '/corral/registry'),
     );
     this.region = options.region === undefined ? undefined : text('region', options.region);
-    this.#timers = options.timers ?? systemTimers;
-    this.#random = options.random ?? Math.random;
+    const { clock, newId, random } = client.lifetime.host;
+    this.#timers = options.timers ?? clock;
+    this.#random = options.random ?? random;
+    this.#wallClockMs = options.wallClockMs ?? clock.wallClockMs;
     const logger = options.logger ?? logWarnings;
     this.#parents = new ServiceParents(client, this.layout);
     const selfPreservation = checkSelfPreservation(options.selfPreservation ?? options.guard ?? {});
     this.preserveMs = selfPreservation.keepMs;
     this.payload = checkPayload(options.payload ?? 'none');
     this.#static = new StaticInstances(client, this.layout, this.payload);
-    this.membership = new PlatformMembership(client, this.layout, randomUUID(), logger);
+    this.membership = new PlatformMembership(client, this.layout, newId(), logger);
     this.#parts = {
       client,
       layout: this.layout,
@@ -113,9 +113,9 @@ export class Registry {
   async register(spec: InstanceSpec, call?: CallOptions): Promise<Registration> {
     this.#checkOpen();
     checkInstanceFields(spec);
-    const nowMs = this.#options.wallClockMs?.() ?? Date.now();
+    const nowMs = this.#wallClockMs();
     const { logger } = this.#parts;
-    const instance = newInstance(inRegion(spec, this.region), randomUUID, nowMs);
+    const instance = newInstance(inRegion(spec, this.region), this.#client.lifetime.host.newId, nowMs);
     const registration: SessionRegistration = new SessionRegistration(instance, {
       client: this.#client,
       layout: this.layout,
@@ -139,7 +139,7 @@ export class Registry {
   async registerStatic(spec: InstanceSpec, call?: CallOptions): Promise<ServiceInstance> {
     this.#checkOpen();
     checkInstanceFields(spec);
-    return withHealth(await this.#static.put(spec, this.#options.wallClockMs?.() ?? Date.now(), call), 'unknown');
+    return withHealth(await this.#static.put(spec, this.#wallClockMs(), call), 'unknown');
   }
 
   /** Removes a static instance. @returns whether it existed. @throws InvalidInstanceError, InstanceExistsError if it is not static */

@@ -2,6 +2,7 @@ import { ROOT_PATH } from '@corral/model';
 import type { CallClient, CallOptions } from '../call-options.js';
 import type { UnreachedServer } from '../errors/connection-errors.js';
 import { sync } from '../operations/operations.js';
+import type { ClientHost } from '../ports/client-host.js';
 import type { Timers } from '../ports/timers.js';
 import { submit } from '../requests/submit.js';
 import { reportDelayMs } from './sent-marks.js';
@@ -19,6 +20,11 @@ export class SessionLifetime implements CallClient {
   /** The clock and the timers of the client. */
   get timers(): Timers {
     return this.#driver.settings.timers;
+  }
+
+  /** For Corral's own modules: the wall clock, random numbers and ids of the host that the client runs on. */
+  get host(): ClientHost {
+    return this.#driver.settings.host;
   }
 
   /** All servers while there is no connection. */

@@ -1,3 +1,4 @@
+import { offLoop } from '@corral/client/internal';
 import { availableParallelism } from 'node:os';
 import * as errors from '../errors.js';
 import { limits } from '../limits.js';
@@ -40,7 +41,7 @@ export const budgetOf = ({ namespace }: Scope, leftMs: number = limits.checkMsMa
  * document is parsed at once, and a schema counts as too slow. @throws BackgroundTimeoutError when the budget is spent, and what the task throws
  */
 export function runInBackground(task: Task, budget?: TimeBudget): Promise<unknown> {
-  return slots.run(() => runNow(task, budget), budget?.tenant);
+  return offLoop(slots.run(() => runNow(task, budget), budget?.tenant));
 }
 
 /** The same for a task on user input. @throws InvalidInputError that names `field` when the budget is spent */

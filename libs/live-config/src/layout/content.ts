@@ -1,3 +1,4 @@
+import { offLoop } from '@corral/client/internal';
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { brotliCompress, brotliCompressSync, type BrotliOptions, brotliDecompressSync, constants } from 'node:zlib';
@@ -38,7 +39,7 @@ export function encodeContent(text: string): EncodedContent {
 export async function encodeLargeContent(text: string): Promise<EncodedContent> {
   if (text.length <= INLINE_CHARACTERS_MAX) return encodeContent(text);
   const plain = Buffer.from(text, 'utf8');
-  return encoded(plain, await promisify(brotliCompress)(plain, optionsFor(plain)));
+  return encoded(plain, await offLoop(promisify(brotliCompress)(plain, optionsFor(plain))));
 }
 
 function encoded(plain: Buffer, packed: Buffer): EncodedContent {

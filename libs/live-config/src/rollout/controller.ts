@@ -1,5 +1,4 @@
-import { type Clock, systemClock, timersOf } from '../clock.js';
-import { randomUUID } from 'node:crypto';
+import { type Clock, clockOf, timersOf } from '../clock.js';
 import { withDeadline } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { SingletonTask } from '../ensemble/singleton-task.js';
@@ -73,7 +72,7 @@ export class RolloutController {
     this.#reader = new ScopeReader(client, options.root);
     this.#gates = options.gates ?? {};
     this.#logger = options.logger ?? (() => undefined);
-    this.#clock = options.clock ?? systemClock;
+    this.#clock = options.clock ?? clockOf(client);
     this.#rollouts = new Rollouts(client, this.#reader, this.#clock);
     this.#subscribers = new Subscribers(client, this.#reader, this.#clock);
     this.#damages = new DamageScan(client, this.#reader, store);
@@ -84,7 +83,7 @@ export class RolloutController {
     this.#rounds = new SingletonTask(client, {
       path: controllerPath(root),
       parent: root,
-      id: options.id ?? randomUUID(),
+      id: options.id ?? client.lifetime.host.newId(),
       intervalMs: options.intervalMs ?? INTERVAL_MS,
       clock: this.#clock,
       round: (signal) => this.#round(signal),

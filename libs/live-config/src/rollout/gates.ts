@@ -27,6 +27,8 @@ export interface CheckedInstance {
 
 /** What gates ask. */
 export interface GateSources {
+  /** Default: the global one. */
+  readonly fetch?: typeof fetch;
   /** The instances of a service now. */
   readonly instances: (service: string, signal: AbortSignal) => Promise<readonly CheckedInstance[]>;
   readonly store: Pick<ConfigStore, 'acknowledgement' | 'subscribers'>;
@@ -56,19 +58,20 @@ async function askSubscribers(
 }
 
 function createGate(spec: GateSpec, sources: GateSources): Gate {
+  const ask = sources.fetch ?? fetch;
   switch (spec.kind) {
     case 'registry':
       return (question, signal) => askRegistry(spec.service, question, signal, sources);
     case 'http':
       return async (_question, signal) => {
-        const response = await fetch(spec.url, { signal, redirect: 'manual' });
+        const response = await ask(spec.url, { signal, redirect: 'manual' });
         await response.body?.cancel();
         return response.ok ? 'pass' : 'fail';
       };
     case 'prometheus':
       return async (_question, signal) => {
         const url = `${spec.url.replace(/\/$/, '')}/api/v1/query?query=${encodeURIComponent(spec.query)}`;
-        const response = await fetch(url, { signal });
+        const response = await ask(url, { signal });
         return prometheusVerdict(await response.json(), spec);
       };
   }

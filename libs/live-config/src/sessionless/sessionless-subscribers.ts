@@ -1,5 +1,5 @@
 import { ops, type Znode } from '@corral/client';
-import { type Clock, systemClock } from '../clock.js';
+import { type Clock, clockOf } from '../clock.js';
 import type { Logger } from '@corral/primitives';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import type { KeyRing } from '../encryption/key-ring.js';
@@ -58,7 +58,10 @@ export class SessionlessSubscribers {
   readonly #reader: ScopeReader;
   readonly #records: SubscriberRecords;
 
-  constructor(client: ConfigClient, { root, keys, clock = systemClock, logger }: SessionlessSubscribersOptions = {}) {
+  constructor(
+    client: ConfigClient,
+    { root, keys, clock = clockOf(client), logger }: SessionlessSubscribersOptions = {},
+  ) {
     this.#client = client;
     this.#reader = new ScopeReader(client, root);
     this.#records = new SubscriberRecords(client, clock, logger ?? (() => undefined));

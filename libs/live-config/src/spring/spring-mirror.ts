@@ -1,5 +1,4 @@
-import { type Clock, systemClock } from '../clock.js';
-import { randomUUID } from 'node:crypto';
+import { type Clock, clockOf } from '../clock.js';
 import type { Logger } from '@corral/primitives';
 import { SingletonTask } from '../ensemble/singleton-task.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
@@ -68,11 +67,11 @@ export class SpringMirror {
     this.#view = new SpringView(client, store, { root, configRoot });
     this.#options = options;
     this.#logger = options.logger ?? (() => undefined);
-    this.#clock = options.clock ?? systemClock;
+    this.#clock = options.clock ?? clockOf(client);
     this.#rounds = new SingletonTask(client, {
       path: springWriterPath(configRoot, root),
       parent: springWritersPath(configRoot),
-      id: options.id ?? randomUUID(),
+      id: options.id ?? client.lifetime.host.newId(),
       intervalMs,
       clock: this.#clock,
       round: (signal) => this.#round(signal),

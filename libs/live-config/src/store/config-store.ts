@@ -86,7 +86,10 @@ export class ConfigStore {
   readonly #author: string;
 
   constructor(client: ConfigClient, options: ConfigStoreOptions = {}) {
-    const { author, clock, gates, keys, logger, releasesRetained, root, ...checks } = checkStoreOptions(options);
+    const { author, clock, gates, keys, logger, releasesRetained, root, ...checks } = checkStoreOptions(
+      client,
+      options,
+    );
     const reader = new ScopeReader(client, root);
     this.#client = client;
     this.#keys = keys;

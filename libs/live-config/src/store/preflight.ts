@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import type { CallOptions } from '@corral/client';
 import { ErrorCode, nodeName, parentPath } from '@corral/model';
 import { type Clock, pause } from '../clock.js';
@@ -73,7 +72,7 @@ export class Preflight {
       release: candidate.defaults.release,
       documents: candidate.defaults.draft.documents,
     };
-    const id = randomUUID();
+    const id = this.#client.lifetime.host.newId();
     const which = scope.application === undefined ? 'defaults' : 'own';
     const request = encodePreflightRequest({ id, which, release, documents: draft.documents, defaults });
     const acks = await this.#subscribers.acks(scope, signal);

@@ -1,6 +1,5 @@
 import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
 import type { Clock } from '../clock.js';
-import { randomUUID } from 'node:crypto';
 import { ErrorCode, parentPath } from '@corral/model';
 import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../ensemble/client-port.js';
 import { prepareContents } from '../ensemble/content-writer.js';
@@ -101,7 +100,7 @@ export class ReleaseWriter {
   }
 
   begin(): Attempts {
-    return { id: randomUUID(), createdAtMs: this.#clock.nowMs(), tried: new Set() };
+    return { id: this.#client.lifetime.host.newId(), createdAtMs: this.#clock.nowMs(), tried: new Set() };
   }
 
   /**

@@ -1,6 +1,5 @@
 import type { MultiOperation } from '@corral/client';
 import type { Clock } from '../clock.js';
-import { randomUUID } from 'node:crypto';
 import { type ConfigClient, isConnectionLost, withSignal } from '../ensemble/client-port.js';
 import { ensureScope } from '../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../ensemble/current-release-recovery.js';
@@ -42,7 +41,7 @@ export class Remover {
   /** @throws NotFoundError | ConflictError | RolloutActiveError | FencedError */
   async remove(scope: Scope, author: string, comment: string, options: RemovalWithWrites): Promise<CurrentRelease> {
     const { signal } = options;
-    const removal = { id: randomUUID(), author, comment, atMs: this.#clock.nowMs() };
+    const removal = { id: this.#client.lifetime.host.newId(), author, comment, atMs: this.#clock.nowMs() };
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#reader.sync(scope, signal);
       const from = await this.#reader.current(scope, signal);

@@ -1,7 +1,8 @@
 /** The options of a `ConfigStore` and its calls, checked. Each function throws an `InvalidInputError` that names the option. */
 import type { OptionNames } from '@corral/primitives';
-import { systemClock, toClock } from '../clock.js';
+import { clockOf, toClock } from '../clock.js';
 import type { DocumentDelete, DocumentWrite } from '../documents.js';
+import type { ConfigClient } from '../ensemble/client-port.js';
 import { InvalidInputError } from '../errors.js';
 import { checkText } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
@@ -69,9 +70,9 @@ const REMOVE_OPTIONS: OptionNames<RemoveOptions> = { ...NOTE, force: true, signa
 const RELEASES_RETAINED = 200;
 
 /** How a store is set up, with the defaults filled in. */
-export function checkStoreOptions(options: ConfigStoreOptions) {
+export function checkStoreOptions(client: ConfigClient, options: ConfigStoreOptions) {
   checkOptionNames(options, STORE_OPTIONS);
-  const { author = 'unknown', clock = systemClock, keys, releasesRetained = RELEASES_RETAINED, root } = options;
+  const { author = 'unknown', clock = clockOf(client), keys, releasesRetained = RELEASES_RETAINED, root } = options;
   const { applicationValidators = new Map<string, never>(), logger = () => undefined, validators = [] } = options;
   if (!Number.isInteger(releasesRetained) || releasesRetained < 1) {
     throw new InvalidInputError('releasesRetained', 'must be a whole number, 1 or more');

@@ -98,7 +98,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     const isLegacy = typeof second === 'object' && 'target' in second;
     const options = isLegacy ? second : third;
     const scope = (isLegacy ? second.target : second) as Scope | string;
-    const settings = subscriptionSettings(scope, options);
+    const settings = subscriptionSettings(client, scope, options);
     const { scope: own, identity, ackSpreadMs: spreadMs, clock, logger, random } = settings;
     const { localCopy, keys, validators = [] } = options;
     const reader = new ScopeReader(client, options.root);

@@ -1,4 +1,4 @@
-import { systemClock } from '../clock.js';
+import { clockOf } from '../clock.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { checkScope, type Scope } from '../names.js';
 import { ConfigSubscription } from './config-subscription.js';
@@ -23,7 +23,7 @@ export async function subscribe(
   checkMs('timeoutMs', timeoutMs);
   const subscription = new ConfigSubscription(client, scope, options).start();
   const late = new AbortController();
-  const cancel = (options.clock ?? systemClock).after(timeoutMs, () => {
+  const cancel = (options.clock ?? clockOf(client)).after(timeoutMs, () => {
     const fault = subscription.lastFailure?.error ?? subscription.damage;
     late.abort(startTimedOut(checkScope(scope), timeoutMs, client.lifetime.unreached, fault));
   });

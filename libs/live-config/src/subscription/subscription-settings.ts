@@ -1,7 +1,7 @@
-import { type Clock, systemClock } from '../clock.js';
-import { randomUUID } from 'node:crypto';
-import { logWarnings } from '@corral/client/internal';
+import { type Clock, clockOf } from '../clock.js';
+import { checkClient, logWarnings } from '@corral/client/internal';
 import type { Logger, OptionNames } from '@corral/primitives';
+import type { ConfigClient } from '../ensemble/client-port.js';
 import { InvalidInputError } from '../errors.js';
 import { checkLabels, checkName, checkProfiledScope, type ProfiledScope, type Scope } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
@@ -47,8 +47,13 @@ export interface SubscriptionSettings {
 }
 
 /** @throws InvalidInputError | TooLargeError naming the option */
-export function subscriptionSettings(scope: Scope | string, options: SubscriptionOptions): SubscriptionSettings {
+export function subscriptionSettings(
+  client: ConfigClient,
+  scope: Scope | string,
+  options: SubscriptionOptions,
+): SubscriptionSettings {
   checkOptionNames<SubscribeOptions>(options, SUBSCRIBE_OPTIONS);
+  const { newId, random } = checkClient(client).lifetime.host;
   const { localCopy, keys, debounceMs = DEBOUNCE_MS, ackSpreadMs = ACK_SPREAD_MS } = options;
   if (localCopy !== undefined) checkOptionNames(localCopy, LOCAL_COPY_OPTIONS, 'localCopy');
   if (localCopy?.encrypt === true && keys === undefined) {
@@ -57,14 +62,14 @@ export function subscriptionSettings(scope: Scope | string, options: Subscriptio
   return {
     scope: checkProfiledScope(scope, options.profiles),
     identity: {
-      instanceId: checkName('instanceId', options.instanceId ?? randomUUID()),
+      instanceId: checkName('instanceId', options.instanceId ?? newId()),
       labels: checkLabels(options.labels ?? {}),
     },
     debounceMs: checkMs('debounceMs', debounceMs),
     ackSpreadMs: checkMs('ackSpreadMs', ackSpreadMs),
     acknowledge: options.acknowledge ?? true,
-    clock: options.clock ?? systemClock,
-    random: options.random ?? Math.random,
+    clock: options.clock ?? clockOf(client),
+    random: options.random ?? random,
     logger: options.logger ?? logWarnings,
   };
 }

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { BadVersionError, type Client, FencedError, ops } from '@corral/client';
 import { checkOptionNames, type OptionNames } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
@@ -128,7 +127,7 @@ export class GrantLeases {
       throw new TooManyLeasesError(LEASES_MAX);
     }
     grant.handOver();
-    const leaseId = randomUUID();
+    const leaseId = this.#client.lifetime.host.newId();
     const record = await this.#writes.take(leaseId, grant, terms);
     this.#learn(leaseId, record, 0, true);
     return { leaseId, ...record };

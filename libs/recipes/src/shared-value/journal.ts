@@ -1,4 +1,5 @@
 import type { CallOptions, Client } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
 import { SharedValue } from './shared-value.js';
 
 const PATH = '/corral/journal';
@@ -23,14 +24,16 @@ export interface JournalEntry extends JournalAct {
 /** The last changes by operators, made through any platform or the command. A failed write never fails the change. */
 export class Journal {
   readonly #entries: SharedValue<readonly JournalEntry[]>;
+  readonly #clock: HostClock;
   readonly #onError: (error: unknown) => void;
   /** Not yet in the ensemble, including those of a write under way. */
   #waiting: JournalEntry[] = [];
   #writing: Promise<void> = Promise.resolve();
-  #timer: NodeJS.Timeout | undefined;
+  #timer: unknown;
 
   constructor(client: Client, onError: (error: unknown) => void) {
     this.#entries = new SharedValue(client, PATH);
+    this.#clock = client.lifetime.host.clock.background;
     this.#onError = onError;
   }
 
@@ -41,13 +44,13 @@ export class Journal {
 
   /** Writes the entry within half a second. Call `flush` before closing the client. */
   record(act: JournalAct, by: string): void {
-    if (this.#waiting.length < ENTRIES_MAX) this.#waiting.push({ atMs: Date.now(), by, ...act });
-    this.#timer ??= setTimeout(() => void this.flush(), COLLECT_MS).unref();
+    if (this.#waiting.length < ENTRIES_MAX) this.#waiting.push({ atMs: this.#clock.wallClockMs(), by, ...act });
+    this.#timer ??= this.#clock.setTimeout(() => void this.flush(), COLLECT_MS);
   }
 
   /** Writes what has been recorded. Never rejects. */
   flush(): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#clock.clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#writing = this.#writing.then(() => this.#write());
     return this.#writing;

@@ -1,4 +1,4 @@
-import { type Client, systemTimers, type Timers } from '@corral/client';
+import type { Client, Timers } from '@corral/client';
 import { withDeadline } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, stepHealth } from '@corral/probes';
@@ -68,8 +68,8 @@ export class HealthChecker {
     this.#registry = registry;
     this.#probes = { ...networkProbes, ...options.probes };
     this.#logger = options.logger ?? (() => undefined);
-    this.#timers = options.timers ?? systemTimers;
-    this.#random = options.random ?? Math.random;
+    this.#timers = options.timers ?? client.lifetime.host.clock;
+    this.#random = options.random ?? client.lifetime.host.random;
   }
 
   /** How many instances this platform checks. */

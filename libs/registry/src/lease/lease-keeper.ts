@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import { type Client, systemTimers, type Timers } from '@corral/client';
+import type { Client, Timers } from '@corral/client';
 import { type Logger, NO_SESSION } from '@corral/primitives';
 import { LeaseNotFoundError, RegistryClosedError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
@@ -50,6 +49,7 @@ export class LeaseKeeper {
   readonly #platformId: string;
   readonly #writes: LeaseWrites;
   readonly #timers: Timers;
+  readonly #newId: () => string;
   readonly #wallClockMs: () => number;
   readonly #upkeep: LeaseUpkeep;
   /** Renewals that need the ensemble, by lease. A client that repeats its request joins the first one. */
@@ -61,8 +61,10 @@ export class LeaseKeeper {
     this.#registry = registry;
     this.#platformId = registry.membership.id;
     this.#writes = new LeaseWrites(client, registry.layout, registry.payload);
-    this.#timers = options.timers ?? systemTimers;
-    this.#wallClockMs = options.wallClockMs ?? Date.now;
+    const { clock, newId } = client.lifetime.host;
+    this.#newId = newId;
+    this.#timers = options.timers ?? clock;
+    this.#wallClockMs = options.wallClockMs ?? clock.wallClockMs;
     const logger = options.logger ?? (() => undefined);
     this.#upkeep = new LeaseUpkeep(
       { client, registry, writes: this.#writes, timers: this.#timers, logger },
@@ -89,8 +91,8 @@ export class LeaseKeeper {
     await this.start();
     checkTtl(ttlMs);
     const { leases } = this.#upkeep;
-    const leaseId = randomUUID();
-    const instance = newInstance(spec, randomUUID, this.#wallClockMs(), { leaseId, ttlMs });
+    const leaseId = this.#newId();
+    const instance = newInstance(spec, this.#newId, this.#wallClockMs(), { leaseId, ttlMs });
     const record: LeaseRecord = { instance, ttlMs, keeper: this.#platformId, owner };
     const lease = newLease(leaseId, record, -1, this.#timers.nowMs());
     leases.set(leaseId, lease);

@@ -1,5 +1,5 @@
 import { withDeadline } from '@corral/client/internal';
-import { type Client, systemTimers, type Timers } from '@corral/client';
+import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { whole } from '../check-value.js';
 import { networkProbes } from '../health/network-probes.js';
@@ -51,7 +51,7 @@ export class VanishedInstanceProber {
     this.#registry = registry;
     this.#probes = { ...networkProbes, ...options.probes };
     this.#logger = options.logger ?? (() => undefined);
-    this.#timers = options.timers ?? systemTimers;
+    this.#timers = options.timers ?? client.lifetime.host.clock;
     const { intervalMs = 2000, failures = 3, timeoutMs = 1000 } = options;
     this.#options = {
       intervalMs: whole('intervalMs', intervalMs, 1, limits.durationMsMax),

@@ -43,7 +43,7 @@ export class ShardController {
     this.#layout = new Layout(group, checkOptionNames(options, OPTIONS));
     this.#election = new Election(client, this.#layout.controller, { id: options.id });
     this.#logger = options.logger ?? logWarnings;
-    this.#wallClockMs = options.wallClockMs ?? Date.now;
+    this.#wallClockMs = options.wallClockMs ?? client.lifetime.host.clock.wallClockMs;
   }
 
   /** Runs until the signal aborts or the client is closed. Never rejects: failures are logged, and then another process may be elected. */

@@ -50,11 +50,11 @@ export class ShardGroup {
 
   /** @throws InvalidOptionError */
   constructor(client: Client, name: string, options: ShardGroupOptions = {}) {
-    const { root, wallClockMs = Date.now } = checkOptionNames(options, OPTIONS);
+    const { root, wallClockMs } = checkOptionNames(options, OPTIONS);
     this.name = name;
     this.#client = checkClient(client);
     this.#layout = new Layout(name, { root });
-    this.#wallClockMs = wallClockMs;
+    this.#wallClockMs = wallClockMs ?? client.lifetime.host.clock.wallClockMs;
   }
 
   /** Creates the group. One that exists stays as it is. Says whether it was created. @throws InvalidOptionError */

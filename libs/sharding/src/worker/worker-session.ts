@@ -32,11 +32,11 @@ export class WorkerSession {
 
   constructor(options: WorkerSessionOptions) {
     const { client, grant, handler, leftovers, logger, prepare } = options;
-    const { timers } = client.lifetime;
+    const { host, timers } = client.lifetime;
     this.#options = options;
     this.#reporter = new ReportWriter(client, grant.fence.path, this.#report, logger);
     const context = {
-      ...{ handler, prepare, session: grant, timers, random: Math.random },
+      ...{ handler, prepare, session: grant, timers, random: host.random },
       onProblem: this.#noteProblem,
       onAcquired: this.#reporter.changed,
     };
