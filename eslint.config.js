@@ -3,6 +3,7 @@
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
 import layersModule from './config/tooling/layers.cjs';
+import { clockRules } from './config/tooling/lint-clock.js';
 import { pureRules } from './config/tooling/lint-pure.js';
 
 const { layers } = layersModule;
@@ -88,6 +89,7 @@ export default tseslint.config(
       ],
     },
   },
+  clockRules,
   { files: pureSources, ignores: ['**/*.{spec,fake}.ts'], rules: { ...pureRules, 'max-params': ['error', 4] } },
   {
     files: ['libs/storage/src/lmdb/**/*.ts'],

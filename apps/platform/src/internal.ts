@@ -1,4 +1,6 @@
 /** For Corral's own packages only; it may change in any release. Loads no NestJS. */
+import type { startPlatformOn as start } from './platform.js';
+
 export type * from './answers.js';
 export { checkPlatformFiles } from './core/settings/check-files.js';
 export { settings } from './core/settings/platform-settings.js';
@@ -11,3 +13,9 @@ export { TokenFileError } from './core/security/token-store.js';
 export { EVERYTHING } from './core/security/access.js';
 export { hashToken, makeToken } from './core/security/token-hash.js';
 export { mayStop, type StopAnswer } from './features/stops/may-stop.js';
+export type { Host } from './core/host/host.js';
+export type { Listeners } from './listeners.js';
+
+/** For `TestPlatform`. NestJS is loaded by the first call. */
+export const startPlatformOn: typeof start = async (...args) =>
+  (await import('./platform.js')).startPlatformOn(...args);

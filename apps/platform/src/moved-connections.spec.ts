@@ -1,7 +1,6 @@
 /** What callers see when their connection is asked to move. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
-import { silentLogger } from '@corral/primitives';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { once } from 'node:events';
@@ -10,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pino } from 'pino';
 import { CoreModule } from './core/core.module.js';
-import { Ensemble } from './core/ensemble/ensemble.js';
+import { SYSTEM_HOST } from './core/host/system-host.js';
 import { OpenConnections } from './core/limits/open-connections.js';
 import { OpenStreams } from './core/limits/open-streams.js';
 import { loadPlatformConfiguration } from './core/settings/load-platform-configuration.js';
@@ -34,7 +33,12 @@ beforeAll(async () => {
   servers.automatic();
   const config = await loadPlatformConfiguration({ environment: { CORRAL_PLATFORM_GRPC_PORT: '0' } });
   const log = pino({ enabled: false });
-  const core = CoreModule.forRoot(config, log, () => new Ensemble(servers.client(), silentLogger));
+  const host = servers.host();
+  const core = CoreModule.forRoot(config, log, {
+    ...SYSTEM_HOST,
+    clock: host.clock,
+    ensemble: { transport: host.transport, random: host.random },
+  });
   application = await createApplication(
     { module: Root, imports: [core, HttpModule, GrpcModule, RegistryModule] },
     config,

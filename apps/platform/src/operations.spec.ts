@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
-import { silentLogger } from '@corral/primitives';
 import { Journal } from '@corral/recipes/internal';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { Controller, Get, Injectable } from '@nestjs/common';
@@ -8,7 +7,7 @@ import { GrpcMethod } from '@nestjs/microservices';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { pino } from 'pino';
 import { CoreModule } from './core/core.module.js';
-import { Ensemble } from './core/ensemble/ensemble.js';
+import { SYSTEM_HOST } from './core/host/system-host.js';
 import { loadPlatformConfiguration } from './core/settings/load-platform-configuration.js';
 import { createApplication } from './create-application.js';
 import { ZnodesModule } from './features/admin/znodes/znodes.module.js';
@@ -51,7 +50,12 @@ beforeAll(async () => {
   servers.automatic();
   const config = await loadPlatformConfiguration({ environment: { CORRAL_PLATFORM_GRPC_PORT: '0' } });
   const log = pino({ enabled: false });
-  const core = CoreModule.forRoot(config, log, () => new Ensemble(servers.client(), silentLogger));
+  const host = servers.host();
+  const core = CoreModule.forRoot(config, log, {
+    ...SYSTEM_HOST,
+    clock: host.clock,
+    ensemble: { transport: host.transport, random: host.random },
+  });
   const imports = [core, HttpModule, GrpcModule, RegistryModule, ZnodesModule];
   application = await createApplication({ module: Root, imports, controllers: [ForgetfulController] }, config, log);
   grpc = new Client(`127.0.0.1:${await connectGrpc(application, config, undefined)}`, credentials.createInsecure());

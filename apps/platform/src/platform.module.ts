@@ -1,8 +1,10 @@
+import { HostClock } from '@corral/client/internal';
 import { type BeforeApplicationShutdown, type DynamicModule, Module } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { Server } from 'node:http';
 import type { Logger } from 'pino';
 import { CoreModule } from './core/core.module.js';
+import type { Host } from './core/host/host.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { AdminModule } from './features/admin/admin.module.js';
 import { ConfigModule } from './features/config/config.module.js';
@@ -28,13 +30,16 @@ const DRAIN_MS_MAX = 3_000;
  */
 @Module({})
 export class PlatformModule implements BeforeApplicationShutdown {
-  constructor(private readonly adapterHost: HttpAdapterHost) {}
+  constructor(
+    private readonly adapterHost: HttpAdapterHost,
+    private readonly clock: HostClock,
+  ) {}
 
-  static forRoot(config: PlatformConfig, log: Logger): DynamicModule {
+  static forRoot(config: PlatformConfig, log: Logger, host: Host): DynamicModule {
     return {
       module: PlatformModule,
       imports: [
-        CoreModule.forRoot(config, log),
+        CoreModule.forRoot(config, log, host),
         HttpModule,
         GrpcModule,
         ConfigModule,
@@ -56,6 +61,6 @@ export class PlatformModule implements BeforeApplicationShutdown {
   /** Nest closes the HTTP server next, and waits for its connections. */
   beforeApplicationShutdown(): void {
     const server = this.adapterHost.httpAdapter.getHttpServer() as Server;
-    setTimeout(() => server.closeAllConnections(), DRAIN_MS_MAX).unref();
+    this.clock.background.setTimeout(() => server.closeAllConnections(), DRAIN_MS_MAX);
   }
 }

@@ -3,8 +3,9 @@ import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Server } from 'node:http';
 import type { Server as HttpsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
+import type { Host } from './core/host/host.js';
+import { SYSTEM_HOST } from './core/host/system-host.js';
 import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import { OpenConnections } from './core/limits/open-connections.js';
 import { PlatformMetrics } from './core/metrics/platform-metrics.js';
@@ -12,6 +13,7 @@ import { PortTls } from './core/security/port-tls.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { createApplication } from './create-application.js';
 import { ProbeGuard } from './features/workers/probe-guard.js';
+import { type Listeners, SOCKET_LISTENERS } from './listeners.js';
 import { PlatformModule } from './platform.module.js';
 import type { RunningDns } from './protocols/dns/start-dns.js';
 import { platformStartFailureOf } from './start-failure.js';
@@ -34,16 +36,26 @@ export interface RunningPlatform {
 }
 
 /** Starts a platform. The ensemble may come later: until then requests are answered with 503. @throws PlatformStartError */
-export async function startPlatform(settings: PlatformConfig, log: Logger): Promise<RunningPlatform> {
+export function startPlatform(settings: PlatformConfig, log: Logger): Promise<RunningPlatform> {
+  return startPlatformOn(SYSTEM_HOST, SOCKET_LISTENERS, settings, log);
+}
+
+/** The same on any host. @throws PlatformStartError */
+export async function startPlatformOn(
+  host: Host,
+  listeners: Listeners,
+  settings: PlatformConfig,
+  log: Logger,
+): Promise<RunningPlatform> {
   const config = await withTracing(settings, log);
   try {
     const tls = PortTls.open(config, log);
-    const application = await createApplication(PlatformModule.forRoot(config, log), config, log, tls);
+    const application = await createApplication(PlatformModule.forRoot(config, log, host), config, log, tls);
     try {
-      const grpcPort = config.grpcEnabled ? await connectGrpc(application, config, tls) : undefined;
-      const httpPort = await listenHttp(application, config);
+      const grpcPort = config.grpcEnabled ? await connectGrpc(application, config, tls, listeners.grpc) : undefined;
+      const httpPort = await listenHttp(application, config, listeners);
       useCertificates(application, tls);
-      const dns = await openDns(application, config, log);
+      const dns = await openDns(application, config, log, listeners);
       const guard = application.get(ProbeGuard);
       for (const port of [httpPort, grpcPort, dns?.port]) if (port !== undefined) guard.addOwnPort(port);
       logAddresses(config, { httpPort, grpcPort }, log);
@@ -75,10 +87,11 @@ async function openDns(
   application: INestApplication,
   config: PlatformConfig,
   log: Logger,
+  listeners: Listeners,
 ): Promise<RunningDns | undefined> {
   if (!(config.dnsEnabled ?? config.tokenFile === undefined)) return undefined;
   const { startDns } = await import('./protocols/dns/start-dns.js');
-  return startDns(application, config, log);
+  return startDns(application, config, log, listeners.dns);
 }
 
 /** Keeps the certificates current, and shows when they expire. */
@@ -91,15 +104,17 @@ function useCertificates(application: NestFastifyApplication, tls: PortTls | und
   application.get(PlatformMetrics).gauge('certificate_expiry_seconds', help, () => tls.expiresAtMs / 1000);
 }
 
-async function listenHttp(application: NestFastifyApplication, config: PlatformConfig): Promise<number> {
+function listenHttp(
+  application: NestFastifyApplication,
+  config: PlatformConfig,
+  listeners: Listeners,
+): Promise<number> {
   const server: Server = application.getHttpServer();
   trackConnections(server, config.connectionsMax, application.get(OpenConnections));
   server.on('connection', application.get(ConnectionBacklog).accepted);
   server.requestTimeout = REQUEST_MS_MAX;
   server.headersTimeout = HEADERS_MS_MAX;
-  // Node's backlog of 511 stays: in a longer one, connections of a reconnecting fleet wait until their clients have given up.
-  await application.listen(config.httpPort, config.httpAddress);
-  return (server.address() as AddressInfo).port;
+  return listeners.http(application, config.httpAddress, config.httpPort);
 }
 
 function logAddresses(

@@ -1,5 +1,5 @@
 import type { AuthInfo } from '@corral/client';
-import { socketTransport } from '@corral/client/internal';
+import { HostClock, socketTransport } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import {
   type DynamicModule,
@@ -14,6 +14,7 @@ import { LOG, PLATFORM_CONFIG } from './core.tokens.js';
 import { ensembleTls } from './ensemble/ensemble-tls.js';
 import { DEFAULT_CONNECT, Ensemble } from './ensemble/ensemble.js';
 import { readCredentials } from './ensemble/read-credentials.js';
+import { Host } from './host/host.js';
 import { ConnectionBacklog } from './limits/connection-backlog.js';
 import { EarlyReturns } from './limits/early-returns.js';
 import { LoadMetrics } from './limits/load-metrics.js';
@@ -42,6 +43,7 @@ function connectTo(
   log: Logger,
   auth: readonly AuthInfo[],
   backlog: ConnectionBacklog,
+  host: Host,
 ): Ensemble {
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
   const logger = libraryLogger(log, 'ensemble');
@@ -53,14 +55,16 @@ function connectTo(
     auth,
     logger,
     tracer: tracing?.tracer,
-    transport: new YieldingTransport(socketTransport(secure), backlog),
+    timers: host.clock,
+    ...host.ensemble,
+    transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), backlog, host.clock),
     ...secure,
   });
 }
 
 /**
  * What every feature stands on: the configuration, the log, the connection to the ensemble, and what each request passes. A feature module
- * runs alone beside it: `imports: [CoreModule.forRoot(config, log), HttpModule, RegistryModule]`.
+ * runs alone beside it: `imports: [CoreModule.forRoot(config, log, host), HttpModule, RegistryModule]`.
  */
 @Global()
 @Module({})
@@ -77,31 +81,34 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
   }
 
   /** Files are read before anything connects, so a start that fails for one of them leaves nothing open. @throws TokenFileError, KeyRingError */
-  static async forRoot(
-    config: PlatformConfig,
-    log: Logger,
-    openEnsemble: typeof connectTo = connectTo,
-  ): Promise<DynamicModule> {
-    const secrets = await openSecrets(config, log);
+  static async forRoot(config: PlatformConfig, log: Logger, host: Host): Promise<DynamicModule> {
+    const { clock } = host;
+    const secrets = await openSecrets(config, log, clock);
     const auth = readCredentials(config);
-    const backlog = new ConnectionBacklog();
+    const backlog = new ConnectionBacklog(clock);
     const shared = [
       { provide: PLATFORM_CONFIG, useValue: config },
       { provide: LOG, useValue: log },
+      { provide: Host, useValue: host },
+      { provide: HostClock, useValue: clock },
       { provide: SECRETS, useValue: secrets },
       { provide: ConnectionBacklog, useValue: backlog },
-      { provide: Ensemble, useFactory: () => openEnsemble(config, log, auth, backlog) },
-      { provide: Authenticator, inject: [SECRETS], useFactory: ({ tokens }: Secrets) => new Authenticator(tokens) },
+      { provide: Ensemble, useFactory: () => connectTo(config, log, auth, backlog, host) },
+      {
+        provide: Authenticator,
+        inject: [SECRETS],
+        useFactory: ({ tokens }: Secrets) => new Authenticator(tokens, clock.nowMs),
+      },
       { provide: Overload, inject: [Ensemble], useFactory: (ensemble: Ensemble) => new Overload(ensemble, log) },
       {
         provide: RequestQueue,
         inject: [Overload],
         useFactory: ({ reject }: Overload) => {
           const { queuedMax, queuedMsMax } = config;
-          return new RequestQueue({ queuedMax, queuedMsMax, queuedBytesMax: QUEUED_BYTES_MAX }, reject, backlog);
+          return new RequestQueue({ queuedMax, queuedMsMax, queuedBytesMax: QUEUED_BYTES_MAX }, reject, backlog, clock);
         },
       },
-      { provide: EarlyReturns, useFactory: () => new EarlyReturns(config.streamsMax) },
+      { provide: EarlyReturns, useFactory: () => new EarlyReturns(config.streamsMax, clock) },
       {
         provide: OpenStreams,
         inject: [SECRETS, RequestQueue],
@@ -123,19 +130,19 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
       {
         provide: UnreadBytes,
         useFactory: () =>
-          new UnreadBytes(UNREAD_LIMITS, (unreadBytes) => {
+          new UnreadBytes(UNREAD_LIMITS, clock, (unreadBytes) => {
             log.warn({ unreadBytes }, 'closed connection: the caller does not read its answers');
           }),
       },
       { provide: AuditTrail, useFactory: () => new AuditTrail(config.audit, config.auditsReads) },
-      { provide: RateLimits, useFactory: () => new RateLimits(config) },
+      { provide: RateLimits, useFactory: () => new RateLimits(config, clock) },
       {
         provide: Journal,
         inject: [Ensemble],
         useFactory: ({ client }: Ensemble) =>
           new Journal(client, (err) => log.warn({ err }, 'failed to write the journal')),
       },
-      PlatformMetrics,
+      { provide: PlatformMetrics, useFactory: () => new PlatformMetrics(host) },
       LoadMetrics,
     ];
     return { module: CoreModule, providers: shared, exports: shared };

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { unlessAborted } from '@corral/client/internal';
+import { HostClock, unlessAborted } from '@corral/client/internal';
 import { Ensemble } from './ensemble.js';
 import { UNREACHABLE } from './shared-deadlines.js';
 
@@ -10,7 +10,10 @@ const never = new Promise<never>(() => undefined);
 function startWork({ state = 'connected', answers = true, isWorking = true }): AbortSignal {
   const sync = (_path: string, { signal }: { signal: AbortSignal }): Promise<void> =>
     answers ? Promise.resolve() : unlessAborted(never, signal);
-  const ensemble = new Ensemble({ state, sync, onState: () => undefined } as unknown as Client, () => undefined);
+  const ensemble = new Ensemble(
+    { state, sync, lifetime: { host: { clock: HostClock.system } }, onState: () => undefined } as unknown as Client,
+    () => undefined,
+  );
   let given!: AbortSignal;
   void ensemble.allowingWork({ deadline: ensemble.deadline(10_000), isWorking: () => isWorking }, (signal) => {
     given = signal;

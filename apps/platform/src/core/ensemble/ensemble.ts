@@ -1,5 +1,5 @@
 import { Client, type ClientOptions, type ConnectionState, isConnected, NoNodeError } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
+import { type HostClock, onAbort } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { SharedDeadlines, timeoutError } from './shared-deadlines.js';
 
@@ -16,14 +16,18 @@ const EXTENSIONS_MAX = 6;
 /** The connection to the ensemble, that everything in this platform shares. */
 export class Ensemble {
   readonly client: Client;
+  /** Of the host that the client runs on. Timers that wait for the ensemble use it. */
+  readonly clock: HostClock;
   /** How the client connects. */
   readonly options: ClientOptions;
   readonly #listeners = new Set<() => void>();
-  readonly #answers = new SharedDeadlines(ANSWER_MS_MAX, () => timeoutError(this.isConnected));
+  readonly #answers: SharedDeadlines;
 
   constructor(client: Client, log: Logger, options: ClientOptions = { connect: DEFAULT_CONNECT }) {
     this.client = client;
+    this.clock = client.lifetime.host.clock;
     this.options = options;
+    this.#answers = new SharedDeadlines(this.clock, ANSWER_MS_MAX, () => timeoutError(this.isConnected));
     let wasConnected = isConnected(client.state);
     client.onState((state) => {
       log(isConnected(state) ? 'info' : 'warn', `connection to the ensemble: ${state}`);
@@ -69,21 +73,21 @@ export class Ensemble {
   deadline(ms = ANSWER_MS_MAX): AbortSignal {
     if (ms === ANSWER_MS_MAX) return this.#answers.signal();
     const late = new AbortController();
-    setTimeout(() => late.abort(timeoutError(this.isConnected)), ms).unref();
+    this.clock.background.setTimeout(() => late.abort(timeoutError(this.isConnected)), ms);
     return late.signal;
   }
 
   /** Waits for work that takes no signal. @throws DOMException TimeoutError when the ensemble takes too long */
   within<T>(work: Promise<T>, ms = ANSWER_MS_MAX): Promise<T> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(timeoutError(this.isConnected)), ms);
+      const timer = this.clock.setTimeout(() => reject(timeoutError(this.isConnected)), ms);
       work.then(
         (result) => {
-          clearTimeout(timer);
+          this.clock.clearTimeout(timer);
           resolve(result);
         },
         (error: Error) => {
-          clearTimeout(timer);
+          this.clock.clearTimeout(timer);
           reject(error);
         },
       );
@@ -102,7 +106,7 @@ export class Ensemble {
     let isDone = false;
     const extend = async (): Promise<void> => {
       for (let count = 0; count < EXTENSIONS_MAX && !isDone && isWorking() && (await this.#isAnswering()); count += 1) {
-        await new Promise((resolve) => setTimeout(resolve, ANSWER_MS_MAX).unref());
+        await this.clock.background.sleep(ANSWER_MS_MAX);
       }
       if (!isDone) late.abort(timeoutError(this.isConnected));
     };

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import { setMaxListeners } from 'node:events';
 
 /** Signals that are asked for within this time are one. */
@@ -8,11 +9,13 @@ const SLOT_MS = 100;
  * cancelled, and so makes an exception for each request that was answered long ago.
  */
 export class SharedDeadlines {
+  readonly #clock: HostClock;
   readonly #ms: number;
   readonly #reason: () => Error;
   #current: AbortSignal | undefined;
 
-  constructor(ms: number, reason: () => Error = timeoutError) {
+  constructor(clock: HostClock, ms: number, reason: () => Error) {
+    this.#clock = clock.background;
     this.#reason = reason;
     this.#ms = ms;
   }
@@ -25,8 +28,8 @@ export class SharedDeadlines {
   #open(): AbortSignal {
     const controller = new AbortController();
     setMaxListeners(0, controller.signal);
-    setTimeout(() => (this.#current = undefined), SLOT_MS).unref();
-    setTimeout(() => controller.abort(this.#reason()), this.#ms + SLOT_MS).unref();
+    this.#clock.setTimeout(() => (this.#current = undefined), SLOT_MS);
+    this.#clock.setTimeout(() => controller.abort(this.#reason()), this.#ms + SLOT_MS);
     return controller.signal;
   }
 }

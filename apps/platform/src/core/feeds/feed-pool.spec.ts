@@ -1,3 +1,5 @@
+import { systemTimers } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import { FeedPool } from './feed-pool.js';
 
@@ -12,7 +14,17 @@ class Thing {
 }
 
 function poolAt(clock: { nowMs: number }, feedsMax = 2): FeedPool<Thing> {
-  return new FeedPool((key) => new Thing(key), { feedsMax, idleMs: 100, nowMs: () => clock.nowMs });
+  return new FeedPool((key) => new Thing(key), {
+    feedsMax,
+    idleMs: 100,
+    clock: new HostClock({
+      ...systemTimers,
+      nowMs: () => clock.nowMs,
+      wallClockMs: () => 0,
+      setTimeout: () => 0,
+      unref() {},
+    }),
+  });
 }
 
 describe('a pool of feeds', () => {

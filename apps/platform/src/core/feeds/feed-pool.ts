@@ -1,4 +1,7 @@
+import type { HostClock } from '@corral/client/internal';
 import { ProblemError } from '../errors/problem.js';
+
+const SWEEP_MS = 30_000;
 
 /** Something that costs a watch, and ends. */
 export interface Closeable {
@@ -15,8 +18,7 @@ interface Entry<F> {
 export interface FeedPoolOptions {
   readonly feedsMax: number;
   readonly idleMs: number;
-  /** Monotonic. */
-  readonly nowMs: () => number;
+  readonly clock: HostClock;
 }
 
 /** Feeds by key, opened when first asked for and closed when unused for long. */
@@ -26,10 +28,12 @@ export class FeedPool<F extends Closeable> {
   readonly #idle = new Set<string>();
   readonly #open: (key: string) => F;
   readonly #options: FeedPoolOptions;
+  readonly #stopSweeping: () => void;
 
   constructor(open: (key: string) => F, options: FeedPoolOptions) {
     this.#open = open;
     this.#options = options;
+    this.#stopSweeping = options.clock.background.every(SWEEP_MS, () => this.sweep());
   }
 
   get size(): number {
@@ -63,7 +67,7 @@ export class FeedPool<F extends Closeable> {
 
   /** Closes feeds that were not used for long. */
   sweep(): void {
-    const oldestMs = this.#options.nowMs() - this.#options.idleMs;
+    const oldestMs = this.#options.clock.nowMs() - this.#options.idleMs;
     for (const [key, entry] of this.#entries) {
       if (entry.users === 0 && entry.usedAtMs < oldestMs) this.#drop(key, entry);
     }
@@ -76,6 +80,7 @@ export class FeedPool<F extends Closeable> {
   }
 
   close(): void {
+    this.#stopSweeping();
     for (const [key, entry] of this.#entries) this.#drop(key, entry);
   }
 
@@ -101,7 +106,7 @@ export class FeedPool<F extends Closeable> {
 
   /** Puts the feed behind all others that are unused, unless it has users. */
   #used(key: string, entry: Entry<F>): void {
-    entry.usedAtMs = this.#options.nowMs();
+    entry.usedAtMs = this.#options.clock.nowMs();
     if (entry.users > 0 || this.#entries.get(key) !== entry) return;
     this.#idle.delete(key);
     this.#idle.add(key);

@@ -8,16 +8,16 @@ const CATCH_UP_POLL_MS = 200;
  * Calls the listener when a feed becomes stale, at once if it is, and when it has caught up after the outage. The returned function stops that.
  */
 export function followStaleness(
-  ensemble: Pick<Ensemble, 'isConnected' | 'onConnection'>,
+  ensemble: Pick<Ensemble, 'clock' | 'isConnected' | 'onConnection'>,
   feed: Feed,
   listener: (isStale: boolean) => void,
 ): () => void {
   let wasStale = false;
-  let timer: NodeJS.Timeout | undefined;
+  let timer: unknown;
   const check = (): void => {
-    clearTimeout(timer);
+    ensemble.clock.clearTimeout(timer);
     const isStale = !ensemble.isConnected || feed.isStale === true;
-    if (isStale && ensemble.isConnected) timer = setTimeout(check, CATCH_UP_POLL_MS);
+    if (isStale && ensemble.isConnected) timer = ensemble.clock.setTimeout(check, CATCH_UP_POLL_MS);
     if (isStale !== wasStale) listener(isStale);
     wasStale = isStale;
   };
@@ -25,6 +25,6 @@ export function followStaleness(
   check();
   return () => {
     stop();
-    clearTimeout(timer);
+    ensemble.clock.clearTimeout(timer);
   };
 }

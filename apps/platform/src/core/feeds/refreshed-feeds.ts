@@ -3,7 +3,6 @@ import { type Closeable, FeedPool } from './feed-pool.js';
 
 const FEEDS_MAX = 10_000;
 const IDLE_MS = 60_000;
-const SWEEP_MS = 30_000;
 
 /** A feed that keeps itself up to date. */
 export interface DrivenFeed extends Closeable {
@@ -17,7 +16,6 @@ export interface DrivenFeed extends Closeable {
 export class RefreshedFeeds<F extends DrivenFeed> {
   readonly #ensemble: Ensemble;
   readonly #pool: FeedPool<F>;
-  readonly #sweeper: NodeJS.Timeout;
 
   constructor(ensemble: Ensemble, open: (key: string) => F, feedsMax = FEEDS_MAX) {
     this.#ensemble = ensemble;
@@ -27,9 +25,8 @@ export class RefreshedFeeds<F extends DrivenFeed> {
         void feed.drive().then(() => this.#pool.forget(key, feed));
         return feed;
       },
-      { feedsMax, idleMs: IDLE_MS, nowMs: () => performance.now() },
+      { feedsMax, idleMs: IDLE_MS, clock: ensemble.clock },
     );
-    this.#sweeper = setInterval(() => this.#pool.sweep(), SWEEP_MS).unref();
   }
 
   /** The feed while `use` runs, current when it begins. @throws DOMException TimeoutError when the ensemble is away */
@@ -41,7 +38,6 @@ export class RefreshedFeeds<F extends DrivenFeed> {
   }
 
   close(): void {
-    clearInterval(this.#sweeper);
     this.#pool.close();
   }
 }

@@ -1,3 +1,5 @@
+import type { HostClock } from '@corral/client/internal';
+
 /** So many turns in a row with a new connection show that many more are waiting. */
 const BACKLOG_TURNS_MIN = 16;
 /** A client whose connection was not accepted may try again this much later. */
@@ -8,10 +10,15 @@ const BACKLOG_AFTERMATH_MS = 10_000;
  * without a new connection shows that none is. Any of them may carry a renewal, so other work keeps the turns short meanwhile.
  */
 export class ConnectionBacklog {
+  readonly #clock: HostClock;
   #turns = 0;
   #hasAccepted = false;
   #isTurnScheduled = false;
   #backlogAtMs = -Infinity;
+
+  constructor(clock: HostClock) {
+    this.#clock = clock;
+  }
 
   /** How many turns in a row have accepted a connection. */
   get turns(): number {
@@ -25,12 +32,12 @@ export class ConnectionBacklog {
 
   /** Whether a renewal may still be on its way because connections had to wait. */
   get hasDelayedConnections(): boolean {
-    return performance.now() - this.#backlogAtMs < BACKLOG_AFTERMATH_MS;
+    return this.#clock.nowMs() - this.#backlogAtMs < BACKLOG_AFTERMATH_MS;
   }
 
   readonly accepted = (): void => {
     this.#hasAccepted = true;
-    if (!this.#isTurnScheduled) setImmediate(this.#endTurn);
+    if (!this.#isTurnScheduled) this.#clock.defer(this.#endTurn);
     this.#isTurnScheduled = true;
   };
 
@@ -38,7 +45,7 @@ export class ConnectionBacklog {
     this.#turns = this.#hasAccepted ? this.#turns + 1 : 0;
     this.#isTurnScheduled = this.#hasAccepted;
     this.#hasAccepted = false;
-    if (this.isAccepting) this.#backlogAtMs = performance.now();
-    if (this.#isTurnScheduled) setImmediate(this.#endTurn);
+    if (this.isAccepting) this.#backlogAtMs = this.#clock.nowMs();
+    if (this.#isTurnScheduled) this.#clock.defer(this.#endTurn);
   };
 }

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ProblemError, tooManyRequests } from '../errors/problem.js';
 import { EarlyReturns, type RejectedRequest } from './early-returns.js';
@@ -8,7 +9,7 @@ afterEach(() => void jest.useRealTimers());
 const retryAfter = (seconds: number): ProblemError => tooManyRequests('overloaded', seconds * 1000);
 
 function stage(streamsMax = 10_000) {
-  const returns = new EarlyReturns(streamsMax);
+  const returns = new EarlyReturns(streamsMax, HostClock.system);
   const connection = {};
   const sentAtMs: number[] = [];
   const reject = (problem: ProblemError, fields: Partial<RejectedRequest> = {}) => {

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { ProblemError } from '../errors/problem.js';
 import { TurnSlices } from './turn-slices.js';
 
@@ -34,17 +35,20 @@ interface Absence {
  * held for as long as it came too early. Callers that arrived together are due together, so heartbeats run between their rejections.
  */
 export class EarlyReturns {
+  readonly #clock: HostClock;
   readonly #heldPerConnectionMax: number;
   readonly #absences = new WeakMap<object, Absence>();
   readonly #renewing = new WeakSet<object>();
-  readonly #timers = new Map<NodeJS.Timeout, () => void>();
-  readonly #slices = new TurnSlices();
+  readonly #timers = new Map<unknown, () => void>();
+  readonly #slices: TurnSlices;
   /** Those that wait for a timer or for a slice. */
   #heldCount = 0;
   #isStopping = false;
 
   /** Held gRPC calls use up their connection's `streamsMax`, so most of those stay free for heartbeats. */
-  constructor(streamsMax: number) {
+  constructor(streamsMax: number, clock: HostClock) {
+    this.#clock = clock;
+    this.#slices = new TurnSlices(clock);
     this.#heldPerConnectionMax = Math.ceil(streamsMax / 10);
   }
 
@@ -60,13 +64,14 @@ export class EarlyReturns {
     let absence = this.#absences.get(connection);
     if (absence === undefined) this.#absences.set(connection, (absence = { sinceMs: 0, dueAtMs: 0, heldCount: 0 }));
     const hasRoom = this.#heldCount < HELD_MAX && absence.heldCount < this.#heldPerConnectionMax;
-    if (this.#isStopping || !hasRoom || request.bytes > HELD_BODY_BYTES_MAX) return answer(absence, problem, send);
+    if (this.#isStopping || !hasRoom || request.bytes > HELD_BODY_BYTES_MAX)
+      return answer(absence, problem, send, this.#clock.nowMs());
     this.#heldCount += 1;
     absence.heldCount += 1;
-    this.#after(holdMsOf(request, absence), () => {
+    this.#after(holdMsOf(request, absence, this.#clock.nowMs()), () => {
       this.#heldCount -= 1;
       absence.heldCount -= 1;
-      answer(absence, problem, send);
+      answer(absence, problem, send, this.#clock.nowMs());
     });
   }
 
@@ -79,23 +84,22 @@ export class EarlyReturns {
   #after(holdMs: number, task: () => void): void {
     if (holdMs <= 0) return this.#slices.run(task);
     const release = (): void => {
-      clearTimeout(timer);
+      this.#clock.clearTimeout(timer);
       this.#timers.delete(timer);
       this.#slices.run(task);
     };
-    const timer = setTimeout(release, holdMs);
+    const timer = this.#clock.setTimeout(release, holdMs);
     this.#timers.set(timer, release);
   }
 }
 
-function holdMsOf({ arrivedAtMs, patienceMs }: RejectedRequest, { dueAtMs, sinceMs }: Absence): number {
+function holdMsOf({ arrivedAtMs, patienceMs }: RejectedRequest, { dueAtMs, sinceMs }: Absence, nowMs: number): number {
   if (arrivedAtMs < sinceMs) return 0;
-  const leftMs = arrivedAtMs + Math.min(ANSWER_MS_MAX, patienceMs) - performance.now();
+  const leftMs = arrivedAtMs + Math.min(ANSWER_MS_MAX, patienceMs) - nowMs;
   return Math.floor(Math.min(dueAtMs - arrivedAtMs, leftMs) / HOLD_STEP_MS) * HOLD_STEP_MS;
 }
 
-function answer(absence: Absence, { extras }: ProblemError, send: () => void): void {
-  const nowMs = performance.now();
+function answer(absence: Absence, { extras }: ProblemError, send: () => void, nowMs: number): void {
   if (absence.dueAtMs <= nowMs) absence.sinceMs = nowMs;
   absence.dueAtMs = Math.max(absence.dueAtMs, nowMs + 1000 * Number(extras.headers?.['Retry-After'] ?? 0));
   send();

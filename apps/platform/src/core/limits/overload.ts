@@ -17,14 +17,14 @@ const ENSEMBLE_UNREACHABLE = new ProblemError('ensemble-away', UNREACHABLE, { he
 /** Counts and reports the requests that the queue rejects, and spreads their returns over time. */
 export class Overload {
   rejectedCount = 0;
-  readonly #ensemble: Pick<Ensemble, 'isConnected'>;
+  readonly #ensemble: Pick<Ensemble, 'clock' | 'isConnected'>;
   readonly #log: Pick<Logger, 'warn'>;
   #warnedAtMs = -Infinity;
   /** Rejections in the interval since the last warning, and in the one before. */
   #recent = 0;
   #earlier = 0;
 
-  constructor(ensemble: Pick<Ensemble, 'isConnected'>, log: Pick<Logger, 'warn'>) {
+  constructor(ensemble: Pick<Ensemble, 'clock' | 'isConnected'>, log: Pick<Logger, 'warn'>) {
     this.#ensemble = ensemble;
     this.#log = log;
   }
@@ -33,9 +33,10 @@ export class Overload {
     // Writes pile up without the ensemble, too, and more platforms would not help then.
     if (!this.#ensemble.isConnected) return ENSEMBLE_UNREACHABLE;
     this.rejectedCount += 1;
-    const sinceMs = performance.now() - this.#warnedAtMs;
+    const nowMs = this.#ensemble.clock.nowMs();
+    const sinceMs = nowMs - this.#warnedAtMs;
     if (sinceMs >= WARNING_INTERVAL_MS) {
-      this.#warnedAtMs = performance.now();
+      this.#warnedAtMs = nowMs;
       this.#earlier = sinceMs < 2 * WARNING_INTERVAL_MS ? this.#recent : 0;
       this.#recent = 0;
       this.#log.warn(

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import { tooManyRequests } from '../errors/problem.js';
 import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
@@ -7,8 +8,13 @@ export class RateLimits {
   readonly reads: RateLimiter;
   readonly renewals: RateLimiter;
   readonly writes: RateLimiter;
+  readonly #clock: HostClock;
 
-  constructor({ readsPerSecondMax, writesPerSecondMax }: { readsPerSecondMax: number; writesPerSecondMax: number }) {
+  constructor(
+    { readsPerSecondMax, writesPerSecondMax }: { readsPerSecondMax: number; writesPerSecondMax: number },
+    clock: HostClock,
+  ) {
+    this.#clock = clock;
     this.reads = new RateLimiter(readsPerSecondMax);
     this.renewals = new RateLimiter(readsPerSecondMax);
     this.writes = new RateLimiter(writesPerSecondMax);
@@ -16,7 +22,7 @@ export class RateLimits {
 
   /** Counts a request. @throws ProblemError too-many-requests */
   take(rate: RateClass, requester: Requester): void {
-    const waitMs = this[rate].take(limitKeyOf(requester), performance.now());
+    const waitMs = this[rate].take(limitKeyOf(requester), this.#clock.nowMs());
     if (waitMs > 0) throw tooManyRequests('too many requests', waitMs);
   }
 }

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { tooManyRequests } from '../errors/problem.js';
 import type { RateClass } from '../operations/call.js';
@@ -10,8 +11,8 @@ afterEach(() => void jest.useRealTimers());
 
 function stage(limits: Partial<QueueLimits> = {}) {
   const all = { queuedMax: 1_000, queuedBytesMax: 1_000, queuedMsMax: 5_000, ...limits };
-  const backlog = new ConnectionBacklog();
-  const queue = new RequestQueue(all, () => tooManyRequests('overloaded', 1), backlog);
+  const backlog = new ConnectionBacklog(HostClock.system);
+  const queue = new RequestQueue(all, () => tooManyRequests('overloaded', 1), backlog, HostClock.system);
   const started: string[] = [];
   const rejected: string[] = [];
   const running: { caller: typeof ANONYMOUS; address: string }[] = [];

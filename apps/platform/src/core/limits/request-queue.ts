@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { ProblemError } from '../errors/problem.js';
 import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
@@ -48,13 +49,15 @@ export class RequestQueue {
   readonly #limits: QueueLimits;
   readonly #rejection: () => ProblemError;
   readonly #backlog: ConnectionBacklog;
+  readonly #clock: HostClock;
   readonly #window = new WriteWindow();
   readonly #lanes = { reads: emptyLane(), writes: emptyLane() };
   #isTurnScheduled = false;
-  #sweep: NodeJS.Timeout | undefined;
+  #stopSweep: (() => void) | undefined;
 
   /** `rejection` is called for each request that is rejected. */
-  constructor(limits: QueueLimits, rejection: () => ProblemError, backlog: ConnectionBacklog) {
+  constructor(limits: QueueLimits, rejection: () => ProblemError, backlog: ConnectionBacklog, clock: HostClock) {
+    this.#clock = clock;
     this.#backlog = backlog;
     this.#limits = limits;
     this.#rejection = rejection;
@@ -79,37 +82,37 @@ export class RequestQueue {
 
   enqueue(rate: RateClass, request: QueuedRequest): void {
     const lane = this.#lanes[rate === 'writes' ? rate : 'reads'];
-    lane.waiting.push(limitKeyOf(request.requester), { request, sinceMs: performance.now() });
+    lane.waiting.push(limitKeyOf(request.requester), { request, sinceMs: this.#clock.nowMs() });
     lane.bytes += request.bytes;
     const { queuedBytesMax, queuedMax } = this.#limits;
     while (lane.waiting.size > queuedMax || (lane.bytes > queuedBytesMax && lane.waiting.size > 1)) {
       this.#reject(lane, lane.waiting.evict()!);
     }
-    this.#sweep ??= setInterval(this.#rejectLate, SWEEP_MS).unref();
+    this.#stopSweep ??= this.#clock.background.every(SWEEP_MS, this.#rejectLate);
     this.#scheduleTurn();
   }
 
   /** The request has ended, or has become a stream. Idempotent. */
   finished(requester: Requester): void {
-    if (this.#window.finished(requester, performance.now()) && this.#lanes.writes.waiting.size > 0) {
+    if (this.#window.finished(requester, this.#clock.nowMs()) && this.#lanes.writes.waiting.size > 0) {
       this.#scheduleTurn();
     }
   }
 
   #hasRoom(name: Lane): boolean {
-    return this.#lanes[name].startsLeft > 0 && (name === 'reads' || this.#window.hasRoom(performance.now()));
+    return this.#lanes[name].startsLeft > 0 && (name === 'reads' || this.#window.hasRoom(this.#clock.nowMs()));
   }
 
   #count(name: Lane, requester: Requester): void {
     this.#lanes[name].startsLeft -= 1;
-    if (name === 'writes') this.#window.started(requester, performance.now());
+    if (name === 'writes') this.#window.started(requester, this.#clock.nowMs());
     this.#scheduleTurn();
   }
 
   #scheduleTurn(): void {
     if (this.#isTurnScheduled) return;
     this.#isTurnScheduled = true;
-    setImmediate(this.#nextTurn);
+    this.#clock.defer(this.#nextTurn);
   }
 
   readonly #nextTurn = (): void => {
@@ -137,7 +140,7 @@ export class RequestQueue {
   }
 
   readonly #rejectLate = (): void => {
-    const nowMs = performance.now();
+    const nowMs = this.#clock.nowMs();
     const lateMs = nowMs - this.#limits.queuedMsMax;
     for (const lane of Object.values(this.#lanes)) {
       lane.isCongested ||= lane.waiting.someOldest(({ sinceMs }) => nowMs - sinceMs >= CONGESTED_MS);
@@ -146,8 +149,8 @@ export class RequestQueue {
     // The window also opens by time.
     this.#scheduleTurn();
     if (this.size > 0) return;
-    clearInterval(this.#sweep);
-    this.#sweep = undefined;
+    this.#stopSweep?.();
+    this.#stopSweep = undefined;
   };
 
   #reject(lane: LaneState, { request }: Waiting): void {

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { expect, it } from '@jest/globals';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { sendFeed } from '../../core/feeds/feed.js';
@@ -11,7 +12,7 @@ class Counter extends StateFeed {
 }
 
 async function watchersOf(feed: Counter, count: number): Promise<string[][]> {
-  const { run: schedule } = new TurnSlices();
+  const { run: schedule } = new TurnSlices(HostClock.system);
   feed.set('1');
   const received = Array.from({ length: count }, (): string[] => []);
   for (const own of received) {

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import { Queue } from '@corral/primitives';
 
 /** About a millisecond of writes. */
@@ -8,14 +9,19 @@ const TASKS_PER_TURN = 64;
  * first of a thousand watchers would otherwise wait for all the others, and so would heartbeats.
  */
 export class TurnSlices {
+  readonly #clock: HostClock;
   readonly #waiting = new Queue<() => void>();
   /** In this turn. A next turn is scheduled whenever it is above 0. */
   #started = 0;
 
+  constructor(clock: HostClock) {
+    this.#clock = clock;
+  }
+
   /** Runs the task now, or in a later turn, in the order of the calls. It must not throw. */
   readonly run = (task: () => void): void => {
     if (this.#started >= TASKS_PER_TURN) return this.#waiting.push(task);
-    if ((this.#started += 1) === 1) setImmediate(this.#nextTurn);
+    if ((this.#started += 1) === 1) this.#clock.defer(this.#nextTurn);
     task();
   };
 

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -14,7 +15,7 @@ class FakeConnection extends EventEmitter {
 
 describe('unread bytes', () => {
   it('close a connection that asks for more while it does not read; one answer may be as long as it is', async () => {
-    const unread = new UnreadBytes({ perConnectionBytesMax: 10, bytesMax: 1_000 });
+    const unread = new UnreadBytes({ perConnectionBytesMax: 10, bytesMax: 1_000 }, HostClock.system);
     const [patient, greedy] = [new FakeConnection(), new FakeConnection()];
     unread.written(patient, 100);
     unread.read(patient, 100);
@@ -31,7 +32,9 @@ describe('unread bytes', () => {
 
   it('close the connection with the most when all have too much together', async () => {
     const closed: number[] = [];
-    const unread = new UnreadBytes({ perConnectionBytesMax: 100, bytesMax: 100 }, (bytes) => closed.push(bytes));
+    const unread = new UnreadBytes({ perConnectionBytesMax: 100, bytesMax: 100 }, HostClock.system, (bytes) =>
+      closed.push(bytes),
+    );
     const connections = [30, 40, 20].map((bytes) => {
       const connection = new FakeConnection();
       unread.written(connection, bytes);

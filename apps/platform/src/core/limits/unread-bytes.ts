@@ -1,3 +1,5 @@
+import type { HostClock } from '@corral/client/internal';
+
 /** How much may wait for callers that do not read. */
 export interface UnreadLimits {
   /** Of one connection. A single answer may be longer. */
@@ -18,13 +20,15 @@ export interface Connection {
  */
 export class UnreadBytes {
   readonly #limits: UnreadLimits;
+  readonly #clock: HostClock;
   readonly #closed: (unreadBytes: number) => void;
   readonly #byConnection = new Map<Connection, number>();
   readonly #known = new WeakSet<Connection>();
   #bytes = 0;
 
   /** `closed` is told how much a connection had not read that was closed for it. */
-  constructor(limits: UnreadLimits, closed: (unreadBytes: number) => void = () => undefined) {
+  constructor(limits: UnreadLimits, clock: HostClock, closed: (unreadBytes: number) => void = () => undefined) {
+    this.#clock = clock;
     this.#limits = limits;
     this.#closed = closed;
   }
@@ -63,7 +67,7 @@ export class UnreadBytes {
   #close(connection: Connection): void {
     this.#closed(this.#forget(connection));
     // An HTTP/2 session that is destroyed while it writes can crash Node.
-    setImmediate(() => connection.destroy());
+    this.#clock.defer(() => connection.destroy());
   }
 
   #forget(connection: Connection): number {

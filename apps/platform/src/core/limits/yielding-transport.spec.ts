@@ -1,4 +1,5 @@
 import type { ChannelListener } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { YieldingTransport } from './yielding-transport.js';
 
@@ -17,7 +18,7 @@ function stage(costMs: number) {
     socket = listener;
     return { write: () => true, end: () => undefined, destroy: () => undefined };
   };
-  const channel = new YieldingTransport({ connect }, backlog).connect(
+  const channel = new YieldingTransport({ connect }, backlog, HostClock.system).connect(
     { host: '127.0.0.1', port: 1 },
     {
       onOpened: () => undefined,

@@ -1,4 +1,5 @@
 import type { Channel, ChannelListener, HostAddress, Transport } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
 import type { ConnectionBacklog } from './connection-backlog.js';
 
 /** Replies wait this many times as long as the last ones took to process, so waiting connections get three quarters of the time. */
@@ -15,14 +16,16 @@ type Backlog = Pick<ConnectionBacklog, 'turns'>;
 export class YieldingTransport implements Transport {
   readonly #transport: Transport;
   readonly #backlog: Backlog;
+  readonly #clock: HostClock;
 
-  constructor(transport: Transport, backlog: Backlog) {
+  constructor(transport: Transport, backlog: Backlog, clock: HostClock) {
+    this.#clock = clock;
     this.#transport = transport;
     this.#backlog = backlog;
   }
 
   connect(address: HostAddress, listener: ChannelListener): Channel {
-    const yielding = new YieldingListener(listener, this.#backlog);
+    const yielding = new YieldingListener(listener, this.#backlog, this.#clock);
     const channel = this.#transport.connect(address, yielding);
     return {
       write: (bytes) => channel.write(bytes),
@@ -38,13 +41,15 @@ export class YieldingTransport implements Transport {
 class YieldingListener implements ChannelListener {
   readonly #listener: ChannelListener;
   readonly #backlog: Backlog;
+  readonly #clock: HostClock;
   /** In the order of arrival. `HOLD_MS_MAX` bounds them. */
   readonly #held: Buffer[] = [];
   /** By the time that the last held chunks took. Cheap replies hardly wait. */
   #holdUntilMs = 0;
   #isDiscarded = false;
 
-  constructor(listener: ChannelListener, backlog: Backlog) {
+  constructor(listener: ChannelListener, backlog: Backlog, clock: HostClock) {
+    this.#clock = clock;
     this.#listener = listener;
     this.#backlog = backlog;
   }
@@ -55,7 +60,7 @@ class YieldingListener implements ChannelListener {
 
   onBytes(chunk: Buffer): void {
     if (this.#held.length === 0 && this.#backlog.turns === 0) this.#listener.onBytes(chunk);
-    else if (this.#held.push(chunk) === 1) setImmediate(this.#releaseIfDue);
+    else if (this.#held.push(chunk) === 1) this.#clock.defer(this.#releaseIfDue);
   }
 
   onDrained(): void {
@@ -74,11 +79,11 @@ class YieldingListener implements ChannelListener {
 
   readonly #releaseIfDue = (): void => {
     if (this.#held.length === 0) return;
-    const startMs = performance.now();
-    if (this.#backlog.turns > 0 && startMs < this.#holdUntilMs) return void setImmediate(this.#releaseIfDue);
+    const startMs = this.#clock.nowMs();
+    if (this.#backlog.turns > 0 && startMs < this.#holdUntilMs) return this.#clock.defer(this.#releaseIfDue);
     // Most of the work is done by the promises that the replies settle, so it ends with the turn.
-    setImmediate(() => {
-      const endMs = performance.now();
+    this.#clock.defer(() => {
+      const endMs = this.#clock.nowMs();
       this.#holdUntilMs = endMs + Math.min(HOLD_MS_MAX, (endMs - startMs) * HOLD_FACTOR);
     });
     this.#release();

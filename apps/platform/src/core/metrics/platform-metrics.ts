@@ -1,8 +1,7 @@
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { Host } from '../host/host.js';
 
 const PREFIX = 'corral_platform_';
-/** The default of 10 ms would wake an idle process a hundred times a second. */
-const EVENT_LOOP_SAMPLE_MS = 100;
 /** Requests are counted in batches: between two requests the histogram's code leaves the processor's caches, which triples its cost. */
 const REQUESTS_PER_BATCH = 64;
 
@@ -32,8 +31,8 @@ export class PlatformMetrics {
   });
   readonly #uncounted: EndedRequest[] = [];
 
-  constructor() {
-    collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: EVENT_LOOP_SAMPLE_MS });
+  constructor(host: Pick<Host, 'collectMetrics'>) {
+    host.collectMetrics(this.#registry);
   }
 
   httpRequest(method: string, route: string, status: number, durationMs: number): void {

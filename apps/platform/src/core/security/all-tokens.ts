@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { Caller } from './access.js';
 import type { OpenIdTokens } from './openid-tokens.js';
 import type { TokenFileStore } from './token-file-store.js';
@@ -11,17 +12,17 @@ export class AllTokens implements TokenStore {
   readonly isOpen = false;
   readonly #file: TokenFileStore;
   readonly #openId: OpenIdTokens;
-  readonly #timer: NodeJS.Timeout;
+  readonly #stopChecks: () => void;
   #changed: () => void = () => undefined;
 
-  constructor(file: TokenFileStore, openId: OpenIdTokens) {
+  constructor(file: TokenFileStore, openId: OpenIdTokens, clock: HostClock) {
     this.#file = file;
     this.#openId = openId;
     file.onChange(() => {
       openId.forget();
       this.#changed();
     });
-    this.#timer = setInterval(() => this.#changed(), EXPIRY_CHECK_MS).unref();
+    this.#stopChecks = clock.background.every(EXPIRY_CHECK_MS, () => this.#changed());
   }
 
   verify(token: string): Promise<void> | undefined {
@@ -45,7 +46,7 @@ export class AllTokens implements TokenStore {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopChecks();
     this.#file.close();
   }
 }

@@ -26,7 +26,7 @@ function kindOf(run: () => unknown): string {
 }
 
 describe('the authenticator', () => {
-  const authenticator = new Authenticator(tokens);
+  const authenticator = new Authenticator(tokens, () => 0);
 
   it('knows a caller by its token', () => {
     expect(authenticator.identify('Bearer t1', HERE)).toBe(ada);
@@ -56,6 +56,6 @@ describe('the authenticator', () => {
   });
 
   it('accepts all callers where no token is needed', () => {
-    expect(new Authenticator(OPEN_STORE).identify(undefined, HERE)).toBe(ANONYMOUS);
+    expect(new Authenticator(OPEN_STORE, () => 0).identify(undefined, HERE)).toBe(ANONYMOUS);
   });
 });

@@ -19,7 +19,7 @@ export class Authenticator {
   readonly #failures = new RateLimiter(FAILURES_PER_SECOND_MAX, FAILURES_AT_ONCE_MAX);
 
   /** `nowMs` is monotonic. */
-  constructor(tokens: TokenStore, nowMs: () => number = () => performance.now()) {
+  constructor(tokens: TokenStore, nowMs: () => number) {
     this.#tokens = tokens;
     this.#nowMs = nowMs;
   }

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -46,10 +47,11 @@ function open(content: object = FILE, groupsClaim = 'groups') {
   const file = new TokenFileStore(join(directory, 'tokens.yaml'), silentLogger);
   const store = new AllTokens(
     file,
-    new OpenIdTokens(file, { issuer: LOGIN, audience: 'corral', groupsClaim }, silentLogger),
+    new OpenIdTokens(file, { issuer: LOGIN, audience: 'corral', groupsClaim }, silentLogger, HostClock.system),
+    HostClock.system,
   );
   stores.push(store);
-  const authenticator = new Authenticator(store);
+  const authenticator = new Authenticator(store, () => 0);
   const identify = async (token: string | Promise<string>) => {
     const header = `Bearer ${await token}`;
     await authenticator.verify(header);

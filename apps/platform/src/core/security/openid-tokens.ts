@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import { decodeJwt, jwtVerify, type JWTVerifyGetKey } from 'jose';
 import type { Logger } from '@corral/primitives';
 import { ProblemError } from '../errors/problem.js';
@@ -32,12 +33,14 @@ export class OpenIdTokens {
   readonly #source: IssuerSource;
   readonly #main: MainIssuer | undefined;
   readonly #logger: Logger;
+  readonly #clock: HostClock;
   readonly #verified = new Map<string, Verified>();
   #callers = new WeakSet<Caller>();
   /** They outlive changes of the token file, so that cached keys still serve while a provider is down. */
   readonly #keys = new Map<string, JWTVerifyGetKey>();
 
-  constructor(source: IssuerSource, main: MainIssuer | undefined, logger: Logger) {
+  constructor(source: IssuerSource, main: MainIssuer | undefined, logger: Logger, clock: HostClock) {
+    this.#clock = clock;
     this.#source = source;
     this.#main = main;
     this.#logger = logger;
@@ -47,7 +50,7 @@ export class OpenIdTokens {
   find(token: string): Caller | undefined {
     const key = keyOf(token);
     const caller = this.#verified.get(key);
-    if (caller === undefined || caller.expiresAtMs > Date.now()) return caller;
+    if (caller === undefined || caller.expiresAtMs > this.#clock.wallClockMs()) return caller;
     this.#verified.delete(key);
     return undefined;
   }
@@ -59,7 +62,7 @@ export class OpenIdTokens {
 
   /** Whether the caller's token has not expired, and its groups grant what they did. */
   isCurrent(caller: Caller): boolean {
-    return this.#callers.has(caller) && (caller as Verified).expiresAtMs > Date.now();
+    return this.#callers.has(caller) && (caller as Verified).expiresAtMs > this.#clock.wallClockMs();
   }
 
   /** Groups may grant something else: tokens are looked at anew. */
@@ -79,6 +82,7 @@ export class OpenIdTokens {
         algorithms: ALGORITHMS,
         audience: issuer.audience,
         clockTolerance: CLOCK_TOLERANCE_S,
+        currentDate: new Date(this.#clock.wallClockMs()),
         issuer: name,
       };
       const { payload } = await jwtVerify(token, this.#keysOf(issuer), { ...rules, requiredClaims: ['exp', 'sub'] });

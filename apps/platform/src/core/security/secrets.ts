@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { KeyRing } from '@corral/live-config';
 import type { Logger } from 'pino';
 import { libraryLogger } from '../logging/log.js';
@@ -16,13 +17,13 @@ export interface Secrets {
 export const SECRETS = Symbol('Secrets');
 
 /** Reads the files that the configuration names. Without a key file, keys come from the environment. @throws TokenFileError, KeyRingError */
-export async function openSecrets(config: PlatformConfig, log: Logger): Promise<Secrets> {
+export async function openSecrets(config: PlatformConfig, log: Logger, clock: HostClock): Promise<Secrets> {
   const { tokenFile } = config;
   const keys = await readKeys(config);
   if (tokenFile === undefined) return { keys, tokens: OPEN_STORE };
   const { TokenFileStore } = await import('./token-file-store.js');
   const logger = libraryLogger(log, 'tokens');
-  const file = new TokenFileStore(tokenFile, logger);
+  const file = new TokenFileStore(tokenFile, logger, clock);
   const { oidcAudience: audience, oidcGroupsClaim: groupsClaim, oidcIssuer: issuer } = config;
   // Also without a provider in the settings: the file may name one later.
   const main = issuer === undefined || audience === undefined ? undefined : { issuer, audience, groupsClaim };
@@ -30,5 +31,5 @@ export async function openSecrets(config: PlatformConfig, log: Logger): Promise<
     import('./openid-tokens.js'),
     import('./all-tokens.js'),
   ]);
-  return { keys, tokens: new AllTokens(file, new OpenIdTokens(file, main, logger)) };
+  return { keys, tokens: new AllTokens(file, new OpenIdTokens(file, main, logger, clock), clock) };
 }

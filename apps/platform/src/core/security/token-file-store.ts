@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { readFileSync, statSync } from 'node:fs';
 import type { Caller } from './access.js';
@@ -21,7 +22,8 @@ export class TokenFileStore implements TokenStore {
   readonly isOpen = false;
   readonly #file: string;
   readonly #log: Logger;
-  readonly #timer: NodeJS.Timeout;
+  readonly #clock: HostClock;
+  readonly #stopLooking: () => void;
   #byHash: ReadonlyMap<string, TokenEntry> = new Map();
   #bySubject: ReadonlyMap<string, TokenEntry> = new Map();
   #current: ReadonlySet<object> = new Set();
@@ -31,22 +33,23 @@ export class TokenFileStore implements TokenStore {
   #changed: () => void = () => undefined;
 
   /** @throws TokenFileError when there is nothing to begin with. */
-  constructor(file: string, log: Logger) {
+  constructor(file: string, log: Logger, clock: HostClock = HostClock.system) {
+    this.#clock = clock;
     this.#file = file;
     this.#log = log;
     this.#seen = stampOf(file);
     this.#use(readTokenFile(file));
-    this.#timer = setInterval(() => this.refresh(), LOOK_MS).unref();
+    this.#stopLooking = clock.background.every(LOOK_MS, () => this.refresh());
   }
 
   find(token: string): Caller | undefined {
     // How long this takes tells at most something about the hash, and that does not help to find the token.
-    return unlessExpired(this.#byHash.get(keyOf(hashToken(token))));
+    return this.#unlessExpired(this.#byHash.get(keyOf(hashToken(token))));
   }
 
   /** The caller with a certificate of this subject, in the form of RFC 2253. */
   findByCertificate(subject: string): Caller | undefined {
-    return unlessExpired(this.#bySubject.get(subject));
+    return this.#unlessExpired(this.#bySubject.get(subject));
   }
 
   /** What the groups of the OpenID provider in the settings may do. */
@@ -69,7 +72,7 @@ export class TokenFileStore implements TokenStore {
 
   /** Reads the file again if it is another than it was, and drops the entries that have expired. */
   refresh(): void {
-    if (this.#nextExpiryMs <= Date.now()) {
+    if (this.#nextExpiryMs <= this.#clock.wallClockMs()) {
       this.#use(this.#content);
       this.#changed();
     }
@@ -89,11 +92,11 @@ export class TokenFileStore implements TokenStore {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopLooking();
   }
 
   #use(content: TokenFile): void {
-    const entries = content.entries.filter(unlessExpired);
+    const entries = content.entries.filter((entry) => this.#unlessExpired(entry));
     const by = (keyOfEntry: (entry: TokenEntry) => string | undefined): ReadonlyMap<string, TokenEntry> =>
       new Map(entries.map((entry) => [keyOfEntry(entry) ?? '', entry] as const).filter(([key]) => key !== ''));
     this.#byHash = by(({ hash }) => hash && keyOf(hash));
@@ -102,10 +105,10 @@ export class TokenFileStore implements TokenStore {
     this.#content = content;
     this.#nextExpiryMs = Math.min(...entries.map(({ expiresAtMs = Infinity }) => expiresAtMs));
   }
-}
 
-function unlessExpired(entry: TokenEntry | undefined): TokenEntry | undefined {
-  return entry?.expiresAtMs !== undefined && entry.expiresAtMs <= Date.now() ? undefined : entry;
+  #unlessExpired(entry: TokenEntry | undefined): TokenEntry | undefined {
+    return entry?.expiresAtMs !== undefined && entry.expiresAtMs <= this.#clock.wallClockMs() ? undefined : entry;
+  }
 }
 
 function keyOf(hash: Buffer): string {

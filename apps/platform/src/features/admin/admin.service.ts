@@ -32,7 +32,7 @@ export class AdminService {
     private readonly streams: OpenStreams,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
   ) {
-    ensemble.onConnection(() => (this.#answeredAtMs = performance.now()));
+    ensemble.onConnection(() => (this.#answeredAtMs = this.ensemble.clock.nowMs()));
   }
 
   @Operation({ role: 'reader', on: anyGrant })
@@ -47,11 +47,11 @@ export class AdminService {
     // All platforms of a region are cut off together, and a load balancer must not remove them all.
     const hasRegion = this.config.region !== undefined;
     if (hasRegion && (await this.ensemble.readStale(async () => true)) === true) {
-      this.#answeredAtMs = performance.now();
+      this.#answeredAtMs = this.ensemble.clock.nowMs();
       return { status: 'ready', ensemble: 'read-only' };
     }
     const { state } = this.ensemble;
-    const isInGrace = hasRegion && performance.now() - this.#answeredAtMs < READY_GRACE_MS;
+    const isInGrace = hasRegion && this.ensemble.clock.nowMs() - this.#answeredAtMs < READY_GRACE_MS;
     if (!this.ensemble.isConnected && !isInGrace) {
       throw new ProblemError('ensemble-away', `the ensemble is not reached: the connection is ${state}`);
     }

@@ -82,14 +82,12 @@ export class SubscribedFeed extends ConfigFeed {
 /** Each subscriber that names its instance has a feed, so a higher limit on streams raises this one. */
 const FEEDS_MAX = 10_000;
 const IDLE_MS = 600_000;
-const SWEEP_MS = 30_000;
 /** A read waits so long for the platform's own writes to show. */
 const SHOWN_MS_MAX = 2_000;
 
 /** The configurations that clients of this platform read or watch: one subscription for each, shared by all its readers. */
 export class ConfigFeeds {
   readonly #pool: FeedPool<SubscribedFeed>;
-  readonly #sweeper: NodeJS.Timeout;
   readonly #ensemble: Ensemble;
   #writes = 0;
 
@@ -120,9 +118,8 @@ export class ConfigFeeds {
         );
         return feed;
       },
-      { feedsMax: Math.max(FEEDS_MAX, streamsMax), idleMs: IDLE_MS, nowMs: () => performance.now() },
+      { feedsMax: Math.max(FEEDS_MAX, streamsMax), idleMs: IDLE_MS, clock: ensemble.clock },
     );
-    this.#sweeper = setInterval(() => this.#pool.sweep(), SWEEP_MS).unref();
   }
 
   get size(): number {
@@ -162,7 +159,6 @@ export class ConfigFeeds {
   }
 
   close(): void {
-    clearInterval(this.#sweeper);
     this.#pool.close();
   }
 }

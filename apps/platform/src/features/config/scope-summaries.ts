@@ -34,12 +34,16 @@ export class ScopeSummaries {
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
   ) {}
 
-  readonly all = sharedRead(0, async (): Promise<readonly ScopeSummary[]> => {
-    const scopes = await this.store.listScopes({ signal: this.ensemble.deadline() });
-    const summaries = await inBatches(scopes, (scope) => this.#summaryOf(scope));
-    this.#known = new Map(summaries.map((summary) => [summary.name, summary]));
-    return summaries;
-  });
+  readonly all = sharedRead(
+    0,
+    () => this.ensemble.clock.nowMs(),
+    async (): Promise<readonly ScopeSummary[]> => {
+      const scopes = await this.store.listScopes({ signal: this.ensemble.deadline() });
+      const summaries = await inBatches(scopes, (scope) => this.#summaryOf(scope));
+      this.#known = new Map(summaries.map((summary) => [summary.name, summary]));
+      return summaries;
+    },
+  );
 
   async #summaryOf(scope: Scope): Promise<ScopeSummary> {
     const call = { signal: this.ensemble.deadline() };

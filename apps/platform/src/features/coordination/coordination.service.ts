@@ -68,11 +68,11 @@ export class CoordinationService {
   /** The lease has its full time again. @throws ProblemError when it has ended */
   @Operation({ role: 'writer', on: theLock, rate: 'renewals' })
   async renew(_call: Call, holdable: Holdable, leaseId: string): Promise<HeldLease> {
-    const askedAtMs = performance.now();
+    const askedAtMs = this.ensemble.clock.nowMs();
     try {
       const lease = await this.#find(holdable, leaseId);
       await this.ensemble.within(this.leases.renew(lease));
-      return heldLeaseOf(lease, askedAtMs);
+      return heldLeaseOf(lease, askedAtMs, this.ensemble.clock);
     } catch (error) {
       throw error instanceof LeaseEndedError ? ended(holdable, leaseId) : error;
     }
@@ -91,12 +91,12 @@ export class CoordinationService {
   async #acquire(holdable: Holdable, request: Contender, signal: AbortSignal): Promise<HeldLease> {
     const { id, ttlMs } = request;
     const grant = await this.#obtain(holdable, request, signal);
-    const askedAtMs = performance.now();
+    const askedAtMs = this.ensemble.clock.nowMs();
     const keeping = this.leases.keep(grant, { id, ttlMs });
     try {
       const lease = await this.ensemble.within(keeping);
       signal.throwIfAborted();
-      return heldLeaseOf(lease, askedAtMs);
+      return heldLeaseOf(lease, askedAtMs, this.ensemble.clock);
     } catch (error) {
       // The caller will not hear of it.
       keeping.then((lease) => this.leases.release(lease)).catch(() => undefined);

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { GrantLease } from '@corral/recipes/internal';
 import type { HeldLease } from './dto/lease-response.dto.js';
 
@@ -5,8 +6,8 @@ import type { HeldLease } from './dto/lease-response.dto.js';
 const HEARTBEATS_PER_TTL = 3;
 
 /** What the holder is told. The time that the request has taken is not its any more. */
-export function heldLeaseOf({ fence, leaseId, ttlMs }: GrantLease, askedAtMs: number): HeldLease {
-  const leftMs = Math.max(0, Math.floor(ttlMs - (performance.now() - askedAtMs)));
+export function heldLeaseOf({ fence, leaseId, ttlMs }: GrantLease, askedAtMs: number, clock: HostClock): HeldLease {
+  const leftMs = Math.max(0, Math.floor(ttlMs - (clock.nowMs() - askedAtMs)));
   const heartbeatEveryMs = Math.floor(ttlMs / HEARTBEATS_PER_TTL);
-  return { leaseId, ttlMs: leftMs, heartbeatEveryMs, expiresAtMs: Date.now() + leftMs, fence };
+  return { leaseId, ttlMs: leftMs, heartbeatEveryMs, expiresAtMs: clock.wallClockMs() + leftMs, fence };
 }

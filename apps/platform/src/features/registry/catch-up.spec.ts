@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
@@ -15,7 +16,7 @@ describe('a client that comes from another platform', () => {
     // The first client's follower lags.
     const [lagging, other] = [await servers.connect(), await servers.connect()];
     const [here, there] = [new Registry(lagging), new Registry(other)];
-    const feeds = new RegistryFeeds(here);
+    const feeds = new RegistryFeeds(here, HostClock.system);
     const spec = { service: 'web', address: '127.0.0.1', port: 80 };
     await there.register({ ...spec, id: 'a' });
     const view = there.view('web');

@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import type { Registry } from '@corral/registry';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 
@@ -20,10 +19,10 @@ export async function catchUp(ensemble: Ensemble, registry: Registry, service: s
   const catchingUp = async (): Promise<void> => {
     await client.sync(path, call);
     // The events have arrived. In this turn the view asks for their znodes, and replies come in order.
-    await setImmediate();
+    await ensemble.clock.nextTurn();
     await client.exists(path, call);
     await registry.caughtUp(service, '');
-    await setImmediate();
+    await ensemble.clock.nextTurn();
   };
   await ensemble.within(catchingUp()).catch(() => undefined);
 }

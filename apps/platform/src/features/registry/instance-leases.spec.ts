@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
@@ -32,7 +33,7 @@ describe('a heartbeat', () => {
     keeper = platform();
     const { client, registry, leases } = platform();
     await Promise.all([keeper.leases.start(), leases.start()]);
-    feeds = new RegistryFeeds(registry);
+    feeds = new RegistryFeeds(registry, HostClock.system);
     service = new InstanceLeases(new Ensemble(client, silentLogger), registry, leases, feeds);
   });
   afterEach(() => {

@@ -1,7 +1,6 @@
-import { unlessAborted } from '@corral/client/internal';
+import { type HostClock, unlessAborted } from '@corral/client/internal';
 import { once } from 'node:events';
 import type { ServerHttp2Session } from 'node:http2';
-import { setTimeout as delay } from 'node:timers/promises';
 import { validateMessage } from '../../core/input/validate-input.js';
 import type { OpenStream } from '../../core/limits/open-streams.js';
 import { sessionOf } from '../../transport/grpc/caller-session.js';
@@ -22,14 +21,14 @@ const CUT_OFF_MS = 50;
  * platform stops: the lease runs on, and the caller resumes it with a new stream under the same id, at any platform.
  */
 export async function serveRegistration(call: GrpcCall, open: OpenStream, registry: RegistryService): Promise<void> {
-  const { stream } = call;
+  const { clock, stream } = call;
   const { signal } = open;
   // Not `for await`: leaving that would destroy the call, and with it the status that tells why.
   const messages = stream[Symbol.asyncIterator]() as AsyncIterator<object>;
   let next = await firstMessage(messages, signal);
   if (next.done === true) return;
   const held = await registry.hold(call, inputOf(next.value));
-  const timer = renewEvery(held, sessionOf(stream), (error) => open.abort(error));
+  const stopRenewing = renewEvery(held, sessionOf(stream), clock, (error) => open.abort(error));
   try {
     for (;;) {
       if (!stream.write(registerResponseOf(held.lease))) await unlessAborted(once(stream, 'drain'), signal);
@@ -39,11 +38,11 @@ export async function serveRegistration(call: GrpcCall, open: OpenStream, regist
       await held.change(inputOf(next.value));
     }
     // A call that is cut off ends, too, and only then is told to be cancelled.
-    await delay(CUT_OFF_MS);
+    await clock.sleep(CUT_OFF_MS);
     if (stream.cancelled || signal.aborted) throw new StreamBrokenError();
     await held.end();
   } finally {
-    clearInterval(timer);
+    stopRenewing();
   }
 }
 
@@ -52,12 +51,17 @@ function inputOf(message: object): RegisterInput {
 }
 
 /** Renews the lease whenever the caller answers a ping: a host that vanished, or a process that hangs, closes no stream. */
-function renewEvery(held: HeldRegistration, session: ServerHttp2Session, lost: (error: Error) => void): NodeJS.Timeout {
+function renewEvery(
+  held: HeldRegistration,
+  session: ServerHttp2Session,
+  clock: HostClock,
+  lost: (error: Error) => void,
+): () => void {
   const answered = (error: Error | null): void => {
     if (error === null) held.renew().catch(lost);
   };
   const ping = (): void => {
     if (!session.destroyed) session.ping(answered);
   };
-  return setInterval(ping, Math.floor(held.lease.ttlMs / RENEWALS_PER_LEASE));
+  return clock.every(Math.floor(held.lease.ttlMs / RENEWALS_PER_LEASE), ping);
 }

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { type InstanceFilter, Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { FeedPool } from '../../core/feeds/feed-pool.js';
@@ -26,15 +27,13 @@ class WatchedFeed extends ServiceFeed {
 
 const SERVICES_MAX = 10_000;
 const IDLE_MS = 600_000;
-const SWEEP_MS = 30_000;
 
 /** The services that clients of this platform read or watch: one watch on the ensemble for each. */
 @Injectable()
 export class RegistryFeeds {
   readonly #pool: FeedPool<WatchedFeed>;
-  readonly #sweeper: NodeJS.Timeout;
 
-  constructor(registry: Registry) {
+  constructor(registry: Registry, clock: HostClock) {
     this.#pool = new FeedPool(
       (key) => {
         const { service, filter } = subjectOf(key);
@@ -42,9 +41,8 @@ export class RegistryFeeds {
         void feed.drive(registry, service, filter).then(() => this.#pool.forget(key, feed));
         return feed;
       },
-      { feedsMax: SERVICES_MAX, idleMs: IDLE_MS, nowMs: () => performance.now() },
+      { feedsMax: SERVICES_MAX, idleMs: IDLE_MS, clock },
     );
-    this.#sweeper = setInterval(() => this.#pool.sweep(), SWEEP_MS).unref();
   }
 
   get size(): number {
@@ -70,7 +68,6 @@ export class RegistryFeeds {
   }
 
   close(): void {
-    clearInterval(this.#sweeper);
     this.#pool.close();
   }
 }

@@ -1,10 +1,9 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
-import { silentLogger } from '@corral/primitives';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { pino } from 'pino';
 import { CoreModule } from '../../core/core.module.js';
-import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { SYSTEM_HOST } from '../../core/host/system-host.js';
 import { loadPlatformConfiguration } from '../../core/settings/load-platform-configuration.js';
 import { createApplication } from '../../create-application.js';
 import { HttpModule } from '../../transport/http/http.module.js';
@@ -24,7 +23,12 @@ describe("the registry's module", () => {
     servers.automatic();
     const config = await loadPlatformConfiguration({ environment: {} });
     const log = pino({ enabled: false });
-    const core = CoreModule.forRoot(config, log, () => new Ensemble(servers.client(), silentLogger));
+    const host = servers.host();
+    const core = CoreModule.forRoot(config, log, {
+      ...SYSTEM_HOST,
+      clock: host.clock,
+      ensemble: { transport: host.transport, random: host.random },
+    });
     application = await createApplication(
       { module: RegistryAlone, imports: [core, HttpModule, RegistryModule] },
       config,

@@ -37,6 +37,7 @@ const logger: Logger = (...log) => post({ log });
 const options = workerData as ClientOptions & Pick<ToThread, 'tls'>;
 let { tls } = options;
 const client = new Client({ ...options, logger, tls: tls && (() => tls!) }).start();
+const { clock } = client.lifetime.host;
 const operations = new GroupOperations(client);
 const running = new Map<number, AbortController>();
 
@@ -64,7 +65,7 @@ async function answer({ id, operation, group, input }: Request): Promise<void> {
   running.set(id, call);
   const late = (): void => call.abort(timeoutError(isConnected(client.state)));
   // Both have no deadline, or their own.
-  const timer = operation === 'control' || operation === 'move' ? undefined : setTimeout(late, ANSWER_MS_MAX);
+  const timer = operation === 'control' || operation === 'move' ? undefined : clock.setTimeout(late, ANSWER_MS_MAX);
   try {
     const result = await (operation === 'control'
       ? new ShardController(client, group, { logger }).run({ signal })
@@ -74,7 +75,7 @@ async function answer({ id, operation, group, input }: Request): Promise<void> {
     const { kind, detail, extras } = problemOf(error);
     post({ id, problem: [kind, detail, { ...extras, cause: (error as Error).stack }] });
   } finally {
-    clearTimeout(timer);
+    clock.clearTimeout(timer);
     running.delete(id);
   }
 }

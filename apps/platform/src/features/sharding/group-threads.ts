@@ -2,11 +2,12 @@ import { onAbort } from '@corral/client/internal';
 import type { GroupDefinition } from '@corral/sharding';
 import { shardCountOf } from '@corral/sharding/internal';
 import { Inject, Injectable } from '@nestjs/common';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
+import { Host } from '../../core/host/host.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import type { CreateGroupDto } from './dto/create-group.dto.js';
 import type { FromThread, ThreadOperation, ToThread } from './group-thread.js';
@@ -35,7 +36,7 @@ type Answer = Extract<FromThread, { id: number }>;
 interface Thread {
   readonly worker: Worker;
   readonly calls: Map<number, { readonly group: string; readonly settle: (answer: Answer) => void }>;
-  idleTimer?: NodeJS.Timeout;
+  idleTimer?: unknown;
 }
 
 /** Worker threads for large groups. Each has its own session, so that assignments never pass through the platform's event loop. */
@@ -46,6 +47,7 @@ export class GroupThreads {
 
   constructor(
     private readonly ensemble: Ensemble,
+    private readonly host: Host,
     @Inject(LOG) private readonly log: Logger,
   ) {}
 
@@ -58,14 +60,15 @@ export class GroupThreads {
   async callForJson(operation: ThreadOperation, group: string, input: unknown, signal?: AbortSignal): Promise<Buffer> {
     const thread = this.#threadFor(group);
     const id = (this.#lastId += 1);
-    clearTimeout(thread.idleTimer);
+    this.host.clock.clearTimeout(thread.idleTimer);
     const answered = new Promise<Answer>((settle) => thread.calls.set(id, { group, settle }));
     this.#post(thread, { id, operation, group, input });
     const stop = onAbort(signal, () => this.#post(thread, { abort: id }));
     const answer = await answered;
     stop();
     thread.calls.delete(id);
-    if (thread.calls.size === 0) thread.idleTimer = setTimeout(() => this.#end(thread), IDLE_MS).unref();
+    if (thread.calls.size === 0)
+      thread.idleTimer = this.host.clock.background.setTimeout(() => this.#end(thread), IDLE_MS);
     if ('problem' in answer) throw new ProblemError(...answer.problem);
     return Buffer.from(answer.json.buffer);
   }
@@ -90,7 +93,7 @@ export class GroupThreads {
   #start(): Thread {
     const { connect, sessionTimeoutMs, auth } = this.ensemble.options;
     const workerData = { connect, sessionTimeoutMs, auth, tls: this.#tls() };
-    const worker = new Worker(THREAD, {
+    const worker = this.host.startThread(THREAD, {
       workerData,
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },

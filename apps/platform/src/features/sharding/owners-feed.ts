@@ -25,7 +25,7 @@ export class OwnersFeed extends DeltaFeed implements DrivenFeed {
   #shardOf: (key: string) => string | undefined = () => undefined;
   /** The keys and all shards, as JSON. */
   #text = '';
-  #flush: NodeJS.Timeout | undefined;
+  #flush: unknown;
 
   constructor(client: Client, group: string) {
     super();
@@ -75,7 +75,7 @@ export class OwnersFeed extends DeltaFeed implements DrivenFeed {
 
   close(): void {
     this.#abort.abort();
-    clearTimeout(this.#flush);
+    this.#client.lifetime.timers.clearTimeout(this.#flush);
     this.#map.close();
   }
 
@@ -88,7 +88,7 @@ export class OwnersFeed extends DeltaFeed implements DrivenFeed {
       if (owner === undefined) this.#owned.delete(shard);
       else this.#owned.add(shard);
       this.#changed.add(shard);
-      this.#flush ??= setTimeout(() => this.#putChanges(), COALESCE_MS);
+      this.#flush ??= this.#client.lifetime.timers.setTimeout(() => this.#putChanges(), COALESCE_MS);
     }
   }
 

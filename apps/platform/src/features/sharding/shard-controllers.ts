@@ -21,22 +21,24 @@ interface Candidacy {
 @Injectable()
 export class ShardControllers implements OnApplicationShutdown {
   readonly #candidacies = new Map<string, Candidacy>();
-  readonly #sweeper = setInterval(() => this.#sweep(), SWEEP_MS).unref();
+  readonly #stopSweeping: () => void;
 
   constructor(
     private readonly ensemble: Ensemble,
     private readonly threads: GroupThreads,
     @Inject(LOG) private readonly log: Logger,
-  ) {}
+  ) {
+    this.#stopSweeping = ensemble.clock.background.every(SWEEP_MS, () => this.#sweep());
+  }
 
   /** A worker of the group has reported. */
   keep(group: string): void {
     const candidacy = this.#candidacies.get(group) ?? this.#begin(group);
-    candidacy.usedAtMs = performance.now();
+    candidacy.usedAtMs = this.ensemble.clock.nowMs();
   }
 
   async onApplicationShutdown(): Promise<void> {
-    clearInterval(this.#sweeper);
+    this.#stopSweeping();
     const candidacies = [...this.#candidacies.values()];
     for (const { stopping } of candidacies) stopping.abort();
     // Without the ensemble nothing can be handed over.
@@ -96,7 +98,7 @@ export class ShardControllers implements OnApplicationShutdown {
   #sweep(): void {
     this.threads.refresh();
     for (const { stopping, usedAtMs } of this.#candidacies.values()) {
-      if (performance.now() - usedAtMs > IDLE_MS) stopping.abort();
+      if (this.ensemble.clock.nowMs() - usedAtMs > IDLE_MS) stopping.abort();
     }
   }
 }

@@ -34,7 +34,7 @@ export class ShardWorkers {
       const joined = await this.workers.join(group, worker, { ttlMs, waitMs, signal: limited });
       if (joined === undefined) throw taken(worker.id, 'send waitMs to wait for its end');
       this.controllers.keep(group);
-      return await this.#answer(joined.lease, joined.version, performance.now() - joined.ageMs);
+      return await this.#answer(joined.lease, joined.version, this.ensemble.clock.nowMs() - joined.ageMs);
     } catch (error) {
       if (!(error instanceof CallTimeoutError) || !this.ensemble.isConnected) throw error;
       throw taken(worker.id, `waited ${waitMs} ms; ask again`);
@@ -43,7 +43,7 @@ export class ShardWorkers {
 
   /** Renews the lease, and says what the worker is to have. @throws ProblemError when the lease has ended */
   async report(group: string, leaseId: string, input: WorkerReport, wait?: AssignmentWait): Promise<WorkerLease> {
-    const askedAtMs = performance.now();
+    const askedAtMs = this.ensemble.clock.nowMs();
     const { problems, revision, shards, ...fields } = input;
     const last = partsOf(revision);
     const lease = await this.find(group, leaseId);
@@ -84,7 +84,7 @@ export class ShardWorkers {
     return this.feeds.duringLease(lease, async (feed) => {
       await wait(feed);
       const revision = `${version}.${feed.event!.revision}`;
-      return { ...heldLeaseOf(lease, askedAtMs), revision, shards: feed.shards };
+      return { ...heldLeaseOf(lease, askedAtMs, this.ensemble.clock), revision, shards: feed.shards };
     });
   }
 }

@@ -32,18 +32,19 @@ export interface StopAnswer {
  */
 export async function mayStop(client: Client, instance: string, options: MayStopOptions = {}): Promise<StopAnswer> {
   const { registry = new Registry(client), reserveMs = RESERVE_MS_DEFAULT, ...call } = options;
+  const { wallClockMs } = client.lifetime.host.clock;
   await client.ensurePath(PATH, { mode: 'persistent', parents: 'persistent', ...call });
   const attempt = async (): Promise<StopAnswer> => {
     await client.sync(PATH, call);
     // Read before the facts: a stop that is reserved meanwhile changes the version.
     const { data, stat } = await client.get(PATH, call);
-    const nowMs = Date.now();
+    const nowMs = wallClockMs();
     const reserved = decode(data).filter(([, untilMs]) => untilMs > nowMs);
     const facts = await readFacts(client, registry, instance, call);
     const reasons = reasonsToStay(instance, facts, new Set(reserved.map(([id]) => id)));
     const { isKnown } = facts;
     if (reasons.length > 0 || reserveMs === 0) return { mayStop: reasons.length === 0, isKnown, reasons };
-    const reservedUntilMs = Date.now() + reserveMs;
+    const reservedUntilMs = wallClockMs() + reserveMs;
     const next = Object.fromEntries([...reserved, [instance, reservedUntilMs]]);
     await client.set(PATH, JSON.stringify(next), { version: stat.version, ...call });
     return { mayStop: true, isKnown, reasons, reservedUntilMs };

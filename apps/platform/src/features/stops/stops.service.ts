@@ -1,7 +1,6 @@
 import { Registry } from '@corral/registry';
 import { Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import type { Call } from '../../core/operations/call.js';
@@ -33,7 +32,7 @@ export class StopsService {
   }
 
   #ask(call: Call, id: string, waitMs: number): Promise<StopAnswer> {
-    const endsAtMs = performance.now() + waitMs;
+    const endsAtMs = this.ensemble.clock.nowMs() + waitMs;
     return call.whileConnected(async (signal) => {
       for (;;) {
         const answer = await mayStop(this.ensemble.client, id, {
@@ -41,10 +40,10 @@ export class StopsService {
           signal: this.ensemble.deadline(),
         });
         if (answer.mayStop) return answer;
-        if (performance.now() + ASK_AGAIN_MS >= endsAtMs) {
+        if (this.ensemble.clock.nowMs() + ASK_AGAIN_MS >= endsAtMs) {
           throw new ProblemError('conflict', `${id} may not stop: ${answer.reasons.join('; ')}`);
         }
-        await delay(ASK_AGAIN_MS, undefined, { signal });
+        await this.ensemble.clock.sleep(ASK_AGAIN_MS, signal);
       }
     });
   }

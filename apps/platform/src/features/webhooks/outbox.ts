@@ -18,6 +18,7 @@ const PERSISTENT = { mode: 'persistent', parents: 'persistent' } as const;
 export class Outbox {
   readonly #client: Client;
   readonly #home: string;
+  readonly #nowMs: () => number;
   readonly #call: { readonly fence: Fence; readonly signal: AbortSignal };
   readonly #read: { readonly signal: AbortSignal };
 
@@ -28,6 +29,7 @@ export class Outbox {
   ) {
     this.#client = client;
     this.#home = home;
+    this.#nowMs = client.lifetime.host.clock.wallClockMs;
     this.#call = { fence, signal };
     this.#read = { signal };
   }
@@ -42,7 +44,7 @@ export class Outbox {
 
   /** From now on, every event of a new source is sent. */
   async markStarted(): Promise<void> {
-    await this.#client.set(`${this.#home}/seen`, encodeRecord({ sinceMs: Date.now() }), this.#call);
+    await this.#client.set(`${this.#home}/seen`, encodeRecord({ sinceMs: this.#nowMs() }), this.#call);
   }
 
   /** Queues the wanted events that are new, each in one transaction with the note that it was seen. */
@@ -57,7 +59,7 @@ export class Outbox {
       for (const { key } of batch) seen.add(key);
       const data = encodeRecord({ keys: events.map(({ key }) => key).filter((key) => seen.has(key)) });
       const queued = batch.filter(isWanted).map((event) =>
-        ops.create(`${this.#home}/outbox/event-`, encodeRecord(messageOf(source, event)), {
+        ops.create(`${this.#home}/outbox/event-`, encodeRecord(messageOf(source, event, this.#nowMs())), {
           mode: 'persistent-sequential',
         }),
       );
@@ -94,10 +96,10 @@ export class Outbox {
   }
 }
 
-function messageOf({ name }: EventSource, { key, type, atMs, data }: SourceEvent): Message {
+function messageOf({ name }: EventSource, { key, type, atMs, data }: SourceEvent, queuedAtMs: number): Message {
   const body = JSON.stringify({ type, timestamp: new Date(atMs).toISOString(), data });
   const id = `msg_${createHash('sha256').update(`${name} ${key} ${body}`).digest('hex').slice(0, 32)}`;
-  return { id, body, queuedAtMs: Date.now() };
+  return { id, body, queuedAtMs };
 }
 
 const parse = <T extends object>(data: Buffer): Partial<T> | undefined => decodeRecord<T>(data.toString('utf8'));

@@ -25,8 +25,8 @@ export interface WebhookParts {
   readonly logger: Logger;
 }
 
-const backoffMs = (failureCount: number, maxMs: number): number =>
-  Math.min(maxMs, POLL_MS * 2 ** (failureCount - 1)) * (0.75 + Math.random() / 4);
+const backoffMs = (failureCount: number, maxMs: number, random: number): number =>
+  Math.min(maxMs, POLL_MS * 2 ** (failureCount - 1)) * (0.75 + random / 4);
 
 /** Delivers the events of one webhook at least once. Of the platforms that have it, the elected one does. */
 export class Webhook implements Worker {
@@ -113,7 +113,7 @@ export class Webhook implements Worker {
 
   /** In order while the receiver accepts them. One that it rejects is passed by later ones. */
   async #deliver(outbox: Outbox, signal: AbortSignal): Promise<void> {
-    const { timers } = this.#parts.client.lifetime;
+    const { host, timers } = this.#parts.client.lifetime;
     const retries = new Map<string, { readonly count: number; readonly dueAtMs: number }>();
     let failuresInARow = 0;
     for (;;) {
@@ -125,8 +125,11 @@ export class Webhook implements Worker {
           retries.delete(name);
           failuresInARow = 0;
         } else {
-          retries.set(name, { count: count + 1, dueAtMs: timers.nowMs() + backoffMs(count + 1, RETRY_MS_MAX) });
-          await this.#pause(backoffMs((failuresInARow += 1), REST_MS_MAX), signal);
+          retries.set(name, {
+            count: count + 1,
+            dueAtMs: timers.nowMs() + backoffMs(count + 1, RETRY_MS_MAX, host.random()),
+          });
+          await this.#pause(backoffMs((failuresInARow += 1), REST_MS_MAX, host.random()), signal);
         }
       }
       await this.#pause(POLL_MS, signal);
@@ -134,7 +137,7 @@ export class Webhook implements Worker {
   }
 
   async #isDone(message: Message | undefined, signal: AbortSignal): Promise<boolean> {
-    const { logger, send } = this.#parts;
+    const { client, logger, send } = this.#parts;
     try {
       if (message === undefined) throw new Error('its znode is damaged');
       await send(message, signal);
@@ -142,7 +145,8 @@ export class Webhook implements Worker {
     } catch (error) {
       signal.throwIfAborted();
       const fields = { webhook: this.#name, id: message?.id, cause: describeError(error) };
-      const isGivenUp = message === undefined || Date.now() - message.queuedAtMs > GIVE_UP_MS;
+      const isGivenUp =
+        message === undefined || client.lifetime.host.clock.wallClockMs() - message.queuedAtMs > GIVE_UP_MS;
       this.failedCount += 1;
       if (isGivenUp) this.droppedCount += 1;
       logger(

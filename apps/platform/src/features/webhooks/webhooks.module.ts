@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { Host } from '../../core/host/host.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
@@ -23,9 +24,10 @@ const WEBHOOKS = Symbol('WEBHOOKS');
     EventSources,
     {
       provide: WEBHOOKS,
-      inject: [Ensemble, PLATFORM_CONFIG, LOG, EventSources, ProbeGuard, PlatformMetrics],
+      inject: [Host, Ensemble, PLATFORM_CONFIG, LOG, EventSources, ProbeGuard, PlatformMetrics],
       useFactory: (
-        ...[ensemble, config, log, sources, guard, metrics]: [
+        ...[host, ensemble, config, log, sources, guard, metrics]: [
+          Host,
           Ensemble,
           PlatformConfig,
           Logger,
@@ -39,7 +41,7 @@ const WEBHOOKS = Symbol('WEBHOOKS');
             new Webhook(name, spec, {
               client: ensemble.client,
               sources: () => sources.all(),
-              send: (message, signal) => sendMessage(spec, message, guard, signal),
+              send: (message, signal) => sendMessage(spec, message, host, guard, signal),
               logger: libraryLogger(log, 'webhooks'),
             }),
         );

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import type { Probe, ProbeTarget } from '@corral/registry/internal';
 import { PlatformSettings } from '../../core/settings/platform-settings.js';
@@ -6,7 +7,7 @@ import { ProbeGuard } from './probe-guard.js';
 const reaching: Probe = async () => undefined;
 
 function guardWith(settings: Partial<PlatformSettings>): ProbeGuard {
-  return new ProbeGuard(Object.assign(new PlatformSettings(), settings));
+  return new ProbeGuard(Object.assign(new PlatformSettings(), settings), HostClock.system);
 }
 
 function check(guard: ProbeGuard, address: string, port = 80): Promise<void> {

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import { portOf, type Probe, type Probes, type ProbeTarget } from '@corral/registry/internal';
 import { isLoopback } from '@corral/primitives';
 import { lookup as lookupHost } from 'node:dns';
@@ -27,6 +28,7 @@ export class CheckDeniedError extends Error {
 
 /** Decides which addresses checks may reach, after names are resolved. */
 export class ProbeGuard {
+  readonly #clock: HostClock;
   readonly #allowed: NetworkList;
   readonly #denied: NetworkList;
   readonly #ownPorts = new Set<number>();
@@ -35,7 +37,8 @@ export class ProbeGuard {
   readonly #newTargets = new RateLimiter(NEW_TARGETS_PER_SECOND_MAX, NEW_TARGETS_AT_ONCE_MAX);
   readonly #known = new Set<string>();
 
-  constructor({ checksAllowedNetworks, checksDeniedNetworks, httpAddress }: GuardSettings) {
+  constructor({ checksAllowedNetworks, checksDeniedNetworks, httpAddress }: GuardSettings, clock: HostClock) {
+    this.#clock = clock;
     // A platform that only this machine reaches has only instances on this machine.
     const byDefault = isLoopback(httpAddress) ? LINK_LOCAL : [...LINK_LOCAL, ...LOOPBACK];
     this.#allowed = new NetworkList(checksAllowedNetworks);
@@ -76,7 +79,7 @@ export class ProbeGuard {
       const port = portOf(target);
       const { address, service } = target.instance;
       this.#admit(service, `${address} ${port}`);
-      if (this.#targets.take(`${address} ${port}`, performance.now()) > 0) {
+      if (this.#targets.take(`${address} ${port}`, this.#clock.nowMs()) > 0) {
         throw new CheckDeniedError(
           `too many checks of ${address}:${port}; at most ${PER_TARGET_PER_SECOND_MAX} in a second`,
         );
@@ -89,7 +92,7 @@ export class ProbeGuard {
   #admit(service: string, place: string): void {
     const target = `${service} ${place}`;
     if (this.#known.has(target)) return;
-    if (this.#newTargets.take(service, performance.now()) > 0) {
+    if (this.#newTargets.take(service, this.#clock.nowMs()) > 0) {
       throw new CheckDeniedError(
         `service ${service} has too many new addresses and ports to check; they are checked later`,
       );

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { Registry } from '@corral/registry';
 import type { Logger } from 'pino';
 import type { OpenConnections } from '../../core/limits/open-connections.js';
@@ -23,11 +24,19 @@ export class Rebalancer {
   readonly #connections: OpenConnections;
   readonly #group: string;
   readonly #log: Logger;
+  readonly #clock: HostClock;
   #known: readonly string[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  #endRound = (): void => undefined;
   #stopListening = (): void => undefined;
 
-  constructor(membership: Registry['membership'], connections: OpenConnections, group: string, log: Logger) {
+  constructor(
+    membership: Registry['membership'],
+    connections: OpenConnections,
+    group: string,
+    log: Logger,
+    clock: HostClock,
+  ) {
+    this.#clock = clock.background;
     this.#membership = membership;
     this.#connections = connections;
     this.#group = group;
@@ -45,20 +54,20 @@ export class Rebalancer {
 
   stop(): Promise<void> {
     this.#stopListening();
-    clearInterval(this.#timer);
+    this.#endRound();
     return this.#membership.stop();
   }
 
   #beginRound(): void {
     const round = new RebalanceRound();
     let steps = 0;
-    clearInterval(this.#timer);
-    this.#timer = setInterval(() => {
+    this.#endRound();
+    this.#endRound = this.#clock.every(STEP_MS, () => {
       steps += 1;
-      if (steps > STEPS_PER_ROUND) clearInterval(this.#timer);
+      if (steps > STEPS_PER_ROUND) this.#endRound();
       // At the first step, the reports of the others are still those of an earlier round.
       else if (this.#membership.isCurrent) this.#step(steps > 1 ? round : undefined);
-    }, STEP_MS).unref();
+    });
   }
 
   #step(round: RebalanceRound | undefined): void {

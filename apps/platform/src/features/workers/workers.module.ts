@@ -1,12 +1,13 @@
 import { ConfigStore } from '@corral/live-config';
 import { createGates, RolloutController, SpringMirror } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
-import { HealthChecker, LeaseKeeper, networkProbes, VanishedInstanceProber } from '@corral/registry/internal';
+import { HealthChecker, LeaseKeeper, type Probes, VanishedInstanceProber } from '@corral/registry/internal';
 import { Inject, Module } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { readCredentials } from '../../core/ensemble/read-credentials.js';
+import { Host } from '../../core/host/host.js';
 import { OpenConnections } from '../../core/limits/open-connections.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
@@ -18,37 +19,52 @@ import { ProbeGuard } from './probe-guard.js';
 import { Rebalancer } from './rebalancer.js';
 import { type Worker, Workers } from './workers.js';
 
+/** Injects the probes of the host, for allowed addresses only. */
+const PROBES = Symbol('Probes');
+
 /** What a platform does without being asked: platforms share this work among themselves through the ensemble. */
 @Module({
   imports: [RegistryModule, ConfigModule],
   providers: [
     {
       provide: RolloutController,
-      inject: [Ensemble, ConfigStore, Registry, PLATFORM_CONFIG, LOG],
+      inject: [Ensemble, ConfigStore, Registry, PLATFORM_CONFIG, LOG, Host],
       useFactory: (
-        { client }: Ensemble,
-        store: ConfigStore,
-        registry: Registry,
-        { gates, configRoot: root }: PlatformConfig,
-        log: Logger,
+        ...[{ client }, store, registry, { gates, configRoot: root }, log, { fetch }]: [
+          Ensemble,
+          ConfigStore,
+          Registry,
+          PlatformConfig,
+          Logger,
+          Host,
+        ]
       ) =>
         new RolloutController(client, store, {
-          gates: createGates(gates, { store, instances: (service, signal) => registry.instances(service, { signal }) }),
+          gates: createGates(gates, {
+            store,
+            fetch,
+            instances: (service, signal) => registry.instances(service, { signal }),
+          }),
           root,
           logger: libraryLogger(log, 'rollouts'),
         }),
     },
     {
       provide: ProbeGuard,
-      inject: [PLATFORM_CONFIG],
-      useFactory: (config: PlatformConfig) => new ProbeGuard(config),
+      inject: [PLATFORM_CONFIG, Host],
+      useFactory: (config: PlatformConfig, { clock }: Host) => new ProbeGuard(config, clock),
+    },
+    {
+      provide: PROBES,
+      inject: [ProbeGuard, Host],
+      useFactory: (guard: ProbeGuard, { probes }: Host) => guard.guard(probes),
     },
     {
       provide: HealthChecker,
-      inject: [Ensemble, Registry, PLATFORM_CONFIG, LOG, ProbeGuard],
-      useFactory: ({ client }: Ensemble, registry: Registry, config: PlatformConfig, log: Logger, guard: ProbeGuard) =>
+      inject: [Ensemble, Registry, PLATFORM_CONFIG, LOG, PROBES],
+      useFactory: ({ client }: Ensemble, registry: Registry, config: PlatformConfig, log: Logger, probes: Probes) =>
         new HealthChecker(client, registry, {
-          probes: guard.guard(networkProbes),
+          probes,
           logger: libraryLogger(log, 'checks'),
           intervalMs: config.checksIntervalMs,
           timeoutMs: config.checksTimeoutMs,
@@ -56,10 +72,10 @@ import { type Worker, Workers } from './workers.js';
     },
     {
       provide: VanishedInstanceProber,
-      inject: [Ensemble, Registry, PLATFORM_CONFIG, LOG, ProbeGuard],
-      useFactory: ({ client }: Ensemble, registry: Registry, config: PlatformConfig, log: Logger, guard: ProbeGuard) =>
+      inject: [Ensemble, Registry, PLATFORM_CONFIG, LOG, PROBES],
+      useFactory: ({ client }: Ensemble, registry: Registry, config: PlatformConfig, log: Logger, probes: Probes) =>
         new VanishedInstanceProber(client, registry, {
-          probes: guard.guard(networkProbes),
+          probes,
           logger: libraryLogger(log, 'checks'),
           intervalMs: config.preservationIntervalMs,
           timeoutMs: config.preservationTimeoutMs,
@@ -88,10 +104,16 @@ import { type Worker, Workers } from './workers.js';
     },
     {
       provide: Rebalancer,
-      inject: [Registry, OpenConnections, PLATFORM_CONFIG, LOG],
-      useFactory: ({ membership }: Registry, connections: OpenConnections, config: PlatformConfig, log: Logger) =>
+      inject: [Registry, OpenConnections, PLATFORM_CONFIG, LOG, Host],
+      useFactory: (
+        { membership }: Registry,
+        connections: OpenConnections,
+        config: PlatformConfig,
+        log: Logger,
+        { clock }: Host,
+      ) =>
         config.rebalanceEnabled
-          ? new Rebalancer(membership, connections, config.rebalanceGroup ?? config.region ?? 'default', log)
+          ? new Rebalancer(membership, connections, config.rebalanceGroup ?? config.region ?? 'default', log, clock)
           : undefined,
     },
     {

@@ -1,7 +1,6 @@
 import type { Registry } from '@corral/registry';
 import type { Answer, Question } from 'dns-packet';
 import { isIP } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
@@ -44,6 +43,7 @@ export class DnsAnswers {
   readonly #domain: string;
   readonly #ttlS: number;
   readonly #ownAddresses: readonly string[];
+  readonly #random: () => number;
   readonly #closed = new AbortController();
   /** By their names in lower case: DNS does not know others. */
   #serviceNames: ReadonlyMap<string, string> | undefined;
@@ -52,6 +52,7 @@ export class DnsAnswers {
     this.#sources = sources;
     this.#domain = domain.toLowerCase();
     this.#ttlS = ttlS;
+    this.#random = sources.ensemble.client.lifetime.host.random;
     this.#ownAddresses = isIP(address) === 0 || address === '0.0.0.0' || address === '::' ? [] : [address];
     void this.#followServices();
   }
@@ -137,7 +138,7 @@ export class DnsAnswers {
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
     const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
-      const instances = chooseInstances(state?.instances.values() ?? [], subject, Math.random, registry.region);
+      const instances = chooseInstances(state?.instances.values() ?? [], subject, this.#random, registry.region);
       if (type === 'SRV') return serviceRecords(instances, subject.portName, options);
       if (subject.portName !== undefined) return { answers: [] };
       const addresses = instances.map(({ address }) => address);
@@ -155,7 +156,7 @@ export class DnsAnswers {
     if (status === undefined) return undefined;
     const endpoints = endpointsOf(status, role);
     // Most clients take the first record.
-    endpoints.push(...endpoints.splice(0, Math.floor(Math.random() * endpoints.length)));
+    endpoints.push(...endpoints.splice(0, Math.floor(this.#random() * endpoints.length)));
     if (type === 'SRV') return serviceRecords(endpoints, undefined, options);
     const addresses = endpoints.map(({ address }) => address);
     return ofType(type, (family) => addressRecords(addresses, family, options));
@@ -178,7 +179,7 @@ export class DnsAnswers {
 
   async #followServices(): Promise<void> {
     const { signal } = this.#closed;
-    const { log, registry } = this.#sources;
+    const { ensemble, log, registry } = this.#sources;
     while (!signal.aborted) {
       try {
         for await (const { services } of registry.watchServices({ signal })) {
@@ -187,7 +188,7 @@ export class DnsAnswers {
       } catch (err) {
         if (!signal.aborted) log.warn({ err, retryMs: WATCH_RETRY_MS }, 'failed to watch the services for DNS');
       }
-      await delay(WATCH_RETRY_MS, undefined, { signal, ref: false }).catch(() => undefined);
+      await ensemble.clock.background.sleep(WATCH_RETRY_MS, signal).catch(() => undefined);
     }
   }
 }

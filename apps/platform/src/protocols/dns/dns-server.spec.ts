@@ -3,7 +3,6 @@ import { type Answer, decode, encode } from 'dns-packet';
 import { createSocket } from 'node:dgram';
 import { EventEmitter, once } from 'node:events';
 import { connect, Server, type Socket } from 'node:net';
-import { RateLimiter } from '../../core/limits/rate-limiter.js';
 import type { DnsAnswers } from './dns-answers.js';
 import { DnsForwarder } from './dns-forwarder.js';
 import { RCODES } from './dns-message.js';
@@ -22,7 +21,7 @@ const client = createSocket('udp4');
 const server = new DnsServer({
   answers,
   forwarder: new DnsForwarder([]),
-  limiter: new RateLimiter(0),
+  isAllowed: () => true,
   onAnswer: () => undefined,
 });
 

@@ -1,7 +1,6 @@
 import { createSocket, type RemoteInfo, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import type { RateLimiter } from '../../core/limits/rate-limiter.js';
 import type { DnsAnswers } from './dns-answers.js';
 import type { DnsForwarder } from './dns-forwarder.js';
 import { type DnsQuery, type DnsReply, type Rcode, readQuery, writeReply } from './dns-message.js';
@@ -23,8 +22,8 @@ const ZONE_TRANSFERS: readonly string[] = ['AXFR', 'IXFR'];
 export interface DnsServerParts {
   readonly answers: DnsAnswers;
   readonly forwarder: DnsForwarder;
-  /** Queries per address. */
-  readonly limiter: RateLimiter;
+  /** Counts a query against the rate of its address. */
+  readonly isAllowed: (address: string) => boolean;
   /** Told how each query ended. */
   readonly onAnswer: (transport: Transport, rcode: Rcode | 'forwarded') => void;
 }
@@ -79,7 +78,7 @@ export class DnsServer {
 
   async #onDatagram(message: Buffer, { address, port }: RemoteInfo): Promise<void> {
     try {
-      const answer = await this.#answer(message, address, 'udp');
+      const answer = await this.answer(message, address, 'udp');
       if (answer !== undefined) this.#udp?.send(answer, port, address, () => undefined);
     } catch {
       // The caller cannot be reached, for example at port 0. One that can asks again.
@@ -99,7 +98,7 @@ export class DnsServer {
     socket.setTimeout(TCP_IDLE_MS_MAX, () => socket.destroy());
     try {
       for await (const message of messagesOf(socket)) {
-        const answer = await this.#answer(message, address, 'tcp');
+        const answer = await this.answer(message, address, 'tcp');
         if (answer === undefined) break;
         if (!socket.write(framed(answer))) await once(socket, 'drain', { signal: closed.signal });
       }
@@ -110,8 +109,9 @@ export class DnsServer {
     }
   }
 
-  async #answer(message: Buffer, address: string, transport: Transport): Promise<Buffer | undefined> {
-    const { answers, forwarder, limiter, onAnswer } = this.#parts;
+  /** `undefined`: the message is not a query. */
+  async answer(message: Buffer, address: string, transport: Transport): Promise<Buffer | undefined> {
+    const { answers, forwarder, isAllowed, onAnswer } = this.#parts;
     const query = readQuery(message);
     if (query === undefined || Buffer.isBuffer(query)) return query;
     const reply = ({ rcode, ...records }: DnsReply): Buffer => {
@@ -119,7 +119,7 @@ export class DnsServer {
       onAnswer(transport, rcode);
       return answer;
     };
-    if (limiter.take(address, performance.now()) > 0) return reply({ rcode: 'refused' });
+    if (!isAllowed(address)) return reply({ rcode: 'refused' });
     if (answers.covers(query.question.name)) {
       const own = await this.#own(query);
       try {

@@ -55,7 +55,7 @@ export class FollowedGroups {
   }
 
   #names(): Promise<readonly string[]> {
-    const nowMs = performance.now();
+    const nowMs = this.#ensemble.clock.nowMs();
     if (this.#list === undefined || nowMs - this.#list.readAtMs > LIST_MS_MAX) {
       const names = this.#ensemble.within(this.#failover.groups());
       this.#list = { names, readAtMs: nowMs };

@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import { lookup, Resolver as Resolving } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import type { Resolver } from './dns-forwarder.js';
@@ -10,11 +11,13 @@ const KEPT_MS_MIN = 1_000;
 /** Looks up the host names that instances have in place of an address. */
 export class HostAddresses {
   readonly #resolver: Resolving | undefined;
+  readonly #clock: HostClock;
   readonly #keptMs: number;
   readonly #lookups = new Map<string, Promise<readonly string[]>>();
 
   /** Without resolvers it asks the system's. */
-  constructor(resolvers: readonly Resolver[], ttlS: number) {
+  constructor(resolvers: readonly Resolver[], ttlS: number, clock: HostClock) {
+    this.#clock = clock.background;
     this.#keptMs = Math.max(KEPT_MS_MIN, ttlS * 1_000);
     if (resolvers.length === 0) return;
     this.#resolver = new Resolving({ timeout: TIMEOUT_MS / 2, tries: 1 });
@@ -30,10 +33,10 @@ export class HostAddresses {
     // Until it is answered, even too late, no second lookup starts.
     void answer.then((addresses) => {
       this.#lookups.set(key, answer);
-      setTimeout(() => this.#lookups.delete(key), addresses.length > 0 ? this.#keptMs : KEPT_MS_MIN).unref();
+      this.#clock.setTimeout(() => this.#lookups.delete(key), addresses.length > 0 ? this.#keptMs : KEPT_MS_MIN);
     });
     const timely = new Promise<readonly string[]>((resolve) => {
-      setTimeout(resolve, TIMEOUT_MS, []).unref();
+      this.#clock.setTimeout(() => resolve([]), TIMEOUT_MS);
       void answer.then(resolve);
     });
     this.#lookups.set(key, timely);

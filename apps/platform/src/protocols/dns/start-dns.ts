@@ -17,6 +17,9 @@ import { HostAddresses } from './host-addresses.js';
 const PORT_DEFAULT = 8600;
 const RESOLVER_PORT_DEFAULT = 53;
 
+/** Gives the server its queries, and resolves with the port. */
+export type ListenDns = (server: DnsServer, address: string, port: number) => Promise<number>;
+
 /** DNS that runs. */
 export interface RunningDns {
   readonly port: number;
@@ -31,27 +34,29 @@ export async function startDns(
   application: INestApplication,
   config: PlatformConfig,
   log: Logger,
+  listen: ListenDns,
 ): Promise<RunningDns | undefined> {
   const ensemble = application.get(Ensemble);
   const metrics = application.get(PlatformMetrics);
   const registry = application.get(Registry);
   const groups = new FollowedGroups(application.get(Failover), ensemble);
   const resolvers = config.dnsResolvers.map(resolverOf);
-  const hosts = new HostAddresses(resolvers, config.dnsTtlSeconds);
+  const hosts = new HostAddresses(resolvers, config.dnsTtlSeconds, ensemble.clock);
   const answers = new DnsAnswers(
     { registry, services: application.get(RegistryFeeds), groups, hosts, ensemble, log },
     { domain: config.dnsDomain, ttlS: config.dnsTtlSeconds, address: config.dnsAddress },
   );
+  const limiter = new RateLimiter(config.dnsQueriesPerSecondMax);
   const server = new DnsServer({
     answers,
     forwarder: new DnsForwarder(resolvers),
-    limiter: new RateLimiter(config.dnsQueriesPerSecondMax),
+    isAllowed: (address) => limiter.take(address, ensemble.clock.nowMs()) === 0,
     onAnswer: (transport, rcode) => metrics.dnsQuery(transport, rcode),
   });
   const { dnsAddress, dnsPort = PORT_DEFAULT } = config;
   const place = `${dnsAddress.includes(':') ? `[${dnsAddress}]` : dnsAddress}:${dnsPort}`;
   try {
-    const port = await server.listen(dnsAddress, dnsPort);
+    const port = await listen(server, dnsAddress, dnsPort);
     log.info(`DNS at ${place.replace(/\d+$/, `${port}`)} for names below ${config.dnsDomain}`);
     if (!isLoopback(dnsAddress))
       log.warn({ address: dnsAddress }, 'DNS has no authentication: every host that reaches it can look up instances');

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
@@ -14,10 +15,11 @@ const WARNING_INTERVAL_MS = 10_000;
 @Injectable()
 export class DelayedProxies {
   #messageCount = 0;
-  #warnsAgainAtMs = 0;
+  #warnsAgainAtMs = -Infinity;
 
   constructor(
     @Inject(LOG) private readonly log: Logger,
+    private readonly clock: HostClock,
     metrics: PlatformMetrics,
   ) {
     const help = 'Messages that had to wait because their proxies send too many.';
@@ -27,7 +29,7 @@ export class DelayedProxies {
   /** A message of the proxy has to wait. */
   delayed({ id, namespace }: Proxy, { errorDetail }: DiscoveryMessage): void {
     this.#messageCount += 1;
-    const nowMs = performance.now();
+    const nowMs = this.clock.nowMs();
     if (nowMs < this.#warnsAgainAtMs) return;
     this.#warnsAgainAtMs = nowMs + WARNING_INTERVAL_MS;
     const reason = errorDetail ? 'it rejects resources in a loop' : 'it asks too often';

@@ -1,3 +1,4 @@
+import type { ClientHost, HostClock } from '@corral/client/internal';
 import { CertificateAuthority, type IssuedCertificate, renewalDelayMs } from '@corral/identity';
 import { describeError } from '@corral/primitives';
 import { Inject, Injectable } from '@nestjs/common';
@@ -39,7 +40,13 @@ export class IdentitySecrets extends SecretSources {
     authorize(caller, 'writer', { kind: 'service', service });
     await this.ensemble.within(this.ca.ready());
     const failed = (reason: string): void => this.log.warn({ proxy: id, reason }, 'failed to renew certificate');
-    return new RenewedSecrets(this.ca, service, await this.ca.issueWithKey(service), { changed, failed });
+    return new RenewedSecrets(
+      this.ca,
+      service,
+      await this.ca.issueWithKey(service),
+      { changed, failed },
+      this.ensemble.client.lifetime.host,
+    );
   }
 }
 
@@ -56,18 +63,28 @@ class RenewedSecrets implements ProxySecrets {
   readonly #ca: CertificateAuthority;
   readonly #service: string;
   readonly #listener: RenewalListener;
+  readonly #clock: HostClock;
+  readonly #random: () => number;
   readonly #closed = new AbortController();
   readonly #stopListening: () => void;
   #issued: KeyedCertificate;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: unknown;
   #isRenewing = false;
 
-  constructor(ca: CertificateAuthority, service: string, issued: KeyedCertificate, listener: RenewalListener) {
+  constructor(
+    ca: CertificateAuthority,
+    service: string,
+    issued: KeyedCertificate,
+    listener: RenewalListener,
+    { clock, random }: ClientHost,
+  ) {
+    this.#clock = clock.background;
+    this.#random = random;
     this.#ca = ca;
     this.#service = service;
     this.#listener = listener;
     this.#issued = issued;
-    this.#renewAfter(renewalDelayMs(issued));
+    this.#renewAfter(renewalDelayMs(issued, random()));
     this.#stopListening = ca.onChange(() => {
       listener.changed();
       if (this.#hasOldIssuer) this.#renewAfter(0);
@@ -92,7 +109,7 @@ class RenewedSecrets implements ProxySecrets {
   close(): void {
     this.#closed.abort();
     this.#stopListening();
-    clearTimeout(this.#timer);
+    this.#clock.clearTimeout(this.#timer);
   }
 
   get #hasOldIssuer(): boolean {
@@ -100,9 +117,9 @@ class RenewedSecrets implements ProxySecrets {
   }
 
   #renewAfter(delayMs: number): void {
-    clearTimeout(this.#timer);
+    this.#clock.clearTimeout(this.#timer);
     if (this.#isRenewing || this.#closed.signal.aborted) return;
-    this.#timer = setTimeout(() => void this.#renew(), this.#hasOldIssuer && !this.refusal ? 0 : delayMs).unref();
+    this.#timer = this.#clock.setTimeout(() => void this.#renew(), this.#hasOldIssuer && !this.refusal ? 0 : delayMs);
   }
 
   async #renew(): Promise<void> {
@@ -118,7 +135,7 @@ class RenewedSecrets implements ProxySecrets {
     } finally {
       this.#isRenewing = false;
     }
-    this.#renewAfter(this.refusal === undefined ? renewalDelayMs(this.#issued) : RETRY_MS);
+    this.#renewAfter(this.refusal === undefined ? renewalDelayMs(this.#issued, this.#random()) : RETRY_MS);
     if (!this.#closed.signal.aborted) this.#listener.changed();
   }
 }

@@ -3,7 +3,6 @@ import { SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config
 import { DENY_ALL } from '@corral/mesh';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { Inject, Injectable } from '@nestjs/common';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { invalidField } from '../../core/errors/problem.js';
 import type { OpenStream } from '../../core/limits/open-streams.js';
@@ -110,6 +109,7 @@ export class MeshService {
       ...{ proxy, variant, call, feed, releases, services, resources, fail },
       report: (report) => subscriber.report(report),
       admit,
+      clock: ensemble.clock,
     });
     const stopServices = services.listen(proxyStream);
     const stopReleases = feed.onChange({ changed: proxyStream.releaseChanged, ended: fail });
@@ -132,10 +132,10 @@ export class MeshService {
         return waiting && ensemble.within(waiting);
       };
       const receive = (message: DiscoveryMessage): Promise<void> | undefined => {
-        const waitMs = pace.take(message, performance.now());
+        const waitMs = pace.take(message, ensemble.clock.nowMs());
         if (waitMs === 0) return answer(message);
         delays.delayed(proxy, message);
-        return delay(waitMs, undefined, { signal: stream.signal }).then(() => receive(message));
+        return ensemble.clock.sleep(waitMs, stream.signal).then(() => receive(message));
       };
       await receive(first);
       await unlessAborted(messages.handle(receive), stream.signal);

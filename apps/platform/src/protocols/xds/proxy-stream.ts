@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import { ProxySession } from '@corral/mesh';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { invalidField } from '../../core/errors/problem.js';
@@ -18,6 +19,7 @@ export interface ProxyStreamParts {
   readonly variant: DiscoveryVariant;
   readonly call: Pick<ServerDuplexStream<object, object>, 'write' | 'once'>;
   readonly feed: ConfigFeed;
+  readonly clock: HostClock;
   readonly releases: MeshReleases;
   readonly services: MeshServices;
   readonly resources: ProxyResources;
@@ -42,7 +44,7 @@ export class ProxyStream implements ServicesListener, GroupListener {
   #rejected: ProxyReport | undefined;
   #hasValidRelease = false;
   #isPaused = false;
-  #warmingTimer: NodeJS.Timeout | undefined;
+  #warmingTimer: unknown;
 
   constructor(parts: ProxyStreamParts) {
     this.#in = parts;
@@ -111,7 +113,7 @@ export class ProxyStream implements ServicesListener, GroupListener {
 
   /** The stream has ended. */
   close(): void {
-    clearTimeout(this.#warmingTimer);
+    this.#in.clock.clearTimeout(this.#warmingTimer);
   }
 
   #send(): void {
@@ -136,11 +138,11 @@ export class ProxyStream implements ServicesListener, GroupListener {
 
   #limitWarming(): void {
     if (!this.#session.isWarming) {
-      clearTimeout(this.#warmingTimer);
+      this.#in.clock.clearTimeout(this.#warmingTimer);
       this.#warmingTimer = undefined;
       return;
     }
-    this.#warmingTimer ??= setTimeout(() => {
+    this.#warmingTimer ??= this.#in.clock.setTimeout(() => {
       this.#warmingTimer = undefined;
       this.#session.endWarming();
       this.#send();

@@ -5,7 +5,6 @@ import type {
   SubscriberRegistration,
 } from '@corral/live-config/internal';
 import type { Reader } from '@corral/mesh';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { acknowledgementOf } from '../../features/config/hosted-watch.js';
@@ -135,7 +134,7 @@ export class ProxySubscriber {
   }
 
   #pause(): Promise<void> {
-    return delay(RETRY_MS, undefined, { signal: this.#end.signal }).catch(() => undefined);
+    return this.#ensemble.clock.sleep(RETRY_MS, this.#end.signal).catch(() => undefined);
   }
 }
 

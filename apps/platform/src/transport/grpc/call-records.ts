@@ -31,7 +31,7 @@ export class CallRecords {
     }
     const level = SERIOUS.has(code) ? 'warn' : isRead || code === 'too-many-requests' ? 'debug' : 'info';
     if (!this.log.isLevelEnabled(level)) return;
-    const durationMs = Math.round((performance.now() - call.startedAtMs) * 10) / 10;
+    const durationMs = Math.round((call.clock.nowMs() - call.startedAtMs) * 10) / 10;
     this.log[level]({ requestId: call.requestId, caller: call.caller.name, method, code, durationMs }, 'call');
   }
 }

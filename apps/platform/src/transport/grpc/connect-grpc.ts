@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { ServerCredentials } from '@grpc/grpc-js';
 import type { INestApplication } from '@nestjs/common';
 import type { NestMicroservice } from '@nestjs/microservices';
@@ -8,24 +9,22 @@ import { OpenConnections } from '../../core/limits/open-connections.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { RateLimits } from '../../core/limits/rate-limiter.js';
 import { RequestQueue } from '../../core/limits/request-queue.js';
+import { TurnSlices } from '../../core/limits/turn-slices.js';
 import { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { PortTls } from '../../core/security/port-tls.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { CallRecords } from './call-records.js';
 import { GrpcProblemFilter } from './grpc-problem.filter.js';
-import { GrpcTransport } from './grpc-transport.js';
+import { GRPC_ON_SOCKETS, type GrpcListener, GrpcTransport } from './grpc-transport.js';
 import { GrpcGuard } from './grpc.guard.js';
 import { PROTO_FILES, PROTO_OPTIONS, PROTO_PACKAGES } from './proto-files.js';
-
-/** A caller that vanished without a word is noticed after both together. */
-const KEEPALIVE_MS = 10_000;
-const KEEPALIVE_TIMEOUT_MS = 5_000;
 
 /** Adds gRPC to the application and listens; resolves with the port. */
 export async function connectGrpc(
   application: INestApplication,
   config: PlatformConfig,
   tls: PortTls | undefined,
+  listener: GrpcListener = GRPC_ON_SOCKETS,
 ): Promise<number> {
   const host = config.grpcAddress.includes(':') ? `[${config.grpcAddress}]` : config.grpcAddress;
   const queue = application.get(RequestQueue);
@@ -42,16 +41,16 @@ export async function connectGrpc(
         streams: application.get(OpenStreams),
         queue,
         ensemble: application.get(Ensemble),
+        slices: new TurnSlices(application.get(HostClock)),
         reportsOutages: config.region !== undefined,
       },
+      listener,
       records: application.get(CallRecords),
       channelOptions: {
         'grpc.max_receive_message_length': config.bodyBytesMax,
-        'grpc.keepalive_time_ms': KEEPALIVE_MS,
-        'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
         // Nothing reads these statistics, and each message would be counted.
         'grpc.enable_channelz': 0,
-        'grpc.keepalive_permit_without_calls': 1,
+        ...listener.channelOptions,
         'grpc.max_concurrent_streams': config.streamsMax,
       },
       unread: application.get(UnreadBytes),

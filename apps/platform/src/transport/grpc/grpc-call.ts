@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
@@ -6,15 +7,12 @@ import { StateFeed } from '../../core/feeds/state-feed.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { RateLimits } from '../../core/limits/rate-limiter.js';
 import type { RequestQueue } from '../../core/limits/request-queue.js';
-import { TurnSlices } from '../../core/limits/turn-slices.js';
+import type { TurnSlices } from '../../core/limits/turn-slices.js';
 import type { Call, Follow, RateClass } from '../../core/operations/call.js';
 import { ANONYMOUS, type Caller, type Subject } from '../../core/security/access.js';
 import { requestIdOf } from '../request-id.js';
 import { streamOf } from './caller-session.js';
 import { StreamBrokenError } from './stream-aborts.js';
-
-/** One for the process, as its event loop is. */
-const slices = new TurnSlices();
 
 /** A call of grpc-js. Unary calls have no more of it than metadata, peer and cancellation. */
 export type CallStream = ServerDuplexStream<object, object>;
@@ -25,6 +23,8 @@ export interface CallLimits {
   readonly streams: OpenStreams;
   readonly queue: RequestQueue;
   readonly ensemble: Ensemble;
+  /** One for all calls, as the event loop is. */
+  readonly slices: TurnSlices;
   /** Whether watches repeat their state when it becomes stale or current. Elsewhere, watchers expect a message only for a change. */
   readonly reportsOutages: boolean;
 }
@@ -39,7 +39,8 @@ export class GrpcCall implements Call {
   /** `OK`, `cancelled`, or the kind of the problem that ended it. */
   outcome = 'OK';
   isPinned = false;
-  readonly startedAtMs = performance.now();
+  readonly clock: HostClock;
+  readonly startedAtMs: number;
   readonly address: string;
   readonly #limits: CallLimits;
   #requestId: string | undefined;
@@ -52,6 +53,8 @@ export class GrpcCall implements Call {
   ) {
     this.address = addressIn(stream.getPeer());
     this.#limits = limits;
+    this.clock = limits.ensemble.clock;
+    this.startedAtMs = this.clock.nowMs();
   }
 
   get connection(): object | undefined {
@@ -104,7 +107,7 @@ export class GrpcCall implements Call {
   messages(from: string | undefined, encode: (event: FeedEvent) => object): Follow {
     return (feed) => {
       // A delta that waited could follow the newer whole state of `#reportOutages`.
-      const schedule = feed instanceof StateFeed ? slices.run : undefined;
+      const schedule = feed instanceof StateFeed ? this.#limits.slices.run : undefined;
       return this.whileOpen(({ signal }) =>
         sendFeed(feed, this.stream, { from, encode, signal, schedule }).finally(this.#reportOutages(feed, encode)),
       ).catch((error: unknown) => {

@@ -1,4 +1,10 @@
-import { logVerbosity, type sendUnaryData, type Server as GrpcServer, setLogVerbosity } from '@grpc/grpc-js';
+import {
+  logVerbosity,
+  type sendUnaryData,
+  type Server as GrpcServer,
+  type ServerCredentials,
+  setLogVerbosity,
+} from '@grpc/grpc-js';
 import { type GrpcOptions, ServerGrpc } from '@nestjs/microservices';
 import { isObservable } from 'rxjs';
 import type { CallRecords } from './call-records.js';
@@ -6,10 +12,35 @@ import { EncodedMessagesServer, type GrpcServerParts } from './encoded-messages.
 import { type CallLimits, type CallStream, GrpcCall } from './grpc-call.js';
 import { methodNameOf } from './proto-files.js';
 
+/** How a gRPC server gets its connections. */
+export interface GrpcListener {
+  /** Options that depend on the kind of connection. */
+  readonly channelOptions: Readonly<Record<string, number>>;
+  /** Resolves with the port. */
+  listen(server: GrpcServer, url: string, credentials: ServerCredentials): Promise<number>;
+}
+
+export const GRPC_ON_SOCKETS: GrpcListener = {
+  // A caller that vanished without a word is noticed after both times together.
+  channelOptions: {
+    'grpc.keepalive_time_ms': 10_000,
+    'grpc.keepalive_timeout_ms': 5_000,
+    'grpc.keepalive_permit_without_calls': 1,
+  },
+  listen: (server, url, credentials) =>
+    new Promise((resolve, reject) => {
+      server.bindAsync(url, credentials, (error, port) => {
+        if (error === null) resolve(port);
+        else reject(new GrpcBindError(url, { cause: error }));
+      });
+    }),
+};
+
 /** What the transport needs beside its server. */
 export interface GrpcTransportParts extends GrpcServerParts {
   readonly limits: CallLimits;
   readonly records: CallRecords;
+  readonly listener: GrpcListener;
 }
 
 /** Nest's handler of a method, with its guard and filter. A failure is the observable of the filter. */
@@ -62,12 +93,7 @@ export class GrpcTransport extends ServerGrpc {
     // What it cannot do it says by errors; its own lines on standard error would say it a second time.
     setLogVerbosity(logVerbosity.NONE);
     const server = new EncodedMessagesServer(this.#parts);
-    this.#port = await new Promise<number>((resolve, reject) => {
-      server.bindAsync(this.#url, this.#parts.credentials, (error, port) => {
-        if (error === null) resolve(port);
-        else reject(new GrpcBindError(this.#url, { cause: error }));
-      });
-    });
+    this.#port = await this.#parts.listener.listen(server, this.#url, this.#parts.credentials);
     return server;
   }
 }

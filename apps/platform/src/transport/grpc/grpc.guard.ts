@@ -79,6 +79,7 @@ export class GrpcGuard implements CanActivate {
 }
 
 /** Half of the time until the call's deadline, which leaves the other half for another platform. */
-function patienceMsOf({ startedAtMs, stream }: GrpcCall): number {
-  return (Number(stream.getDeadline()) - Date.now() + performance.now() - startedAtMs) / 2;
+function patienceMsOf({ clock, startedAtMs, stream }: GrpcCall): number {
+  // eslint-disable-next-line no-restricted-syntax -- grpc-js computes the deadline with this clock
+  return (Number(stream.getDeadline()) - Date.now() + clock.nowMs() - startedAtMs) / 2;
 }

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { EventEmitter } from 'node:events';
 import { expect, it } from '@jest/globals';
 import type { Feed } from '../../core/feeds/feed.js';
@@ -11,6 +12,6 @@ it('opens no stream for a watcher that left while its feed was prepared', async 
   const raw = Object.assign(new EventEmitter(), { destroyed: true });
   const reply = { raw, call: { caller: ANONYMOUS, address: '127.0.0.1' } } as unknown as HttpReply;
   const feed: Feed = { ready: () => Promise.resolve(), since: () => [], onChange: () => () => undefined };
-  const ensemble = { isConnected: true, onConnection: () => () => undefined };
+  const ensemble = { clock: HostClock.system, isConnected: true, onConnection: () => () => undefined };
   await expect(sendEvents(feed, { reply, streams, ensemble, from: undefined })).rejects.toThrow(WatcherGoneError);
 });

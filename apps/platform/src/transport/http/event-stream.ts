@@ -21,7 +21,7 @@ const RETRY_MS = 1_000;
 export interface EventStream {
   readonly reply: HttpReply;
   readonly streams: OpenStreams;
-  readonly ensemble: Pick<Ensemble, 'isConnected' | 'onConnection'>;
+  readonly ensemble: Pick<Ensemble, 'clock' | 'isConnected' | 'onConnection'>;
   /** The last revision that the watcher has; without it, the stream begins with the whole state. */
   readonly from: string | undefined;
   /** Aborts when the session that the watcher is registered by is lost: the stream ends, and the watcher connects again. */
@@ -40,7 +40,7 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
   raw.once('close', gone);
   until?.addEventListener('abort', over, { once: true });
   if (until?.aborted === true) over();
-  let heartbeat: NodeJS.Timeout | undefined;
+  let stopHeartbeat: (() => void) | undefined;
   let stopMarks: (() => void) | undefined;
   try {
     await feed.ready(stream.signal);
@@ -49,17 +49,17 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
     if (reply.request.method === 'HEAD') return;
     // Once the head is out, the body is what the socket sends: Node's HTTP would cork and uncork it for each event.
     const sink = raw.socket ?? raw;
-    heartbeat = setInterval(() => {
+    stopHeartbeat = ensemble.clock.every(HEARTBEAT_MS, () => {
       // Events that wait for a slow watcher show that the stream lives.
       if (!sink.writableNeedDrain) sink.write(': alive\n\n');
-    }, HEARTBEAT_MS);
+    });
     // Comments, because watchers of earlier releases take every event for a state.
     stopMarks = followStaleness(ensemble, feed, (isStale) => sink.write(isStale ? ': stale\n\n' : ': current\n\n'));
     await sendFeed(feed, sink, { from, encode: bytesOf, signal: stream.signal });
   } catch (error) {
     if (!raw.headersSent) throw error;
   } finally {
-    clearInterval(heartbeat);
+    stopHeartbeat?.();
     stopMarks?.();
     stream.leave();
     raw.off('close', gone);

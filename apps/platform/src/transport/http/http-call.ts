@@ -1,3 +1,4 @@
+import type { HostClock } from '@corral/client/internal';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { Feed } from '../../core/feeds/feed.js';
 import { type LongPollQuery, waitMsOf } from '../../core/input/long-poll.query.js';
@@ -38,6 +39,10 @@ export class HttpCall implements Call {
     this.#ensemble = ensemble;
     this.#reply = reply;
     this.#streams = streams;
+  }
+
+  get clock(): HostClock {
+    return this.#ensemble.clock;
   }
 
   get address(): string {

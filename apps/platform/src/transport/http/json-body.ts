@@ -10,12 +10,13 @@ const LARGE_CHARACTERS = 131_072;
 export function readJsonBodies(server: FastifyInstance): void {
   server.removeAllContentTypeParsers();
   server.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, (request, text: string, done) => {
+    const { clock } = request.call;
     request.call.bodyBytes = text.length;
     try {
       const body: unknown = text === '' ? undefined : parseJson(text);
       if (takesNoBody(request)) refuseFields(body);
-      // Validation takes as long as parsing, so it gets its own turn. The first immediate still runs in this one.
-      if (text.length > LARGE_CHARACTERS) setImmediate(() => setImmediate(done, null, body));
+      // Validation takes as long as parsing, so it gets its own turn. The first deferred call still runs in this one.
+      if (text.length > LARGE_CHARACTERS) clock.defer(() => clock.defer(() => done(null, body)));
       else done(null, body);
     } catch (error) {
       done(error as ProblemError);

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import { EventEmitter } from 'node:events';
 import { StateFeed } from '../../core/feeds/state-feed.js';
@@ -17,7 +18,10 @@ describe('long polls', () => {
     const feed = new Revisions();
     const streams = new OpenStreams({ streamsMax: 10, streamsPerCallerMax: 10 });
     const poll = (answer: () => void): Promise<void> => {
-      const reply = { call: { caller: ANONYMOUS, address: '127.0.0.1' }, raw: new EventEmitter() };
+      const reply = {
+        call: { clock: HostClock.system, caller: ANONYMOUS, address: '127.0.0.1' },
+        raw: new EventEmitter(),
+      };
       return waitForChange(feed, { index: '1', waitMs: 60_000, answer }, reply as unknown as HttpReply, streams);
     };
     const answered: unknown[] = [];

@@ -23,7 +23,7 @@ export function waitForChange(
   if (feed.since(index).length > 0) return Promise.resolve();
   return new Promise((resolve, reject) => {
     const end = (reason?: Error): void => {
-      clearTimeout(timer);
+      call.clock.clearTimeout(timer);
       raw.off('close', gone);
       stop();
       stream.leave();
@@ -41,7 +41,7 @@ export function waitForChange(
     };
     const gone = (): void => end(new WatcherGoneError());
     const stream = streams.enter(call, end);
-    const timer = setTimeout(end, waitMs);
+    const timer = call.clock.setTimeout(end, waitMs);
     let stop = (): void => undefined;
     raw.on('close', gone);
     stop = feed.onChange({ changed, ended: end });

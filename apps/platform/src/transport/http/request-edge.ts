@@ -45,7 +45,7 @@ export class RequestEdge {
 
   /** A hook of Fastify's, for when a request has found its route. */
   readonly handle = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
-    const startedAtMs = performance.now();
+    const startedAtMs = this.ensemble.clock.nowMs();
     request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble);
     // Fastify builds these options anew for each read.
     const { routeOptions } = request;
@@ -54,7 +54,7 @@ export class RequestEdge {
     reply.header('X-Request-Id', request.id);
     reply.raw.on('close', () => {
       if (admission === 'writes') this.queue.finished(request.call);
-      this.records.ended(request, reply, admission !== 'writes', performance.now() - startedAtMs);
+      this.records.ended(request, reply, admission !== 'writes', this.ensemble.clock.nowMs() - startedAtMs);
     });
     const verification = this.authenticator.verify(request.headers.authorization);
     if (verification === undefined) this.#enter(request, reply, admission, next);
@@ -72,7 +72,7 @@ export class RequestEdge {
     const { admission } = call;
     if (admission === 'renewals') this.earlyReturns.exempt(raw.socket);
     if (admission === undefined || admission === 'open' || this.queue.tryStart(admission, call)) return next();
-    const arrivedAtMs = performance.now();
+    const arrivedAtMs = this.ensemble.clock.nowMs();
     this.queue.enqueue(admission, {
       requester: call,
       bytes: call.bodyBytes,

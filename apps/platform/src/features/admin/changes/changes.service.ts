@@ -36,7 +36,7 @@ export class ChangesService {
   }
 
   #shared(): Promise<readonly ChangeView[]> {
-    const nowMs = performance.now();
+    const nowMs = this.ensemble.clock.nowMs();
     if (this.#last === undefined || nowMs - this.#last.atMs > SHARED_MS) {
       const changes = this.#read();
       this.#last = { atMs: nowMs, changes };

@@ -1,4 +1,4 @@
-import { setInterval } from 'node:timers/promises';
+import type { HostClock } from '@corral/client/internal';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
@@ -14,14 +14,20 @@ type State = Omit<EnsembleView, 'revision'>;
 /** The members, asked again and again while a caller watches them. */
 class EnsembleFeed extends RefreshedFeed<State> {
   readonly #survey: EnsembleSurvey;
+  readonly #clock: HostClock;
 
-  constructor(survey: EnsembleSurvey) {
+  constructor(survey: EnsembleSurvey, clock: HostClock) {
     super();
+    this.#clock = clock.background;
     this.#survey = survey;
   }
 
   protected changes(signal: AbortSignal): readonly AsyncIterable<unknown>[] {
-    return [setInterval(INTERVAL_MS, undefined, { signal, ref: false })];
+    return [this.#ticks(signal)];
+  }
+
+  async *#ticks(signal: AbortSignal): AsyncGenerator<void> {
+    for (;;) yield await this.#clock.sleep(INTERVAL_MS, signal);
   }
 
   protected async read(): Promise<State> {
@@ -35,7 +41,7 @@ export class EnsembleFeeds implements OnApplicationShutdown {
   readonly #feeds: RefreshedFeeds<EnsembleFeed>;
 
   constructor(ensemble: Ensemble, survey: EnsembleSurvey) {
-    this.#feeds = new RefreshedFeeds(ensemble, () => new EnsembleFeed(survey));
+    this.#feeds = new RefreshedFeeds(ensemble, () => new EnsembleFeed(survey, ensemble.clock));
   }
 
   during<T>(use: (feed: EnsembleFeed) => Promise<T>): Promise<T> {

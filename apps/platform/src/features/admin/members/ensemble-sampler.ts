@@ -10,7 +10,7 @@ const SPAN_MS = 900_000;
 @Injectable()
 export class EnsembleSampler implements OnApplicationBootstrap, OnModuleDestroy {
   readonly series = new Series(INTERVAL_MS, SPAN_MS);
-  #timer: NodeJS.Timeout | undefined;
+  #stopSampling: (() => void) | undefined;
   #isSampling = false;
 
   constructor(
@@ -19,11 +19,11 @@ export class EnsembleSampler implements OnApplicationBootstrap, OnModuleDestroy 
   ) {}
 
   onApplicationBootstrap(): void {
-    this.#timer = setInterval(() => void this.#sample(), INTERVAL_MS).unref();
+    this.#stopSampling = this.ensemble.clock.background.every(INTERVAL_MS, () => void this.#sample());
   }
 
   onModuleDestroy(): void {
-    clearInterval(this.#timer);
+    this.#stopSampling?.();
   }
 
   async #sample(): Promise<void> {
@@ -37,7 +37,7 @@ export class EnsembleSampler implements OnApplicationBootstrap, OnModuleDestroy 
           report === undefined ? [] : [[`${host}:${port}`, report.requestCount] as const],
         ),
       );
-      this.series.add(Date.now(), counts, latencyMs);
+      this.series.add(this.ensemble.clock.wallClockMs(), counts, latencyMs);
     } catch {
       // A certificate may be missing while it is renewed. The next sample tries again.
     } finally {
@@ -47,10 +47,10 @@ export class EnsembleSampler implements OnApplicationBootstrap, OnModuleDestroy 
 
   async #latencyMs(): Promise<number | undefined> {
     if (!this.ensemble.isConnected) return undefined;
-    const beganAtMs = performance.now();
+    const beganAtMs = this.ensemble.clock.nowMs();
     try {
       await this.ensemble.client.sync('/', { signal: this.ensemble.deadline() });
-      return performance.now() - beganAtMs;
+      return this.ensemble.clock.nowMs() - beganAtMs;
     } catch {
       return undefined;
     }

@@ -1,7 +1,7 @@
-import { sendFourLetterWord } from '@corral/net';
 import { Injectable } from '@nestjs/common';
 import type { ConnectionOptions } from 'node:tls';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { Host } from '../../../core/host/host.js';
 import type { MemberView } from './dto/members-response.dto.js';
 import { type MemberAddress, memberAddresses } from './member-addresses.js';
 import { lagBehind, readServerReport, type ServerReport } from './server-report.js';
@@ -21,7 +21,10 @@ export interface MemberAnswer extends MemberAddress {
 export class EnsembleSurvey {
   #configuration = '';
 
-  constructor(private readonly ensemble: Ensemble) {}
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly host: Host,
+  ) {}
 
   /** The members, as they were last configured. */
   async addresses(): Promise<readonly MemberAddress[]> {
@@ -40,13 +43,17 @@ export class EnsembleSurvey {
   async ask(): Promise<readonly MemberAnswer[]> {
     const { tls } = this.ensemble.options;
     const credentials = typeof tls === 'function' ? tls() : tls;
-    return Promise.all((await this.addresses()).map((address) => askMember(address, credentials)));
+    return Promise.all((await this.addresses()).map((address) => askMember(this.host, address, credentials)));
   }
 }
 
-async function askMember(address: MemberAddress, tls: ConnectionOptions | undefined): Promise<MemberAnswer> {
+async function askMember(
+  host: Host,
+  address: MemberAddress,
+  tls: ConnectionOptions | undefined,
+): Promise<MemberAnswer> {
   if (address.port === undefined) return { ...address, isReached: true, problem: UNKNOWN_PORT };
-  const answer = await sendFourLetterWord(address.host, address.port, 'srvr', tls);
+  const answer = await host.askMember(address.host, address.port, 'srvr', tls);
   if (answer.kind === 'silent') return { ...address, isReached: false, problem: `does not answer: ${answer.reason}` };
   const report = readServerReport(answer.text);
   return report === undefined

@@ -26,19 +26,23 @@ export class Problems {
     private readonly shardGroups: ShardGroups,
   ) {}
 
-  readonly all = sharedRead(SHARED_MS, async (): Promise<readonly ProblemView[]> => {
-    const [scopes, failoverGroups, shardGroups] = await Promise.all([
-      this.scopes.all(),
-      this.failover.groups({ signal: this.ensemble.deadline() }),
-      this.ensemble.namesBelow('/sharding'),
-    ]);
-    const found = await Promise.all([
-      inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),
-      inBatches(failoverGroups, (group) => examine('failover-group', group, this.#missingActive(group))),
-      inBatches(shardGroups, (group) => examine('shard-group', group, this.#unservedShards(group))),
-    ]);
-    return found.flat(2).sort((a, b) => Number(b.isCritical) - Number(a.isCritical));
-  });
+  readonly all = sharedRead(
+    SHARED_MS,
+    () => this.ensemble.clock.nowMs(),
+    async (): Promise<readonly ProblemView[]> => {
+      const [scopes, failoverGroups, shardGroups] = await Promise.all([
+        this.scopes.all(),
+        this.failover.groups({ signal: this.ensemble.deadline() }),
+        this.ensemble.namesBelow('/sharding'),
+      ]);
+      const found = await Promise.all([
+        inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),
+        inBatches(failoverGroups, (group) => examine('failover-group', group, this.#missingActive(group))),
+        inBatches(shardGroups, (group) => examine('shard-group', group, this.#unservedShards(group))),
+      ]);
+      return found.flat(2).sort((a, b) => Number(b.isCritical) - Number(a.isCritical));
+    },
+  );
 
   async #rejections({ scope, status, failure }: ScopeSummary): Promise<Finding> {
     if (status === undefined) return critical(`cannot be read: ${failure}`);

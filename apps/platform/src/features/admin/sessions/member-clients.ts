@@ -3,18 +3,17 @@ import { silentLogger } from '@corral/primitives';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { FeedPool } from '../../../core/feeds/feed-pool.js';
+import { Host } from '../../../core/host/host.js';
 
 const CLIENTS_MAX = 100;
 const IDLE_MS = 60_000;
-const SWEEP_MS = 30_000;
 
 /** A client for each member that is asked about its connections, closed when unused for long. */
 @Injectable()
 export class MemberClients implements OnApplicationShutdown {
   readonly #pool: FeedPool<{ readonly client: Client; close(): void }>;
-  readonly #sweeper: NodeJS.Timeout;
 
-  constructor(ensemble: Ensemble) {
+  constructor(ensemble: Ensemble, host: Host) {
     this.#pool = new FeedPool(
       (connect) => {
         const { auth, tls, sessionTimeoutMs } = ensemble.options;
@@ -22,15 +21,16 @@ export class MemberClients implements OnApplicationShutdown {
           connect: connect + chrootOf(ensemble),
           logger: silentLogger,
           auth,
+          timers: host.clock,
+          ...host.ensemble,
           ...(tls && { tls }),
           ...(sessionTimeoutMs && { sessionTimeoutMs }),
         };
         const client = new Client(options).start();
         return { client, close: () => void client.close() };
       },
-      { feedsMax: CLIENTS_MAX, idleMs: IDLE_MS, nowMs: () => performance.now() },
+      { feedsMax: CLIENTS_MAX, idleMs: IDLE_MS, clock: ensemble.clock },
     );
-    this.#sweeper = setInterval(() => this.#pool.sweep(), SWEEP_MS).unref();
   }
 
   /** The client of the member at `address`, `host:port`, while `use` runs. */
@@ -39,7 +39,6 @@ export class MemberClients implements OnApplicationShutdown {
   }
 
   onApplicationShutdown(): void {
-    clearInterval(this.#sweeper);
     this.#pool.close();
   }
 }

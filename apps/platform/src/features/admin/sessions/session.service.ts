@@ -2,7 +2,6 @@ import { UnknownSessionError } from '@corral/client';
 import { endSession, readSessions } from '@corral/client/internal';
 import { sessionIdOf } from '@corral/primitives';
 import { Injectable } from '@nestjs/common';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../../core/errors/problem.js';
 import type { Call } from '../../../core/operations/call.js';
@@ -65,7 +64,7 @@ export class SessionService {
       for (let check = 0; check < CLOSED_CHECKS_MAX; check += 1) {
         const { sessions } = await readSessions(client, { after: sessionIdOf(sessionId - 1n), limit: 1 }, { signal });
         if (sessions[0]?.id !== id) return;
-        await delay(CLOSED_CHECK_MS);
+        await this.ensemble.clock.sleep(CLOSED_CHECK_MS);
       }
     });
   }

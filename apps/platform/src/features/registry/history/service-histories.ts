@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { AllServices } from '@corral/registry/internal';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
@@ -22,12 +23,13 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
 
   constructor(
     private readonly registry: Registry,
+    private readonly clock: HostClock,
     @Inject(LOG) private readonly log: Logger,
   ) {}
 
   onApplicationBootstrap(): void {
     this.#services = new AllServices(this.registry, libraryLogger(this.log, 'registry'), (view, change) => {
-      const nowMs = Date.now();
+      const nowMs = this.clock.wallClockMs();
       const known = this.#histories.get(view.service);
       if (known === undefined) this.#begin(view.service).begin(view.instances);
       for (const instance of [...(change?.added ?? []), ...(change?.updated ?? [])]) known?.see(instance, nowMs);
@@ -58,7 +60,7 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
   /** Counts of all services as they are now, by name, with those that lost their last instance a while ago. */
   summaries(): readonly ServiceSummary[] {
     const present = new Map((this.#services?.views ?? []).map(({ service, instances }) => [service, instances]));
-    const sinceMs = Date.now() - LOST_MS_MAX;
+    const sinceMs = this.clock.wallClockMs() - LOST_MS_MAX;
     for (const [service, { changedAtMs }] of this.#histories) {
       if (!present.has(service) && changedAtMs > sinceMs) present.set(service, []);
     }

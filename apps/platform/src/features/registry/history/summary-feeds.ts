@@ -1,4 +1,4 @@
-import { setTimeout } from 'node:timers/promises';
+import type { HostClock } from '@corral/client/internal';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
@@ -14,16 +14,18 @@ type State = Omit<ServiceSummaries, 'revision'>;
 
 class SummaryFeed extends RefreshedFeed<State> {
   readonly #histories: ServiceHistories;
+  readonly #clock: HostClock;
   readonly #mayRead: (service: string) => boolean;
 
-  constructor(histories: ServiceHistories, mayRead: (service: string) => boolean) {
+  constructor(histories: ServiceHistories, clock: HostClock, mayRead: (service: string) => boolean) {
     super();
+    this.#clock = clock;
     this.#histories = histories;
     this.#mayRead = mayRead;
   }
 
   protected changes(signal: AbortSignal): readonly AsyncIterable<unknown>[] {
-    return [changesOf(this.#histories, signal)];
+    return [changesOf(this.#histories, this.#clock, signal)];
   }
 
   protected async read(): Promise<State> {
@@ -31,7 +33,7 @@ class SummaryFeed extends RefreshedFeed<State> {
   }
 }
 
-async function* changesOf(histories: ServiceHistories, signal: AbortSignal): AsyncGenerator<void> {
+async function* changesOf(histories: ServiceHistories, clock: HostClock, signal: AbortSignal): AsyncGenerator<void> {
   let wake = (): void => undefined;
   let isDue = false;
   const stop = histories.onChange(() => {
@@ -42,7 +44,7 @@ async function* changesOf(histories: ServiceHistories, signal: AbortSignal): Asy
   try {
     while (!signal.aborted) {
       if (!isDue) await new Promise<void>((resolve) => (wake = resolve));
-      await setTimeout(TOGETHER_MS, undefined, { signal, ref: false });
+      await clock.background.sleep(TOGETHER_MS, signal);
       isDue = false;
       yield;
     }
@@ -59,7 +61,9 @@ export class SummaryFeeds implements OnApplicationShutdown {
   constructor(ensemble: Ensemble, histories: ServiceHistories) {
     this.#feeds = new RefreshedFeeds(ensemble, (key) => {
       const caller: Caller = { name: '', grants: (JSON.parse(key) as string[]).map(grantOf) };
-      return new SummaryFeed(histories, (service) => mayDo(caller, 'reader', { kind: 'service', service }));
+      return new SummaryFeed(histories, ensemble.clock, (service) =>
+        mayDo(caller, 'reader', { kind: 'service', service }),
+      );
     });
   }
 

@@ -1,0 +1,21 @@
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { AddressInfo } from 'node:net';
+import type { ListenDns } from './protocols/dns/start-dns.js';
+import { GRPC_ON_SOCKETS, type GrpcListener } from './transport/grpc/grpc-transport.js';
+
+/** How the servers of a platform get their connections. Each resolves with its port. */
+export interface Listeners {
+  readonly http: (application: NestFastifyApplication, address: string, port: number) => Promise<number>;
+  readonly grpc: GrpcListener;
+  readonly dns: ListenDns;
+}
+
+export const SOCKET_LISTENERS: Listeners = {
+  http: async (application, address, port) => {
+    // Node's backlog of 511 stays: in a longer one, connections of a reconnecting fleet wait until their clients have given up.
+    await application.listen(port, address);
+    return (application.getHttpServer().address() as AddressInfo).port;
+  },
+  grpc: GRPC_ON_SOCKETS,
+  dns: (server, address, port) => server.listen(address, port),
+};

@@ -1,0 +1,34 @@
+/** Code above the libraries takes time as a dependency, so that its rules are tested in virtual time. Only adapters use the process's clock. */
+
+const REMEDY =
+  'Take a HostClock and use it instead. An adapter of the operating system belongs in config/tooling/lint-clock.js.';
+
+const sources = ['apps/platform/src/**/*.ts'];
+
+/** They talk to the operating system or to a real network, and a simulation replaces them as a whole. */
+const adapters = [
+  'apps/platform/src/core/logging/log.ts',
+  'apps/platform/src/core/security/issuer-keys.ts',
+  'apps/platform/src/protocols/dns/dns-forwarder.ts',
+  'apps/platform/src/serve-platform.ts',
+];
+
+const TIMERS = '/^(set|clear)(Timeout|Interval|Immediate)$/';
+
+const selectors = [
+  "MemberExpression[object.name='Date'][property.name='now']",
+  "NewExpression[callee.name='Date'][arguments.length=0]",
+  "MemberExpression[object.name='performance'][property.name='now']",
+  "MemberExpression[object.name='process'][property.name=/^(hrtime|uptime)$/]",
+  "MemberExpression[object.name='AbortSignal'][property.name='timeout']",
+  `CallExpression[callee.name=${TIMERS}]`,
+  `MemberExpression[object.name='globalThis'][property.name=${TIMERS}]`,
+  'ImportDeclaration[source.value=/^(node:)?timers/]',
+  "ImportSpecifier[imported.name='systemTimers']",
+];
+
+export const clockRules = {
+  files: sources,
+  ignores: ['**/*.{spec,fake}.ts', ...adapters],
+  rules: { 'no-restricted-syntax': ['error', ...selectors.map((selector) => ({ selector, message: REMEDY }))] },
+};
