@@ -160,6 +160,7 @@ const layers = {
   platform: {
     floor: 'app',
     home: 'apps/platform',
+    testing: true,
     internal: true,
     mayImport: [
       'primitives',

@@ -64,8 +64,8 @@ export class DocumentedAnswers {
   }
 
   /** The document of a platform. */
-  static async of(base: string): Promise<DocumentedAnswers> {
-    const response = await fetch(`${base}/openapi.json`, { signal: AbortSignal.timeout(30_000) });
+  static async of(base: string, ask: typeof fetch): Promise<DocumentedAnswers> {
+    const response = await ask(`${base}/openapi.json`);
     return new DocumentedAnswers((await response.json()) as OpenApiDocument);
   }
 

@@ -1,5 +1,7 @@
 /** A platform's gRPC as a program in any language sees it: from the .proto files. */
 import {
+  type ChannelCredentials,
+  type ChannelInterface,
   type Client,
   type ClientDuplexStream,
   type ClientReadableStream,
@@ -23,19 +25,39 @@ type Unary = (message: object, metadata: Metadata, done: (error: ServiceError | 
 type Dialogue = (metadata: Metadata) => ClientDuplexStream<Body, Body>;
 type Streaming = (message: object, metadata: Metadata) => ClientReadableStream<Body>;
 
+/** Wraps each wait for the server. */
+type Wait = <T>(answer: Promise<T>) => Promise<T>;
+
+/** A simulated connection, and the way to let its time pass. */
+export interface GrpcLink {
+  readonly channel: ChannelInterface;
+  readonly wait: Wait;
+}
+
 /** The client of one service. */
 export class GrpcApi {
   readonly #client: Client & Readonly<Record<string, unknown>>;
   readonly #token: string | undefined;
+  readonly #wait: Wait;
 
   /** `service` is its whole name, such as `corral.config.v1.Config` in `corral/config/v1/config.proto`. */
-  constructor(address: string, file: string, service: string, token?: string, channel = credentials.createInsecure()) {
+  constructor(
+    address: string,
+    file: string,
+    service: string,
+    token?: string,
+    link: ChannelCredentials | GrpcLink = credentials.createInsecure(),
+  ) {
     const definition = loadSync(file, { includeDirs: [PROTO_ROOT], longs: Number, defaults: true });
     const found = service
       .split('.')
       .reduce<unknown>((at, name) => (at as GrpcObject)[name], loadPackageDefinition(definition));
-    const made = new (found as ServiceClientConstructor)(address, channel);
-    this.#client = made;
+    const Made = found as ServiceClientConstructor;
+    const isSimulated = 'wait' in link;
+    this.#client = isSimulated
+      ? new Made(address, credentials.createInsecure(), { channelOverride: link.channel })
+      : new Made(address, link);
+    this.#wait = isSimulated ? link.wait : (answer) => answer;
     this.#token = token;
   }
 
@@ -46,33 +68,40 @@ export class GrpcApi {
 
   /** Calls a unary method. @throws ServiceError */
   call(method: string, message: object): Promise<Body> {
-    return new Promise((resolve, reject) => {
-      (this.#client[method] as Unary).call(this.#client, message, this.#metadata(), (error, reply) => {
-        if (error === null) resolve(reply);
-        else reject(error);
-      });
-    });
+    return this.#wait(
+      new Promise((resolve, reject) => {
+        (this.#client[method] as Unary).call(this.#client, message, this.#metadata(), (error, reply) => {
+          if (error === null) resolve(reply);
+          else reject(error);
+        });
+      }),
+    );
   }
 
   /** Sends bytes as they are, as a program could that has another idea of the messages. @throws ServiceError */
   callWithBytes(path: string, bytes: Buffer): Promise<Buffer> {
-    return new Promise((resolve, reject) => {
-      const asIs = (value: Buffer): Buffer => value;
-      this.#client.makeUnaryRequest(path, asIs, asIs, bytes, this.#metadata(), (error, reply) => {
-        if (error === null) resolve(reply ?? Buffer.alloc(0));
-        else reject(error);
-      });
-    });
+    return this.#wait(
+      new Promise((resolve, reject) => {
+        const asIs = (value: Buffer): Buffer => value;
+        this.#client.makeUnaryRequest(path, asIs, asIs, bytes, this.#metadata(), (error, reply) => {
+          if (error === null) resolve(reply ?? Buffer.alloc(0));
+          else reject(error);
+        });
+      }),
+    );
   }
 
   /** Opens a stream of answers. */
   open(method: string, message: object): GrpcMessages {
-    return new GrpcMessages((this.#client[method] as Streaming).call(this.#client, message, this.#metadata()));
+    return new GrpcMessages(
+      (this.#client[method] as Streaming).call(this.#client, message, this.#metadata()),
+      this.#wait,
+    );
   }
 
   /** Opens a stream of requests and answers. */
   duplex(method: string): GrpcDialogue {
-    return new GrpcDialogue((this.#client[method] as Dialogue).call(this.#client, this.#metadata()));
+    return new GrpcDialogue((this.#client[method] as Dialogue).call(this.#client, this.#metadata()), this.#wait);
   }
 
   close(): void {
@@ -91,8 +120,10 @@ export class GrpcMessages {
   readonly #stream: ClientReadableStream<Body>;
   readonly #messages: Body[] = [];
   readonly #failure: Promise<unknown>;
+  readonly #wait: Wait;
 
-  constructor(stream: ClientReadableStream<Body>) {
+  constructor(stream: ClientReadableStream<Body>, wait: Wait) {
+    this.#wait = wait;
     this.#stream = stream;
     stream.on('data', (message: Body) => this.#messages.push(message));
     this.#failure = new Promise((resolve) => stream.once('error', resolve));
@@ -100,11 +131,11 @@ export class GrpcMessages {
 
   /** The error that the stream ends with. */
   failure(): Promise<unknown> {
-    return this.#failure;
+    return this.#wait(this.#failure);
   }
 
   async next(): Promise<Body> {
-    while (this.#messages.length === 0) await once(this.#stream, 'data');
+    while (this.#messages.length === 0) await this.#wait(once(this.#stream, 'data'));
     return this.#messages.shift();
   }
 
@@ -117,8 +148,8 @@ export class GrpcMessages {
 export class GrpcDialogue extends GrpcMessages {
   readonly #stream: ClientDuplexStream<Body, Body>;
 
-  constructor(stream: ClientDuplexStream<Body, Body>) {
-    super(stream);
+  constructor(stream: ClientDuplexStream<Body, Body>, wait: Wait) {
+    super(stream, wait);
     this.#stream = stream;
   }
 

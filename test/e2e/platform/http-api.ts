@@ -12,6 +12,20 @@ export interface Answer {
   readonly body: Body;
 }
 
+/** How requests reach a platform, and in which time. */
+export interface HttpLink {
+  readonly fetch: typeof fetch;
+  timeout(delayMs: number): AbortSignal;
+  /** Wraps work that must not use up the time of the test's leases, where time can be stopped. */
+  hold<T>(work: Promise<T>): Promise<T>;
+}
+
+export const OVER_SOCKETS: HttpLink = {
+  fetch: (url, init) => fetch(url, init),
+  timeout: (delayMs) => AbortSignal.timeout(delayMs),
+  hold: (work) => work,
+};
+
 /** All platforms have the same document; the first that is asked gives it. */
 let documented: Promise<DocumentedAnswers> | undefined;
 
@@ -19,8 +33,10 @@ let documented: Promise<DocumentedAnswers> | undefined;
 export class HttpApi {
   readonly #base: string;
   readonly #headers: Readonly<Record<string, string>>;
+  readonly #link: HttpLink;
 
-  constructor(base: string, token?: string) {
+  constructor(base: string, token?: string, link: HttpLink = OVER_SOCKETS) {
+    this.#link = link;
     this.#base = base;
     this.#headers = token === undefined ? {} : { Authorization: `Bearer ${token}` };
   }
@@ -39,7 +55,7 @@ export class HttpApi {
   /** Opens a stream of server-sent events. */
   async events(path: string, headers: Readonly<Record<string, string>> = {}): Promise<EventReader> {
     const aborter = new AbortController();
-    const response = await fetch(this.#base + path, {
+    const response = await this.#link.fetch(this.#base + path, {
       headers: { ...this.#headers, ...headers },
       signal: aborter.signal,
     });
@@ -53,10 +69,10 @@ export class HttpApi {
   }
 
   async #send(path: string, { headers: more, ...request }: RequestInit): Promise<Answer> {
-    const response = await fetch(this.#base + path, {
+    const response = await this.#link.fetch(this.#base + path, {
       ...request,
       headers: { ...this.#headers, ...(more as Readonly<Record<string, string>>) },
-      signal: AbortSignal.timeout(30_000),
+      signal: this.#link.timeout(30_000),
     });
     const text = await response.text();
     const { status, headers } = response;
@@ -69,7 +85,7 @@ export class HttpApi {
   }
 
   #documented(): Promise<DocumentedAnswers> {
-    return (documented ??= DocumentedAnswers.of(this.#base));
+    return (documented ??= this.#link.hold(DocumentedAnswers.of(this.#base, this.#link.fetch)));
   }
 }
 

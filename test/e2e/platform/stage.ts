@@ -1,16 +1,23 @@
 /** An ensemble with platforms on it: the same assertions run on Corral and on Apache ZooKeeper. */
-import { setTimeout as delay } from 'node:timers/promises';
+import { once } from 'node:events';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { Client } from '@corral/client';
+import { PlatformStage } from '../../contract/support/platform-stage.js';
 import type { RunningServer } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
+import { GrpcApi } from './grpc-client.js';
+import { HttpApi, OVER_SOCKETS } from './http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 /** One coordinator and the platforms that were started on it. */
-export class Stage {
+export class Stage extends PlatformStage {
   #server: RunningServer;
   readonly #platforms: Promise<PlatformProcess>[] = [];
   readonly client: Client;
 
   constructor(server: RunningServer) {
+    super();
     this.#server = server;
     this.client = new Client(this.connect);
   }
@@ -47,27 +54,28 @@ export class Stage {
     this.#server.signal('SIGCONT');
   }
 
-  /** Every znode below a path with the version of its data: equal before and after means that nothing was stored. */
-  async everything(path: string): Promise<Record<string, number>> {
-    const stat = await this.client.exists(path);
-    if (stat === undefined) return {};
-    const found: Record<string, number> = { [path]: stat.version };
-    for (const child of await this.client.children(path))
-      Object.assign(found, await this.everything(path === '/' ? `/${child}` : `${path}/${child}`));
-    return found;
+  readonly fetch = OVER_SOCKETS.fetch;
+  readonly until = until;
+
+  http(url: string, token?: string): HttpApi {
+    return new HttpApi(url, token);
   }
 
-  /** Everything, once the workers of all platforms have put down what they keep: from then on only requests change something. */
-  async everythingAtRest(): Promise<Record<string, number>> {
-    const deadline = AbortSignal.timeout(20_000);
-    const platforms = '/corral/registry/platforms';
-    for (;;) {
-      const found = await this.everything('/');
-      const known = Object.keys(found).filter((path) => path.startsWith(`${platforms}/`)).length;
-      if ('/corral/config/_controller' in found && known >= this.#platforms.length) return found;
-      deadline.throwIfAborted();
-      await delay(50);
-    }
+  grpc(address: string, file: string, service: string, token?: string): GrpcApi {
+    return new GrpcApi(address, file, service, token);
+  }
+
+  wait<T>(promise: Promise<T>): Promise<T> {
+    return promise;
+  }
+
+  async serve(server: Server): Promise<number> {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return (server.address() as AddressInfo).port;
+  }
+
+  protected get platformCount(): number {
+    return this.#platforms.length;
   }
 
   async stop(): Promise<void> {

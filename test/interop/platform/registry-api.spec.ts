@@ -1,4 +1,4 @@
-import { describeRegistryApi } from '../../e2e/platform/registry-api.suite.js';
+import { describeRegistryApi } from '../../contract/registry/registry-api.suite.js';
 import { Stage } from '../../e2e/platform/stage.js';
 import { startApache } from '../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';

@@ -1,20 +1,18 @@
 /** The registry over HTTP and gRPC: the same assertions on Corral and on Apache ZooKeeper. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Registry } from '@corral/registry';
-import { until } from '../../harness/until.js';
-import { GrpcApi, problemIn } from './grpc-client.js';
-import { HttpApi } from './http-api.js';
-import type { PlatformProcess } from './platform-process.js';
-import type { Stage } from './stage.js';
+import { type GrpcApi, problemIn } from '../../e2e/platform/grpc-client.js';
+import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { PlatformStage, StagedPlatform } from '../support/platform-stage.js';
 
 const SERVICES = '/v1/registry/services';
 
 /** Declares the suite. */
-export function describeRegistryApi(openStage: () => Promise<Stage>): void {
+export function describeRegistryApi(openStage: () => Promise<PlatformStage>): void {
   describe('the registry through platforms', () => {
-    let stage: Stage;
+    let stage: PlatformStage;
     let registry: Registry;
-    let platform: PlatformProcess;
+    let platform: StagedPlatform;
     let api: HttpApi;
     let other: HttpApi;
     let grpc: GrpcApi;
@@ -24,8 +22,8 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
       registry = new Registry(stage.client);
       const platforms = await Promise.all([stage.startPlatform(), stage.startPlatform()]);
       [platform] = platforms;
-      [api, other] = [new HttpApi(platforms[0].url), new HttpApi(platforms[1].url)];
-      grpc = new GrpcApi(platforms[1].grpcAddress, 'corral/registry/v1/registry.proto', 'corral.registry.v1.Registry');
+      [api, other] = [stage.http(platforms[0].url), stage.http(platforms[1].url)];
+      grpc = stage.grpc(platforms[1].grpcAddress, 'corral/registry/v1/registry.proto', 'corral.registry.v1.Registry');
     });
 
     afterAll(async () => {
@@ -47,7 +45,7 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
       return (body.instances as { id: string }[]).map(({ id }) => id).sort();
     };
     const untilIds = (from: HttpApi, service: string, expected: readonly string[]) =>
-      until(
+      stage.until(
         `${service} has ${expected.join()}`,
         () => ids(from, service),
         (seen) => JSON.stringify(seen) === JSON.stringify(expected),
@@ -94,7 +92,7 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
         status: 200,
         body: { instance: { weight: 5, zone: 'eu', port: 8080, metadata: { k: 'v' } } },
       });
-      await until(
+      await stage.until(
         'it is seen',
         () => other.get(`${SERVICES}/changed/instances/a`),
         ({ body }) => body.weight === 5,
@@ -185,7 +183,7 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
       expect(await again.next()).toMatchObject({ leaseId, instance: { id: 's1', version: '2' } });
       again.cancel();
       // Both streams are gone, and the instance is there as long as the lease runs.
-      await until(
+      await stage.until(
         'no stream is open',
         () => other.get('/metrics'),
         ({ body }) => /corral_platform_streams_open 0/.test(body as string),
@@ -213,13 +211,13 @@ export function describeRegistryApi(openStage: () => Promise<Stage>): void {
       const heartbeat = await other.send('PUT', `${SERVICES}/handed-over/instances/a/heartbeat`);
       expect(heartbeat.status).toBe(200);
       // The dead platform's session is over once its membership is; the instance is there all along, or again.
-      await until(
+      await stage.until(
         'the instance belongs to a session that lives',
         async () => (await stage.client.exists('/services/handed-over/a'))?.ephemeralOwner,
         (owner) => owner !== undefined,
       );
       expect(await ids(other, 'handed-over')).toEqual(['a']);
-      await until(
+      await stage.until(
         'the other platform has ended the drain',
         () => stage.client.exists(lease),
         (stat) => stat === undefined,

@@ -1,0 +1,4 @@
+export { MemoryNetwork } from './memory-network.js';
+export type { MemorySocket } from './memory-socket.js';
+export { TestCluster, type TestClusterOptions } from './test-cluster.js';
+export { TestPlatform, type TestPlatformOptions } from './test-platform.js';

@@ -1,0 +1,71 @@
+import { unlessAborted } from '@corral/client/internal';
+import type { TestHost } from '@corral/client/testing';
+import type { Host, Listeners } from '@corral/platform/internal';
+import { portOf, type Probe } from '@corral/registry/internal';
+import { once } from 'node:events';
+import type { Duplex } from 'node:stream';
+import { fetchOver } from './memory-fetch.js';
+import { endpointOf, type MemoryNetwork } from './memory-network.js';
+import type { Endpoint } from './memory-socket.js';
+
+/** Answers a DNS query over UDP. */
+export type DnsResponder = (query: Buffer) => Promise<Buffer | undefined>;
+
+/** The machine of a simulated platform. It reaches nothing outside the simulation. */
+export function simulatedHost(host: TestHost, network: MemoryNetwork): Host {
+  const connect = (url: URL): Duplex => network.connect(host, endpointOf(url));
+  const fetch = fetchOver(connect);
+  const tcp: Probe = async (target) => {
+    const socket = network.connect(host, { address: target.instance.address, port: portOf(target) });
+    await unlessAborted(once(socket, 'connect'), target.signal).finally(() => socket.destroy());
+  };
+  const http: Probe = async (target) => {
+    const { check, instance, signal } = target;
+    const { path = '/health', statuses } = check as Extract<typeof check, { kind: 'http' }>;
+    const { body, ok, status } = await fetch(`http://${instance.address}:${portOf(target)}${path}`, { signal });
+    await body?.cancel();
+    if (!(statuses?.includes(status) ?? ok)) throw new Error(`the status is ${status}`);
+  };
+  return {
+    clock: host.clock,
+    ensemble: { transport: host.transport, random: host.random },
+    probes: { http, tcp },
+    askMember: () => Promise.resolve({ kind: 'silent', reason: 'simulated members have no four-letter words' }),
+    fetch,
+    connect,
+    collectMetrics: () => undefined,
+    startThread: () => {
+      throw new Error('a simulated platform has no threads for large shard groups; use a smaller group or a process');
+    },
+  };
+}
+
+/** The real servers of a platform, with connections from the simulated network. */
+export function simulatedListeners(
+  host: TestHost,
+  network: MemoryNetwork,
+  grpc: Endpoint,
+  onDns: (responder: DnsResponder) => void,
+): Listeners {
+  return {
+    http: async (application, address, port) => {
+      await application.init();
+      await application.getHttpAdapter().getInstance().ready();
+      network.listen(host, { address, port }, (socket) => application.getHttpServer().emit('connection', socket));
+      return port;
+    },
+    grpc: {
+      // The keepalive of grpc-js runs in real time.
+      channelOptions: {},
+      listen: async (server, _url, credentials) => {
+        const injector = server.createConnectionInjector(credentials);
+        network.listen(host, grpc, (socket) => injector.injectConnection(socket));
+        return grpc.port;
+      },
+    },
+    dns: async (server, _address, port) => {
+      onDns((query) => server.answer(query, '127.0.0.1', 'udp'));
+      return port;
+    },
+  };
+}

@@ -1,0 +1,143 @@
+import { offLoop } from '@corral/client/internal';
+import type { TestHost, TestHostOptions } from '@corral/client/testing';
+import type { PlatformConfig, RunningPlatform } from '@corral/platform';
+import { loadPlatformConfiguration, startPlatformOn } from '@corral/platform/internal';
+import { formatLogLine, type LogFields, type LogLevel } from '@corral/primitives';
+import { type Logger, pino } from 'pino';
+import { type DnsResponder, simulatedHost, simulatedListeners } from './simulated-host.js';
+import type { TestCluster } from './test-cluster.js';
+
+const HTTP_PORT = 8181;
+const GRPC_PORT = 8182;
+
+/** The settings of a platform, and the clocks of its host. */
+export interface TestPlatformOptions extends TestHostOptions {
+  /** Such as `CORRAL_PLATFORM_AUTH_TOKEN_FILE`. The environment of the test is not read. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** A `platform.yaml`. */
+  readonly file?: string;
+  /** Replaces loaded values, or adds those that only code can set, such as `audit`. */
+  readonly config?: Partial<PlatformConfig>;
+}
+
+/** The real Nest application of a platform on a simulated host. `TestCluster.startPlatform` creates one. */
+export class TestPlatform {
+  readonly address: string;
+  readonly #cluster: TestCluster;
+  readonly #options: TestPlatformOptions;
+  #host!: TestHost;
+  #running: RunningPlatform | undefined;
+  #dns: DnsResponder | undefined;
+  #output = '';
+
+  constructor(cluster: TestCluster, address: string, options: TestPlatformOptions) {
+    this.address = address;
+    this.#cluster = cluster;
+    this.#options = options;
+  }
+
+  get url(): string {
+    return `http://${this.address}:${HTTP_PORT}`;
+  }
+
+  get grpcAddress(): string {
+    return `${this.address}:${GRPC_PORT}`;
+  }
+
+  /** Of the current run. */
+  get host(): TestHost {
+    return this.#host;
+  }
+
+  /** The log of all its runs, as text. */
+  get output(): string {
+    return this.#output;
+  }
+
+  /** Starts a new run with nothing in memory, at the same address. It connects to the ensemble if it can, without time passing. */
+  async start(): Promise<void> {
+    if (this.#running !== undefined)
+      throw new Error(`the platform at ${this.address} is running; stop or crash it first`);
+    this.#host = this.#cluster.host(this.#options);
+    // Loading modules and reading files take real time.
+    this.#running = await offLoop(this.#open(this.#host));
+    await this.#cluster.sleep(0);
+  }
+
+  /** Shuts down gracefully, as after SIGTERM. */
+  async stop(): Promise<void> {
+    await this.#cluster.wait(this.#running?.close() ?? Promise.resolve());
+    // The last answers leave before the process ends.
+    await this.#cluster.sleep(0);
+    this.crash();
+  }
+
+  /** Ends at once, as after SIGKILL. Its session lasts until it expires. */
+  crash(): void {
+    this.#running = this.#dns = undefined;
+    this.#cluster.crash(this.#host);
+  }
+
+  /** Crashes it if it runs, and starts it again. */
+  restart(): Promise<void> {
+    this.crash();
+    return this.start();
+  }
+
+  /** Stands still until `resume`, as after SIGSTOP. Its connections stay open. */
+  freeze(): void {
+    this.#host.freeze();
+  }
+
+  resume(): void {
+    this.#host.resume();
+  }
+
+  /** Loses every packet to and from the ensemble until `heal`, or also those of callers and probes. */
+  cutOff(from: 'ensemble' | 'everything' = 'ensemble'): void {
+    if (from === 'ensemble') this.#cluster.ensemble.silence(this.#host);
+    else this.#cluster.cutOff(this.#host);
+  }
+
+  heal(): void {
+    this.#cluster.heal(this.#host);
+  }
+
+  /** Sends a DNS query as a datagram. `undefined`: no answer. */
+  askDns(query: Buffer): Promise<Buffer | undefined> {
+    const respond = this.#dns;
+    if (respond === undefined) return Promise.resolve(undefined);
+    return this.#cluster.wait(new Promise((resolve) => this.#host.deliver(() => resolve(respond(query)))));
+  }
+
+  async #open(host: TestHost): Promise<RunningPlatform> {
+    const { config, environment = {}, file } = this.#options;
+    const { address } = this;
+    const { network } = this.#cluster;
+    const settings: PlatformConfig = {
+      ...(await loadPlatformConfiguration({ file, environment })),
+      ...{ httpAddress: address, httpPort: HTTP_PORT, grpcAddress: address, grpcPort: GRPC_PORT },
+      ...config,
+    };
+    const listeners = simulatedListeners(host, network, { address, port: GRPC_PORT }, (dns) => (this.#dns = dns));
+    return startPlatformOn(simulatedHost(host, network), listeners, settings, this.#openLog(host, settings.logLevel));
+  }
+
+  #openLog(host: TestHost, level: string): Logger {
+    const write = (json: string): void => {
+      const { level, component = 'platform', msg = '', ...fields } = JSON.parse(json) as PinoLine;
+      const time = new Date(host.clock.wallClockMs()).toISOString();
+      this.#output += formatLogLine({ time, level, component, message: msg, fields });
+    };
+    return pino(
+      { level, base: null, timestamp: false, formatters: { level: (label) => ({ level: label }) } },
+      { write },
+    );
+  }
+}
+
+interface PinoLine extends LogFields {
+  readonly level: LogLevel;
+  readonly component?: string;
+  readonly msg?: string;
+}

@@ -1,0 +1,99 @@
+import type { Client } from '@corral/client';
+import type { TestHost } from '@corral/client/testing';
+import {
+  TestCluster,
+  type TestClusterOptions,
+  type TestPlatform,
+  type TestPlatformOptions,
+} from '@corral/platform/testing';
+import type { Server } from 'node:http';
+import { GrpcApi } from '../../e2e/platform/grpc-client.js';
+import { HttpApi } from '../../e2e/platform/http-api.js';
+import type { until } from '../../harness/until.js';
+import { MemoryChannel } from './memory-channel.js';
+import { PlatformStage, type StagedPlatform } from './platform-stage.js';
+
+/** A simulated platform, with the calls of one in a process. */
+export interface VirtualPlatform extends StagedPlatform {
+  readonly simulated: TestPlatform;
+}
+
+/** A `TestCluster` with the clients of the contract tests. */
+export class VirtualStage extends PlatformStage {
+  readonly cluster: TestCluster;
+  readonly client: Client;
+  readonly fetch: typeof fetch;
+  readonly until: typeof until = (...args) => this.cluster.until(...args);
+  #nextPort = 20_000;
+
+  constructor(options?: TestClusterOptions) {
+    super();
+    this.cluster = new TestCluster(options);
+    this.client = this.cluster.client();
+    this.fetch = this.cluster.fetch;
+  }
+
+  protected get platformCount(): number {
+    return this.cluster.platforms.length;
+  }
+
+  async startPlatform(
+    environment: Readonly<Record<string, string>> = {},
+    [file]: string[] = [],
+    options: TestPlatformOptions = {},
+  ): Promise<VirtualPlatform> {
+    const simulated = await this.cluster.startPlatform({
+      environment,
+      ...(file !== undefined && { file }),
+      ...options,
+    });
+    return {
+      simulated,
+      url: simulated.url,
+      grpcAddress: simulated.grpcAddress,
+      get output() {
+        return simulated.output;
+      },
+      untilOutput: (pattern) =>
+        this.cluster.until(
+          `the platform logs ${pattern}`,
+          () => simulated.output,
+          (output) => pattern.test(output),
+        ),
+      stop: async (signal) => (signal === 'SIGKILL' ? simulated.crash() : simulated.stop()),
+    };
+  }
+
+  http(url: string, token?: string): HttpApi {
+    const { cluster, fetch } = this;
+    return new HttpApi(url, token, {
+      fetch,
+      timeout: (delayMs) => cluster.clock.timeout(delayMs),
+      hold: (work) => cluster.hold(work),
+    });
+  }
+
+  /** `from`: the host of the caller, for a test that makes it fail. */
+  grpc(address: string, file: string, service: string, token?: string, from?: TestHost): GrpcApi {
+    const channel = new MemoryChannel(address, () => this.cluster.connect(`http://${address}`, from));
+    return new GrpcApi(address, file, service, token, { channel, wait: (answer) => this.wait(answer) });
+  }
+
+  wait<T>(promise: Promise<T>): Promise<T> {
+    return this.cluster.wait(promise);
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return this.cluster.sleep(durationMs);
+  }
+
+  async serve(server: Server): Promise<number> {
+    const port = this.#nextPort++;
+    this.cluster.serve(server, { address: '127.0.0.1', port });
+    return port;
+  }
+
+  stop(): Promise<void> {
+    return this.cluster.close();
+  }
+}
