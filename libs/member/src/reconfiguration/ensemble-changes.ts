@@ -1,4 +1,4 @@
-import { ErrorCode, formatEnsemble, OpCode, Perms } from '@corral/model';
+import { ErrorCode, formatEnsemble, OpCode, Perms, SERVER_ID_MAX } from '@corral/model';
 import type { ServerId } from '@corral/primitives';
 import { readReconfigRequest, readTransferLeadershipRequest, type RecordReader } from '@corral/wire';
 import type { ReplicaInputs } from '@corral/zab';
@@ -29,8 +29,6 @@ export class EnsembleChanges implements EnsembleRequests {
     const request = readReconfigRequest(reader);
     const { reconfigEnabled, replica, standaloneEnabled } = this.#ports;
     if (!reconfigEnabled) return ErrorCode.reconfigDisabled;
-    // Before any validation, whose errors tell about the ensemble.
-    if (!mayChange(context, requester)) return ErrorCode.noAuth;
     const { committed, proposed } = replica.configuration;
     if (proposed !== undefined) return ErrorCode.reconfigInProgress;
     if (request.curConfigId !== -1n && Number(request.curConfigId) !== committed.version) return ErrorCode.badVersion;
@@ -40,6 +38,9 @@ export class EnsembleChanges implements EnsembleRequests {
     if (next === undefined || next.members.filter(({ role }) => role === 'participant').length < votersMin)
       return ErrorCode.badArguments;
     if (!replica.isSynchronized(configurationOf(next).quorums)) return ErrorCode.newConfigNoQuorum;
+    // Clients depend on Apache ZooKeeper's order, which has the permission last. It has no limit on ids, so ours comes after that.
+    if (!mayChange(context, requester)) return ErrorCode.noAuth;
+    if (next.members.some(({ id }) => id > SERVER_ID_MAX)) return ErrorCode.badArguments;
     const data = Buffer.from(formatEnsemble({ ...next, version: context.zxid }));
     const changed = context.change(CONFIG_PATH, context.znode(CONFIG_PATH)!);
     changed.version = -1;

@@ -36,7 +36,6 @@ describe('a reconfig', () => {
     { joiningServers: 'server.4=h4:2888:3888' },
     { joiningServers: 'server.4' },
     { joiningServers: 'server.4=h1:2888:3889;2181' },
-    { joiningServers: line(255) },
     { leavingServers: 'two' },
     { newMembers: 'dataDir=/tmp' },
   ])('is invalid with %j', (request) => {

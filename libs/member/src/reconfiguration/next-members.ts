@@ -4,7 +4,6 @@ import {
   parseEnsemble,
   parseServer,
   type ReconfigRequest,
-  SERVER_ID_MAX,
 } from '@corral/model';
 
 /**
@@ -18,7 +17,7 @@ export function nextMembers(current: EnsembleServers, request: ReconfigRequest):
       ? changedMembers(current, joiningServers ?? '', leavingServers ?? '')
       : parseEnsemble(newMembers.replaceAll(',', '\n'));
   if (next === undefined || !hasDistinctAddresses(next.members)) return undefined;
-  return next.members.every(({ id }) => id <= SERVER_ID_MAX) ? { ...next, version: current.version } : undefined;
+  return { ...next, version: current.version };
 }
 
 function changedMembers(current: EnsembleServers, joining: string, leaving: string): EnsembleServers | undefined {
