@@ -1,7 +1,7 @@
 /** kazoo's own tests: whatever passes on Apache ZooKeeper passes on Corral, over TLS too. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { needsOpenssl } from '../client/certificates.js';
-import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import type { ServerKind } from '../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { KAZOO_EXCLUDED, KAZOO_ON_ENSEMBLE } from './kazoo/excluded.js';
 import { type KazooOutcomes, type KazooRun, runKazooTests } from './kazoo/run.js';
@@ -51,6 +51,7 @@ describeWith("kazoo's own tests", [needsApache, needsCorral, needsKazoo, needsOp
 
   it('passes over TLS as well', () => {
     expect(overTls.size).toBeGreaterThan(50);
+    expect([...overTls.keys()].filter((test) => !onApache.has(test))).toEqual([]);
     expect(failingOnlyOnCorral([...overTls.keys()], overTls)).toEqual({});
   });
 
@@ -61,29 +62,11 @@ describeWith("kazoo's own tests", [needsApache, needsCorral, needsKazoo, needsOp
   }
 });
 
-describeWith("kazoo's tests of an ensemble", [needsCorral, needsKazoo], () => {
-  it('pass through a follower', async () => {
-    const configLines = ['reconfigEnabled=true', '4lw.commands.whitelist=*'];
-    const ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], configLines });
-    try {
-      const leader = await ensemble.leader();
-      const clientPort = ensemble.clientPort(ensemble.ids.find((id) => id !== leader)!);
-      // These tests only ask for a running server.
-      const isRunning = (): Promise<void> => Promise.resolve();
-      const run = { selected: KAZOO_ON_ENSEMBLE };
-      const outcomes = await runKazooTests({ clientPort, obey: isRunning, start: isRunning }, run);
-      expect([...outcomes]).toEqual(KAZOO_ON_ENSEMBLE.map((test) => [test, expect.objectContaining({ passed: true })]));
-    } finally {
-      await ensemble.stop();
-    }
-  }, 120_000);
-});
-
 async function runWithRetries(server: ControlledServer, run: KazooRun): Promise<KazooOutcomes> {
-  const excluded = { ...KAZOO_EXCLUDED, ...Object.fromEntries(KAZOO_ON_ENSEMBLE.map((test) => [test, 'run above'])) };
-  const outcomes = new Map(await runKazooTests(server, { ...run, excluded }));
+  const excluded = [...Object.keys(KAZOO_EXCLUDED), ...Object.values(KAZOO_ON_ENSEMBLE).flat()];
+  const outcomes = new Map(await runKazooTests([server], { ...run, excluded }));
   for (let attempt = 1; attempt < ATTEMPTS && failing(outcomes).length > 0; attempt += 1) {
-    const again = await runKazooTests(server, { ...run, selected: failing(outcomes) });
+    const again = await runKazooTests([server], { ...run, selected: failing(outcomes) });
     for (const [test, outcome] of again) outcomes.set(test, outcome);
   }
   return outcomes;

@@ -1,10 +1,10 @@
-"""pytest plugin: kazoo's own tests against one server of our choice instead of kazoo's three-member Java cluster.
+"""pytest plugin: kazoo's own tests against servers of our choice instead of kazoo's three-member Java cluster.
 
 kazoo's harness asks `get_global_cluster()` for something that looks like its `ZookeeperCluster`. This plugin answers with
-a cluster of a single member, which the process that started pytest runs for us: on file descriptor 3, a socket, we
-write "start" or "stop" and read "done". From the environment:
+a cluster whose members the process that started pytest runs for us: on file descriptor 3, a socket, we
+write "start PORT" or "stop PORT" and read "done". From the environment:
 
-    KAZOO_SERVER_PORT  client port on 127.0.0.1
+    KAZOO_SERVER_PORTS JSON list of the client ports on 127.0.0.1
     KAZOO_RESULTS      file to which one JSON line per test is written
     KAZOO_EXCLUDED     JSON list of tests that are not run; each must exist
     KAZOO_SELECTED     JSON list of the only tests that are run; empty for all
@@ -48,18 +48,18 @@ class ManagedServer:
             self._ask("stop")
 
     def _ask(self, request):
-        self._control.write(request + "\n")
+        self._control.write("%s %d\n" % (request, self.client_port))
         self._control.flush()
         answer = self._control.readline().strip()
         if answer != "done":
             raise RuntimeError("%s of the server: %s" % (request, answer or "nobody answers"))
 
 
-class SingleMemberCluster:
-    """What kazoo's harness expects of a `ZookeeperCluster`, with one member."""
+class ManagedCluster:
+    """What kazoo's harness expects of a `ZookeeperCluster`."""
 
-    def __init__(self, server):
-        self._servers = [server]
+    def __init__(self, servers):
+        self._servers = servers
 
     def __iter__(self):
         return iter(self._servers)
@@ -78,22 +78,24 @@ class SingleMemberCluster:
 
 def pytest_configure():
     control = socket.socket(fileno=CONTROL_DESCRIPTOR).makefile("rw")
-    cluster = SingleMemberCluster(ManagedServer(int(os.environ["KAZOO_SERVER_PORT"]), control))
+    cluster = ManagedCluster([ManagedServer(port, control) for port in json.loads(os.environ["KAZOO_SERVER_PORTS"])])
     harness.get_global_cluster = lambda: cluster
     if "KAZOO_CA" in os.environ:
         KazooClient.__init__ = functools.partialmethod(KazooClient.__init__, use_ssl=True, ca=os.environ["KAZOO_CA"])
 
 
 def pytest_collection_modifyitems(items):
+    for item in items:
+        item.user_properties.append(("name", _name(item)))
     excluded = set(json.loads(os.environ["KAZOO_EXCLUDED"]))
     selected = set(json.loads(os.environ["KAZOO_SELECTED"]))
-    unknown = (excluded | selected) - {_name(item.nodeid) for item in items}
+    unknown = (excluded | selected) - {_name(item) for item in items}
     if unknown:
         raise pytest.UsageError("tests that do not exist: %s" % sorted(unknown))
     items[:] = [
         item
         for item in items
-        if _name(item.nodeid) not in excluded and (not selected or _name(item.nodeid) in selected)
+        if _name(item) not in excluded and (not selected or _name(item) in selected)
     ]
 
 
@@ -116,7 +118,7 @@ def pytest_runtest_logreport(report):
     if report.when != "call" and report.outcome == "passed":
         return
     line = {
-        "test": _name(report.nodeid),
+        "test": dict(report.user_properties)["name"],
         "outcome": report.outcome,
         "detail": report.longreprtext[-FAILURE_CHARACTERS_MAX:] if report.outcome == "failed" else "",
     }
@@ -124,7 +126,6 @@ def pytest_runtest_logreport(report):
         results.write(json.dumps(line) + "\n")
 
 
-def _name(nodeid):
-    """`test_client.py::TestClient::test_get`, wherever kazoo is installed."""
-    file_name, _, rest = nodeid.partition("::")
-    return file_name.rpartition("/")[2] + "::" + rest
+def _name(item):
+    """`test_client.py::TestClient::test_get`. The node id lacks the file if single modules are run."""
+    return item.path.name + "::" + item.nodeid.partition("::")[2]

@@ -1,9 +1,9 @@
-/** Runs kazoo's tests, as installed, under pytest with our plugin, against a server that the tests may stop and start. */
-import { spawn } from 'node:child_process';
+/** Runs kazoo's tests, as installed, under pytest with our plugin, against servers that the tests may stop and start. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
+import { TestProcess } from '../../../harness/index.js';
 import type { ControlledServer } from '../support/controlled-server.js';
 import { FOREIGN_DIRECTORY, PYTHON, buildDirectory } from '../support/tools.js';
 
@@ -24,11 +24,12 @@ const FINISHED_CODES = [0, 1];
 /** Then pytest is killed, and what has not run by then counts as not passed. */
 const RUN_TIMEOUT_MS = 400_000;
 
-type KazooServer = Pick<ControlledServer, 'clientPort' | 'obey' | 'start'>;
+/** `start` and `stop` must be idempotent. */
+export type KazooServer = Pick<ControlledServer, 'clientPort' | 'start' | 'stop'>;
 
 /** Which tests are run, and how their clients connect. */
 export interface KazooRun {
-  readonly excluded?: Readonly<Record<string, string>>;
+  readonly excluded?: readonly string[];
   /** Such as `test_lock`; without it, all. */
   readonly modules?: readonly string[] | undefined;
   /** The only tests that are run; without it, all but the excluded ones. */
@@ -37,59 +38,50 @@ export interface KazooRun {
   readonly caFile?: string | undefined;
 }
 
-/** Runs kazoo's tests against the server. */
+/** Runs kazoo's tests against a standalone server or the members of an ensemble. */
 export async function runKazooTests(
-  server: KazooServer,
-  { excluded = {}, modules, selected = [], caFile }: KazooRun,
+  servers: readonly KazooServer[],
+  { excluded = [], modules, selected = [], caFile }: KazooRun,
 ): Promise<KazooOutcomes> {
   const directory = buildDirectory('kazoo');
   const resultsFile = join(directory, 'results.jsonl');
   const packages = modules === undefined ? [PACKAGE] : modules.map((name) => `${PACKAGE}.${name}`);
   const isRun = (test: string): boolean => modules === undefined || modules.some((name) => test.startsWith(`${name}.`));
-  const child = spawn(
+  const pytest = new TestProcess(
     PYTHON,
     ['-m', 'pytest', '-p', 'managed_server', '-p', 'no:cacheprovider', '-q', '--tb=short', '--pyargs', ...packages],
     {
       cwd: directory,
-      env: {
-        ...process.env,
+      environment: {
         PYTHONPATH: join(FOREIGN_DIRECTORY, 'kazoo'),
         PYTHONDONTWRITEBYTECODE: '1',
-        KAZOO_SERVER_PORT: String(server.clientPort),
+        KAZOO_SERVER_PORTS: JSON.stringify(servers.map(({ clientPort }) => clientPort)),
         KAZOO_RESULTS: resultsFile,
-        KAZOO_EXCLUDED: JSON.stringify(Object.keys(excluded).filter(isRun)),
+        KAZOO_EXCLUDED: JSON.stringify(excluded.filter(isRun)),
         KAZOO_SELECTED: JSON.stringify(selected),
         ...(caFile === undefined ? {} : { KAZOO_CA: caFile }),
       },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     },
   );
-  serveControl(child.stdio[CONTROL_DESCRIPTOR] as Duplex, server);
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream?.setEncoding('utf8').on('data', (text: string) => (output += text));
-  }
-  let killed = false;
-  const timer = setTimeout(() => (killed = child.kill('SIGKILL')), RUN_TIMEOUT_MS);
-  const code = await new Promise<number | null>((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', resolve);
-  });
-  clearTimeout(timer);
-  // A test may have left the server stopped when it failed.
-  await server.start();
-  const finished = killed || (code !== null && FINISHED_CODES.includes(code));
+  serveControl(pytest.child.stdio[CONTROL_DESCRIPTOR] as Duplex, servers);
+  const { code, signal } = await pytest.ended(RUN_TIMEOUT_MS);
+  // A test may have left servers stopped when it failed.
+  await Promise.all(servers.map((server) => server.start()));
+  const finished = signal === 'SIGKILL' || (code !== null && FINISHED_CODES.includes(code));
   if (!finished || !existsSync(resultsFile)) {
-    throw new Error(`pytest ended with ${code}:\n${output.slice(-4_000)}`);
+    throw new Error(`pytest ended with ${code}:\n${pytest.output.slice(-4_000)}`);
   }
   return readOutcomes(resultsFile);
 }
 
-/** Answers "start" and "stop" with "done" once it is, or with what went wrong. */
-function serveControl(control: Duplex, server: KazooServer): void {
+/** Answers "start PORT" and "stop PORT" with "done" once it is, or with what went wrong. */
+function serveControl(control: Duplex, servers: readonly KazooServer[]): void {
   control.on('error', () => undefined);
   createInterface(control).on('line', (request) => {
-    server.obey(request).then(
+    const [action, port] = request.split(' ');
+    const server = servers.find(({ clientPort }) => clientPort === Number(port))!;
+    (action === 'start' ? server.start() : server.stop()).then(
       () => control.write('done\n'),
       (error: unknown) => control.write(`${String(error).replaceAll('\n', ' ')}\n`),
     );
