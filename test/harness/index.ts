@@ -1,7 +1,7 @@
 /** Starting and stopping Apache ZooKeeper and Corral side by side, for the suites that span processes. */
 export { isApacheSince, startApache, whyNoApache } from './apache.js';
 export { startCorral, whyNoCorral } from './corral.js';
-export { APACHE_APPLY_MS, ProcessEnsemble, type EnsembleTestOptions, type MemberPorts } from './process-ensemble.js';
+export { ProcessEnsemble, type EnsembleTestOptions, type MemberPorts } from './process-ensemble.js';
 export { fourLetterWord } from './four-letter-word.js';
 export { returnPorts, takeFreePorts, type PortRange } from './free-ports.js';
 export { RunningProgram } from './running-program.js';

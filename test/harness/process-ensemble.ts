@@ -2,7 +2,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '../chaos/support/eventually.js';
 import { startApache } from './apache.js';
 import { startCorral } from './corral.js';
@@ -10,9 +9,6 @@ import { fourLetterWord } from './four-letter-word.js';
 import { returnPorts, takeFreePorts, type PortRange } from './free-ports.js';
 import type { RunningServer, ServerKind } from './running-server.js';
 import { DEFAULT_PORT_RANGE, type ServerOptions } from './server-options.js';
-
-/** See `killLeader`. */
-export const APACHE_APPLY_MS = 1_500;
 
 /** How an ensemble is to be started. */
 export interface EnsembleTestOptions {
@@ -201,22 +197,6 @@ export class ProcessEnsemble {
     const member = this.#member(id);
     await member.server?.stop(signal, 20_000);
     member.server = undefined;
-  }
-
-  /**
-   * Kills the leader under load. Followers of Apache 3.8.0 first get time to apply what is committed: one that loses its leader replays
-   * its log without waiting for its commit thread, which can then apply an old write over newer ones.
-   */
-  async killLeader(id: number): Promise<void> {
-    if (this.hasApacheBesides(id)) {
-      this.server(id).signal('SIGSTOP');
-      await delay(APACHE_APPLY_MS);
-    }
-    await this.stopMember(id, 'SIGKILL');
-  }
-
-  hasApacheBesides(id: number): boolean {
-    return this.#members.some((member) => member.id !== id && member.kind === 'apache');
   }
 
   /** Starts a stopped member, as the same or as another kind of server; returns when it serves. */

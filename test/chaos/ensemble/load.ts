@@ -32,7 +32,6 @@ export class Load {
   readonly #apachePorts: readonly number[];
   readonly #loops: Promise<void>[];
   #isStopped = false;
-  #isPaused = false;
 
   private constructor(ports: readonly number[], clients: number, apachePorts: readonly number[]) {
     this.#ports = ports;
@@ -58,12 +57,6 @@ export class Load {
     await Promise.all(this.#loops);
   }
 
-  /** The clients begin no request while the action runs. */
-  async pauseFor(action: () => Promise<void>): Promise<void> {
-    this.#isPaused = true;
-    await action().finally(() => (this.#isPaused = false));
-  }
-
   async #run(id: number): Promise<void> {
     let sequence = 0;
     for (let turn = id; !this.#isStopped; turn += 1) {
@@ -72,7 +65,6 @@ export class Load {
         const client = await RawClient.connect({ port, sessionTimeoutMs: 10_000, handshakeTimeoutMs: 2_000 });
         try {
           while (!this.#isStopped) {
-            while (this.#isPaused) await delay(RECONNECT_MS);
             sequence += 1;
             await this.#write(client, id, sequence);
           }

@@ -1,7 +1,6 @@
 /** Ensembles of Apache ZooKeeper and Corral members: every composition of three, either kind leading, and moving from one to the other. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it } from '@jest/globals';
 import { RawClient } from '../../chaos/client/raw-client.js';
 import {
@@ -20,7 +19,7 @@ import {
 import { Load } from '../../chaos/ensemble/load.js';
 import { verdictOn } from '../../chaos/ensemble/verdict.js';
 import { eventually } from '../../chaos/support/eventually.js';
-import { APACHE_APPLY_MS, type ServerKind, ProcessEnsemble } from '../../harness/index.js';
+import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 const PORTS = { first: 22_500, last: 22_699 };
@@ -34,16 +33,6 @@ const COMPOSITIONS: readonly (readonly ServerKind[])[] = [
   ['corral', 'corral', 'apache'],
   ['corral', 'apache', 'apache'],
 ];
-
-/** Under load, unless followers of Apache would lose their leader in the middle of a write: see `ProcessEnsemble.killLeader`. */
-async function stopGracefully(ensemble: ProcessEnsemble, id: number, load: Load): Promise<void> {
-  await ensemble.untilServing();
-  if (!ensemble.hasApacheBesides(id) || (await ensemble.leader()) !== id) return ensemble.stopMember(id);
-  await load.pauseFor(async () => {
-    await delay(APACHE_APPLY_MS);
-    await ensemble.stopMember(id);
-  });
-}
 
 describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
   let ensemble: ProcessEnsemble | undefined;
@@ -66,7 +55,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
       const { told } = load;
       await eventually('writes are answered', () => told.writes.length > 200);
       const leader = await ensemble.leader();
-      await ensemble.killLeader(leader);
+      await ensemble.stopMember(leader, 'SIGKILL');
       const before = told.writes.length;
       await eventually('writes are answered again', () => told.writes.length > before + 200, 30_000);
       await ensemble.startMember(leader);
@@ -167,7 +156,8 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
     await eventually('writes are answered', () => told.writes.length > 300);
     for (const kind of ['corral', 'apache'] as const) {
       for (const id of ensemble.ids) {
-        await stopGracefully(ensemble, id, load);
+        await ensemble.untilServing();
+        await ensemble.stopMember(id);
         // As the guide says: Apache cannot read what Corral keeps. The member comes back without data, and must not vote before it has them.
         if (kind === 'apache') {
           ensemble.configLines = ['db.autocreate=false'];

@@ -1,5 +1,5 @@
 /** What clients of an ensemble see when all members but one stop and come back: the same script for Apache ZooKeeper and for Corral. */
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -9,7 +9,7 @@ import { errorName, Flag, Op, opName, Xid } from '../differential/raw/op-codes.j
 import { decodeFrame, decodeHandshake, type Fields } from '../differential/raw/replies.js';
 import * as requests from '../differential/raw/requests.js';
 import { PYTHON } from '../foreign/support/tools.js';
-import { fourLetterWord, type ProcessEnsemble } from '../../harness/index.js';
+import { fourLetterWord, type ProcessEnsemble, TestProcess } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
 
 /** What is recorded of each step, by its name. */
@@ -53,7 +53,9 @@ class ReadOnlyScript {
     await Promise.all(OTHERS.map((id) => this.#ensemble.stopMember(id, 'SIGKILL')));
     await this.#untilClosed('the connection of a session of the ensemble', owner.connection);
     await eventually('it is read-only', async () => (await this.#isro()) === 'ro');
-    const kazoo = new Kazoo(this.#ensemble.clientPorts);
+    const hosts = this.#ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
+    // It ends when it can write again, or when its own retries run out.
+    const kazoo = new TestProcess(PYTHON, [KAZOO_PROGRAM, hosts, '/ro/child']);
     const idle = await this.#greet('a session that is not heard of', { readOnly: true, timeoutMs: 1 });
     await this.#words();
     await this.#handshakes(owner);
@@ -66,7 +68,7 @@ class ReadOnlyScript {
     await this.#untilClosed('the connection of a session that was not heard of', idle.connection);
     await eventually('kazoo has tried to write', () => kazoo.lines.length >= 3, 30_000);
     await this.#comeBack(owner);
-    await kazoo.ended;
+    await kazoo.ended();
     this.transcript['kazoo'] = kazoo.lines;
   }
 
@@ -244,24 +246,6 @@ class ReadOnlyScript {
     let name = step;
     for (let count = 2; name in this.transcript; count += 1) name = `${step} (${count})`;
     this.transcript[name] = what;
-  }
-}
-
-/** kazoo's part of the story, which ends when it can write; else kazoo's own patience ends it. */
-class Kazoo {
-  #said = '';
-  readonly ended: Promise<void>;
-
-  constructor(ports: readonly number[]) {
-    const hosts = ports.map((port) => `127.0.0.1:${port}`).join(',');
-    const child = spawn(PYTHON, [KAZOO_PROGRAM, hosts, '/ro/child'], { stdio: ['ignore', 'pipe', 'inherit'] });
-    child.stdout.on('data', (chunk: Buffer) => (this.#said += chunk.toString()));
-    this.ended = new Promise((resolve) => child.once('close', () => resolve()));
-  }
-
-  /** What it has said so far. */
-  get lines(): string[] {
-    return this.#said.split('\n').slice(0, -1);
   }
 }
 

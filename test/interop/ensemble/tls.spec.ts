@@ -56,7 +56,7 @@ describeWith('an ensemble with TLS between its members', [needsApache, needsCorr
     const { writes } = load.told;
     await eventually('writes are answered', () => writes.length > 100);
     const leader = await ensemble.leader();
-    await ensemble.killLeader(leader);
+    await ensemble.stopMember(leader, 'SIGKILL');
     const before = writes.length;
     await eventually('writes are answered again', () => writes.length > before + 100, 30_000);
     await ensemble.startMember(leader);
