@@ -34,6 +34,9 @@ export class Writer {
   #stopped = false;
   #mayFail = false;
   #faulty = false;
+  #isPaused = false;
+  /** The requests that were sent when they could no longer become durable. */
+  #doomed: Set<HistoryEntry> | undefined;
 
   constructor(client: RawClient, base: string, prng: Prng) {
     this.client = client;
@@ -48,7 +51,13 @@ export class Writer {
 
   /** Begins to write; goes on by itself with every answer. */
   start(): void {
+    this.#isPaused = false;
     while (this.history.length - this.answeredCount < this.#windowMax && this.#mayGoOn()) this.#sendNext();
+  }
+
+  /** Sends nothing until the next `start`. */
+  pause(): void {
+    this.#isPaused = true;
   }
 
   /** Asks for the end of the session behind everything else; nothing is sent after it. */
@@ -60,6 +69,11 @@ export class Writer {
   /** From now on the disk may fail: an unexpected error is the fault becoming known, and what follows it gets no acknowledgement. */
   expectFault(): void {
     this.#mayFail = true;
+  }
+
+  /** No request that is sent from now on can become durable, so none may be acknowledged. Earlier ones may, however late the answer arrives. */
+  doomLaterRequests(): void {
+    this.#doomed ??= new Set();
   }
 
   /** From now on the disk is known to fail: nothing more is sent, and an acknowledgement is a lie. */
@@ -85,7 +99,7 @@ export class Writer {
   }
 
   #mayGoOn(): boolean {
-    return !this.#stopped && this.history.length < REQUESTS_MAX;
+    return !this.#stopped && !this.#isPaused && this.history.length < REQUESTS_MAX;
   }
 
   #sendNext(): void {
@@ -102,6 +116,7 @@ export class Writer {
   #send(action: Action): void {
     const entry: HistoryEntry = { action, expectedCode: this.#ahead.apply(action), told: undefined };
     this.history.push(entry);
+    this.#doomed?.add(entry);
     this.client.request(requestOf(action)).then(
       (reply) => this.#onReply(entry, reply),
       () => undefined,
@@ -111,6 +126,7 @@ export class Writer {
   #onReply(entry: HistoryEntry, reply: Reply): void {
     const code = codeOf(entry.action, reply);
     if (this.#mayFail && code !== ErrorCode.ok && code !== entry.expectedCode) this.declareFaulty();
+    if (code === ErrorCode.ok && this.#doomed?.has(entry) === true) this.declareFaulty();
     if (this.#faulty) {
       this.refusedWhileFaultyCount += 1;
       if (code === ErrorCode.ok)

@@ -89,7 +89,7 @@ describeWith('a log with damage before its tail', [needsServer], () => {
     const middle = records[Math.floor(records.length / 2)];
     if (middle === undefined) throw new Error('the log is empty');
     edit(file, (fd) => damage(fd, middle));
-    const { code, output } = await outcomeOf(spawnServer(server.directory), 100_000);
+    const { code, output } = await outcomeOf(spawnServer(server.directory), 10_000);
     expect(code).not.toBe(0);
     expect(code).not.toBeNull();
     if (!againstApache) {
@@ -102,7 +102,7 @@ describeWith('a log with damage before its tail', [needsServer], () => {
   it('stops the start: a header that is not one', async () => {
     const { server, file } = await killedAfterWrites();
     edit(file, (fd) => flipByte(fd, 1));
-    const { code, output } = await outcomeOf(spawnServer(server.directory), 100_000);
+    const { code, output } = await outcomeOf(spawnServer(server.directory), 10_000);
     expect(code).not.toBe(0);
     expect(code).not.toBeNull();
     if (!againstApache) expect(output).toContain(file);

@@ -16,7 +16,10 @@ describeWith('a full disk', [needsServer, needsFaultyDisk], () => {
 
   it('acknowledges nothing when the log has space and the tree has none', async () => {
     // What the log alone holds would be safe, but it could not be let go, ever.
-    await tellFaultStory({ writes: 'no-space', pathPart: againstApache ? '/snapshot.' : '/tree.lmdb' });
+    await tellFaultStory(
+      { writes: 'no-space', pathPart: againstApache ? '/snapshot.' : '/tree.lmdb' },
+      { sparesLog: true },
+    );
   });
 
   it('acknowledges nothing when writes to the log fail with EIO', async () => {

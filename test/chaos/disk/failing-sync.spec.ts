@@ -14,6 +14,10 @@ describeWith('a failing sync', [needsServer, needsFaultyDisk], () => {
     await tellFaultStory({ syncs: 'io-error', pathPart: '/log.' });
   });
 
+  it('acknowledges none of the requests that it was to make durable', async () => {
+    await tellFaultStory({ syncs: 'io-error-once', pathPart: '/log.' }, { startsIdle: true });
+  });
+
   it('is never acknowledged over when every file fails', async () => {
     await tellFaultStory({ syncs: 'io-error', pathPart: '/data/' });
   });
@@ -27,7 +31,7 @@ describeWith('a failing sync', [needsServer, needsFaultyDisk], () => {
         () => /read-only.*tree could not be written/.test(server.log()),
         30_000,
       );
-      expect(await fateOf(reader, getData('/known'), 10_000)).toBe('acknowledged');
+      expect(await fateOf(reader, getData('/known'))).toBe('acknowledged');
     } finally {
       reader.destroy();
       await server.stop('SIGKILL');
@@ -51,14 +55,16 @@ describeWith('a sync that does not return', [needsServer, needsFaultyDisk], () =
       // Earlier requests may be durable already, however late their answers arrive.
       const sent = writers.map(({ history }) => history.length);
       await delay(1_500);
-      expect(await fateOf(reader, getData('/known'))).toBe('acknowledged');
+      expect(await fateOf(reader, getData('/known'), 1_000)).toBe('acknowledged');
       const later = writers.flatMap(({ history }, i) => history.slice(sent[i]));
       expect(later.filter(({ expectedCode, told }) => told !== undefined && expectedCode === ErrorCode.ok)).toEqual([]);
       const answered = writers.map((writer) => writer.answeredCount);
 
       disk.lift();
-      await eventually('acknowledgements go on after the freeze', () =>
-        writers.every((writer, i) => writer.answeredCount > (answered[i] ?? 0)),
+      await eventually(
+        'acknowledgements go on after the freeze',
+        () => writers.every((writer, i) => writer.answeredCount > (answered[i] ?? 0)),
+        10_000,
       );
       await server.kill();
       last = await server.restart();

@@ -17,6 +17,8 @@ import { fateOf } from './probe.js';
 const WRITERS = 3;
 /** For answers that were on their way when the server noticed the fault. */
 const GRACE_MS = 500;
+/** From a failed call to the server's report, and from there until every client knows. */
+const NOTICE_MS_MAX = 3_000;
 const REPORT = /ENOSPC|EIO|no space|I\/O error|Input\/output error|Unrecoverable/i;
 
 /** A server under load on a disk that can fail, and a client that only reads. */
@@ -64,23 +66,48 @@ export async function reckon(port: number, writers: readonly Writer[]): Promise<
   reader.destroy();
 }
 
-/** Tells the story of one fault from its beginning to its end. */
-export async function tellFaultStory(faults: Faults): Promise<void> {
+export interface StoryOptions {
+  /** The log keeps working, so writes are durable, and may be acknowledged, until the server notices the fault. */
+  readonly sparesLog?: boolean;
+  /** No request is under way when the disk breaks. The first call that fails then carries only requests that must not be acknowledged. */
+  readonly startsIdle?: boolean;
+}
+
+/** Tells the story of one fault from its beginning to its end. Whether an acknowledgement is false depends on when its request was sent. */
+export async function tellFaultStory(
+  faults: Faults,
+  { sparesLog = false, startsIdle = false }: StoryOptions = {},
+): Promise<void> {
   const stage = await setStage();
   const { disk, server, reader, writers } = stage;
+  const doomLaterRequests = (): void => {
+    for (const writer of writers) writer.doomLaterRequests();
+  };
   let last = server;
   try {
     await delay(150);
+    if (startsIdle) {
+      for (const writer of writers) writer.pause();
+      await eventually('every request is answered', () => writers.every((writer) => writer.isTold()));
+    }
     for (const writer of writers) writer.expectFault();
     disk.set(faults);
+    if (!sparesLog && faults.bytesLeft === undefined) doomLaterRequests();
+    for (const writer of writers) writer.start();
     await eventually('the fault strikes', () => disk.failedCount > 0);
-    // The call fails in another thread. The read then queues behind the answers to what was durable before.
-    await eventually('the server reports it', () => REPORT.test(server.log()));
+    if (!sparesLog) doomLaterRequests();
+    await eventually('the server reports it', () => REPORT.test(server.log()), NOTICE_MS_MAX);
+    doomLaterRequests();
+    // The read queues behind the answers to what was durable before.
     await expectReadsWhileItLives(stage);
     await delay(GRACE_MS);
     for (const writer of writers) writer.declareFaulty();
 
-    await eventually('every waiting client is answered or disconnected', () => writers.every((w) => w.isTold()));
+    await eventually(
+      'every waiting client is answered or disconnected',
+      () => writers.every((w) => w.isTold()),
+      NOTICE_MS_MAX,
+    );
     await expectReadsWhileItLives(stage);
     await expectNoAcknowledgement(stage);
 
@@ -99,7 +126,7 @@ export async function tellFaultStory(faults: Faults): Promise<void> {
 async function expectReadsWhileItLives({ server, reader }: Stage): Promise<void> {
   const reply = await within(
     reader.request(getData('/known')).catch(() => undefined),
-    20_000,
+    3_000,
   );
   if (server.ended === undefined && !reader.isClosed) {
     expect(reply?.error).toBe(ErrorCode.ok);

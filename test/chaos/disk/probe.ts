@@ -7,7 +7,7 @@ import { within } from '../support/eventually.js';
 export type Fate = 'acknowledged' | 'refused' | 'lost' | 'silent';
 
 /** Sends a request and waits for its fate. */
-export async function fateOf(client: RawClient, request: Request, timeoutMs = 20_000): Promise<Fate> {
+export async function fateOf(client: RawClient, request: Request, timeoutMs = 3_000): Promise<Fate> {
   const answered: Promise<Fate> = client.request(request).then(
     (reply) => (reply.error === ErrorCode.ok ? 'acknowledged' : 'refused'),
     (error: unknown) => {
