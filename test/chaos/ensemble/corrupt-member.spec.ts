@@ -1,5 +1,5 @@
 /** "Handle a corrupt member" in docs/deploy.md: the operator does nothing, and a client stays connected throughout. */
-import { linkSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
@@ -12,6 +12,8 @@ import { operatorAt, SUPERUSER_LINE } from '../support/leadership-transfer.js';
 
 const PORTS = { first: 21_450, last: 21_499 };
 const BALANCE = 'balance=1000';
+/** Large enough for pages of its own. A flush that is under way could replace a shared page with an intact copy, and so undo the damage. */
+const ACCOUNT = BALANCE.padEnd(70_000);
 const WAIT_MS = 60_000;
 const TEST_MS = 120_000;
 
@@ -28,7 +30,7 @@ describeWith('a member with a corrupt tree', [needsCorral], () => {
     });
     const connect = ensemble.clientPorts.map((port) => `127.0.0.1:${String(port)}`).join();
     client = await Client.connect({ connect, sessionTimeoutMs: 40_000, logger: () => undefined });
-    await client.create('/account', BALANCE);
+    await client.create('/account', ACCOUNT);
     acknowledged.push(await client.create('/session', '', { mode: 'ephemeral' }));
   }, TEST_MS);
 
@@ -49,17 +51,9 @@ describeWith('a member with a corrupt tree', [needsCorral], () => {
     return ensemble.ids.find((id) => id !== leader)!;
   };
 
-  /** A flush that is under way writes an intact copy of the page, so the damage is repeated. The link keeps it from reaching the new file. */
-  async function damageRunning(id: number): Promise<void> {
-    const before = repairs(id);
-    const link = join(ensemble.dataDirectory(id), '..', 'tree-link');
-    linkSync(treeFileOf(ensemble.dataDirectory(id)), link);
-    await eventually('the member finds the damage', () => {
-      damageTree(link, BALANCE);
-      return repairs(id) > before;
-    });
-    rmSync(link);
-  }
+  /** Damages the value once, as soon as it is in the file. */
+  const damageRunning = (id: number): Promise<void> =>
+    eventually('the value is in the file', () => damageTree(treeFileOf(ensemble.dataDirectory(id)), BALANCE) > 0);
 
   /** Only this member repairs itself. Afterwards all that run have the right value and every acknowledged write. */
   async function expectRepair(id: number, damage: () => Promise<void>, running = ensemble.ids): Promise<void> {
@@ -74,7 +68,7 @@ describeWith('a member with a corrupt tree', [needsCorral], () => {
     for (const each of running) {
       const reader = await Client.connect(`127.0.0.1:${String(ensemble.clientPort(each))}`);
       await reader.sync();
-      expect((await reader.get('/account')).data.toString()).toBe(BALANCE);
+      expect((await reader.get('/account')).data.toString()).toBe(ACCOUNT);
       const names = new Set(await reader.children('/'));
       expect(acknowledged.filter((path) => !names.has(path.slice(1)))).toEqual([]);
       await reader.close();
