@@ -3,11 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it } from '@jest/globals';
 import { type MemberPorts, ProcessEnsemble } from '../../harness/index.js';
 import { describeWith, needsCorral } from '../../harness/requirements.js';
-import { ConnectionLostError } from '../client/raw-client.js';
 import { eventually } from '../support/eventually.js';
 import { changeLeader, SUPERUSER_LINE } from '../support/leadership-transfer.js';
 import { Prng } from '../../prng.js';
-import { Load, type Told } from './load.js';
+import { Load } from './load.js';
 import { CuttablePath } from '../support/cuttable-path.js';
 import { verdictOn } from './verdict.js';
 
@@ -44,19 +43,6 @@ class Network {
 
   async close(): Promise<void> {
     for (const link of this.#links.values()) await link.close();
-  }
-}
-
-/** With `syncLimit` at two seconds, a stall of a member or of the links in this process causes an election, which interrupts the reads. */
-async function verdictBetweenElections(members: ProcessEnsemble, told: Told): Promise<string[]> {
-  for (let attempt = 1; ; attempt += 1) {
-    await members.untilServing();
-    try {
-      return await verdictOn(told, members.clientPorts);
-    } catch (error) {
-      const isLost = error instanceof ConnectionLostError || (error as NodeJS.ErrnoException).code === 'ECONNRESET';
-      if (!isLost || attempt === 3) throw error;
-    }
   }
 }
 
@@ -141,7 +127,8 @@ describeWith('an ensemble of three', [needsCorral], () => {
       await eventually('there are enough writes to judge', () => told.writes.length > 1_000);
       await clients.stop();
       expect(told.faults).toEqual([]);
-      expect(await verdictBetweenElections(members, told)).toEqual([]);
+      await members.untilServing();
+      expect(await verdictOn(told, members.clientPorts)).toEqual([]);
     },
     TEST_MS,
   );
@@ -158,6 +145,7 @@ describeWith('an ensemble of three', [needsCorral], () => {
     network.mend();
     await eventually('it follows', async () => (await members.mode(leader)) === 'follower', 30_000);
     await clients.stop();
-    expect(await verdictBetweenElections(members, told)).toEqual([]);
+    await members.untilServing();
+    expect(await verdictOn(told, members.clientPorts)).toEqual([]);
   });
 });

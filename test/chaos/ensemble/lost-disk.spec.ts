@@ -71,7 +71,7 @@ describeWith('an ensemble with a member that lost its disk', [needsCorral], () =
     expect(members.log(wiped)).toContain('acknowledged writes may be lost');
     const returned = spawnServer(join(members.dataDirectory(holder), '..'));
     try {
-      expect(await outputUntil(returned, KEEP_IT, 100_000)).toMatch(KEEP_IT);
+      expect(await outputUntil(returned, KEEP_IT, 30_000)).toMatch(KEEP_IT);
     } finally {
       returned.kill('SIGKILL');
     }

@@ -137,7 +137,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
     const member = spawnServer(dirname(data));
     const closed = once(member, 'close');
     try {
-      expect(await outputUntil(member, says, 100_000)).toMatch(says);
+      expect(await outputUntil(member, says, 15_000)).toMatch(says);
       // A newer epoch causes an election.
       await ensemble.untilServing([1, 2]);
       await write(ensemble, 1);

@@ -1,13 +1,12 @@
 /** Clients that ask and do not read the answers: the server holds a bounded amount for them, and shows them out. */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
-import { cpuTimeUs } from '../../bench/process-stats.js';
 import { describeWith } from '../../harness/requirements.js';
 import type { RunningServer } from '../../harness/index.js';
 import { RawClient } from '../client/raw-client.js';
 import { RecordBuilder } from '../client/record.js';
 import { create, ErrorCode, getData, multiRead, setData } from '../client/requests.js';
-import { eventually } from '../support/eventually.js';
+import { eventually, within } from '../support/eventually.js';
 import { againstApache, needsServer, startServer } from '../support/servers.js';
 import { growthDuring } from './memory.js';
 
@@ -28,11 +27,11 @@ describeWith('clients that never read', [needsServer], () => {
     await server.stop('SIGKILL');
   });
 
-  /** The server's processor time until it has answered another client. Unlike the clock, it does not count other programs. */
   const servedWithinMs = async (): Promise<number> => {
-    const startUs = cpuTimeUs(server.pid);
-    expect((await other.request(getData('/'))).error).toBe(ErrorCode.ok);
-    return (cpuTimeUs(server.pid) - startUs) / 1000;
+    const startMs = performance.now();
+    const reply = await within(other.request(getData('/')), 5_000);
+    expect(reply?.error).toBe(ErrorCode.ok);
+    return performance.now() - startMs;
   };
 
   it.each<[string, (hog: RawClient) => void]>([
@@ -100,7 +99,7 @@ describeWith('clients that never read', [needsServer], () => {
     if (!againstApache) {
       expect(server.log()).toMatch(/dropped client connection.*unread/);
       watcher.setReading(true);
-      await eventually('it is disconnected', () => watcher.isClosed, 20_000);
+      await eventually('it is disconnected', () => watcher.isClosed, 5_000);
     }
     watcher.destroy();
     expect(await servedWithinMs()).toBeLessThan(1_000);

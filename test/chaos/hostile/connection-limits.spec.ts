@@ -13,7 +13,7 @@ async function isServed(port: number, localAddress: string, held: BareConnection
   if (connection === undefined) return false;
   const answered = new Promise<boolean>((resolve) => connection.socket.once('data', () => resolve(true)));
   connection.socket.write(handshakeFrame());
-  const served = await within(Promise.race([answered, connection.closed.then(() => false)]), 30_000);
+  const served = await within(Promise.race([answered, connection.closed.then(() => false)]), 3_000);
   if (served === true) held.push(connection);
   else connection.socket.destroy();
   return served === true;
@@ -35,7 +35,7 @@ describeWith('limits of connections', [needsServer], () => {
       if (!againstApache) await eventually('it is logged', () => server.log().includes('rejected client connection'));
 
       held.shift()?.socket.destroy();
-      await eventually('who left made room', () => isServed(server.clientPort, '127.0.0.1', held));
+      await eventually('who left made room', () => isServed(server.clientPort, '127.0.0.1', held), 10_000);
     } finally {
       for (const { socket } of held) socket.destroy();
       await server.stop('SIGKILL');

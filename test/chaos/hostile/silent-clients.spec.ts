@@ -1,7 +1,6 @@
 /** Clients that send nothing, or next to nothing: they cost little, are shown out in time, and do not disturb the others. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
-import { cpuTimeUs } from '../../bench/process-stats.js';
 import { describeWith } from '../../harness/requirements.js';
 import type { RunningServer } from '../../harness/index.js';
 import { RawClient } from '../client/raw-client.js';
@@ -29,10 +28,8 @@ describeWith('clients that send nothing or little', [needsServer], () => {
   });
 
   const expectOthersServed = async (): Promise<void> => {
-    const startUs = cpuTimeUs(server.pid);
-    expect((await other.request(getData('/served'))).error).toBe(ErrorCode.ok);
-    // Unlike the clock, the server's processor time does not count other programs.
-    expect((cpuTimeUs(server.pid) - startUs) / 1000).toBeLessThan(1_000);
+    const reply = await within(other.request(getData('/served')), 1_000);
+    expect(reply?.error).toBe(ErrorCode.ok);
   };
 
   it('shows 2,000 silent connections out within the handshake time, on little memory', async () => {
@@ -41,7 +38,7 @@ describeWith('clients that send nothing or little', [needsServer], () => {
       for (let i = 0; i < 2_000; i += 1) silent.push(await openBare(server.clientPort));
       await expectOthersServed();
       const allClosed = Promise.all(silent.map(({ closed }) => closed)).then(() => true);
-      expect(await within(allClosed, HANDSHAKE_MS_MAX + 15_000)).toBe(true);
+      expect(await within(allClosed, HANDSHAKE_MS_MAX + 5_000)).toBe(true);
     });
     await expectOthersServed();
     expect(growthMb).toBeLessThan(100);
