@@ -1,7 +1,7 @@
 /** Each released commit is built from the history, stores data on three members, and is upgraded member by member while its own service runs. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -12,14 +12,15 @@ import { ConfigStore, publish, subscribe } from '@corral/live-config';
 import { Counter, Queue, StateMachine } from '@corral/recipes';
 import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
-import { buildRelease } from '../chaos/upgrade/previous-release.js';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
 import { until } from '../harness/until.js';
 import { RunningProgram, startCorral, takeFreePorts, ProcessEnsemble } from '../harness/index.js';
 import { repositoryRoot } from '../harness/repository.js';
+import { buildRelease, type BuiltRelease } from './build-release.js';
+import { failoverAgentsSuite } from './failover-agents.suite.js';
+import { platformDataSuite } from './platform-data.suite.js';
+import { isSince, type Release, selectedReleases } from './releases.js';
 
-/** Add each new release here, with a program in `programs/`. */
-const RELEASES = ['4de507f', 'd3729813'];
 const PORTS = { first: 28_500, last: 28_599 };
 const NAME = 'shop';
 const { CORRAL_PLATFORM_DNS_PORT: _dns, ...PORTS_WITHOUT_DNS } = ANY_PORTS;
@@ -35,11 +36,28 @@ const OVERSIZED = {
 };
 const LARGEST_METADATA = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`k${index}`, 'v'.repeat(600)]));
 
-describe.each(RELEASES)('release %s', (release) => {
+const builds = new Map<Release, BuiltRelease>();
+
+beforeAll(async () => {
+  await Promise.all(
+    selectedReleases().map(async (release) => builds.set(release, await buildRelease(release, 'locked'))),
+  );
+}, 600_000);
+
+describe.each(selectedReleases())('release %s', (release) => {
+  describe('on three members', () => ensembleSuite(release));
+  if (!isSince(release, '14f5a8b7')) return;
+  platformDataSuite(() => builds.get(release)!);
+  failoverAgentsSuite(() => builds.get(release)!);
+});
+
+function ensembleSuite(release: Release): void {
   const directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
   const program = `test/compatibility/programs/${release}.mjs`;
   const ends: (() => unknown)[] = [() => rmSync(directory, { recursive: true })];
-  const hasAllModules = release !== '4de507f';
+  const hasAllModules = isSince(release, 'd3729813');
+  const storesOversized = release === 'd3729813';
+  const hasStaticInstances = isSince(release, '14f5a8b7');
   let oldMain: string;
   let ensemble: ProcessEnsemble;
   let hosts: string;
@@ -89,7 +107,8 @@ describe.each(RELEASES)('release %s', (release) => {
   };
 
   beforeAll(async () => {
-    oldMain = await buildRelease(release, directory, 'locked');
+    const built = builds.get(release)!;
+    oldMain = built.mainFile;
     [closedPort = 0] = await takeFreePorts(PORTS, 1);
     ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: oldMain });
     ends.push(() => ensemble.stop());
@@ -97,7 +116,8 @@ describe.each(RELEASES)('release %s', (release) => {
     client = await Client.connect({ connect: hosts, sessionTimeoutMs: 30_000 });
     ends.push(() => client.close());
     platform = await startPlatform(oldMain);
-    // From there it imports the libraries of the release.
+    // Through this link it imports the libraries of the release.
+    symlinkSync(join(built.directory, 'node_modules'), join(directory, 'node_modules'));
     copyFileSync(join(repositoryRoot(), program), join(directory, 'service.mjs'));
     service = startService(relative(repositoryRoot(), join(directory, 'service.mjs')), NAME);
     const leased = { id: 'leased', address: '127.0.0.1', port: 81, ttlMs: 300_000 };
@@ -106,8 +126,7 @@ describe.each(RELEASES)('release %s', (release) => {
     await sees({ vat: 19, listed: ['dead', 'leased', 'own'], healthy: ['leased', 'own'], holdsLock: true });
     // A subscription saves its copy in the background.
     oldCopy = await until('the copy is saved', () => readFile(join(directory, `${NAME}.copy`)), Boolean);
-    if (hasAllModules) {
-      await sees({ isActive: true, shards: 4 });
+    if (storesOversized) {
       expect(await releaseOversized('a7')).toBe(201);
       // On a busy machine, that release times out while it compiles its first schema.
       await until(
@@ -116,13 +135,16 @@ describe.each(RELEASES)('release %s', (release) => {
         ({ ok }) => ok,
       );
       expect((await send('PUT', 'sharding/oversized', OVERSIZED.group)).status).toBe(200);
+    }
+    if (hasAllModules) {
+      await sees({ isActive: true, shards: 4 });
       const described = { ...leased, ttlMs: 600_000, metadata: LARGEST_METADATA };
       expect((await send('POST', 'registry/services/described/instances', described)).status).toBe(201);
       execFileSync(process.execPath, [oldMain, 'backup', join(directory, 'backup'), '--server', hosts], {
         stdio: 'pipe',
       });
     }
-  }, 600_000);
+  });
 
   afterAll(async () => {
     for (const end of ends.reverse()) await end();
@@ -135,7 +157,7 @@ describe.each(RELEASES)('release %s', (release) => {
     await registry.close();
   });
 
-  it("lists and checks today's static instances, and ignores their tags", async () => {
+  it("lists and checks today's static instances", async () => {
     const check = { kind: 'tcp', intervalMs: 1000, fall: 1 } as const;
     const registry = new Registry(client);
     await registry.registerStatic({
@@ -198,25 +220,42 @@ describe.each(RELEASES)('release %s', (release) => {
 
   if (!hasAllModules) return;
 
-  it("leaves a schema above today's limits, which is still served and enforced", async () => {
-    const { schema, scope } = OVERSIZED;
-    expect((await send('PUT', `${scope}/schemas/other`, { schema })).status).toBe(413);
-    expect(await (await send('GET', `${scope}/schemas/main`)).json()).toEqual(schema);
-    expect(await (await send('GET', `${scope}/effective`)).json()).toMatchObject({ values: { k: 'a7' } });
-    expect([await releaseOversized('b'), await releaseOversized('a77')]).toEqual([422, 201]);
-  });
-
-  it("leaves a shard group above today's limits, which can still be declared, read and changed", async () => {
-    expect((await send('PUT', 'sharding/other', OVERSIZED.group)).status).toBe(400);
-    expect((await send('PUT', 'sharding/oversized', OVERSIZED.group)).status).toBe(200);
-    const group = new ShardGroup(client, 'oversized');
-    expect(await group.create(OVERSIZED.group)).toBe(false);
-    await group.pause();
-    expect(await (await send('GET', 'sharding/oversized')).json()).toMatchObject({
-      isPaused: true,
-      definition: { replicas: 100 },
+  if (hasStaticInstances) {
+    it("leaves a static instance, and a copy of it from which today's library starts without an ensemble", async () => {
+      await sees({ databases: ['a'] });
+      const unconnected = new Client({ connect: `127.0.0.1:${closedPort}`, logger: () => undefined }).start();
+      ends.push(() => unconnected.close());
+      const localCopy = { directory: join(directory, `${NAME}.copy.instances`), afterMs: 0 };
+      for (const registry of [new Registry(client), new Registry(unconnected, { localCopy })]) {
+        ends.push(() => registry.close());
+        const pool = registry.pool(`${NAME}-db`);
+        await pool.ready();
+        expect(pool.instances).toMatchObject([{ id: 'a', port: 5432, tags: ['primary'] }]);
+      }
     });
-  });
+  }
+
+  if (storesOversized) {
+    it("leaves a schema above today's limits, which is still served and enforced", async () => {
+      const { schema, scope } = OVERSIZED;
+      expect((await send('PUT', `${scope}/schemas/other`, { schema })).status).toBe(413);
+      expect(await (await send('GET', `${scope}/schemas/main`)).json()).toEqual(schema);
+      expect(await (await send('GET', `${scope}/effective`)).json()).toMatchObject({ values: { k: 'a7' } });
+      expect([await releaseOversized('b'), await releaseOversized('a77')]).toEqual([422, 201]);
+    });
+
+    it("leaves a shard group above today's limits, which can still be declared, read and changed", async () => {
+      expect((await send('PUT', 'sharding/other', OVERSIZED.group)).status).toBe(400);
+      expect((await send('PUT', 'sharding/oversized', OVERSIZED.group)).status).toBe(200);
+      const group = new ShardGroup(client, 'oversized');
+      expect(await group.create(OVERSIZED.group)).toBe(false);
+      await group.pause();
+      expect(await (await send('GET', 'sharding/oversized')).json()).toMatchObject({
+        isPaused: true,
+        definition: { replicas: 100 },
+      });
+    });
+  }
 
   it('leaves an instance with the largest metadata, which is served whole', async () => {
     const list = async () => (await send('GET', 'registry/services/described/instances')).text();
@@ -287,4 +326,4 @@ describe.each(RELEASES)('release %s', (release) => {
     ends.push(() => reader.close());
     expect((await new ConfigStore(reader).effective(`${NAME}/cart`, { profiles: ['eu'] })).values).toEqual({ vat: 19 });
   });
-});
+}

@@ -1,13 +1,13 @@
 /** The members of an ensemble are replaced by those of the next version one after the other, and back, while a client writes. */
-import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client, ConnectionLossError } from '@corral/client';
+import { buildRelease } from '../../compatibility/build-release.js';
 import { ProcessEnsemble } from '../../harness/index.js';
 import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { differences, dumpOf } from '../ensemble/compare-members.js';
-import { buildRelease, previousRelease } from './previous-release.js';
+import { previousRelease } from './previous-release.js';
 
 const PORTS = { first: 21_500, last: 21_549 };
 
@@ -44,13 +44,12 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
     it.skip('skipped: this copy of the repository has no history, and so no earlier version', () => undefined);
     return;
   }
-  const directory = mkdtempSync(join(tmpdir(), 'corral-upgrade-'));
   let previous: string;
   let ensemble: ProcessEnsemble;
   let client: Client;
 
   beforeAll(async () => {
-    previous = await buildRelease(release, directory);
+    previous = (await buildRelease(release, 'linked')).mainFile;
     ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: previous });
     const connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     client = await Client.connect({ connect, sessionTimeoutMs: 40_000 });
@@ -59,7 +58,6 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
   afterAll(async () => {
     await client?.close();
     await ensemble?.stop();
-    rmSync(directory, { recursive: true });
   });
 
   /** As the guide says: the followers first, and the leader last. */

@@ -1,0 +1,19 @@
+/** The released commits, oldest first. Add each new one here, with a program in `programs/`. */
+const RELEASES = ['4de507f', 'd3729813', '14f5a8b7'] as const;
+
+export type Release = (typeof RELEASES)[number];
+
+export const isSince = (release: Release, first: Release): boolean =>
+  RELEASES.indexOf(release) >= RELEASES.indexOf(first);
+
+/** The releases to upgrade from: all, or those that `CORRAL_RELEASES` lists, separated by commas. `latest` names the last one. */
+export function selectedReleases(): readonly Release[] {
+  return (
+    process.env['CORRAL_RELEASES']?.split(',').map((name) => {
+      const release = name === 'latest' ? RELEASES.at(-1) : RELEASES.find((each) => each === name);
+      if (release === undefined)
+        throw new Error(`CORRAL_RELEASES: unknown release "${name}"; use latest, ${RELEASES.join(', ')}`);
+      return release;
+    }) ?? RELEASES
+  );
+}
