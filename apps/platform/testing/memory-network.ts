@@ -43,6 +43,7 @@ export class MemoryNetwork {
     const listener = this.#listeners.get(keyOf(remote));
     if (listener === undefined) {
       const socket = new MemorySocket(local, remote, () => undefined);
+      socket.connecting = true;
       const error = Object.assign(new Error(`connect ECONNREFUSED ${keyOf(remote)}`), { code: 'ECONNREFUSED' });
       this.#send({ from, to: from, inFlight: [] }, () => socket.destroy(error));
       return socket;
@@ -55,7 +56,11 @@ export class MemoryNetwork {
     this.#own(listener.host, far);
     this.#send(out, () => listener.accept(far));
     // The system completes the handshake, also for a frozen process.
-    this.#send(back, () => near.emit('connect'));
+    near.connecting = true;
+    this.#send(back, () => {
+      near.connecting = false;
+      near.emit('connect');
+    });
     return near;
   }
 

@@ -18,6 +18,8 @@ export class MemorySocket extends Duplex {
   readonly localPort: number;
   readonly remoteAddress: string;
   readonly remotePort: number;
+  /** Set on the caller's end until it emits `connect`. */
+  connecting = false;
   readonly #send: Send;
   /** Sent, and not yet read by the peer. */
   #unreadBytes = 0;

@@ -24,7 +24,7 @@ export class VirtualTimers implements Timers {
 
   /** What a correct wall clock shows. */
   get trueWallClockMs(): number {
-    return WALL_CLOCK_OFFSET_MS + this.#nowMs;
+    return WALL_CLOCK_OFFSET_MS + Math.floor(this.#nowMs);
   }
 
   nowMs(): number {
