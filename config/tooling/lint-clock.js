@@ -3,7 +3,7 @@
 const REMEDY =
   'Take a HostClock and use it instead. An adapter of the operating system belongs in config/tooling/lint-clock.js.';
 
-const sources = ['apps/platform/src/**/*.ts'];
+const sources = ['apps/{cli,platform}/src/**/*.ts', 'libs/{agent,platform-client}/src/**/*.ts'];
 
 /** They talk to the operating system or to a real network, and a simulation replaces them as a whole. */
 const adapters = [
@@ -11,6 +11,23 @@ const adapters = [
   'apps/platform/src/core/security/issuer-keys.ts',
   'apps/platform/src/protocols/dns/dns-forwarder.ts',
   'apps/platform/src/serve-platform.ts',
+  'apps/cli/src/commands/run/own-address.ts',
+  'apps/cli/src/grants/{command-guard,machine-clock,spawn-guard}.ts',
+  'apps/cli/src/start/compiled-code.ts',
+  'libs/agent/src/failover/drivers/postgres/postgres-driver.ts',
+  'libs/agent/src/failover/tools/*.ts',
+  'libs/agent/src/failover/watchdog.ts',
+  'libs/agent/src/process/*.ts',
+  'libs/platform-client/src/system-timers.ts',
+];
+
+/** Parts of the command line that run once, on real disks, terminals and servers. */
+const oneShotCommands = [
+  'apps/cli/src/{backup,doctor,production,recovery}/**',
+  'apps/cli/src/commands/servers/{doctor,health,token,tokens}.ts',
+  'apps/cli/src/commands/tools/bench.ts',
+  'apps/cli/src/completion/ensemble-names.ts',
+  'apps/cli/src/output/progress.ts',
 ];
 
 const TIMERS = '/^(set|clear)(Timeout|Interval|Immediate)$/';
@@ -29,6 +46,6 @@ const selectors = [
 
 export const clockRules = {
   files: sources,
-  ignores: ['**/*.{spec,fake}.ts', ...adapters],
+  ignores: ['**/*.{spec,fake}.ts', ...adapters, ...oneShotCommands],
   rules: { 'no-restricted-syntax': ['error', ...selectors.map((selector) => ({ selector, message: REMEDY }))] },
 };

@@ -1,3 +1,4 @@
+import { HostClock } from '@corral/client/internal';
 import type { AuditOpener } from '@corral/platform';
 
 const FILE_BYTES_MAX = 104_857_600;
@@ -7,5 +8,5 @@ const FILES_MAX = 30;
 export const openAudit: AuditOpener = async (directory, logger) => {
   const { AuditLog } = await import('@corral/coordinator');
   const files = { directory, name: 'platform', fileBytesMax: FILE_BYTES_MAX, filesMax: FILES_MAX };
-  return new AuditLog({ ...files, logger, wallClockMs: Date.now });
+  return new AuditLog({ ...files, logger, wallClockMs: HostClock.system.wallClockMs });
 };

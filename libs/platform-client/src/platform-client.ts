@@ -5,7 +5,7 @@ import type { EventOf, Method, PathWith, RequestInput, ResponseOf, Schemas } fro
 import { PlatformProblemError, PlatformUnreachableError, UnknownOutcomeError } from './errors.js';
 import { checkOptions, type PlatformClientOptions } from './options.js';
 import { requestTarget, type TargetInput } from './request-target.js';
-import { systemTimers } from './system-timers.js';
+import { SYSTEM_TIMERS } from './system-timers.js';
 import { type PlatformTimers, sleep } from './timers.js';
 import { type Exchange, NotSentError, Transport } from './transport.js';
 
@@ -54,7 +54,7 @@ export class PlatformClient {
   constructor(options: PlatformClientOptions) {
     this.#urls = checkOptions(options);
     this.#options = options;
-    this.#timers = options.timers ?? systemTimers;
+    this.#timers = options.timers ?? SYSTEM_TIMERS;
     this.#random = options.random ?? Math.random;
     this.#transport = new Transport(options, this.#timers);
   }

@@ -1,5 +1,5 @@
 import { CallTimeoutError, NoAuthError, UnimplementedError } from '@corral/client';
-import { readFamilies, readHotPaths } from '@corral/client/internal';
+import { type HostClock, readFamilies, readHotPaths } from '@corral/client/internal';
 import type { ZnodeFamily } from '@corral/wire';
 import { CommandFailedError } from '../command.js';
 import type { MemberClient } from '../ensemble/member-clients.js';
@@ -15,6 +15,7 @@ const COUNT_INTERVAL_MS = 10_000;
 /** Asks the members of an ensemble again and again. */
 export class UsageSurvey {
   readonly #members: readonly MemberClient[];
+  readonly #clock: HostClock;
   /** Members that are not Corral's end the connection when they are asked. */
   readonly #others = new Set<MemberClient>();
   readonly #silent = new Set<MemberClient>();
@@ -24,7 +25,8 @@ export class UsageSurvey {
   #counting: Promise<void> | undefined;
   #countAtMs = 0;
 
-  constructor(members: readonly MemberClient[]) {
+  constructor(members: readonly MemberClient[], clock: HostClock) {
+    this.#clock = clock;
     this.#members = members;
   }
 
@@ -34,7 +36,7 @@ export class UsageSurvey {
     const at = answers.findLastIndex((answer) => 'report' in answer);
     const first = answers[0];
     if (at < 0) throw new CommandFailedError(first !== undefined && 'problem' in first ? first.problem : 'no members');
-    if (performance.now() >= this.#countAtMs) this.#counting ??= this.#count(this.#members[at]!);
+    if (this.#clock.nowMs() >= this.#countAtMs) this.#counting ??= this.#count(this.#members[at]!);
     if (waits) await this.#counting;
     return usageOf(answers, this.#families);
   }
@@ -53,7 +55,7 @@ export class UsageSurvey {
   }
 
   async #count({ client }: MemberClient): Promise<void> {
-    const beganAtMs = performance.now();
+    const beganAtMs = this.#clock.nowMs();
     try {
       this.#families = await readFamilies(client, (znodes) => {
         if (this.countedZnodes !== undefined) this.countedZnodes = znodes;
@@ -62,8 +64,8 @@ export class UsageSurvey {
     } catch {
       // The member has gone. The next try asks another one.
     }
-    const tookMs = performance.now() - beganAtMs;
-    this.#countAtMs = performance.now() + Math.max(COUNT_INTERVAL_MS, 10 * tookMs);
+    const tookMs = this.#clock.nowMs() - beganAtMs;
+    this.#countAtMs = this.#clock.nowMs() + Math.max(COUNT_INTERVAL_MS, 10 * tookMs);
     this.#counting = undefined;
   }
 }

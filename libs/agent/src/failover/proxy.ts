@@ -1,4 +1,5 @@
-import { systemTimers, type Timers } from '@corral/client';
+import type { Timers } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
 import { connect, createServer, type Socket } from 'node:net';
@@ -46,7 +47,7 @@ export class FailoverProxy {
 
   private constructor(options: ProxyOptions) {
     this.#options = options;
-    this.#timers = options.timers ?? systemTimers;
+    this.#timers = options.timers ?? HostClock.system;
     this.#server.maxConnections = options.connectionsMax;
     this.#server.on('connection', (client) => this.#accept(client));
     this.#server.on('drop', () =>

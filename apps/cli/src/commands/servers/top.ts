@@ -33,7 +33,7 @@ export const top: DefineCommand = (command) =>
         import('../../usage/usage-survey.js'),
       ]);
       await withMemberClients(options, async (members) => {
-        const survey = new UsageSurvey(members);
+        const survey = new UsageSurvey(members, hostOf(options).clock);
         if (once === true || output !== 'table' || !process.stdout.isTTY) {
           const usage = await survey.ask({ waits: true });
           return show({ output }, usage, () => linesOf(usage, rows ?? 10));
