@@ -1,4 +1,4 @@
-/** `corral lock|elect|semaphore run` as users see it: real processes on a real server. */
+/** What processes add to `corral lock run`: the guard, signals and exit codes. Its rules are in test/contract/cli. */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -74,33 +74,12 @@ function isAlive(pid: number): boolean {
   }
 }
 
-describe.each([
-  ['lock', ['lock', 'run', 'report']],
-  ['elect', ['elect', 'run', 'report']],
-  ['semaphore', ['semaphore', 'run', 'report', '--permits', '1']],
-])('corral %s run', (_name, args) => {
-  it('runs the command with a fencing token that grows, and exits with its status', async () => {
-    const script = 'echo $CORRAL_FENCE; exit 7';
-    const tokens: number[] = [];
-    for (let round = 0; round < 2; round += 1) {
-      const { code, err, out } = await new Corral(args, ['sh', '-c', script]).ended;
-      expect([code, err]).toEqual([7, '']);
-      tokens.push(Number(out));
-    }
-    expect(tokens[1]).toBeGreaterThan(tokens[0]!);
-  });
-
-  it('gives up waiting after --timeout, with exit code 124', async () => {
-    const { corral } = await hold(args, 'echo $$ > "$0"; exec sleep 60');
-    const { code, err } = await new Corral([...args, '--timeout', '200'], ['true']).ended;
-    expect(code).toBe(124);
-    expect(err).toMatch(/^corral: gave up waiting for \/\w+\/report after 200 ms\n$/);
-    corral.child.signal('SIGTERM');
-    expect((await corral.ended).code).toBe(143);
-  });
-});
-
 describe('corral lock run', () => {
+  it('gives the command its fencing token, and exits with its status', async () => {
+    const ended = await new Corral(['lock', 'run', 'report'], ['sh', '-c', 'echo $CORRAL_FENCE; exit 7']).ended;
+    expect(ended).toEqual({ code: 7, err: '', out: expect.stringMatching(/^\d+\n$/) });
+  });
+
   it('ends the command after kill -9 of the holder, before the next one begins', async () => {
     const { corral, pid } = await hold(['lock', 'run', 'killed']);
     const next = new Corral(['lock', 'run', 'killed'], ['sh', '-c', `kill -0 ${pid} && echo alive || echo dead`]);
@@ -134,25 +113,8 @@ describe('corral lock run', () => {
     expect((await corral.ended).code).toBe(5);
   });
 
-  it('says that a znode is in the way', async () => {
-    const client = await Client.connect(`127.0.0.1:${server.clientPort}`);
-    await client.ensurePath('/locks/taken-by-another/config');
-    await client.close();
-    const { code, err } = await new Corral(['lock', 'run', 'taken-by-another'], ['true']).ended;
-    expect(code).toBe(125);
-    expect(err).toMatch(/^corral: \/locks\/taken-by-another\/config is in the way: .*\n$/);
-  });
-
   it('says that a command does not exist', async () => {
     const { code, err } = await new Corral(['lock', 'run', 'none'], ['no-such-command']).ended;
     expect([code, err]).toEqual([127, 'corral: failed to start no-such-command: no such command\n']);
-  });
-
-  it('ends the command when the server is lost', async () => {
-    const { corral, pid } = await hold(['lock', 'run', 'alone']);
-    await server.kill();
-    expect(await corral.ended).toMatchObject({ code: 125 });
-    expect(isAlive(pid)).toBe(false);
-    server = await server.restart();
   });
 });

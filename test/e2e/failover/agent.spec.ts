@@ -1,13 +1,11 @@
-/** Agents with the command driver, operated through a platform. The "database" is a directory with a role and a position. */
-import { execFile } from 'node:child_process';
+/** What processes add to the agent: the command driver, the watchdog and the proxy. The "database" is a directory with a role and a position. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, connect, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { Daemon } from '../../databases/harness/processes.js';
-import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts } from '../../harness/index.js';
+import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts, TestProcess } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
 import { GrpcApi } from '../platform/grpc-client.js';
 import { HttpApi } from '../platform/http-api.js';
@@ -25,22 +23,16 @@ const SCRIPT = `case $1 in
 esac`;
 
 const home = mkdtempSync(join(tmpdir(), 'corral-agent-'));
-const daemons = new Map<string, Daemon>();
+const daemons = new Map<string, TestProcess>();
 const servers: Server[] = [];
 let stage: Stage;
 let url: string;
 let grpc: GrpcApi;
 
-const corral = (...args: string[]): Promise<[number, string]> =>
-  new Promise((resolve) => {
-    const child = execFile(process.execPath, [CORRAL, 'failover', ...args], (_error, stdout, stderr) =>
-      resolve([child.exitCode ?? -1, stdout + stderr]),
-    );
-  });
-
-function start(name: string, ...args: string[]): void {
-  daemons.set(name, new Daemon([process.execPath, CORRAL, 'failover', ...args], join(home, `${name}.log`)));
-  daemons.get(name)!.start();
+function start(name: string, ...args: string[]): TestProcess {
+  const started = new TestProcess(process.execPath, [CORRAL, 'failover', ...args]);
+  daemons.set(name, started);
+  return started;
 }
 
 async function startAgent(id: string, offset: string): Promise<void> {
@@ -72,7 +64,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, maxRetries: 5 });
 });
 
-it('shows positions, pauses, and forces a failover only after naming what may be lost', async () => {
+it('demotes the primary of a killed agent, and routes connections to the next one', async () => {
   const api = new HttpApi(url);
   const shows = (part: string) =>
     until(
@@ -89,43 +81,24 @@ it('shows positions, pauses, and forces a failover only after naming what may be
   await shows('"members":["a","b"]');
   await shows('"role":"standby"');
   expect(await until('the proxy listens', routed, Boolean)).toBe('a');
-  expect(await corral('status', 'db', '--url', url)).toEqual([
-    0,
-    expect.stringMatching(/^b +standby .* standby +1:18446744073709551608 +7$/m),
-  ]);
   expect(await grpc.call('Get', { group: 'db' })).toMatchObject({
     candidates: [{}, { lag: 7, replication: { position: { offset: '18446744073709551608' } } }],
   });
 
-  await startAgent('c', '18446744073709551615');
-  await shows('"members":["a","b","c"]');
-  expect(await corral('pause', 'db', '--url', url)).toEqual([0, '']);
-  await shows('"paused"');
-  await daemons.get('c')!.stop('SIGTERM');
   await daemons.get('a')!.stop('SIGKILL');
   await until(
     'the watchdog demotes it',
     async () => readFileSync(join(home, 'a/role'), 'utf8'),
     (role) => role === 'standby\n',
   );
-  await shows('may exist only on a (no answer), c (no answer)');
-  expect(await corral('resume', 'db', '--url', url)).toEqual([0, '']);
-  expect(await corral('switch', 'db', '--force', '--url', url)).toEqual([
-    1,
-    expect.stringMatching(/promoting b may lose data: .*lag is 7.*add --accept-data-loss/),
-  ]);
-  expect(await corral('switch', 'db', '--force', '--accept-data-loss', '--url', url)).toEqual([
-    0,
-    expect.stringMatching(/^a -> b, failover/),
-  ]);
   await until('the proxy routes to b', routed, (id) => id === 'b');
 });
 
 it('stops at start, and names what is wrong', async () => {
   const file = join(home, 'wrong.yaml');
   writeFileSync(file, 'id: x\naddress: 127.0.0.1:1\ncommand: { promote: [./missing.sh], demote: ["true"] }\n');
-  const [code, output] = await corral('run', 'db', '--driver', 'command', '--config', file, '--server', stage.connect);
-  expect([code, output]).toEqual([
+  const agent = start('x', 'run', 'db', '--driver', 'command', '--config', file, '--server', stage.connect);
+  expect([(await agent.ended()).code, agent.output]).toEqual([
     1,
     expect.stringContaining('missing.sh is missing or not executable; install it, or correct command.promote'),
   ]);

@@ -1,19 +1,14 @@
-/** A server without Corral code: `node app.js PORT JOURNAL`. It answers with the variable `STATE`, and notes its start and end. */
-import { appendFileSync } from 'node:fs';
+/** A server without Corral code: `node app.js PORT`. It answers with the variable `STATE`. */
 import { createServer } from 'node:http';
 
-const [port = '', journal = ''] = process.argv.slice(2);
-const { STATE: state = '', DB_PASSWORD: password = '' } = process.env;
-if (state === 'bad') throw new Error(`cannot log in with ${password}`);
+const [port = ''] = process.argv.slice(2);
+const { STATE: state = 'default' } = process.env;
+if (state === 'bad') throw new Error('cannot log in');
 
 let isSick = false;
 createServer(({ url }, response) => {
-  if (url === '/crash') throw new Error('out of order');
-  if (url === '/sick' || url === '/well') isSick = url === '/sick';
-  response.writeHead(isSick && url === '/health' ? 503 : 200).end(`${state} ${password}`);
-}).listen(Number(port), '127.0.0.1', () => appendFileSync(journal, `start ${port}\n`));
+  isSick ||= url === '/sick';
+  response.writeHead(isSick && url === '/health' ? 503 : 200).end(state);
+}).listen(Number(port), '127.0.0.1');
 
-process.on('SIGTERM', () => {
-  appendFileSync(journal, `stop ${port}\n`);
-  process.exit(0);
-});
+process.on('SIGTERM', () => process.exit(0));

@@ -1,0 +1,18 @@
+/** The commands other than `corral run`, in one file: loading the platform takes longer than most of these suites. */
+import { describe } from '@jest/globals';
+import { failoverAgentSuite } from '../failover/agent.suite.js';
+import { failoverCommandSuite } from '../failover/command.suite.js';
+import { shardCommandSuite } from '../sharding/command.suite.js';
+import { useCliStage } from './cli-stage.js';
+import { heldCommandsSuite } from './held-commands.suite.js';
+import { platformClientSuite } from './platform-client.suite.js';
+import { waitingSuite } from './waiting.suite.js';
+
+const stage = useCliStage();
+
+describe('held commands', () => heldCommandsSuite(stage));
+describe('commands that wait', () => waitingSuite(stage));
+describe('corral shard', () => shardCommandSuite(stage));
+describe('corral failover', () => failoverCommandSuite(stage));
+describe('the failover agent', () => failoverAgentSuite(stage));
+describe('PlatformClient', () => platformClientSuite(stage));

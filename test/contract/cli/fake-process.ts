@@ -1,0 +1,62 @@
+import { OutputTail, type ProcessExit, type StartedProcess } from '@corral/agent/internal';
+import type { HostClock } from '@corral/client/internal';
+import { constants } from 'node:os';
+
+/** What a fake program does when it starts. By default, it runs until a signal ends it. */
+export type FakeProgram = (process: FakeProcess) => void;
+
+let lastPid = 1000;
+
+/** A process in virtual time. It has no children. */
+export class FakeProcess implements StartedProcess {
+  readonly pid = ++lastPid;
+  readonly output = new OutputTail();
+  readonly exited: Promise<ProcessExit>;
+  readonly startedAtMs: number;
+  /** What it has received while it ran. */
+  readonly signals: { readonly signal: NodeJS.Signals; readonly atMs: number }[] = [];
+  /** Without a handler, a signal ends it. */
+  readonly handlers: Partial<Record<NodeJS.Signals, () => void>> = {};
+  exit: ProcessExit | undefined;
+  endedAtMs: number | undefined;
+  #resolve!: (exit: ProcessExit) => void;
+
+  /** `clock` is the test's, so that the times of all processes can be compared. */
+  constructor(
+    readonly command: readonly string[],
+    readonly env: NodeJS.ProcessEnv,
+    readonly clock: HostClock,
+  ) {
+    this.startedAtMs = clock.nowMs();
+    this.exited = new Promise((resolve) => (this.#resolve = resolve));
+  }
+
+  exitWith(code: number, lastWords = ''): void {
+    this.output.add(lastWords);
+    this.#end(code, `exited with code ${code}`);
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    if (this.exit !== undefined) return;
+    this.signals.push({ signal, atMs: this.clock.nowMs() });
+    const handler = signal === 'SIGKILL' ? undefined : this.handlers[signal];
+    if (handler === undefined) this.#end(128 + constants.signals[signal], `was ended by ${signal}`);
+    else handler();
+  }
+
+  signalAll(signal: NodeJS.Signals): void {
+    this.signal(signal);
+  }
+
+  stop(signal: NodeJS.Signals, timeoutMs: number): Promise<ProcessExit> {
+    this.signal(signal);
+    this.clock.setTimeout(() => this.signal('SIGKILL'), timeoutMs);
+    return this.exited;
+  }
+
+  #end(code: number, how: string): void {
+    if (this.exit !== undefined) return;
+    this.endedAtMs = this.clock.nowMs();
+    this.#resolve((this.exit = { code, description: `${this.command[0]} ${how}`, hasStarted: true }));
+  }
+}

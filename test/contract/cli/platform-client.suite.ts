@@ -1,0 +1,69 @@
+/** The timeouts and retries of `PlatformClient`. */
+import { beforeEach, expect, it } from '@jest/globals';
+import { PlatformClient, PlatformUnreachableError, UnknownOutcomeError } from '@corral/platform-client';
+import type { CliStage } from './cli-stage.js';
+
+const INSTANCES = '/v1/registry/services/{service}/instances';
+
+export function platformClientSuite(stage: CliStage): void {
+  let client: PlatformClient;
+  let service: string;
+
+  beforeEach(() => {
+    const host = stage.newHost();
+    service = stage.newName();
+    client = new PlatformClient({
+      ...{ urls: stage.platforms.map(({ url }) => url), token: 'secret-of-ada' },
+      ...{ timers: host.clock, random: host.random },
+      createConnection: ({ host: address, port }) => stage.cluster.network.connect(host, { address, port }),
+    });
+  });
+
+  const read = () => client.request('get', '/v1/registry/services', {});
+  const write = () => client.request('post', INSTANCES, { path: { service }, body: { address: '127.0.0.1', port: 1 } });
+
+  /** Resolves with the time that the call takes, and its error if it fails. */
+  async function timed(call: () => Promise<unknown>): Promise<[number, unknown?]> {
+    const startedMs = stage.nowMs;
+    const errors = await stage.result(
+      call().then(
+        () => [] as const,
+        (error: unknown) => [error] as const,
+      ),
+    );
+    return [Math.round(stage.nowMs - startedMs), ...errors];
+  }
+
+  it('repeats a read at the next platform after 20 s of silence, and stays there', async () => {
+    await timed(read);
+    stage.platforms[0]!.freeze();
+    expect([await timed(read), await timed(read)]).toEqual([[20_000], [0]]);
+  });
+
+  it('does not repeat a write whose answer is missing', async () => {
+    stage.platforms[0]!.freeze();
+    expect(await timed(write)).toEqual([20_000, expect.any(UnknownOutcomeError)]);
+  });
+
+  it('sends a write elsewhere if it gets no connection within 5 s', async () => {
+    stage.cluster.network.silence(stage.platforms[0]!.host);
+    expect(await timed(write)).toEqual([5000]);
+    stage.cluster.network.silence(stage.platforms[1]!.host);
+    expect(await timed(write)).toEqual([10_000, expect.any(PlatformUnreachableError)]);
+  });
+
+  it('keeps a quiet stream open, and resumes it elsewhere after 60 s of silence', async () => {
+    const seen: string[] = [];
+    void (async () => {
+      for await (const { event } of client.events('/v1/registry/services/{service}/watch', { path: { service } })) {
+        seen.push(event);
+      }
+    })();
+    await stage.pass(70_000);
+    stage.cluster.network.silence(stage.platforms[0]!.host);
+    await stage.run('platform', `service register ${service} 127.0.0.1:1 --static`);
+    await stage.pass(30_000);
+    expect(seen).toHaveLength(1);
+    await stage.until('the change arrives', () => seen.length === 2, 30_000);
+  });
+}

@@ -1,0 +1,116 @@
+import type { Processes } from '@corral/agent/internal';
+import { type CommandHost, type Guard, GuardedCommand, runOn } from '@corral/cli/internal';
+import type { TestHost } from '@corral/client/testing';
+import type { FakeProcess } from './fake-process.js';
+
+const WRAPPER_FAILURE = 125;
+
+export interface CommandSurroundings extends Pick<CommandHost, 'createConnection' | 'httpPost' | 'probes'> {
+  /** The process of `corral`, and that of its guard. They share their monotonic clock. */
+  readonly host: TestHost;
+  readonly guardHost: TestHost;
+  readonly startProcess: (command: readonly string[], env: NodeJS.ProcessEnv) => FakeProcess;
+}
+
+/** One `corral` command on a simulated host. */
+export class TestCommand {
+  readonly host: TestHost;
+  readonly guardHost: TestHost;
+  /** What it has started and supervises, oldest first. */
+  readonly processes: FakeProcess[] = [];
+  readonly exited: Promise<number>;
+  stdout = '';
+  stderr = '';
+  /** Set when it has ended. An error that escapes the command line is in `stderr`, with the code -1. */
+  exitCode: number | undefined;
+  readonly #surroundings: CommandSurroundings;
+  readonly #handlers = new Set<(signal: NodeJS.Signals) => boolean>();
+  #guard: Guard | undefined;
+
+  constructor(argv: readonly string[], surroundings: CommandSurroundings) {
+    const { createConnection, guardHost, host, httpPost, probes } = surroundings;
+    this.#surroundings = surroundings;
+    this.host = host;
+    this.guardHost = guardHost;
+    const { clock, random, transport } = host;
+    const commandHost: CommandHost = {
+      ...{ clock, createConnection, httpPost, probes, random, transport },
+      processes: this.#processes(),
+      writeError: (text) => void (this.stderr += text),
+      startGuard: (command, { env }) => (this.#guard = this.#startGuard(command, env)),
+    };
+    this.exited = runOn(commandHost, argv).then(
+      (code) => (this.exitCode = code),
+      (error: Error) => {
+        this.stderr += error.stack;
+        return (this.exitCode = -1);
+      },
+    );
+  }
+
+  /** The process that it started last. */
+  get process(): FakeProcess {
+    const last = this.processes.at(-1);
+    if (last === undefined) throw new Error(`the command has started no process:\n${this.stderr}`);
+    return last;
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.host.deliver(() => {
+      const handled = [...this.#handlers].map((handle) => handle(signal));
+      if (!handled.includes(true)) throw new Error(`the command does not handle ${signal}`);
+    });
+  }
+
+  /** What the operating system does when `corral` is killed. */
+  onKilled(): void {
+    this.#guard?.disconnect();
+  }
+
+  #start(command: readonly string[], env: NodeJS.ProcessEnv = {}): FakeProcess {
+    const started = this.#surroundings.startProcess(command, env);
+    this.processes.push(started);
+    return started;
+  }
+
+  #processes(): Processes {
+    return {
+      start: (command, { env }) => this.#start(command, env),
+      runToEnd: async (command, { env = {} }) => {
+        const { exited, output } = this.#surroundings.startProcess(command, env);
+        const { code, description } = await exited;
+        if (code !== 0) throw new Error(`${description}: ${output.text}`);
+      },
+      onSignals: (signals, handle) => {
+        const handler = (signal: NodeJS.Signals): boolean => {
+          if (signals.includes(signal)) handle(signal);
+          return signals.includes(signal);
+        };
+        this.#handlers.add(handler);
+        return () => void this.#handlers.delete(handler);
+      },
+      isForegroundJob: () => false,
+      reapOrphans: async () => true,
+    };
+  }
+
+  /** The real rules of a guard, in a simulated process that keeps running while `corral` is frozen. */
+  #startGuard(command: readonly string[], env: NodeJS.ProcessEnv): Guard {
+    const { guardHost, host } = this;
+    let child: FakeProcess | undefined;
+    let onExit!: (code: number) => void;
+    const exited = new Promise<number>((resolve) => (onExit = (code) => host.deliver(() => resolve(code))));
+    const start = (): FakeProcess => (child = this.#start(command, env));
+    const guarded = new GuardedCommand({ timers: guardHost.clock, start, onExit });
+    return {
+      exited,
+      send: (message) => guardHost.deliver(() => guarded.confirm(message)),
+      signal: (signal) => guardHost.deliver(() => child?.signalAll(signal)),
+      disconnect: () =>
+        guardHost.deliver(() => {
+          guarded.stop();
+          if (child === undefined) onExit(WRAPPER_FAILURE);
+        }),
+    };
+  }
+}

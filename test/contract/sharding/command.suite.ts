@@ -1,0 +1,39 @@
+/** `corral shard` as operators use it. */
+import { expect, it } from '@jest/globals';
+import { ShardGroup, ShardWorker } from '@corral/sharding';
+import { type CliStage, VIAS } from '../cli/cli-stage.js';
+
+export function shardCommandSuite(stage: CliStage): void {
+  it.each(VIAS)('shows a group, applies a plan, and explains rejections, through the %s', async (via) => {
+    const name = stage.newName();
+    const corral = (line: string) => stage.run(via, `shard ${line}`);
+    const group = new ShardGroup(stage.client, name);
+    const untilCounts = (...counts: number[]) =>
+      stage.becomes(async () => {
+        const { movingCount, workers } = await group.status();
+        return [movingCount, workers.map(({ shardCount }) => shardCount)];
+      }, [0, counts]);
+
+    expect(await corral(`status ${name}`)).toEqual([1, expect.stringContaining(`there is no group of shards ${name}`)]);
+    expect(await corral(`create ${name} 8`)).toEqual([0, '']);
+    expect(await corral(`create ${name} 9`)).toEqual([1, expect.stringContaining(`plan ${name} --shards 9`)]);
+    expect(await corral('list')).toEqual([0, expect.stringMatching(new RegExp(`^${name}$`, 'm'))]);
+    expect(await corral(`status ${name}`)).toEqual([1, expect.stringMatching(/^not served: 0, 1, 2, 3, 4, 5, 6, 7$/m)]);
+    for (const id of ['w1', 'w2']) void new ShardWorker(stage.newClient(), name, { id }).serve(() => undefined);
+    await untilCounts(4, 4);
+    expect(await corral(`status ${name}`)).toEqual([0, expect.stringMatching(/^w1 +serving +4 /m)]);
+
+    const [, plan] = await corral(`plan ${name} --without w2`);
+    expect(plan).toMatch(/^w2 +4 +0 +0$/m);
+    const [, command = ''] = /4 moves; to apply: corral shard (.*)/.exec(plan) ?? [];
+    expect(await corral(`apply ${name} an-old-hash`)).toEqual([1, expect.stringContaining('has changed since')]);
+    expect(await corral(command)).toEqual([0, '']);
+    await untilCounts(8, 0);
+    expect(await corral(`owner ${name} customer-4711`)).toEqual([0, 'w1\n']);
+    expect(await corral(`undrain ${name} w2`)).toEqual([0, '']);
+    await untilCounts(4, 4);
+
+    expect(await corral(`drain ${name} w9`)).toEqual([1, expect.stringContaining('such as w1, w2, not w9')]);
+    expect((await corral('pause'))[0]).toBe(2);
+  });
+}
