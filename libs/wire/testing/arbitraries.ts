@@ -11,8 +11,18 @@ export const safeLong = fc.maxSafeInteger().map((value) => value + 0);
 export const anyLong = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 export const anyZxid = fc.maxSafeNat().map((value) => value as Zxid);
 export const anySessionId = anyLong.map((value) => value as SessionId);
+const SURROGATES = { first: 0xd800, count: 0x800 };
+/** The same characters as `unit: 'binary'`, for which fast-check first builds a table of a million entries. */
+const anyCharacter = fc.nat(0x10_ffff - SURROGATES.count).map(
+  (index) => String.fromCodePoint(index < SURROGATES.first ? index : index + SURROGATES.count),
+  (text) => {
+    if (typeof text !== 'string' || [...text].length !== 1) throw new Error('not one character');
+    const code = text.codePointAt(0)!;
+    return code < SURROGATES.first ? code : code - SURROGATES.count;
+  },
+);
 /** Any characters, whole ones only: a lone surrogate has no UTF-8. */
-export const anyText = fc.string({ unit: 'binary', maxLength: 40 });
+export const anyText = fc.string({ unit: anyCharacter, maxLength: 40 });
 export const anyBytes = fc.uint8Array({ maxLength: 60 }).map((bytes) => Buffer.from(bytes));
 export const anyData = fc.option(anyBytes);
 export const anyAcl = fc.array(fc.record<Acl>({ perms: anyInt, scheme: anyText, id: anyText }), { maxLength: 4 });

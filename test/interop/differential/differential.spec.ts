@@ -22,8 +22,7 @@ describeWith('Corral answers as Apache ZooKeeper does', [needsApache, needsCorra
       let corral: Transcripts;
 
       beforeAll(async () => {
-        apache = await playGroup(group, startApache);
-        corral = await playGroup(group, startCorral);
+        [apache, corral] = await Promise.all([playGroup(group, startApache), playGroup(group, startCorral)]);
       }, GROUP_TIMEOUT_MS);
 
       for (const { name } of group.scenarios) {
