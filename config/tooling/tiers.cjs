@@ -60,7 +60,7 @@ const suites = [
     ciVariables: { CHAOS_SECONDS: 15 },
     ci: {
       'test/chaos/disk/disk-full.spec.ts': ['in the middle of a record'],
-      'test/chaos/disk/failing-sync.spec.ts': ['is never acknowledged over'],
+      'test/chaos/disk/failing-sync.spec.ts': ['none of the requests that it was to make durable'],
       'test/chaos/ensemble/corrupt-member.spec.ts': ['gives up its leadership'],
       'test/chaos/ensemble/ensemble.spec.ts': ['through kill -9, stops and cuts'],
       'test/chaos/holders/stalled-holder.spec.ts': ['after SIGSTOP and SIGCONT'],
@@ -87,7 +87,7 @@ const suites = [
       /^test\/interop\/(?:client\/|configuration\/zoo-cfg|demo\/|differential\/(?!secured)|ensemble\/|failover\/|platform\/)/,
     place: 'online',
     ci: {
-      'test/interop/differential/differential.spec.ts': ALL,
+      'test/interop/differential/differential.spec.ts': ['with every operation', 'with defaults', 'with short ticks'],
       'test/interop/ensemble/mixed.spec.ts': ['of apache, apache and corral replicates'],
     },
   },
@@ -155,7 +155,7 @@ const suites = [
     ci: {
       'test/interop/configuration/alerts.spec.ts': ALL,
       'test/interop/foreign/c-client.spec.ts': ALL,
-      'test/interop/foreign/kazoo.spec.ts': ['pass through a follower'],
+      'test/interop/foreign/kazoo-ensemble.spec.ts': ['reconfigure through a follower'],
       'test/interop/foreign/spring.spec.ts': ['Spring Boot 4.0'],
       'test/interop/network/chart.spec.ts': ALL,
       'test/interop/projects/kafka/kafka.spec.ts': ['creates replicated topics', 'when the leader is killed'],
