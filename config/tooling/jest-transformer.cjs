@@ -8,7 +8,7 @@ exports.createTransformer = (options) => {
   return {
     process(source, file, jestOptions) {
       // A worker that finds everything in the cache never loads the compiler.
-      swc ??= require('@swc/jest').createTransformer(structuredClone(options));
+      swc ??= require('@swc/jest').createTransformer(JSON.parse(JSON.stringify(options)));
       return swc.process(source, file, jestOptions);
     },
     getCacheKey(source, file, { instrument, supportsStaticESM }) {

@@ -167,7 +167,12 @@ const suites = [
     specs: /^test\/packages\//,
     // The installed projects take gigabytes.
     place: 'host',
-    ci: { 'test/packages/installers.spec.ts': ['pnpm add of the tarballs'] },
+    ci: {
+      'test/packages/installers.spec.ts': [
+        'pnpm add of the tarballs into an empty folder runs a server',
+        'pnpm add of the tarballs into an empty folder gives the CommonJS build',
+      ],
+    },
   },
 ];
 

@@ -54,7 +54,7 @@ export class Consul {
 
   /** Of the server. */
   get pid(): number {
-    return this.#processes[0]!.pid!;
+    return this.#processes[0]!.pid;
   }
 
   async put(path: string, body: string): Promise<void> {
@@ -65,7 +65,7 @@ export class Consul {
 
   /** Starts consul-template with its defaults. @returns its process id */
   render(template: string, file: string): number {
-    return this.#run('consul-template', [`-consul-addr=${this.address}`, `-template=${template}:${file}`]).pid!;
+    return this.#run('consul-template', [`-consul-addr=${this.address}`, `-template=${template}:${file}`]).pid;
   }
 
   async stop(): Promise<void> {
