@@ -154,10 +154,7 @@ export class CliStage {
     } finally {
       this.ensemble.restart();
       await this.result(this.client.connected());
-      await this.until('the platforms are back', async () => {
-        const answers = await Promise.all(this.platforms.map(({ url }) => this.cluster.fetch(`${url}/health/ready`)));
-        return answers.every(({ ok }) => ok);
-      });
+      await this.#untilPlatformsServe();
     }
   }
 
@@ -207,12 +204,21 @@ export class CliStage {
       platform.resume();
       platform.heal();
     }
+    // Otherwise the next test's commands might pass over the first platform, and miss its faults.
+    await this.#untilPlatformsServe();
     expect(commands.filter(({ exitCode }) => exitCode === -1).map(({ stderr }) => stderr)).toEqual([]);
   }
 
   async close(): Promise<void> {
     rmSync(this.#home, { recursive: true });
     await this.cluster.close();
+  }
+
+  async #untilPlatformsServe(): Promise<void> {
+    await this.until('the platforms serve', async () => {
+      const answers = await Promise.all(this.platforms.map(({ url }) => this.cluster.fetch(`${url}/health/ready`)));
+      return answers.every(({ ok }) => ok);
+    });
   }
 }
 
