@@ -118,7 +118,8 @@ export function heldCommandsSuite(stage: CliStage): void {
         const holder = await hold(via, `lock run ${name} -- stubborn`);
         const takenAtMs = stage.nowMs;
         await stage.result(stage.client.delete(holder.process.env['CORRAL_FENCE_PATH']!));
-        expect([await stage.exitOf(holder), holder.process.exit?.code]).toEqual([125, 137]);
+        expect(await stage.exitOf(holder)).toBe(125);
+        expect(holder.process.signals.map(({ signal }) => signal)).toEqual(['SIGTERM', 'SIGKILL']);
         expect(holder.process.signals[0]!.atMs - takenAtMs).toBeLessThanOrEqual(3000);
         expect(holder.stderr).toMatch(new RegExp(`^corral: stopped the command: lost /locks/${name}/\\S+\n$`));
       });

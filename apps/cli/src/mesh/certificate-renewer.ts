@@ -25,8 +25,11 @@ export class CertificateRenewer {
   readonly #directory: string;
   #request: { readonly key: string; readonly csr: string } | undefined;
   #issued: IssuedCertificate | undefined;
-  /** By this machine's clock, so that skew against the platform does not matter. */
-  #renewsAtMs = 0;
+  /**
+   * By this machine's clocks, so that skew against the platform does not matter. The earlier one counts: the wall clock can step back,
+   * and the monotonic clock stands still while the machine is suspended.
+   */
+  #renewsAt = { wallClockMs: 0, monotonicMs: 0 };
 
   /** @throws CommandFailedError if the directory has other files of the same names */
   constructor(
@@ -61,7 +64,9 @@ export class CertificateRenewer {
       throw new CommandFailedError(describeSystemError(cause, this.#directory) ?? describeError(cause), { cause });
     }
     this.#issued = issued;
-    this.#renewsAtMs = this.#host.clock.wallClockMs() + renewalDelayMs(issued, this.#host.random());
+    const { clock, random } = this.#host;
+    const delayMs = renewalDelayMs(issued, random());
+    this.#renewsAt = { wallClockMs: clock.wallClockMs() + delayMs, monotonicMs: clock.nowMs() + delayMs };
     return issued;
   }
 
@@ -82,7 +87,8 @@ export class CertificateRenewer {
   }
 
   async #isDue(signal: AbortSignal): Promise<boolean> {
-    if (this.#host.clock.wallClockMs() >= this.#renewsAtMs) return true;
+    const { clock } = this.#host;
+    if (clock.wallClockMs() >= this.#renewsAt.wallClockMs || clock.nowMs() >= this.#renewsAt.monotonicMs) return true;
     const timeoutMs = this.#tenthOfLifetime(ANSWER_MS);
     const { bundle, issuerId } = await this.#platform.request('get', '/v1/identity/bundle', { timeoutMs, signal });
     return bundle !== this.#issued?.bundle || issuerId !== this.#issued.issuerId;
