@@ -22,7 +22,7 @@ export class VirtualTimers implements Timers {
     monotonicMs: () => this.#nowMs,
   };
 
-  /** What a correct wall clock shows. */
+  /** What a correct wall clock shows, in whole milliseconds like `Date.now`. */
   get trueWallClockMs(): number {
     return WALL_CLOCK_OFFSET_MS + Math.floor(this.#nowMs);
   }
