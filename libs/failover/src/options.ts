@@ -126,9 +126,9 @@ export type CandidateSettings = Pick<CandidateOptions, 'id' | 'address' | 'fence
 };
 
 /** @throws InvalidOptionError */
-export function resolveCandidate(options: CandidateOptions): CandidateSettings {
+export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () => number): CandidateSettings {
   checkOptionNames(options, CANDIDATE);
-  const { address, failBackAfterMs, fence, healthCheck, logger = logWarnings, wallClockMs = Date.now } = options;
+  const { address, failBackAfterMs, fence, healthCheck, logger = logWarnings, wallClockMs = hostWallClockMs } = options;
   const {
     onFailure = 'wait',
     retryDelayMs = 1000,

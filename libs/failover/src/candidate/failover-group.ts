@@ -54,7 +54,7 @@ export class FailoverGroup {
   constructor(client: Client, name: string, options: CandidateOptions) {
     this.#client = checkClient(client);
     this.name = name;
-    this.#settings = resolveCandidate(options);
+    this.#settings = resolveCandidate(options, client.lifetime.host.clock.wallClockMs);
     this.#layout = layoutOf(name, options);
   }
 

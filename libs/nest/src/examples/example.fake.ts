@@ -50,7 +50,7 @@ export async function startExample(example: ExampleParts): Promise<Example> {
     await observer.close();
     ensemble.stopAutomatic();
   });
-  const store = new ConfigStore(observer, { author: 'example' });
+  const store = new ConfigStore(observer, { author: 'example', clock: POLLING_CLOCK });
   const release = async (tree: ConfigTree): Promise<AcknowledgementReport> => {
     const changes = [{ name: 'example', format: 'json', content: JSON.stringify(tree) }] as const;
     const { acknowledgement } = await store.publish(
@@ -86,6 +86,15 @@ export async function startExample(example: ExampleParts): Promise<Example> {
   });
   return { app, client, observer, ensemble, release };
 }
+
+/** The publisher polls for acknowledgements while the ensemble's time stands still, and never gives up. */
+const POLLING_CLOCK: Clock = {
+  nowMs: () => 0,
+  after: (_ms, callback) => {
+    const timer = setTimeout(callback, 1);
+    return () => clearTimeout(timer);
+  },
+};
 
 /** The time of the ensemble, which passes when an example says so. */
 function clockOf({ timers }: TestEnsemble): Clock {
