@@ -1,3 +1,4 @@
+import { unlessAborted } from '@corral/client/internal';
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -24,7 +25,7 @@ export function fetchOver(
     });
     // After the head, a failure reaches the reader of the body.
     sent.on('error', () => undefined).end(content);
-    const [head] = (await waiting(once(sent, 'response'))) as [IncomingMessage];
+    const [head] = (await waiting(unlessAborted(once(sent, 'response'), signal ?? undefined))) as [IncomingMessage];
     const status = head.statusCode!;
     const received = Object.entries(head.headers).map(([name, value]): [string, string] => [name, String(value)]);
     if (WITHOUT_BODY.includes(status)) {

@@ -1,7 +1,7 @@
 import type { Client, ClientOptions } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import { seeded, TestEnsemble, type TestHost, type TestHostOptions } from '@corral/client/testing';
-import type { Server } from 'node:http';
+import type { Server } from 'node:net';
 import { inspect } from 'node:util';
 import { fetchOver } from './memory-fetch.js';
 import { endpointOf, MemoryNetwork } from './memory-network.js';
@@ -84,7 +84,7 @@ export class TestCluster {
     return this.network.connect(from, endpointOf(new URL(url)));
   }
 
-  /** Makes an HTTP server reachable for probes, gates and webhooks. The returned function closes its port. */
+  /** Makes a server of Node reachable for probes, gates and webhooks. The returned function closes its port. */
   serve(server: Server, endpoint: Endpoint, host: TestHost = this.caller): () => void {
     return this.network.listen(host, endpoint, (socket) => server.emit('connection', socket));
   }
@@ -95,14 +95,15 @@ export class TestCluster {
     this.network.release(host);
   }
 
-  /** Disconnects a host from everything until `heal`. No connection notices. */
-  cutOff(host: TestHost): void {
+  /** Disconnects a host until `heal`. No connection notices. */
+  cutOff(host: TestHost, from: 'ensemble' | 'everything' = 'everything'): void {
     this.ensemble.silence(host);
-    this.network.silence(host);
+    if (from === 'everything') this.network.silence(host);
   }
 
+  /** Connections to members have lost bytes, so they are reset. Others deliver late what was sent meanwhile. */
   heal(host: TestHost): void {
-    this.ensemble.heal(host);
+    if (!host.hasCrashed) this.ensemble.drop(host);
     this.network.heal(host);
   }
 

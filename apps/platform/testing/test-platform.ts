@@ -95,8 +95,7 @@ export class TestPlatform {
 
   /** Loses every packet to and from the ensemble until `heal`, or also those of callers and probes. */
   cutOff(from: 'ensemble' | 'everything' = 'ensemble'): void {
-    if (from === 'ensemble') this.#cluster.ensemble.silence(this.#host);
-    else this.#cluster.cutOff(this.#host);
+    this.#cluster.cutOff(this.#host, from);
   }
 
   heal(): void {

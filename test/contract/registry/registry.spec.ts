@@ -1,4 +1,11 @@
+import './leases.suite.js';
+import './restarts.suite.js';
+import './xds.suite.js';
 import { VirtualStage } from '../support/virtual-stage.js';
+import { describeAway } from './away.suite.js';
 import { describeRegistryApi } from './registry-api.suite.js';
 
-describeRegistryApi(async () => new VirtualStage());
+const openStage = async () => new VirtualStage();
+
+describeAway(openStage);
+describeRegistryApi(openStage);

@@ -1,5 +1,6 @@
-import type { Client } from '@corral/client';
-import type { Server } from 'node:http';
+import type { Client, ClientOptions } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
+import type { Server } from 'node:net';
 import type { GrpcApi } from '../../e2e/platform/grpc-client.js';
 import type { HttpApi } from '../../e2e/platform/http-api.js';
 import type { until } from '../../harness/until.js';
@@ -18,16 +19,27 @@ export interface StagedPlatform {
 /** An ensemble with platforms. A suite on it runs in virtual time (`VirtualStage`), and with processes on Apache ZooKeeper (`Stage`). */
 export abstract class PlatformStage {
   abstract readonly client: Client;
+  /** The clock of the test. */
+  abstract readonly clock: HostClock;
   abstract readonly fetch: typeof fetch;
   abstract readonly until: typeof until;
   protected abstract readonly platformCount: number;
 
   /** `file`: none, or a `platform.yaml`. The environment overrides it. */
   abstract startPlatform(environment?: Readonly<Record<string, string>>, file?: string[]): Promise<StagedPlatform>;
+  /** Another program's client. */
+  abstract connectClient(options?: Partial<ClientOptions>): Client;
   abstract http(url: string, token?: string): HttpApi;
   abstract grpc(address: string, file: string, service: string, token?: string): GrpcApi;
   /** For a promise that needs time to pass. Requests and `until` need no such call. */
   abstract wait<T>(promise: Promise<T>): Promise<T>;
+  abstract sleep(durationMs: number): Promise<void>;
+  /** All members end at once, and keep what they have acknowledged. */
+  abstract killEnsemble(): Promise<void>;
+  abstract restartEnsemble(): Promise<void>;
+  /** The ensemble answers nothing, and closes no connection. */
+  abstract pauseEnsemble(): void;
+  abstract resumeEnsemble(): void;
   /** Makes a server reachable for platforms at 127.0.0.1, and resolves with its port. */
   abstract serve(server: Server): Promise<number>;
   abstract stop(): Promise<void>;

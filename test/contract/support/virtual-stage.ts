@@ -1,12 +1,14 @@
-import type { Client } from '@corral/client';
+import type { Client, ClientOptions } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
+import { PlatformClient, type PlatformClientOptions } from '@corral/platform-client';
 import {
   TestCluster,
   type TestClusterOptions,
   type TestPlatform,
   type TestPlatformOptions,
 } from '@corral/platform/testing';
-import type { Server } from 'node:http';
+import type { Server } from 'node:net';
 import { GrpcApi } from '../../e2e/platform/grpc-client.js';
 import { HttpApi } from '../../e2e/platform/http-api.js';
 import type { until } from '../../harness/until.js';
@@ -24,13 +26,18 @@ export class VirtualStage extends PlatformStage {
   readonly client: Client;
   readonly fetch: typeof fetch;
   readonly until: typeof until = (...args) => this.cluster.until(...args);
+  readonly #hosts: TestHost[] = [];
   #nextPort = 20_000;
 
   constructor(options?: TestClusterOptions) {
     super();
     this.cluster = new TestCluster(options);
-    this.client = this.cluster.client();
+    this.client = this.connectClient();
     this.fetch = this.cluster.fetch;
+  }
+
+  get clock(): HostClock {
+    return this.cluster.clock;
   }
 
   protected get platformCount(): number {
@@ -64,6 +71,12 @@ export class VirtualStage extends PlatformStage {
     };
   }
 
+  connectClient(options?: Partial<ClientOptions>): Client {
+    const host = this.cluster.host();
+    this.#hosts.push(host);
+    return this.cluster.client(options, host);
+  }
+
   http(url: string, token?: string): HttpApi {
     const { cluster, fetch } = this;
     return new HttpApi(url, token, {
@@ -79,12 +92,42 @@ export class VirtualStage extends PlatformStage {
     return new GrpcApi(address, file, service, token, { channel, wait: (answer) => this.wait(answer) });
   }
 
+  platformClient(options: PlatformClientOptions): PlatformClient {
+    const { caller, network } = this.cluster;
+    return new PlatformClient({
+      ...options,
+      timers: caller.clock,
+      random: caller.random,
+      createConnection: ({ host: address, port }) => network.connect(caller, { address, port }),
+    });
+  }
+
   wait<T>(promise: Promise<T>): Promise<T> {
     return this.cluster.wait(promise);
   }
 
   sleep(durationMs: number): Promise<void> {
     return this.cluster.sleep(durationMs);
+  }
+
+  async killEnsemble(): Promise<void> {
+    this.cluster.ensemble.stop();
+  }
+
+  async restartEnsemble(): Promise<void> {
+    this.cluster.ensemble.restart();
+  }
+
+  pauseEnsemble(): void {
+    for (const host of this.#connected()) this.cluster.cutOff(host, 'ensemble');
+  }
+
+  resumeEnsemble(): void {
+    for (const host of this.#connected()) this.cluster.heal(host);
+  }
+
+  #connected(): TestHost[] {
+    return [...this.#hosts, ...this.cluster.platforms.map(({ host }) => host)];
   }
 
   async serve(server: Server): Promise<number> {

@@ -1,10 +1,9 @@
-/** Viewers, secrets, preflights and the readers of a rollout, through a platform with tokens. */
+/** Secrets in the audit log's files, and through the CLI. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { subscribe } from '@corral/live-config';
 import { RunningProgram, startCorral } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
 import { HttpApi } from './http-api.js';
@@ -50,31 +49,6 @@ async function corral(...args: string[]): Promise<RunningProgram> {
   return command;
 }
 
-it('masks secrets for viewers and on request, and not for readers', async () => {
-  const watch = await viewer.events(`${at('web')}/watch`);
-  const masked = [
-    (await viewer.get(`${at('web')}/effective`)).body,
-    (await watch.next())!.data,
-    (await reader.get(`${at('web')}/effective?secrets=masked`)).body,
-  ];
-  watch.close();
-  for (const body of masked) expect(body.values).toEqual({ pool: 5, password: '{encrypted}' });
-  expect(JSON.stringify(masked)).not.toContain('hunter2');
-  expect((await reader.get(`${at('web')}/effective`)).body.values.password).toBe('hunter2');
-});
-
-it('lets a viewer neither subscribe, acknowledge nor reveal', async () => {
-  const answers = await Promise.all([
-    viewer.get(`${at('web')}/effective?acknowledge=true&instance=invented`),
-    viewer.get(`${at('web')}/watch?acknowledge=true&instance=invented`),
-    viewer.send('POST', `${at('web')}/subscribers/invented/acknowledgement`, { revision: '1.0', error: 'no' }),
-    viewer.send('POST', `${at('web')}/reveal`, { path: 'password' }),
-    viewer.send('POST', `${at('web')}/documents/main/reveal`, {}),
-  ]);
-  expect(answers.map(({ status }) => status)).toEqual([403, 403, 403, 403, 403]);
-  expect((await viewer.get(`${at('web')}/subscribers`)).body.subscribers).toEqual([]);
-});
-
 it('records each reveal, without the secret', async () => {
   expect((await reader.send('POST', `${at('web')}/reveal`, { path: 'password' })).body).toEqual({ value: 'hunter2' });
   expect((await reader.send('POST', `${at('web')}/documents/main/reveal`, {})).body.content).toContain(
@@ -94,41 +68,6 @@ it('records each reveal, without the secret', async () => {
     () => viewer.get('/v1/changes'),
     ({ body }) => JSON.stringify(body).includes('revealed password'),
   );
-});
-
-it('gives callers without an instance id the stable release, and rejects an undefined gate', async () => {
-  const stages = [{ select: { percent: 100 }, soakMs: 0, promote: 'manual' }];
-  const misspelt = await writer.send('POST', `${at('web')}/releases`, {
-    changes: changes('pool: 6'),
-    rollout: { stages: [{ ...stages[0], gate: 'aplied' }] },
-  });
-  expect([misspelt.status, misspelt.body.detail]).toEqual([400, expect.stringContaining('must be one of applied')]);
-  await writer.send('POST', `${at('web')}/releases`, { changes: changes('pool: 6'), rollout: { stages } });
-  const releases = await Promise.all(
-    ['', '?instance=web-1'].map(
-      async (query) => (await reader.get(`${at('web')}/effective${query}`)).body.release as number,
-    ),
-  );
-  expect(releases).toEqual([1, 2]);
-});
-
-it('asks running instances in a preflight', async () => {
-  await using _subscription = await subscribe(stage.client, 'shop/pricing', {
-    instanceId: 'pricing-2',
-    validators: [
-      ({ get }) => (Number(get('percent')) > 50 ? [{ path: 'percent', message: 'must be at most 50' }] : []),
-    ],
-  });
-  await until(
-    'it is known',
-    () => viewer.get(`${at('pricing')}/subscribers`),
-    ({ body }) => body.subscribers.length === 1,
-  );
-  const { body } = await writer.send('POST', `${at('pricing')}/preflight`, {
-    changes: changes('percent = 60', { format: 'toml' }),
-    timeoutMs: 25_000,
-  });
-  expect(body.summary).toContain('pricing-2 would reject percent: must be at most 50');
 });
 
 it('keeps a document encrypted, and its values, whatever the CLI does to it', async () => {

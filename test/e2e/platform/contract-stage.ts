@@ -1,13 +1,11 @@
 /** Three members, and a platform with tokens at each follower. The second platform has TLS with a private CA. */
-import { Client } from '@corral/client';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ProcessEnsemble } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
-import { until } from '../../harness/until.js';
 import { type Environment, outputOf } from './command-in-process.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
@@ -20,8 +18,6 @@ const GRANTS = {
   ada: { role: 'writer', ...ALL },
   bob: { role: 'writer', ...ALL },
   root: { role: 'admin', ...ALL },
-  guest: { role: 'reader', ...ALL },
-  ci: { role: 'writer', namespace: 'prod' },
 };
 
 export const tokenOf = (name: string): string => `secret-of-${name}`;
@@ -29,22 +25,17 @@ export const tokenOf = (name: string): string => `secret-of-${name}`;
 export class ContractStage {
   readonly home = mkdtempSync(join(tmpdir(), 'corral-contract-'));
   ensemble!: ProcessEnsemble;
-  /** The members that were followers at the start. */
-  connect!: string;
-  client!: Client;
   platform!: PlatformProcess;
   tlsPlatform!: PlatformProcess;
 
   async start(): Promise<void> {
     // Loading a command blocks this process, for longer than a session lasts on a busy machine.
-    for (const name of ['config', 'failover', 'lock', 'service', 'shard']) await outputOf([name, '--help'], {});
+    for (const name of ['lock', 'service']) await outputOf([name, '--help'], {});
     this.ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
     const leader = await this.ensemble.leader();
     const followers = this.ensemble.ids
       .filter((id) => id !== leader)
       .map((id) => `127.0.0.1:${this.ensemble.clientPort(id)}`);
-    this.connect = followers.join();
-    this.client = await Client.connect(this.connect);
     execFileSync(process.execPath, [CORRAL, 'init', '--production', this.#file('')]);
     const tokens = Object.entries(GRANTS).map(([name, grant]) => {
       return { name, sha256: createHash('sha256').update(tokenOf(name)).digest('hex'), grants: [grant] };
@@ -56,32 +47,13 @@ export class ContractStage {
     });
   }
 
-  /** For the command, with the encryption keys of the platforms. */
-  get direct(): Environment {
-    return {
-      CORRAL_SERVER: this.connect,
-      CORRAL_CONFIG_KEYS: readFileSync(this.#file('platform/keys.txt'), 'utf8').trim(),
-    };
-  }
-
   /** For the command, through the platform with TLS while that runs. */
   as(name: string | undefined): Environment {
     const CORRAL_URL = `${this.tlsPlatform.url},${this.platform.url}`;
     return { CORRAL_URL, CORRAL_TOKEN: name && tokenOf(name), CORRAL_CA_FILE: this.#file('ca/ca.pem') };
   }
 
-  /** Resolves when both platforms can write again. */
-  async killLeader(): Promise<void> {
-    await this.ensemble.stopMember(await this.ensemble.leader(), 'SIGKILL');
-    for (const { url } of [this.platform, this.tlsPlatform]) {
-      const write = () => outputOf(['config', 'set', 'probe/election', 'a=1', '--url', url], this.as('root'));
-      await until(`${url} writes again`, write, () => true);
-    }
-    await this.client.connected();
-  }
-
   async stop(): Promise<void> {
-    await this.client?.close();
     await Promise.all([this.platform?.stop('SIGKILL'), this.tlsPlatform?.stop('SIGKILL')]);
     await this.ensemble?.stop();
     rmSync(this.home, { recursive: true });

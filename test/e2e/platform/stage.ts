@@ -1,8 +1,8 @@
 /** An ensemble with platforms on it: the same assertions run on Corral and on Apache ZooKeeper. */
+import { HostClock } from '@corral/client/internal';
 import { once } from 'node:events';
-import type { Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { Client } from '@corral/client';
+import type { AddressInfo, Server } from 'node:net';
+import { Client, type ClientOptions } from '@corral/client';
 import { PlatformStage } from '../../contract/support/platform-stage.js';
 import type { RunningServer } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
@@ -26,17 +26,20 @@ export class Stage extends PlatformStage {
     return `127.0.0.1:${this.#server.clientPort}`;
   }
 
+  protected connectOfPlatform(_index: number): string {
+    return this.connect;
+  }
+
   /** With a file when there is one; what the environment says wins over it. */
   startPlatform(environment: Readonly<Record<string, string>> = {}, file: string[] = []): Promise<PlatformProcess> {
     const platform = PlatformProcess.start({
-      commandLine: ['platform', ...file, '--connect', this.connect],
+      commandLine: ['platform', ...file, '--connect', this.connectOfPlatform(this.#platforms.length)],
       environment: { ...ANY_PORTS, ...environment },
     });
     this.#platforms.push(platform);
     return platform;
   }
 
-  /** The ensemble goes away without a word. */
   async killEnsemble(): Promise<void> {
     await this.#server.kill();
   }
@@ -45,7 +48,6 @@ export class Stage extends PlatformStage {
     this.#server = await this.#server.restart();
   }
 
-  /** The ensemble says nothing more, and keeps its connections. */
   pauseEnsemble(): void {
     this.#server.signal('SIGSTOP');
   }
@@ -54,8 +56,17 @@ export class Stage extends PlatformStage {
     this.#server.signal('SIGCONT');
   }
 
+  readonly clock = HostClock.system;
   readonly fetch = OVER_SOCKETS.fetch;
   readonly until = until;
+
+  connectClient(options?: Partial<ClientOptions>): Client {
+    return new Client({ connect: this.connect, ...options });
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return this.clock.sleep(durationMs);
+  }
 
   http(url: string, token?: string): HttpApi {
     return new HttpApi(url, token);

@@ -1,4 +1,4 @@
-import { describeAway } from '../../e2e/platform/away.suite.js';
+import { describeAway } from '../../contract/registry/away.suite.js';
 import { Stage } from '../../e2e/platform/stage.js';
 import { startApache } from '../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';

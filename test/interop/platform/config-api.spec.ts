@@ -1,4 +1,4 @@
-import { describeConfigApi } from '../../e2e/platform/config-api.suite.js';
+import { describeConfigApi } from '../../contract/config/config-api.suite.js';
 import { Stage } from '../../e2e/platform/stage.js';
 import { startApache } from '../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';

@@ -1,12 +1,16 @@
+import { describe } from '@jest/globals';
+import { describeLocksApi } from '../../contract/coordination/locks.suite.js';
+import { describeShardingApi } from '../../contract/coordination/sharding.suite.js';
+import { describeDocumentedPrograms } from '../../e2e/platform/documented-programs.suite.js';
 import { describeEnsembleApi } from '../../e2e/platform/ensemble-api.suite.js';
-import { describeLocksApi } from '../../e2e/platform/locks.suite.js';
-import { describeShardingApi } from '../../e2e/platform/sharding.suite.js';
+import { ThreeMemberStage } from '../../e2e/platform/three-member-stage.js';
 import { ThreeMembers } from '../../e2e/platform/three-members.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 
 describeWith('locks and groups of shards of a platform on Apache ZooKeeper', [needsApache, needsCorral], () => {
-  const stage = new ThreeMembers('apache');
-  describeLocksApi(stage);
-  describeEnsembleApi(stage);
-  describeShardingApi(stage);
+  const openStage = () => ThreeMemberStage.start('apache');
+  describeLocksApi(openStage);
+  describeShardingApi(openStage);
+  describeDocumentedPrograms(openStage);
+  describe('three members', () => describeEnsembleApi(new ThreeMembers('apache')));
 });

@@ -1,4 +1,4 @@
-import { describeRollouts } from '../../e2e/platform/rollout.suite.js';
+import { describeRollouts } from '../../contract/config/rollout.suite.js';
 import { Stage } from '../../e2e/platform/stage.js';
 import { startApache } from '../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';

@@ -1,0 +1,13 @@
+import './acknowledgement.suite.js';
+import './secrets.suite.js';
+import './spring.suite.js';
+import './stages.suite.js';
+import './webhooks.suite.js';
+import { VirtualStage } from '../support/virtual-stage.js';
+import { describeConfigApi } from './config-api.suite.js';
+import { describeRollouts } from './rollout.suite.js';
+
+const openStage = async () => new VirtualStage();
+
+describeConfigApi(openStage);
+describeRollouts(openStage);

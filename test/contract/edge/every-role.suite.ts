@@ -1,0 +1,298 @@
+/** Every HTTP operation of the OpenAPI document and every gRPC method of the .proto files checks the caller and its role. */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { createHash } from 'node:crypto';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { GrpcApi, type GrpcMessages } from '../../e2e/platform/grpc-client.js';
+import type { Body } from '../../e2e/platform/http-api.js';
+import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
+
+const UNAUTHENTICATED = 16;
+const PERMISSION_DENIED = 7;
+
+const entry = (name: string, grant: object): string =>
+  `  - { name: ${name}, sha256: ${createHash('sha256').update(name).digest('hex')}, grants: [${JSON.stringify(grant)}] }\n`;
+
+/** Open to callers without a token. Every entry needs a reason. */
+const OPEN = ['GET /health/live', 'GET /health/ready'];
+/** Lists, cut to what the caller may see, and the figures: for every caller with a role. */
+const LISTS = [
+  'GET /metrics',
+  'GET /v1/prometheus/targets',
+  'GET /v1/registry/services',
+  'GET /v1/registry/summary',
+  'GET /v1/registry/summary/watch',
+  'GET /v1/config/namespaces',
+  'GET /v1/config/rollouts',
+  'GET /v1/identity',
+  'GET /v1/identity/bundle',
+  'GET /v1/locks',
+  'GET /v1/semaphores',
+  'GET /v1/elections',
+  'GET /v1/failover',
+  'GET /v1/sharding',
+  'GET /v1/me',
+  'GET /v1/changes',
+  'GET /v1/overview/problems',
+  'GET /v1/overview/applications',
+  'GET /v1/overview/search',
+  'GET /v1/ensemble',
+  'GET /v1/ensemble/watch',
+  'GET /v1/ensemble/series',
+];
+/** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
+const FOR_READERS = /\/subscribers\/\{instance\}\/acknowledgement$|\/reveal$|\/plan$/;
+/** What takes a writer, though nothing is written: the lease in the path is the worker's own. */
+const FOR_WRITERS = 'GET /v1/sharding/{group}/workers/{leaseId}/watch';
+
+/** What may belong to anything, and takes a role on everything. */
+const OF_EVERYTHING = / \/v1\/(znodes|sessions|identity\/rotate)/;
+
+/** What changes the rules, or takes more away than a release does. */
+const isForAdmins = (operation: string): boolean =>
+  OF_EVERYTHING.test(operation) ||
+  /\/schemas\/|^PUT .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced)$/.test(
+    operation,
+  );
+
+const changes = [{ name: 'a', format: 'yaml', content: 'x: 1' }];
+
+/** Input is validated before the role is checked, so each operation gets a valid body. The first pattern that matches counts. */
+const BODIES: readonly (readonly [RegExp, object])[] = [
+  [/^POST .*\/instances$/, { address: '127.0.10.1', port: 80 }],
+  [/^PUT .*\/static-instances\//, { address: '127.0.10.1', port: 80 }],
+  [/\/heartbeats$/, { heartbeats: [{ service: 'shop-web', id: 'w' }] }],
+  [/\/certificates$/, { csr: 'PEM' }],
+  [/\/drain$/, { graceMs: 0 }],
+  [/\/(releases|check|preflight)$/, { changes }],
+  [/\{application\}\/reveal$/, { path: 'a' }],
+  [/\{namespace\}\/plan$/, { scopes: [] }],
+  [/\/policy$/, { requireApproval: false }],
+  [/\/(abort|reject|emergency-rollback)$/, { reason: 'why' }],
+  [/\/schemas\//, { schema: {} }],
+  [/\/acknowledgement$/, { revision: '1.0' }],
+  [/\/permits$/, { permits: 1 }],
+  [/semaphores.*\/leases$/, { ttlMs: 1000, permits: 1 }],
+  [/\/leases$/, { ttlMs: 1000 }],
+  [/^PUT \/v1\/sharding\/\{group\}$/, { shards: 1 }],
+  [/\/move$/, { shard: '0', worker: 'w', timeoutMs: 1 }],
+  [/\/workers$/, { id: 'w', ttlMs: 1000 }],
+  [/\/report$/, { revision: '0.0123456789abcdef', shards: [] }],
+  [/^POST \/v1\/znodes$/, { path: '/a', data: '' }],
+  [/^PUT \/v1\/znodes/, { path: '/a', data: '', version: 0 }],
+];
+const QUERIES: readonly (readonly [RegExp, string])[] = [
+  [/\/diff$/, '?from=0&to=0'],
+  [/\/owner$/, '?key=a'],
+  [/^(GET|DELETE) \/v1\/znodes/, '?path=/a'],
+];
+
+/** A right message for each method of a service, and which of them change something. */
+interface ServiceMessages {
+  readonly file: string;
+  readonly unary: Readonly<Record<string, object>>;
+  readonly streams: Readonly<Record<string, object>>;
+  readonly dialogues: Readonly<Record<string, object>>;
+  readonly writes: readonly string[];
+  readonly forAdmins?: readonly string[];
+}
+
+const messages: Readonly<Record<string, ServiceMessages>> = {
+  'corral.config.v1.Config': {
+    file: 'corral/config/v1/config.proto',
+    unary: {
+      Get: { namespace: 'shop', application: 'app' },
+      Publish: { namespace: 'shop', application: 'app', changes: [{ name: 'a', format: 'yaml', content: 'x: 1' }] },
+      Remove: { namespace: 'shop', application: 'other' },
+      Promote: { namespace: 'shop', application: 'app', release: 1 },
+      Abort: { namespace: 'shop', application: 'app', reason: 'why' },
+    },
+    streams: {
+      Watch: { target: { namespace: 'shop', application: 'app' } },
+      WatchRollout: { namespace: 'shop', application: 'app', release: 1 },
+    },
+    dialogues: { Subscribe: { target: { namespace: 'shop', application: 'app', instance: 'i' } } },
+    writes: ['Publish', 'Promote', 'Abort', 'Remove'],
+    forAdmins: ['Remove'],
+  },
+  'corral.registry.v1.Registry': {
+    file: 'corral/registry/v1/registry.proto',
+    unary: {
+      Heartbeat: { service: 'shop-web', id: 'w' },
+      BatchHeartbeat: { heartbeats: [{ service: 'shop-web', id: 'w' }] },
+      RegisterStatic: { instance: { service: 'shop-web', id: 's', address: '127.0.10.1' } },
+      DeregisterStatic: { service: 'shop-web', id: 's' },
+      List: { service: 'shop-web' },
+    },
+    streams: { Watch: { service: 'shop-web' } },
+    dialogues: { Register: { instance: { service: 'shop-web', address: '127.0.10.1', port: 80 } } },
+    writes: ['Heartbeat', 'BatchHeartbeat', 'Register', 'RegisterStatic', 'DeregisterStatic'],
+  },
+  'corral.coordination.v1.Coordination': {
+    file: 'corral/coordination/v1/coordination.proto',
+    unary: {
+      Acquire: { kind: 'lock', name: 'shop-job', ttlMs: 5000 },
+      Renew: { kind: 'lock', name: 'shop-job', leaseId: 'l' },
+      Release: { kind: 'lock', name: 'shop-job', leaseId: 'l' },
+      Get: { kind: 'lock', name: 'shop-job' },
+    },
+    streams: { Watch: { kind: 'lock', name: 'shop-job' } },
+    dialogues: {},
+    writes: ['Acquire', 'Renew', 'Release'],
+  },
+  'corral.failover.v1.Failover': {
+    file: 'corral/failover/v1/failover.proto',
+    unary: {
+      Get: { group: 'shop-db' },
+      Switchover: { group: 'shop-db' },
+      ConfirmFenced: { group: 'shop-db' },
+      Pause: { group: 'shop-db' },
+      Resume: { group: 'shop-db' },
+    },
+    streams: { Watch: { group: 'shop-db' } },
+    dialogues: {},
+    writes: ['Switchover', 'ConfirmFenced', 'Pause', 'Resume'],
+    forAdmins: ['ConfirmFenced'],
+  },
+  'corral.sharding.v1.Sharding': {
+    file: 'corral/sharding/v1/sharding.proto',
+    unary: {
+      Join: { group: 'shop-jobs', id: 'w', ttlMs: 5000 },
+      Report: { group: 'shop-jobs', leaseId: 'l', revision: '0.0123456789abcdef' },
+      Leave: { group: 'shop-jobs', leaseId: 'l' },
+      FindOwner: { group: 'shop-jobs', key: 'a' },
+      GetOwners: { group: 'shop-jobs' },
+    },
+    streams: { WatchAssignment: { group: 'shop-jobs', leaseId: 'l' }, WatchOwners: { group: 'shop-jobs' } },
+    dialogues: {},
+    writes: ['Join', 'Report', 'Leave', 'WatchAssignment'],
+  },
+};
+
+describe('who may do what', () => {
+  let stage: VirtualStage;
+  let platform: VirtualPlatform;
+  let operations: readonly (readonly [method: string, path: string])[];
+
+  beforeAll(async () => {
+    stage = new VirtualStage();
+    const tokenFile = join(mkdtempSync(join(tmpdir(), 'corral-tokens-')), 'tokens.yaml');
+    const on = (name: string) => ({
+      ...{ namespace: name, services: `${name}-`, locks: `${name}-`, failover: `${name}-`, sharding: `${name}-` },
+    });
+    const reader = entry('reader', { role: 'reader', ...on('shop') });
+    const writer = entry('writer', { role: 'writer', ...on('shop') });
+    const stranger = entry('stranger', { role: 'admin', ...on('bank') });
+    writeFileSync(tokenFile, `tokens:\n${reader}${writer}${stranger}`);
+    platform = await stage.startPlatform({ CORRAL_PLATFORM_AUTH_TOKEN_FILE: tokenFile });
+    const { body } = await stage.http(platform.url).get('/openapi.json');
+    operations = Object.entries(body.paths as Record<string, Body>).flatMap(([path, methods]) =>
+      Object.keys(methods as object).map((method) => [method.toUpperCase(), path] as const),
+    );
+  });
+
+  afterAll(() => stage?.stop());
+
+  /** The status of each operation but the open ones, for a token.  */
+  async function statuses(token: string | undefined): Promise<(readonly [operation: string, status: number])[]> {
+    const asked = operations.filter(([method, path]) => !OPEN.includes(`${method} ${path}`));
+    return Promise.all(
+      asked.map(async ([method, path]) => {
+        const url = path
+          .replace('{namespace}', 'shop')
+          .replace('{service}', 'shop-web')
+          .replace(/\{(name|group)\}/, 'shop-db')
+          .replace('sessions/{id}', 'sessions/0x7')
+          .replaceAll(/\{\w+\}/g, '7');
+        const operation = `${method} ${path}`;
+        const query = QUERIES.find(([pattern]) => pattern.test(operation))?.[1] ?? '';
+        const hasBody = !['GET', 'DELETE'].includes(method);
+        const body = hasBody ? BODIES.find(([pattern]) => pattern.test(operation))?.[1] : undefined;
+        const headers = {
+          ...(body && { 'Content-Type': 'application/json' }),
+          ...(token !== undefined && { Authorization: `Bearer ${token}` }),
+        };
+        const answer = await stage.fetch(platform.url + url + query, { method, headers, body: JSON.stringify(body) });
+        // A stream that is let in would not end.
+        await answer.body?.cancel();
+        return [operation, answer.status] as const;
+      }),
+    );
+  }
+
+  it('asks every caller over HTTP for a token', async () => {
+    const let_in = (await statuses(undefined)).filter(([, status]) => status !== 401);
+    expect(let_in).toEqual([]);
+    expect(operations.length).toBeGreaterThan(30);
+  });
+
+  it('lets no token over HTTP at what another may see', async () => {
+    const let_in = (await statuses('stranger')).filter(([, status]) => status !== 403).map(([operation]) => operation);
+    expect(let_in.sort()).toEqual([...LISTS].sort());
+  });
+
+  it('lets a reader over HTTP read, a writer write, and only an admin change schemas or remove applications', async () => {
+    const refused = async (token: string): Promise<string[]> =>
+      (await statuses(token)).filter(([, status]) => status === 403).map(([operation]) => operation);
+    const writes = operations
+      .map(([method, path]) => `${method} ${path}`)
+      .filter(
+        (operation) =>
+          operation === FOR_WRITERS ||
+          OF_EVERYTHING.test(operation) ||
+          !(operation.startsWith('GET') || FOR_READERS.test(operation)),
+      );
+    expect((await refused('reader')).sort()).toEqual(writes.sort());
+    expect((await refused('writer')).sort()).toEqual(writes.filter(isForAdmins));
+  });
+
+  it('lets a writer go back to old documents, and only an admin to old schemas', async () => {
+    const path = '/v1/config/namespaces/shop/applications/empty/releases/1/rollback';
+    const writer = stage.http(platform.url, 'writer');
+    expect((await writer.send('POST', path, {})).status).toBe(404);
+    expect((await writer.send('POST', path, { withSchemas: true })).status).toBe(403);
+  });
+
+  describe.each(Object.entries(messages))(
+    '%s',
+    (service, { file, unary, streams, dialogues, writes, forAdmins = [] }) => {
+      /** The status of each method for a token; 0 when it was let in. */
+      async function codes(token: string | undefined): Promise<Record<string, number>> {
+        const api = stage.grpc(platform.grpcAddress, file, service, token);
+        const code = (error: unknown): number => (error as { code: number }).code;
+        const found: Record<string, number> = {};
+        for (const [name, message] of Object.entries(unary)) {
+          found[name] = await api.call(name, message).then(() => 0, code);
+        }
+        const watch = async (name: string, stream: GrpcMessages): Promise<void> => {
+          found[name] = await Promise.race([stream.failure().then(code), stream.next().then(() => 0)]);
+          stream.cancel();
+        };
+        for (const [name, message] of Object.entries(streams)) await watch(name, api.open(name, message));
+        for (const [name, message] of Object.entries(dialogues)) {
+          const stream = api.duplex(name);
+          stream.write(message);
+          await watch(name, stream);
+        }
+        api.close();
+        return found;
+      }
+
+      it('asks every caller for a token, and for one that fits', async () => {
+        for (const code of Object.values(await codes(undefined))) expect(code).toBe(UNAUTHENTICATED);
+        for (const code of Object.values(await codes('stranger'))) expect(code).toBe(PERMISSION_DENIED);
+        const asReader = await codes('reader');
+        const refused = Object.keys(asReader).filter((name) => asReader[name] === PERMISSION_DENIED);
+        expect(refused.sort()).toEqual([...writes].sort());
+        const asWriter = await codes('writer');
+        expect(Object.keys(asWriter).filter((name) => asWriter[name] === PERMISSION_DENIED)).toEqual(forAdmins);
+      });
+
+      it('is known here whole', () => {
+        const known = [...Object.keys(unary), ...Object.keys(streams), ...Object.keys(dialogues)];
+        expect(known.sort()).toEqual(GrpcApi.methodsOf(file, service).sort());
+      });
+    },
+  );
+});

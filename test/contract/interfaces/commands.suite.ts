@@ -1,0 +1,91 @@
+/** The same command lines on the ensemble and through a platform, and what only the way through a platform has. */
+import { FailoverGroup } from '@corral/failover';
+import { silentLogger } from '@corral/primitives';
+import { describe, expect, it } from '@jest/globals';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Body } from '../../e2e/platform/http-api.js';
+import type { Environment, InterfaceStage } from './interface-stage.js';
+
+export function commandsSuite(stage: InterfaceStage): void {
+  describe.each(['ensemble', 'platform'])('the command on the %s', (way) => {
+    const environment = (): Environment => (way === 'ensemble' ? stage.direct : stage.as('root'));
+    const text = (line: string): Promise<string> => stage.outputOf(line.split(' '), environment());
+    const json = async (line: string): Promise<Body> => JSON.parse(await text(`${line} -o json`));
+
+    it('edits, reads, rolls back and removes configuration', async () => {
+      const scope = `${way}/web`;
+      await text(`config set ${way} region=eu`);
+      expect(await json(`config set ${scope} port=1 password={encrypt}hunter2`)).toMatchObject({
+        release: { release: 1 },
+      });
+      await text(`config set ${scope} port=2 --profile eu`);
+      expect(await json(`config get ${scope} --profiles eu`)).toMatchObject({ region: 'eu', port: 2 });
+      expect(await text(`config get ${scope}`)).not.toContain('hunter2');
+      const schema = join(stage.home, 'schema.json');
+      writeFileSync(schema, '{"properties":{"port":{"type":"integer"}}}');
+      await text(`config schema ${scope} * ${schema}`);
+      await expect(text(`config set ${scope} port=http --profile eu`)).rejects.toThrow(/port.*integer/);
+      await expect(text(`config get ${scope} other`)).rejects.toThrow(`there is no document other in ${scope}`);
+      await text(`config rollback ${scope} 1`);
+      expect(await json(`config history ${scope}`)).toMatchObject([{ release: 4, rollbackOf: 1 }, {}, {}, {}]);
+      await text(`config remove ${scope}`);
+      expect(await text('config list')).toMatch(new RegExp(`${scope} +0 +removed`));
+    });
+
+    it('creates and changes a group of shards', async () => {
+      await text(`shard create ${way} a,b --shard-needs a:memoryMb=2`);
+      await expect(text(`shard create ${way} 4`)).rejects.toThrow(`group ${way} exists`);
+      const { hash } = await json(`shard plan ${way} --shards a,b,c`);
+      await text(`shard apply ${way} ${hash} --shards a,b,c`);
+      await text(`shard pause ${way}`);
+      const { code, stdout } = await stage.corral(['shard', 'status', way, '-o', 'json'], environment());
+      const definition = { shardNeeds: { a: { memoryMb: 2 } } };
+      expect([code, JSON.parse(stdout)]).toMatchObject([1, { isPaused: true, unserved: ['a', 'b', 'c'], definition }]);
+      expect(await json('shard list')).toContain(way);
+      await expect(text(`shard owner ${way} a`)).rejects.toThrow('shard a has no owner now');
+      await expect(text(`shard owner ${way} z`)).rejects.toThrow(`no shard of group ${way} has the key z`);
+      await expect(text('shard status none')).rejects.toThrow('there is no group of shards none');
+    });
+
+    it('switches a failover group over', async () => {
+      const stopping = new AbortController();
+      const candidates = ['db-1', 'db-2'].map((id) =>
+        new FailoverGroup(stage.client, way, { id, logger: silentLogger })
+          .run(({ signal }) => once(signal, 'abort').then(() => undefined), { signal: stopping.signal })
+          .catch(() => undefined),
+      );
+      try {
+        const status = () => json(`failover status ${way}`);
+        const isComplete = (group: Body): boolean => group.candidates.length === 2 && Boolean(group.active);
+        const { active } = await stage.until('both have joined, and one is active', status, isComplete);
+        const to = active.id === 'db-1' ? 'db-2' : 'db-1';
+        const switched = () => json(`failover switch ${way} --to ${to}`);
+        expect(await stage.until('the standby is ready', switched, () => true)).toMatchObject({ from: active.id, to });
+        await stage.until('the status shows it', status, (group) => group.active.id === to);
+        await expect(text('failover status none')).rejects.toThrow('no failover group none');
+      } finally {
+        stopping.abort();
+        await stage.wait(Promise.all(candidates));
+      }
+    });
+  });
+
+  describe('the command through a platform', () => {
+    const failureOf = async (line: string, environment: Environment): Promise<string> => {
+      const { code, stderr, stdout } = await stage.corral(line.split(' '), environment);
+      expect(stderr + stdout).not.toContain('secret-of');
+      return `${code} ${stderr}`;
+    };
+
+    it('explains a missing token, a wrong one and a missing role', async () => {
+      expect(await failureOf('service list', stage.as(undefined))).toMatch(/^1 .*requires a token; set CORRAL_TOKEN/);
+      expect(await failureOf('service list', stage.as('eve'))).toMatch(/^1 .*rejected the token: the token is unknown/);
+      expect(await failureOf('config set shop/web a=1', stage.as('ci'))).toMatch(
+        /^1 .*"ci" needs the role \w+ on namespace "shop"/,
+      );
+      expect(await failureOf('lock run x -- true', stage.as('guest'))).toMatch(/^125 .*needs the role writer/);
+    });
+  });
+}

@@ -1,0 +1,35 @@
+import { createHash } from 'node:crypto';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+
+/** The secret of a token is its name. */
+export interface Token {
+  readonly name: string;
+  readonly grants: readonly object[];
+  readonly expires?: string;
+}
+
+/** A token file in a temporary directory. */
+export class TokenFile {
+  readonly path = join(mkdtempSync(join(tmpdir(), 'corral-tokens-')), 'tokens.yaml');
+  #tokens: readonly Token[] = [];
+
+  constructor(tokens: readonly Token[]) {
+    this.add(...tokens);
+  }
+
+  add(...added: Token[]): void {
+    this.#tokens = [...this.#tokens, ...added];
+    const tokens = this.#tokens.map((token) => ({
+      ...token,
+      sha256: createHash('sha256').update(token.name).digest('hex'),
+    }));
+    writeFileSync(`${this.path}.new`, JSON.stringify({ tokens }));
+    renameSync(`${this.path}.new`, this.path);
+  }
+
+  remove(): void {
+    rmSync(dirname(this.path), { recursive: true });
+  }
+}
