@@ -8,6 +8,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import openapiTypes, { astToString } from 'openapi-typescript';
 import { pino } from 'pino';
 import { format, resolveConfig } from 'prettier';
+import { SYSTEM_HOST } from '../../apps/platform/dist/core/host/system-host.js';
 import { loadPlatformConfiguration } from '../../apps/platform/dist/internal.js';
 import { PlatformModule } from '../../apps/platform/dist/platform.module.js';
 import { createApiDocument } from '../../apps/platform/dist/transport/http/openapi/docs-pages.js';
@@ -16,7 +17,11 @@ const FILE = join(import.meta.dirname, '../../libs/platform-client/src/openapi.t
 const HEAD = '// Generated from the OpenAPI document of the platform by "npm run client-types". Do not edit.\n\n';
 
 // A preview instantiates no provider, so nothing connects or listens.
-const root = PlatformModule.forRoot(loadPlatformConfiguration({ environment: {} }), pino({ enabled: false }));
+const root = PlatformModule.forRoot(
+  loadPlatformConfiguration({ environment: {} }),
+  pino({ enabled: false }),
+  SYSTEM_HOST,
+);
 const application = await NestFactory.create(root, new FastifyAdapter(), { preview: true, logger: ['error'] });
 const document = JSON.parse(JSON.stringify(createApiDocument(application)));
 const nodes = await openapiTypes(document, { immutable: true, defaultNonNullable: false, silent: true });
