@@ -27,6 +27,16 @@ describe('the lease of a lock', () => {
     expect((await two.apis[0].send('PUT', heartbeat)).status).toBe(404);
   });
 
+  it('can be much shorter than a session', async () => {
+    const { body } = await two.apis[0].send('POST', LEASES, { ttlMs: 1500 });
+    for (let beat = 0; beat < 6; beat += 1) {
+      await two.stage.sleep(1400);
+      const { status } = await two.apis[beat % 2]!.send('PUT', `${LEASES}/${body.leaseId}/heartbeat`);
+      expect([beat, status]).toEqual([beat, 200]);
+    }
+    await expectPassedOnAfter(1500, two.apis[0]);
+  });
+
   it('does not promise the time that its renewal took', async () => {
     const heartbeat = await hold(two.apis[0]);
     await two.stage.killEnsemble();

@@ -39,6 +39,15 @@ describe('the lease of an instance', () => {
     expect(await heartbeat(two.apis[at])).toBe(404);
   });
 
+  it('can be as short as a second', async () => {
+    await register(two.apis[0], { ttlMs: 1000 });
+    for (let beat = 0; beat < 10; beat += 1) {
+      await two.stage.sleep(900);
+      expect([beat, await heartbeat(two.apis[beat % 2]!)]).toEqual([beat, 200]);
+    }
+    await expectEndAfter(1000);
+  });
+
   it('is renewed without a write', async () => {
     await register(two.apis[0]);
     await two.stage.sleep(1000);

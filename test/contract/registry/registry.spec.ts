@@ -1,5 +1,6 @@
 import './leases.suite.js';
 import './restarts.suite.js';
+import './self-preservation.suite.js';
 import './xds.suite.js';
 import { VirtualStage } from '../support/virtual-stage.js';
 import { describeAway } from './away.suite.js';

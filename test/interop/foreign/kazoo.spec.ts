@@ -4,15 +4,14 @@ import { needsOpenssl } from '../client/certificates.js';
 import type { ServerKind } from '../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../harness/requirements.js';
 import { KAZOO_EXCLUDED, KAZOO_ON_ENSEMBLE } from './kazoo/excluded.js';
-import { type KazooOutcomes, type KazooRun, runKazooTests } from './kazoo/run.js';
+import { type KazooOutcomes, runKazooTests } from './kazoo/run.js';
 import { ClientTls } from './support/client-tls.js';
 import { ControlledServer } from './support/controlled-server.js';
 import { needsKazoo } from './support/tools.js';
 
 const SUITE_TIMEOUT_MS = 900_000;
 
-/** Several of kazoo's tests race with their own threads; a test counts as failing when it fails this often in a row. */
-const ATTEMPTS = 3;
+const EXCLUDED = [...Object.keys(KAZOO_EXCLUDED), ...Object.values(KAZOO_ON_ENSEMBLE).flat()];
 
 /** What is run over TLS as well: little, because kazoo reads all CAs of the system for each connection. */
 const TLS_MODULES =
@@ -27,7 +26,7 @@ describeWith("kazoo's own tests", [needsApache, needsCorral, needsKazoo, needsOp
   const runOn = async (kind: ServerKind, tls?: ClientTls): Promise<KazooOutcomes> => {
     const server = await ControlledServer.start(kind, tls?.serverSettings);
     servers.push(server);
-    return runWithRetries(server, tls === undefined ? {} : { modules: TLS_MODULES, caFile: tls.caFile });
+    return runKazooTests([server], { excluded: EXCLUDED, ...(tls && { modules: TLS_MODULES, caFile: tls.caFile }) });
   };
 
   beforeAll(async () => {
@@ -61,16 +60,6 @@ describeWith("kazoo's own tests", [needsApache, needsCorral, needsKazoo, needsOp
     return Object.fromEntries(failed.map((test) => [test, outcomes.get(test)?.detail ?? 'did not run']));
   }
 });
-
-async function runWithRetries(server: ControlledServer, run: KazooRun): Promise<KazooOutcomes> {
-  const excluded = [...Object.keys(KAZOO_EXCLUDED), ...Object.values(KAZOO_ON_ENSEMBLE).flat()];
-  const outcomes = new Map(await runKazooTests([server], { ...run, excluded }));
-  for (let attempt = 1; attempt < ATTEMPTS && failing(outcomes).length > 0; attempt += 1) {
-    const again = await runKazooTests([server], { ...run, selected: failing(outcomes) });
-    for (const [test, outcome] of again) outcomes.set(test, outcome);
-  }
-  return outcomes;
-}
 
 /** The names of the tests that did not pass. */
 function failing(outcomes: KazooOutcomes): string[] {
