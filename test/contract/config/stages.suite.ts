@@ -51,6 +51,15 @@ describe('a stage', () => {
     expect(await status()).toMatchObject({ release: 2, lastRollout: { outcome: 'completed' } });
   });
 
+  it('lasts as long with a canary over HTTP, which acknowledges at once', async () => {
+    const events = await two.apis[0].events(`${APP}/watch?acknowledge=true&instance=php-1&labels=track:php`);
+    await events.next();
+    await publish(2, { ...CANARY, select: { labels: { track: 'php' } } });
+    await two.apis[0].send('POST', `${APP}/subscribers/php-1/acknowledgement`, { revision: (await events.next())?.id });
+    expect((await seenAfter(CANARY.soakMs - 100)).other).toEqual([1]);
+    expect((await seenAfter(LATE_MS)).other).toEqual([1, 2]);
+  });
+
   it('keeps its soak time while both platforms restart', async () => {
     await publish(2, CANARY);
     await two.stage.sleep(3000);
