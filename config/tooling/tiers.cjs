@@ -73,9 +73,12 @@ const suites = [
     place: 'offline',
     ciVariables: { CORRAL_SCENARIOS: 'corral' },
     ci: {
-      'test/e2e/held-commands.spec.ts': ['after kill -9 of the holder'],
+      'test/e2e/failover/agent.spec.ts': ['demotes the primary of a killed agent'],
+      'test/e2e/held-commands.spec.ts': ['after kill -9 of the holder', 'while the holder is stopped'],
       'test/e2e/manual/reference.spec.ts': ALL,
       'test/e2e/platform/life.spec.ts': ['runs beside the coordinator', 'ends streams and requests properly'],
+      'test/e2e/platform/process.spec.ts': ALL,
+      'test/e2e/run/run.spec.ts': ['through the platform', 'takes the process with it', 'reloads it, drains a backend'],
       'test/e2e/tls.spec.ts': ALL,
       'test/scenarios/nightly-job/report.spec.ts': ALL,
     },

@@ -1,7 +1,7 @@
 /** A platform's HTTP over TLS, with a CA of its own, which `fetch` cannot be given. */
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
-import type { Body } from './platform/http-api.js';
+import type { Body } from '../contract/support/http-api.js';
 
 /** One platform, for one caller. */
 export class HttpsApi {

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CDPSession, chromium, type Page } from 'playwright-core';
 import { DemoMesh } from '../e2e/demo/demo-mesh.js';
-import { HttpApi } from '../e2e/platform/http-api.js';
+import { HttpApi } from '../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
 import { ProcessEnsemble } from '../harness/index.js';
 import { repositoryRoot } from '../harness/repository.js';

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import { HttpApi } from '../../e2e/platform/http-api.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 
 /** The grants of each token; the token of `shop` is `token-of-shop`. */

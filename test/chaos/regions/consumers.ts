@@ -3,8 +3,8 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
 import { decode, encode, type OptAnswer } from 'dns-packet';
-import { GrpcApi, PROTO_ROOT } from '../../e2e/platform/grpc-client.js';
-import type { Body } from '../../e2e/platform/http-api.js';
+import { GrpcApi, PROTO_ROOT } from '../../contract/support/grpc-client.js';
+import type { Body } from '../../contract/support/http-api.js';
 import { RunningProgram } from '../../harness/running-program.js';
 
 const ASSIGNMENT = 'envoy.config.endpoint.v3.ClusterLoadAssignment';

@@ -1,7 +1,7 @@
 /** Subscribers in other languages: a release waits for them, and names those that lag or refuse it. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type GrpcApi, problemIn } from '../../e2e/platform/grpc-client.js';
-import type { Answer, HttpApi } from '../../e2e/platform/http-api.js';
+import { type GrpcApi, problemIn } from '../support/grpc-client.js';
+import type { Answer, HttpApi } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 
 const scope = (application: string): string => `/v1/config/namespaces/shop/applications/${application}`;

@@ -1,7 +1,7 @@
 /** Gradual releases whose platform is killed on the way: the next one carries them on. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigSubscription } from '@corral/live-config/internal';
-import type { Answer, Body, HttpApi } from '../../e2e/platform/http-api.js';
+import type { Answer, Body, HttpApi } from '../support/http-api.js';
 import type { PlatformStage, StagedPlatform } from '../support/platform-stage.js';
 import { SwitchedGates } from './switched-gates.js';
 

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { subscribe } from '@corral/live-config';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { HttpApi } from '../support/http-api.js';
 import { VirtualStage } from '../support/virtual-stage.js';
 
 const at = (application: string): string => `/v1/config/namespaces/shop/applications/${application}`;

@@ -1,6 +1,6 @@
 /** Platforms keep a namespace written where programs with Spring Cloud Zookeeper read, and take over what stands there. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { HttpApi } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 
 const SPRING = { CORRAL_PLATFORM_SPRING_NAMESPACE: 'shop' };

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { FailoverGroup } from '@corral/failover';
-import type { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi } from '../support/grpc-client.js';
+import type { HttpApi } from '../support/http-api.js';
 import { VirtualStage } from '../support/virtual-stage.js';
 
 const PATH = '/v1/failover/orders-db';

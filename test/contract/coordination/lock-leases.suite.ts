@@ -1,6 +1,6 @@
 /** A lock passes on when its holder must have noticed the loss, and no sooner. */
 import { describe, expect, it } from '@jest/globals';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { HttpApi } from '../support/http-api.js';
 import { HOUR_MS, TwoPlatforms } from '../support/two-platforms.js';
 
 const LEASES = '/v1/locks/shop-report/leases';

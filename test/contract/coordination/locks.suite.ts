@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, type Fence, FencedError } from '@corral/client';
 import { Election, Mutex, Semaphore } from '@corral/recipes';
-import type { Answer, HttpApi } from '../../e2e/platform/http-api.js';
+import type { Answer, HttpApi } from '../support/http-api.js';
 import type { PlatformStage, StagedPlatform } from '../support/platform-stage.js';
 
 const WAIT_MS = 20_000;

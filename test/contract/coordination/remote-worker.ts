@@ -1,7 +1,7 @@
 /** A worker of shards without Corral's libraries, as a program in any language is one. */
 import type { HostClock } from '@corral/client/internal';
-import type { GrpcApi, GrpcMessages } from '../../e2e/platform/grpc-client.js';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi, GrpcMessages } from '../support/grpc-client.js';
+import type { HttpApi } from '../support/http-api.js';
 import type { ShardJournal } from './shard-journal.js';
 
 export interface AssignedShard {

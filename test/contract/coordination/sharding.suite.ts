@@ -1,8 +1,8 @@
 /** Workers in other languages beside one with the library: three members, two platforms, and no shard with two owners. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ShardWorker } from '@corral/sharding';
-import type { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import type { Answer, EventReader, HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi } from '../support/grpc-client.js';
+import type { Answer, EventReader, HttpApi } from '../support/http-api.js';
 import type { PlatformStage, StagedPlatform } from '../support/platform-stage.js';
 import { overGrpc, overHttp, RemoteWorker } from './remote-worker.js';
 import { ShardJournal } from './shard-journal.js';

@@ -1,6 +1,6 @@
 /** Bad input gets 400 with the field, and nothing is stored. What each field must not be is tried beside the code; here is what happens to the whole request. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { EventReader, HttpApi } from '../../e2e/platform/http-api.js';
+import type { EventReader, HttpApi } from '../support/http-api.js';
 import { VirtualStage } from '../support/virtual-stage.js';
 
 const WEB = '/v1/registry/services/web/instances';

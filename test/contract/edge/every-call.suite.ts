@@ -1,6 +1,6 @@
 /** Wrong messages to every gRPC method of the .proto files: each is told which field is wrong, nothing is stored, and the platform goes on. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type GrpcApi, type GrpcDialogue, type GrpcMessages, problemIn } from '../../e2e/platform/grpc-client.js';
+import { type GrpcApi, type GrpcDialogue, type GrpcMessages, problemIn } from '../support/grpc-client.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 import { type Method, ProtoFile, type Samples, type WrongMessage } from './wrong-messages.js';
 

@@ -1,6 +1,6 @@
 /** Bad requests to every endpoint that the OpenAPI document names: each is told what is wrong, and the platform goes on. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { Answer, Body, HttpApi } from '../../e2e/platform/http-api.js';
+import type { Answer, Body, HttpApi } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 
 const BODY_BYTES_MAX = 65_536;

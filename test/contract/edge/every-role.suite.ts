@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { GrpcApi, type GrpcMessages } from '../../e2e/platform/grpc-client.js';
-import type { Body } from '../../e2e/platform/http-api.js';
+import { GrpcApi, type GrpcMessages } from '../support/grpc-client.js';
+import type { Body } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 
 const UNAUTHENTICATED = 16;

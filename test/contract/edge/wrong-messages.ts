@@ -1,6 +1,6 @@
 /** Wrong messages made from the .proto files: every field of a request, each in every way in which it can be wrong. */
 import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
-import { PROTO_ROOT } from '../../e2e/platform/grpc-client.js';
+import { PROTO_ROOT } from '../support/grpc-client.js';
 
 /** A field of a message, of a descriptor as protobuf defines them. */
 interface FieldDescriptor {

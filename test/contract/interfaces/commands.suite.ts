@@ -5,7 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Body } from '../../e2e/platform/http-api.js';
+import type { Body } from '../support/http-api.js';
 import type { Environment, InterfaceStage } from './interface-stage.js';
 
 export function commandsSuite(stage: InterfaceStage): void {

@@ -4,8 +4,8 @@ import { describe, expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { problemIn } from '../../e2e/platform/grpc-client.js';
-import type { Body } from '../../e2e/platform/http-api.js';
+import { problemIn } from '../support/grpc-client.js';
+import type { Body } from '../support/http-api.js';
 import { type InterfaceStage, type Ran, tokenOf } from './interface-stage.js';
 
 const CANARY = 'strategies: { canary: { stages: [{ select: { labels: { id: p1 } }, soakMs: 0, gate: applied }] } }\n';

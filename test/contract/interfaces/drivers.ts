@@ -2,8 +2,8 @@
 import { ConfigStore } from '@corral/live-config';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type GrpcDialogue, problemIn } from '../../e2e/platform/grpc-client.js';
-import type { Body } from '../../e2e/platform/http-api.js';
+import { type GrpcDialogue, problemIn } from '../support/grpc-client.js';
+import type { Body } from '../support/http-api.js';
 import { type Environment, type InterfaceStage, tokenOf } from './interface-stage.js';
 
 /** An instance with the id `i1`, and the lease that it got. */

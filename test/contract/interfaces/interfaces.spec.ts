@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { commandsSuite } from './commands.suite.js';
 import { deliverySuite } from './delivery.suite.js';
 import * as interfaces from './drivers.js';
-import type { Body } from '../../e2e/platform/http-api.js';
+import type { Body } from '../support/http-api.js';
 import { InterfaceStage, tokenOf } from './interface-stage.js';
 
 type Interface = keyof typeof interfaces;

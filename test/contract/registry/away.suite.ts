@@ -4,8 +4,8 @@ import { createServer } from 'node:net';
 import type { Client } from '@corral/client';
 import { ConfigSubscription } from '@corral/live-config/internal';
 import { type InstancePool, type Registration, Registry } from '@corral/registry';
-import type { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi } from '../support/grpc-client.js';
+import type { HttpApi } from '../support/http-api.js';
 import type { PlatformStage, StagedPlatform } from '../support/platform-stage.js';
 import { WatchLogs } from './watch-logs.js';
 

@@ -1,7 +1,7 @@
 /** When a leased instance is listed, to the second, while platforms fail. */
 import { describe, expect, it } from '@jest/globals';
 import { createServer } from 'node:http';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { HttpApi } from '../support/http-api.js';
 import { HOUR_MS, TwoPlatforms } from '../support/two-platforms.js';
 
 const INSTANCES = '/v1/registry/services/shop-web/instances';

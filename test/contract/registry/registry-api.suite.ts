@@ -1,8 +1,8 @@
 /** The registry over HTTP and gRPC: the same assertions on Corral and on Apache ZooKeeper. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Registry } from '@corral/registry';
-import { type GrpcApi, problemIn } from '../../e2e/platform/grpc-client.js';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import { type GrpcApi, problemIn } from '../support/grpc-client.js';
+import type { HttpApi } from '../support/http-api.js';
 import type { PlatformStage, StagedPlatform } from '../support/platform-stage.js';
 
 const SERVICES = '/v1/registry/services';

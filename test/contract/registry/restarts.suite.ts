@@ -1,7 +1,7 @@
 /** What platforms owe services that restart, vanish, and read what they have just written. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi } from '../support/grpc-client.js';
+import type { HttpApi } from '../support/http-api.js';
 import { VirtualStage } from '../support/virtual-stage.js';
 
 const SERVICES = '/v1/registry/services';

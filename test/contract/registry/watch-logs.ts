@@ -2,8 +2,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ConfigSubscription } from '@corral/live-config';
 import type { Registry } from '@corral/registry';
-import type { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import type { Body, HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi } from '../support/grpc-client.js';
+import type { Body, HttpApi } from '../support/http-api.js';
 
 const SERVICE = '/v1/registry/services/shop';
 const APP = '/v1/config/namespaces/shop/applications/web';

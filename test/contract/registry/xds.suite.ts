@@ -4,8 +4,8 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { GrpcApi, GrpcDialogue } from '../../e2e/platform/grpc-client.js';
-import type { Body, HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi, GrpcDialogue } from '../support/grpc-client.js';
+import type { Body, HttpApi } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 
 const TYPES = 'type.googleapis.com/envoy.config.';

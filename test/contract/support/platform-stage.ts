@@ -1,8 +1,8 @@
 import type { Client, ClientOptions } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import type { Server } from 'node:net';
-import type { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { GrpcApi } from './grpc-client.js';
+import type { HttpApi } from './http-api.js';
 import type { until } from '../../harness/until.js';
 
 const PLATFORMS = '/corral/registry/platforms';

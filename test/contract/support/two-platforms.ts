@@ -1,6 +1,6 @@
 import type { TestPlatform } from '@corral/platform/testing';
 import { afterEach, beforeEach } from '@jest/globals';
-import type { HttpApi } from '../../e2e/platform/http-api.js';
+import type { HttpApi } from './http-api.js';
 import { TokenFile } from './token-file.js';
 import { VirtualStage } from './virtual-stage.js';
 

@@ -9,8 +9,8 @@ import {
   type TestPlatformOptions,
 } from '@corral/platform/testing';
 import type { Server } from 'node:net';
-import { GrpcApi } from '../../e2e/platform/grpc-client.js';
-import { HttpApi } from '../../e2e/platform/http-api.js';
+import { GrpcApi } from './grpc-client.js';
+import { HttpApi } from './http-api.js';
 import type { until } from '../../harness/until.js';
 import { MemoryChannel } from './memory-channel.js';
 import { PlatformStage, type StagedPlatform } from './platform-stage.js';

@@ -1,7 +1,7 @@
 /** What the tests of all views share: an ensemble of three, a platform at a follower, the demo, and a browser. */
 import { ProcessEnsemble } from '../../harness/index.js';
 import { DemoMesh } from '../demo/demo-mesh.js';
-import { HttpApi } from '../platform/http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../platform/platform-process.js';
 import { ConsoleBrowser } from './browser.js';
 

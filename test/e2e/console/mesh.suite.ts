@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { GrpcApi } from '../platform/grpc-client.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
 import { until } from '../../harness/until.js';
 import type { ConsoleStage } from './console-stage.js';
 

@@ -1,6 +1,6 @@
 /** Data, sessions, failover and sharding: what an operator does there has its effect in the ensemble. */
 import { expect, it } from '@jest/globals';
-import type { Body } from '../platform/http-api.js';
+import type { Body } from '../../contract/support/http-api.js';
 import { until } from '../../harness/until.js';
 import { writeInto } from './browser.js';
 import type { ConsoleStage } from './console-stage.js';

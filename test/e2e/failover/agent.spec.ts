@@ -7,8 +7,8 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { DEFAULT_PORT_RANGE, startCorral, takeFreePorts, TestProcess } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
-import { GrpcApi } from '../platform/grpc-client.js';
-import { HttpApi } from '../platform/http-api.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { Stage } from '../platform/stage.js';
 import { until } from '../../harness/until.js';
 

@@ -8,7 +8,7 @@ import { Authority, type Certificate, needsOpenssl } from '../../interop/client/
 import { startCorral } from '../../harness/index.js';
 import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ProbedServers } from './probed-servers.js';
 import { Stage } from './stage.js';
 

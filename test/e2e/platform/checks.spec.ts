@@ -4,7 +4,7 @@ import { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
 import { startCorral } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ProbedServers } from './probed-servers.js';
 import { Stage } from './stage.js';
 

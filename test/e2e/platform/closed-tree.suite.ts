@@ -16,8 +16,8 @@ import { Op } from '../../interop/differential/raw/op-codes.js';
 import { auth, pathOnly } from '../../interop/differential/raw/requests.js';
 import { digestOf, type ServerKind, ProcessEnsemble } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
-import { GrpcApi, problemIn } from './grpc-client.js';
-import { HttpApi } from './http-api.js';
+import { GrpcApi, problemIn } from '../../contract/support/grpc-client.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 import { outcomesOf } from './protocol-requests.js';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RunningProgram, startCorral } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { Stage } from './stage.js';
 
 const at = (application: string): string => `/v1/config/namespaces/shop/applications/${application}`;

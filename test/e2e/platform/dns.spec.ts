@@ -7,7 +7,7 @@ import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { startCorral } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { Stage } from './stage.js';
 
 const INSTANCES = '/v1/registry/services/Pricing/instances';

@@ -10,7 +10,7 @@ import { repositoryRoot } from '../../harness/repository.js';
 import { describeWith, type Requirement } from '../../harness/requirements.js';
 import { TestProcess } from '../../harness/test-process.js';
 import { until } from '../../harness/until.js';
-import type { HttpApi } from './http-api.js';
+import type { HttpApi } from '../../contract/support/http-api.js';
 import type { PlatformProcess } from './platform-process.js';
 import type { Stage } from './stage.js';
 

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { formatSessionId } from '@corral/primitives';
 import { until } from '../../harness/until.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 import type { ThreeMembers } from './three-members.js';
 

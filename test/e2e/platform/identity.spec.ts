@@ -9,7 +9,7 @@ import { needsOpenssl } from '../../interop/client/certificates.js';
 import { startCorral } from '../../harness/index.js';
 import { describeWith } from '../../harness/requirements.js';
 import { corral } from './command-in-process.js';
-import { GrpcApi } from './grpc-client.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 import { Stage } from './stage.js';
 

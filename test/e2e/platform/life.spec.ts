@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startCorral } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 import { Stage } from './stage.js';
 

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Prng } from '../../prng.js';
 import { chaosSeed } from '../../chaos/support/seed.js';
 import { until } from '../../harness/until.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { NumberedApplication } from './numbered-application.js';
 import type { PlatformProcess } from './platform-process.js';
 import type { Stage } from './stage.js';

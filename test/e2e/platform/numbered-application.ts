@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Client } from '@corral/client';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { ConfigSubscription } from '@corral/live-config/internal';
-import type { Body, HttpApi } from './http-api.js';
+import type { Body, HttpApi } from '../../contract/support/http-api.js';
 
 const PROFILE = 'dev';
 /** Does not get smaller, so that a document with it takes more than one znode. */

@@ -11,7 +11,7 @@ import { Authority, type Certificate, needsOpenssl } from '../../interop/client/
 import { startCorral } from '../../harness/index.js';
 import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
-import { GrpcApi } from './grpc-client.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
 import { OpenIdProvider } from './openid-provider.js';
 import type { PlatformProcess } from './platform-process.js';
 import { Stage } from './stage.js';

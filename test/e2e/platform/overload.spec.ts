@@ -6,8 +6,8 @@ import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { GrpcApi, problemIn } from './grpc-client.js';
-import { HttpApi } from './http-api.js';
+import { GrpcApi, problemIn } from '../../contract/support/grpc-client.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 const INSTANCES = '/v1/registry/services/pricing/instances';

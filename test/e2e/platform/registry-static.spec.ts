@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ProcessEnsemble } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
 import { corral, outputOf } from './command-in-process.js';
-import { GrpcApi } from './grpc-client.js';
-import { type Body, HttpApi } from './http-api.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
+import { type Body, HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 const DB = '/v1/registry/services/db';

@@ -4,7 +4,7 @@ import { TestProcess } from '../../harness/test-process.js';
 import { until } from '../../harness/until.js';
 import { corral, type Environment, outputOf } from './command-in-process.js';
 import { ContractStage, CORRAL, tokenOf } from './contract-stage.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 
 const stage = new ContractStage();
 beforeAll(() => stage.start(), 180_000);

@@ -6,8 +6,8 @@ import { Client, type ClientOptions } from '@corral/client';
 import { PlatformStage } from '../../contract/support/platform-stage.js';
 import type { RunningServer } from '../../harness/index.js';
 import { until } from '../../harness/until.js';
-import { GrpcApi } from './grpc-client.js';
-import { HttpApi, OVER_SOCKETS } from './http-api.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
+import { HttpApi, OVER_SOCKETS } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 /** One coordinator and the platforms that were started on it. */

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import { Client } from '@corral/client';
 import { type ServerKind, ProcessEnsemble } from '../../harness/index.js';
-import { HttpApi } from './http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 /** Started before the first test, and stopped after the last one. */

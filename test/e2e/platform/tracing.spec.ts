@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { AuditEvent } from '@corral/primitives';
 import { DEFAULT_PORT_RANGE, returnPorts, takeFreePorts } from '../../harness/index.js';
 import { describeWith, needsCorral } from '../../harness/requirements.js';
-import { GrpcApi } from './grpc-client.js';
+import { GrpcApi } from '../../contract/support/grpc-client.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 interface Span {

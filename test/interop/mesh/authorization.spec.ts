@@ -13,7 +13,7 @@ import fc from 'fast-check';
 import { Failover, FailoverGroup } from '@corral/failover';
 import { decideAccess } from '@corral/mesh';
 import { postgres, redis } from '../../databases/harness/databases.js';
-import { HttpApi } from '../../e2e/platform/http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { until } from '../../harness/until.js';
 import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
-import { PROTO_ROOT } from '../../e2e/platform/grpc-client.js';
+import { PROTO_ROOT } from '../../contract/support/grpc-client.js';
 import { describeWith } from '../../harness/requirements.js';
 import { needsMeshTools, tools } from './tools.js';
 

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { outputOf } from '../../e2e/platform/command-in-process.js';
-import { HttpApi } from '../../e2e/platform/http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 import { until } from '../../harness/until.js';
 import { Authority, needsOpenssl } from '../client/certificates.js';

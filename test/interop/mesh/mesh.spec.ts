@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { Registry } from '@corral/registry';
-import { HttpApi } from '../../e2e/platform/http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { Stage } from '../../e2e/platform/stage.js';
 import { until } from '../../harness/until.js';
 import { Authority, needsOpenssl } from '../client/certificates.js';

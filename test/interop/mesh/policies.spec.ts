@@ -13,7 +13,7 @@ import { ServerCredentials } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
-import { HttpApi } from '../../e2e/platform/http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 import { until } from '../../harness/until.js';
 import { Authority, needsOpenssl } from '../client/certificates.js';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from '@corral/client';
 import { type Registration, Registry } from '@corral/registry';
-import { HttpApi } from '../../e2e/platform/http-api.js';
+import { HttpApi } from '../../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 import { until } from '../../harness/until.js';
 import { DEFAULT_PORT_RANGE, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
