@@ -25,6 +25,10 @@ export class FakeNode {
   upstream: string | undefined;
   standbys: Standbys = { synchronousCount: 0, acknowledging: [] };
   leaseUntilMs = 0;
+  /** The end of the last failsafe promise that it has made. */
+  promisedUntilMs = 0;
+  /** How long its answer to a failsafe request travels. */
+  answerMs = 10;
   promoteMs = 20;
   promoteError: string | undefined;
   client!: Client;
@@ -170,7 +174,7 @@ export class ReplicaStage {
       demote: async () => void (node.isPrimary = false),
       detach: async (signal) => {
         await step(signal, this.options.sabotage === 'detach keeps replicating' ? {} : { upstream: undefined });
-        return node.timeline === 0 ? 'unknown' : position();
+        return node.timeline === 0 && node.log.length === 0 ? 'unknown' : position();
       },
       follow: ({ id, timeline }, signal) => step(signal, { upstream: `${id} ${timeline ?? 0}` }),
       setStandbys: (standbys, signal) => step(signal, { standbys }),
@@ -194,7 +198,8 @@ export class ReplicaStage {
         // Each leg waits for the process that receives it, which may be frozen.
         await pause(peer.client.lifetime.timers, 10, signal);
         const isPromised = !node.isIsolated && !peer.isIsolated && group.confirmPrimary(request);
-        await pause(timers, 10, signal);
+        if (isPromised) peer.promisedUntilMs = this.ensemble.timers.nowMs() + request.durationMs;
+        await pause(timers, peer.answerMs, signal);
         return isPromised;
       },
     };

@@ -60,6 +60,22 @@ it('does not count a standby that has lost its data, and lets the old primary re
   expect([await activeOf(stage), stage.missingAt('c')]).toEqual(['a', []]);
 });
 
+it('does not count a standby that has its data but has forgotten its timeline', async () => {
+  const stage = await ReplicaStage.start(SYNCHRONOUS);
+  stage.node('b').isIsolated = true;
+  await stage.pass(500);
+  stage.killHost('a');
+  stage.node('b').isIsolated = false;
+  stage.node('c').timeline = 0;
+  await stage.pass(EXPIRY_MS);
+  expect(stage.missingAt('b')).not.toEqual([]);
+  expect(stage.primaries).toEqual([]);
+  expect((await reasonsOf(stage))[0]).toContain('c (no position)');
+  stage.launch('a');
+  await stage.pass(1000);
+  expect([await activeOf(stage), stage.missingAt('b')]).toEqual(['a', []]);
+});
+
 it('announces an active, and ends a switchover, only when its promotion is done', async () => {
   const stage = await ReplicaStage.start(SYNCHRONOUS);
   stage.node('b').promoteMs = 3000;
@@ -166,6 +182,18 @@ it('stays primary without the ensemble only in failsafe mode, and only while eve
   stage.node('c').isIsolated = true;
   await stage.pass(SESSION_TIMEOUT_MS);
   expect(stage.primaries).toEqual([]);
+});
+
+it('ends the lease of a failsafe primary before the promise of a standby whose answers are slow', async () => {
+  const stage = await ReplicaStage.start({ ...SYNCHRONOUS, isFailsafe: true, hasWatchdog: true });
+  stage.node('c').answerMs = 300;
+  stage.ensemble.stop();
+  await stage.pass(2 * SESSION_TIMEOUT_MS);
+  expect(stage.primaries).toEqual(['a']);
+  stage.node('c').isIsolated = true;
+  await stage.pass(SESSION_TIMEOUT_MS);
+  expect(stage.primaries).toEqual([]);
+  expect(stage.node('a').leaseUntilMs).toBeLessThan(stage.node('c').promisedUntilMs);
 });
 
 it('shares a group with a candidate that has no life cycle', async () => {
