@@ -68,6 +68,19 @@ describe('a stage', () => {
     expect(await seenAfter(LATE_MS)).toEqual({ canary: [1, 2], other: [1, 2] });
   });
 
+  // A library subscriber confirms its own soak time. One over HTTP does not, so only the controller's count protects the others.
+  it('soaks from the arrival of its first subscriber, if that one watches over HTTP', async () => {
+    await publish(2, { ...CANARY, select: { labels: { track: 'late' } } });
+    await two.stage.sleep(CANARY.soakMs - 5000);
+    const events = await two.apis[0].events(`${APP}/watch?acknowledge=true&instance=php-1&labels=track:late`);
+    const event = await events.next();
+    expect(event?.data.values).toEqual({ limit: 2 });
+    await two.apis[0].send('POST', `${APP}/subscribers/php-1/acknowledgement`, { revision: event?.id });
+    expect((await seenAfter(CANARY.soakMs - 100)).other).toEqual([1]);
+    expect((await seenAfter(LATE_MS)).other).toEqual([1, 2]);
+    events.close();
+  });
+
   it('rolls back at once what the canary rejects', async () => {
     await publish(100, CANARY);
     expect(await seenAfter(LATE_MS)).toEqual({ canary: [1], other: [1] });

@@ -105,4 +105,18 @@ describe('required approval', () => {
     await stage.run((await storeOf('bob')).approvals.approve('shop', id));
     expect(await values()).toEqual({ a: 2 });
   });
+
+  it.each([
+    [['ada'], ['ada', 'bob']],
+    [['ada', 'bob'], ['bob']],
+  ])('does not let %j and %j, who share an identity, approve each other', async (proposer, approver) => {
+    await begin();
+    const storeOf = async (users: string[]) =>
+      stage.store(await stage.client({ auth: users.map((user) => ({ scheme: 'digest', data: `${user}:x` })) }));
+    const changes = [{ name: 'main', format: 'yaml', content: 'a: 2' }] as const;
+    const id = await idOf((await storeOf(proposer)).publish({ scope: SCOPE, changes }));
+    const approval = stage.run((await storeOf(approver)).approvals.approve('shop', id));
+    await expect(approval).rejects.toThrow('another identity must approve it');
+    expect(await values()).toEqual({ a: 1 });
+  });
 });
