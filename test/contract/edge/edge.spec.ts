@@ -5,4 +5,5 @@ import './edge.suite.js';
 import './every-call.suite.js';
 import './every-endpoint.suite.js';
 import './every-role.suite.js';
+import './grants-on-everything.suite.js';
 import './rebalancing.suite.js';
