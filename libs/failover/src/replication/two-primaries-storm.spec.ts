@@ -32,12 +32,15 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
   const stage = await ReplicaStage.start(options, Object.fromEntries([...ids].map((id) => [id, {}])));
   const { ensemble } = stage;
   const dead = new Set<string>();
+  const silenced = new Set<string>();
   let isStopped = false;
   const repair = (id: string): void => {
     const node = stage.node(id);
     node.isIsolated = false;
+    const wasSilenced = silenced.delete(id);
     if (dead.delete(id)) return stage.launch(id);
-    ensemble.heal(node.client);
+    // TCP delivers everything or fails. A connection that went on after losing bytes could miss a watch event for good.
+    if (wasSilenced) ensemble.drop(node.client);
     ensemble.resume(node.client);
   };
   const repairAll = (): void => {
@@ -48,7 +51,10 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
   for (const { at, kind, thenMs } of incidents) {
     const id = ids[(Math.max(ids.indexOf(stage.primaries[0] ?? ''), 0) + at) % ids.length]!;
     const node = stage.node(id);
-    if (kind === 'silence' || kind === 'partition') ensemble.silence(node.client);
+    if (kind === 'silence' || kind === 'partition') {
+      ensemble.silence(node.client);
+      silenced.add(id);
+    }
     if (kind === 'isolate' || kind === 'partition') node.isIsolated = true;
     if (kind === 'freeze') ensemble.suspend(node.client);
     if (kind === 'kill process') stage.killProcess(id);
