@@ -58,7 +58,7 @@ export class ShardGroupsController {
   @HttpCode(204)
   @Serves(ShardingService, 'delete')
   @ApiOperation({ summary: 'Delete a group that has no workers' })
-  @ApiNoContentResponse({ description: 'The instance is deregistered' })
+  @ApiNoContentResponse({ description: 'The group is deleted' })
   delete(@Param('group', GROUP) group: string, @Req() { call }: HttpRequest): Promise<void> {
     return this.sharding.delete(call, group);
   }

@@ -78,7 +78,7 @@ export class ZnodesController {
   @HttpCode(204)
   @Serves(ZnodeService, 'delete')
   @ApiOperation({ summary: 'Delete a znode and up to the given number of descendants' })
-  @ApiNoContentResponse({ description: 'The instance is deregistered' })
+  @ApiNoContentResponse({ description: 'The znode is deleted' })
   delete(@Query() query: DeleteQuery, @Req() { call }: HttpRequest): Promise<void> {
     return this.znodes.delete(call, query);
   }
