@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
-import { relative } from 'node:path';
+import { posix, relative } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { inRoot, readText, ROOT } from './repository.js';
+import { filesBelow, inRoot, readText, ROOT } from './repository.js';
 
 /** One row of config/tooling/tiers.cjs. */
 interface Suite {
@@ -30,6 +30,14 @@ describe('the tiers', () => {
   it('cover every spec, and so do the Jest projects', () => {
     expect(specs.filter((spec) => suiteOf(spec) === undefined)).toEqual([]);
     expect(specsOfJest()).toEqual(specs);
+  });
+
+  it('cover every suite: a spec or another suite imports it', () => {
+    const files = filesBelow('test').filter((file) => /\.(?:spec|suite)\.ts$/.test(file));
+    const imported = files.flatMap((file) =>
+      [...readText(file).matchAll(/'(\.[^']*\.suite)\.js'/g)].map(([, path]) => posix.join(file, '..', `${path}.ts`)),
+    );
+    expect(files.filter((file) => file.endsWith('.suite.ts') && !imported.includes(file))).toEqual([]);
   });
 
   it('run in order', () => {
