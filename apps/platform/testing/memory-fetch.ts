@@ -14,7 +14,7 @@ export function fetchOver(
   waiting: <T>(answer: Promise<T>) => Promise<T> = (answer) => answer,
 ): typeof fetch {
   return async (target, { body, headers, method = 'GET', signal } = {}) => {
-    const url = new URL(target as string | URL);
+    const url = new URL(target);
     const content = body as string | Buffer | undefined;
     const length = content === undefined ? {} : { 'content-length': Buffer.byteLength(content) };
     const sent = request(url, {
