@@ -39,6 +39,21 @@ describe('the lease of an instance', () => {
     expect(await heartbeat(two.apis[at])).toBe(404);
   });
 
+  it.each([0, 1] as const)('is not renewed by a batch of its predecessor, at platform %i', async (at) => {
+    await register(two.apis[0]);
+    const { leaseId } = (await two.apis[0].get(`${INSTANCES}/a`)).body.lease as { leaseId: string };
+    expect((await register(two.apis[0], { port: 81 })).status).toBe(201);
+    await two.stage.sleep(10_000);
+    const { body } = await two.apis[at].send('POST', '/v1/registry/heartbeats', {
+      heartbeats: [{ service: 'shop-web', id: 'a', leaseId }],
+    });
+    expect(body).toEqual({
+      renewed: 0,
+      gone: [{ service: 'shop-web', id: 'a', reason: expect.stringContaining('was registered again') }],
+    });
+    await expectEndAfter(TTL_MS - 10_000);
+  });
+
   it('can be as short as a second', async () => {
     await register(two.apis[0], { ttlMs: 1000 });
     for (let beat = 0; beat < 10; beat += 1) {

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { silentLogger } from '@corral/primitives';
 import { FailoverGroup } from '../candidate/failover-group.js';
 import { DataLossError } from '../errors.js';
-import { GROUP, ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
+import { FakeNode, GROUP, ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
 
 const SYNCHRONOUS = { replication: { synchronousCount: 1 } };
 const EXPIRY_MS = SESSION_TIMEOUT_MS + 1000;
@@ -194,6 +194,24 @@ it('ends the lease of a failsafe primary before the promise of a standby whose a
   await stage.pass(SESSION_TIMEOUT_MS);
   expect(stage.primaries).toEqual([]);
   expect(stage.node('a').leaseUntilMs).toBeLessThan(stage.node('c').promisedUntilMs);
+});
+
+it('requires the failsafe promise of a standby whose admission has an unknown outcome', async () => {
+  const stage = await ReplicaStage.start({ replication: {}, isFailsafe: true, hasWatchdog: true }, { a: {} });
+  const { client } = stage.node('a');
+  const set = client.set.bind(client);
+  // The ensemble records b as a member, but the primary is cut off from everything before it learns so.
+  client.set = async (path, data, options) => {
+    const stat = await set(path, data, options);
+    if (!String(data).includes('"b"')) return stat;
+    stage.ensemble.cut(client);
+    stage.node('a').isIsolated = true;
+    throw new Error('the reply was lost');
+  };
+  stage.nodes.set('b', new FakeNode('b', {}));
+  stage.launch('b');
+  await stage.pass(2 * EXPIRY_MS);
+  expect([stage.primaries, stage.violations]).toEqual([['b'], []]);
 });
 
 it('shares a group with a candidate that has no life cycle', async () => {

@@ -81,6 +81,19 @@ describe('a stage', () => {
     ]);
   });
 
+  it('passes the gate applied only when every selected subscriber has confirmed the soak time', async () => {
+    const instances = await fleet();
+    await roll({ select: { percent: 100 }, soakMs: 2000 });
+    await stage.pass(800);
+    expect(instances.map(({ subscription }) => subscription.get('a'))).toEqual([2, 2, 2]);
+    stage.ensemble.cut(instances[0]!.client);
+    await stage.pass(4000);
+    expect(await status()).toMatchObject({ release: 1, rollout: { status: 'soaking' } });
+    stage.ensemble.heal(instances[0]!.client);
+    await stage.pass(5000);
+    expect(await status()).toMatchObject({ release: 2, lastRollout: { outcome: 'completed' } });
+  });
+
   it('whose subscribers all reject the release fails, whatever its gate measures', async () => {
     await fleet({ validators: [({ get }) => (get('a') === 2 ? [{ path: 'a', message: 'is even' }] : [])] });
     await roll({ gate: 'green' });

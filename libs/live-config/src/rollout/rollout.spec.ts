@@ -46,6 +46,12 @@ describe('a stage', () => {
     expect(stepRollout(short, 'unknown', 1010)).toMatchObject({ kind: 'end', release: 6 });
   });
 
+  it('counts the timeout of its gate from its own start, not from that of the rollout', () => {
+    const second = { ...at(0, [tenth, { ...canary, gateTimeoutMs: 10 }]), stage: 1, stageStartedAtMs: 5000 };
+    expect(stepRollout(second, 'unknown', 6009)).toEqual({ kind: 'stay' });
+    expect(stepRollout(second, 'unknown', 6010)).toMatchObject({ kind: 'end', outcome: { outcome: 'rolled-back' } });
+  });
+
   it('without a gate needs only to soak, whatever is said of gates', () => {
     const state = { ...at(0), stage: 1 };
     expect(stepRollout(state, 'fail', 499)).toEqual({ kind: 'stay' });

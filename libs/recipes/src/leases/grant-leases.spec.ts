@@ -130,6 +130,18 @@ describe('a lease', () => {
     await stage.done(processes[1]!.leases.renew(lease));
   });
 
+  it('has its full time again when its end falls into a stall of the processes', async () => {
+    await acquired();
+    const next = await waits();
+    await stage.ensemble.pass(TTL_MS + 900);
+    // A longer stall would break the connections, which restarts every lease anyway.
+    stage.ensemble.stall(1_200);
+    await stage.ensemble.pass(TTL_MS);
+    expect(next).toEqual({});
+    await stage.ensemble.pass(LATE_MS_MAX);
+    expect(next.value?.isHeld).toBe(true);
+  });
+
   it('cannot be renewed once it has ended, and is released again without harm', async () => {
     const lease = await acquired();
     const [{ leases }, other] = processes as [(typeof processes)[0], (typeof processes)[0]];
