@@ -2,6 +2,7 @@ export { ActiveConnection, type ConnectionOptions } from './active-connection.js
 export { type ActiveTerm, FailoverGroup } from './candidate/failover-group.js';
 export type { ActiveEnd, Candidate, Pause, Transition, TransitionCause } from './decision/group-state.js';
 export type { FlappingPolicy } from './decision/quarantine.js';
+export type { Readiness } from './decision/readiness.js';
 export { DataLossError, NoHealthyStandbyError, SwitchoverRejectedError, type UnhealthyStandby } from './errors.js';
 export { Failover, type FailoverOptions, type PauseOptions, type SwitchoverOptions } from './failover.js';
 export { commandFence, type FenceHook, type FenceTarget, httpFence } from './fencing/fences.js';
@@ -9,15 +10,20 @@ export type { Active, GroupStatus, ReplicationStatus } from './group/group-statu
 export type { HealthCheck } from './health/health-monitor.js';
 export { commandProbe, grpcProbe, httpProbe, type Probe, tcpProbe } from '@corral/probes';
 export type { CandidateOptions, FencingPolicy, GroupLocation } from './options.js';
+export type { Lineage, TimelineMark } from './replication/history.js';
 export type {
+  Condition,
+  Duty,
   Failsafe,
   FailsafeRequest,
   Holdings,
   Inspection,
   Lifecycle,
+  Peer,
   Promotion,
   ReplicationOptions,
   Standbys,
+  TimelineMemory,
   Upstream,
 } from './replication/lifecycle.js';
 export type { Position, ReportedPosition } from './replication/position.js';

@@ -84,6 +84,9 @@ function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle 
   let leaseEndMs = 0;
   return {
     origin: driver.origin?.bind(driver),
+    adopt: driver.adopt?.bind(driver),
+    maintain: driver.maintain?.bind(driver),
+    memory: driver.memory,
     detach: driver.detach?.bind(driver),
     rejoin: driver.rejoin?.bind(driver),
     follow: driver.follow?.bind(driver),

@@ -2,6 +2,7 @@ import type { Lifecycle, Upstream } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
 import { readdirSync, statfsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import type { Finding } from './findings.js';
 import type { Tool } from './tools/run-tool.js';
 
 /** Runs one kind of database for a failover agent. */
@@ -12,6 +13,8 @@ export interface Driver extends Omit<Lifecycle, 'renewLease'> {
   readonly countsEveryStandby?: boolean;
   /** Runs before the agent joins its group. @throws AgentSetupError for a wrong path, a missing tool or an unsafe setting */
   check(): Promise<void>;
+  /** Examines the database and changes nothing, for `corral failover check`. `check` refuses to start after any `error` among these. */
+  examine?(): Promise<readonly Finding[]>;
   /** The names of the copies of diverged data that it has kept. */
   divergedCopies?(): readonly string[];
   /** Runs after the agent has left its group, with the database demoted. */

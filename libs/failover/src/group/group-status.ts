@@ -2,6 +2,7 @@ import { type CallOptions, type Client, ClientClosedError } from '@corral/client
 import { AsyncQueue, onAbort } from '@corral/client/internal';
 import { lagOf, whyNotReady, whyUnsafe } from '../decision/eligibility.js';
 import { activeIn, type Candidate, type Pause, type Transition } from '../decision/group-state.js';
+import type { Readiness } from '../decision/readiness.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
@@ -40,6 +41,8 @@ export interface GroupStatus {
   readonly paused?: Pause;
   /** Set once a candidate with a life cycle was promoted. */
   readonly replication?: ReplicationStatus;
+  /** Absent only in the answer of a platform of an earlier release, which means unknown. */
+  readonly readiness?: Readiness;
   /** Whether the ensemble is not reachable, so that this is the last known state. */
   readonly stale: boolean;
 }

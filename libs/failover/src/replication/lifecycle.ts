@@ -1,3 +1,4 @@
+import type { Lineage, TimelineMark } from './history.js';
 import type { Position } from './position.js';
 
 /** The active that a standby replicates from. */
@@ -18,22 +19,67 @@ export interface Standbys {
 }
 
 export interface Promotion {
-  /** Higher than the timeline of every earlier promotion, including those that failed. */
+  /** Higher than the timeline of every earlier promotion, including those that failed, unless `isResumed` is set. */
   readonly timeline: number;
-  /** Must be in force before the first write. */
+  /** Must be in force before the first write. A running primary that is adopted keeps its own until `setStandbys`. */
   readonly standbys: Standbys;
+  /** The database continues on its own timeline. Set only after `adopt`, or if `detach` has reported `canResume`. */
+  readonly isResumed?: boolean;
+  /** The last active stopped gracefully, so a short delay is acceptable, such as a restart that applies settings. */
+  readonly isPlanned?: boolean;
 }
 
 /**
  * What a detached database holds. `unknown`: it is empty, or may have lost data that it once acknowledged. `complete`: it cannot tell its position, but
  * has everything that it wrote as the primary.
  */
-export type Holdings = Position | 'unknown' | 'complete';
+export type Holdings = (Position & Lineage) | 'unknown' | 'complete';
 
 export interface Inspection {
   readonly position?: Position;
   /** Whether a standby receives data from the active. Default: true. */
   readonly isStreaming?: boolean;
+}
+
+/** Another candidate or member of the group. */
+export interface Peer {
+  readonly id: string;
+  /** Absent while its candidate is not running. */
+  readonly address?: string;
+  /** Whether it is the primary or replicates from it. */
+  readonly isServing: boolean;
+  /** Whether it has reported that it would do its part in a failover. */
+  readonly isReady: boolean;
+}
+
+/** What a running database should be. */
+export interface Duty {
+  readonly role: 'primary' | 'standby';
+  readonly peers: readonly Peer[];
+  /** For a standby: the `notes` of the primary's last `Condition`. */
+  readonly activeNotes?: string;
+}
+
+/** What `maintain` has observed and could not repair. Each text names the cause and the remedy. */
+export interface Condition {
+  /** Why this database would not do its part in a failover. */
+  readonly unready?: string;
+  /** What an operator should know, although a failover would succeed. */
+  readonly warnings?: readonly string[];
+  /** For a primary: how many standbys the database counts for a commit right now. */
+  readonly acknowledgingCount?: number;
+  /** For a primary: why acknowledged writes may be on fewer standbys than `setStandbys` asked for. */
+  readonly notSynchronous?: string;
+  /** For a primary: a short text for the `maintain` of its standbys. */
+  readonly notes?: string;
+  /** The highest timeline that exists anywhere, as far as this database knows. The group issues only higher ones. */
+  readonly timelineMax?: number;
+}
+
+/** Durable storage on the database's host. It lets the group notice a promotion by hand, and a record that is older than the databases. */
+export interface TimelineMemory {
+  read(): TimelineMark | undefined;
+  write(mark: TimelineMark): void;
 }
 
 /**
@@ -46,6 +92,11 @@ export interface Lifecycle {
    * `primary` does not follow another.
    */
   origin?(signal: AbortSignal): Promise<'primary' | 'standby' | 'empty'>;
+  /**
+   * The position of a database that is running as a primary, without changing it. It is asked only while the group has never had an active. Such a
+   * primary keeps running, and `promote` gets `isResumed`.
+   */
+  adopt?(signal: AbortSignal): Promise<(Position & Lineage) | undefined>;
   /** Makes the database the primary. The candidate is announced as active only after this resolves. */
   promote(promotion: Promotion, signal: AbortSignal): Promise<unknown>;
   /** Resolves when the database accepts no writes; does nothing on a standby. If `isGraceful`, the standbys receive its last writes first. */
@@ -60,6 +111,9 @@ export interface Lifecycle {
   inspect?(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection>;
   /** Changes the standbys of the primary, and resolves when that is in force. */
   setStandbys?(standbys: Standbys, signal: AbortSignal): Promise<unknown>;
+  /** Runs every second on a primary and on a standby that follows one: compares the database with what it should be, and repairs what it can. */
+  maintain?(duty: Duty, signal: AbortSignal): Promise<Condition>;
+  readonly memory?: TimelineMemory;
   /** The database may remain primary for this long from now. Feed a watchdog with it, which demotes the database if this process stalls. */
   renewLease?(remainingMs: number): void;
 }
@@ -98,7 +152,7 @@ export interface ReplicationOptions {
   readonly inspectTimeoutMs?: number;
   /** A promotion that takes longer has failed. Default: 60,000. */
   readonly promoteTimeoutMs?: number;
-  /** A standby that is absent for this long no longer has to answer in a failover. Default: 60,000. */
+  /** A standby that is absent, or whose database is down, for this long no longer has to answer in a failover. Default: 60,000. */
   readonly dropAfterMs?: number;
   /** Keeps the primary writable while the ensemble is unreachable and every other candidate confirms it. */
   readonly failsafe?: Failsafe;

@@ -1,3 +1,4 @@
+import type { Condition } from './lifecycle.js';
 import type { ReportedPosition } from './position.js';
 
 /** `standby`: it receives data from the active. `joining`: it does not yet. `detached`: it waits for the next active. */
@@ -19,6 +20,16 @@ export interface ReplicaState {
   readonly isHeldOver?: boolean;
   /** It is a standby of a primary that has not joined this new group. */
   readonly isForeign?: boolean;
+  /** Its database is on a timeline that the group did not begin. `position` is where it left the group's history. */
+  readonly isStray?: boolean;
+  /** It is a primary that keeps running while the group is founded. */
+  readonly isAdoptable?: boolean;
+  /** Why the group's record may be older than its databases. */
+  readonly outdatedRecord?: string;
+  /** The highest timeline that it knows of. */
+  readonly timelineMax?: number;
+  /** Absent until its database has been examined in this role, and in reports of earlier releases. */
+  readonly condition?: Condition;
   readonly acknowledges: boolean;
   readonly neverPromote?: boolean;
   readonly lagMax?: number;

@@ -6,6 +6,8 @@ import { AgentSetupError } from '../setup-error.js';
 /** A program and how to run it. No shell is involved. Secrets belong in `env`, because every user can read arguments. */
 export interface Tool {
   readonly program: string;
+  /** For error messages. Default: the program's file name. */
+  readonly name?: string;
   readonly args: readonly string[];
   /** Added to the agent's environment. */
   readonly env?: Readonly<Record<string, string>>;
@@ -46,9 +48,9 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-export function toolError({ program }: Tool, output: string): Error {
+export function toolError(tool: Tool, output: string): Error {
   const text = [...new Set(output.trim().split(/\s*\n\s*/))].slice(-ERROR_LINES_MAX).join(' ');
-  const name = `${basename(program)}: `;
+  const name = `${tool.name ?? basename(tool.program)}: `;
   return new Error(text.startsWith(name) ? text : name + text);
 }
 

@@ -24,7 +24,7 @@ import {
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
 
 /** A failover group as callers see it. */
-export interface GroupView extends Omit<GroupStatus, 'stale'> {
+export interface GroupView extends Omit<GroupStatus, 'stale' | 'readiness'> {
   readonly revision: string;
 }
 
@@ -67,7 +67,7 @@ const position = (description: string): Schema<ReportedPosition> =>
     offset: text('A 64-bit number in decimal', { example: '50331744' }),
   });
 
-const replicaState = part<ReplicaState>('Its database, if it has a life cycle', {
+const replicaState = part<Omit<ReplicaState, 'condition'>>('Its database, if it has a life cycle', {
   role: choice('Role', {
     starting: 'it is starting, stopping or down',
     primary: 'it accepts writes',
@@ -82,6 +82,10 @@ const replicaState = part<ReplicaState>('Its database, if it has a life cycle', 
   activePosition: optional(position('The last position that it saw the active report')),
   isHeldOver: optional(flag('It has lost its grant, and is still primary in failsafe mode')),
   isForeign: optional(flag('It is a standby of a primary that has not joined this new group')),
+  isStray: optional(flag('Its database is on a timeline that the group did not begin')),
+  isAdoptable: optional(flag('It is a primary that keeps running while the group is founded')),
+  outdatedRecord: optional(text("Why the group's record may be older than its databases")),
+  timelineMax: optional(whole('The highest timeline that it knows of')),
   acknowledges: flag('Whether its acknowledgements count'),
   neverPromote: optional(flag('It is never promoted')),
   lagMax: optional(whole('It is not promoted with a greater lag')),
