@@ -9,7 +9,7 @@ import { ConfigSection, isLine } from './config-section.js';
 import type { DivergedPolicy, Driver, DriverContext } from './driver.js';
 import { commandDriver, type CommandOptions, STEPS } from './drivers/command-driver.js';
 import { MANAGED_SETTINGS, PostgresDriver } from './drivers/postgres/postgres-driver.js';
-import { RedisDriver } from './drivers/redis/redis-driver.js';
+import { readRedis } from './drivers/redis/read-redis.js';
 import { requireProgram } from './tools/run-tool.js';
 
 export type DriverName = 'postgres' | 'redis' | 'command';
@@ -42,7 +42,7 @@ type DriverReader = (
 
 const DRIVERS: Readonly<Record<DriverName, DriverReader>> = {
   postgres: readPostgres,
-  redis: readRedis,
+  redis: (section, address) => readRedis(section, localOf(section, address)),
   command: readCommand,
 };
 
@@ -149,23 +149,6 @@ function readPostgres(section: ConfigSection, address: Address): ReturnType<Driv
     settings,
   };
   return (context) => new PostgresDriver(options, context);
-}
-
-function readRedis(section: ConfigSection, address: Address): ReturnType<DriverReader> {
-  section.require('stateFile');
-  const options = {
-    local: localOf(section, address),
-    stateFile: section.path('stateFile') ?? '',
-    configFile: section.path('configFile'),
-    server: section.program(section.text('server') ?? 'redis-server'),
-    cli: section.program(section.text('cli') ?? 'redis-cli'),
-    cliArguments: section.words('cliArguments') ?? [],
-    password: section.secret('passwordFile'),
-  };
-  if (options.cliArguments.some((word) => ['-a', '--pass', '-u'].includes(word))) {
-    section.fail('cliArguments', 'must not hold a password or a URL, which every user could read; use passwordFile');
-  }
-  return (context) => new RedisDriver(options, context);
 }
 
 function readCommand(section: ConfigSection, _address: Address, synchronousCount: number): ReturnType<DriverReader> {
