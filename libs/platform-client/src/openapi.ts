@@ -857,6 +857,17 @@ export interface components {
           readonly activePosition?: { readonly timeline: number; readonly offset: string };
           readonly isHeldOver?: boolean;
           readonly isForeign?: boolean;
+          readonly isStray?: boolean;
+          readonly isAdoptable?: boolean;
+          readonly outdatedRecord?: string;
+          readonly timelineMax?: number;
+          readonly condition?: {
+            readonly unready?: string;
+            readonly warnings?: readonly string[];
+            readonly acknowledgingCount?: number;
+            readonly notSynchronous?: string;
+            readonly timelineMax?: number;
+          };
           readonly acknowledges: boolean;
           readonly neverPromote?: boolean;
           readonly lagMax?: number;
@@ -871,6 +882,13 @@ export interface components {
         readonly synchronousCount: number;
         readonly members: readonly string[];
         readonly isFailsafe: boolean;
+      };
+      readonly readiness?: {
+        readonly state: 'ready' | 'not-ready' | 'unknown';
+        readonly reasons: readonly string[];
+        readonly commitsBlocked?: string;
+        readonly notSynchronous?: string;
+        readonly warnings: readonly string[];
       };
       readonly transitions: readonly components['schemas']['FailoverTransition'][];
     };

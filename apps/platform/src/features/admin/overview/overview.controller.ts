@@ -21,7 +21,7 @@ export class OverviewController {
 
   @Get('problems')
   @Serves(OverviewService, 'problems')
-  @ApiOperation({ summary: 'List rejected releases, unserved shards and failover groups without an active' })
+  @ApiOperation({ summary: 'List rejected releases, unserved shards and failover groups that need attention' })
   @RespondsWith(200, problemList, 'Problems')
   problems(@Req() { call }: HttpRequest): Promise<ProblemList> {
     return this.overview.problems(call);

@@ -15,7 +15,7 @@ type Finding = Pick<ProblemView, 'text' | 'isCritical'> | undefined;
 
 const critical = (text: string): Finding => ({ text, isCritical: true });
 
-/** Finds rejected releases, unserved shards and failover groups without an active. */
+/** Finds rejected releases, unserved shards and failover groups that do not serve or could not fail over. */
 @Injectable()
 export class Problems {
   constructor(
@@ -37,7 +37,7 @@ export class Problems {
       ]);
       const found = await Promise.all([
         inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),
-        inBatches(failoverGroups, (group) => examine('failover-group', group, this.#missingActive(group))),
+        inBatches(failoverGroups, (group) => examine('failover-group', group, this.#failoverTrouble(group))),
         inBatches(shardGroups, (group) => examine('shard-group', group, this.#unservedShards(group))),
       ]);
       return found.flat(2).sort((a, b) => Number(b.isCritical) - Number(a.isCritical));
@@ -64,9 +64,16 @@ export class Problems {
     };
   }
 
-  async #missingActive(group: string): Promise<Finding> {
-    const { active } = await this.failover.status(group, { signal: this.ensemble.deadline() });
-    return active === undefined ? critical('no candidate is active') : undefined;
+  async #failoverTrouble(group: string): Promise<Finding> {
+    const { active, readiness, replication } = await this.failover.status(group, { signal: this.ensemble.deadline() });
+    if (active === undefined) return critical('no candidate is active');
+    // A program that elects one worker often runs without a standby on purpose.
+    if (replication === undefined || readiness === undefined) return undefined;
+    const { commitsBlocked, notSynchronous, reasons, state } = readiness;
+    if (commitsBlocked !== undefined) return critical(`commits are blocked: ${commitsBlocked}`);
+    if (notSynchronous !== undefined) return critical(`acknowledged writes are at risk: ${notSynchronous}`);
+    if (state !== 'not-ready') return undefined;
+    return { text: `not ready to fail over: ${reasons.join('; ')}`, isCritical: false };
   }
 
   async #unservedShards(group: string): Promise<Finding> {

@@ -20,6 +20,14 @@ export interface Candidate {
   ineligible?: string;
 }
 
+export interface Condition {
+  unready?: string;
+  warnings?: readonly string[];
+  acknowledgingCount?: number;
+  notSynchronous?: string;
+  timelineMax?: number;
+}
+
 export type ConfirmFencedResponse = Record<string, never>;
 
 export interface Group {
@@ -30,6 +38,7 @@ export interface Group {
   transitions?: readonly Transition[];
   paused?: Paused | null;
   replication?: Replication | null;
+  readiness?: Readiness | null;
 }
 
 export type PauseResponse = Record<string, never>;
@@ -44,11 +53,24 @@ export interface Position {
   offset?: string;
 }
 
+export interface Readiness {
+  state?: string;
+  reasons?: readonly string[];
+  commitsBlocked?: string;
+  notSynchronous?: string;
+  warnings?: readonly string[];
+}
+
 export interface Replica {
   role?: string;
   position?: Position | null;
   neverPromote?: boolean;
   lagMax?: number;
+  isStray?: boolean;
+  isAdoptable?: boolean;
+  outdatedRecord?: string;
+  timelineMax?: number;
+  condition?: Condition | null;
 }
 
 export interface Replication {

@@ -1,8 +1,10 @@
 import type {
   Active,
   Candidate,
+  Condition,
   GroupStatus,
   Pause,
+  Readiness,
   ReplicaState,
   ReplicationStatus,
   ReportedPosition,
@@ -24,7 +26,7 @@ import {
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
 
 /** A failover group as callers see it. */
-export interface GroupView extends Omit<GroupStatus, 'stale' | 'readiness'> {
+export interface GroupView extends Omit<GroupStatus, 'stale'> {
   readonly revision: string;
 }
 
@@ -67,7 +69,30 @@ const position = (description: string): Schema<ReportedPosition> =>
     offset: text('A 64-bit number in decimal', { example: '50331744' }),
   });
 
-const replicaState = part<Omit<ReplicaState, 'condition'>>('Its database, if it has a life cycle', {
+const condition = part<Omit<Condition, 'notes'>>(
+  'What its agent has observed and could not repair; missing until the database was examined',
+  {
+    unready: optional(text('Why this database would not do its part in a failover')),
+    warnings: optional(list('What an operator should know', text('A warning'))),
+    acknowledgingCount: optional(whole('For a primary: how many standbys it counts for a commit now')),
+    notSynchronous: optional(text('For a primary: why acknowledged writes may be on too few standbys')),
+    timelineMax: optional(whole('The highest timeline that its database knows of')),
+  },
+);
+
+const readiness = part<Readiness>('Whether the group would survive the loss of its active now; missing means unknown', {
+  state: choice('The verdict', {
+    ready: 'a failover would succeed',
+    'not-ready': 'a failover would fail, or could lose acknowledged writes',
+    unknown: 'nothing speaks against it, but some evidence is missing',
+  }),
+  reasons: list('Why it is not ready', text('A reason', { example: 'automatic failover is paused' })),
+  commitsBlocked: optional(text("Why the primary's commits are waiting")),
+  notSynchronous: optional(text('Why acknowledged writes may be on fewer standbys than synchronousCount')),
+  warnings: list('What an operator should know, although it prevents no failover', text('A warning')),
+});
+
+const replicaState = part<ReplicaState>('Its database, if it has a life cycle', {
   role: choice('Role', {
     starting: 'it is starting, stopping or down',
     primary: 'it accepts writes',
@@ -86,6 +111,7 @@ const replicaState = part<Omit<ReplicaState, 'condition'>>('Its database, if it 
   isAdoptable: optional(flag('It is a primary that keeps running while the group is founded')),
   outdatedRecord: optional(text("Why the group's record may be older than its databases")),
   timelineMax: optional(whole('The highest timeline that it knows of')),
+  condition: optional(condition),
   acknowledges: flag('Whether its acknowledgements count'),
   neverPromote: optional(flag('It is never promoted')),
   lagMax: optional(whole('It is not promoted with a greater lag')),
@@ -129,11 +155,12 @@ export const failoverGroup = record<GroupView>('FailoverGroup', 'A failover grou
   replication: optional(
     part<ReplicationStatus>('How the active, or the last one, replicates', {
       timeline: whole('The timeline that its promotion began'),
-      synchronousCount: whole('How many standbys have each acknowledged write; 0 with asynchronous replication'),
+      synchronousCount: whole('How many standbys are set to acknowledge each write; 0 with asynchronous replication'),
       members: list('The candidates that have joined an active', candidateId('Identifier')),
       isFailsafe: flag('Whether the primary may keep serving while no candidate is listed as active'),
     }),
   ),
+  readiness: optional(readiness),
   transitions: list('The last 100 changes of the active, the oldest first', transition),
 });
 

@@ -22,7 +22,7 @@ export const problemList = record<ProblemList>('ProblemList', 'What needs attent
       }),
       name: text('Which one', { example: 'shop/pricing' }),
       text: text('What is wrong', { example: '2 of 2 instances rejected release 12' }),
-      isCritical: flag('false if it affects only some subscribers'),
+      isCritical: flag('false if it affects only some subscribers, or only a future failover'),
     }),
   ),
 });
