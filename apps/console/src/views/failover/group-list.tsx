@@ -11,6 +11,7 @@ import { shortenIds } from '../../common/ui/short-ids.js';
 import { CandidateBadge } from './candidate-badge.js';
 import { CAUSES } from './causes.js';
 import { obstacleIn } from './obstacle.js';
+import { ReadinessSummary } from './readiness.js';
 
 const REFRESH_MS = 3_000;
 
@@ -62,6 +63,7 @@ function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
             No candidate is active{obstacle !== undefined && `: ${obstacle}`}
           </Text>
         )}
+        {data?.active !== undefined && <ReadinessSummary status={data} />}
         {data?.paused !== undefined && (
           <Text size="sm" fw={600}>
             Automatic failover is paused

@@ -10,6 +10,7 @@ import { CandidateBadge } from './candidate-badge.js';
 import { FenceNotice } from './fence-notice.js';
 import { obstacleIn } from './obstacle.js';
 import { PauseButton, PauseNotice } from './pause.js';
+import { ReadinessNotices } from './readiness.js';
 import { SwitchoverButton } from './switchover.js';
 import { TermLine } from './term-line.js';
 import { TransitionList } from './transition-list.js';
@@ -57,6 +58,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
       )}
       <PauseNotice status={data} />
       <FenceNotice status={data} />
+      <ReadinessNotices status={data} />
       <Card title="Candidates">
         <Table verticalSpacing={8}>
           <Table.Tbody>
