@@ -157,3 +157,39 @@ tests:
             exp_annotations:
               summary: 'automatic failover of down is paused'
               action: 'Run "corral failover resume" when the maintenance is over.'
+
+  - name: only a lasting lack of readiness alerts, and not in a pause, without a primary, or for one agent that is cut off
+    interval: 1m
+    input_series:
+      - { series: 'corral_failover_primary{group="stuck",candidate="a"}', values: '1x20' }
+      - { series: 'corral_failover_ready{group="stuck",candidate="a"}', values: '0x20' }
+      - { series: 'corral_failover_commits_blocked{group="stuck",candidate="a"}', values: '0x9 1x10' }
+      - { series: 'corral_failover_commits_blocked{group="stuck",candidate="b"}', values: '0x9 1x10' }
+      - { series: 'corral_failover_primary{group="brief",candidate="a"}', values: '1x20' }
+      - { series: 'corral_failover_ready{group="brief",candidate="a"}', values: '1x11 0x3 1x4' }
+      - { series: 'corral_failover_commits_blocked{group="brief",candidate="a"}', values: '0x14 1 0x4' }
+      - { series: 'corral_failover_primary{group="split",candidate="a"}', values: '1x20' }
+      - { series: 'corral_failover_ready{group="split",candidate="a"}', values: '1x20' }
+      - { series: 'corral_failover_ready{group="split",candidate="b"}', values: '0x20' }
+      - { series: 'corral_failover_primary{group="paused",candidate="a"}', values: '1x20' }
+      - { series: 'corral_failover_ready{group="paused",candidate="a"}', values: '0x20' }
+      - { series: 'corral_failover_paused{group="paused",candidate="a"}', values: '1x20' }
+      - { series: 'corral_failover_primary{group="down",candidate="a"}', values: '0x20' }
+      - { series: 'corral_failover_ready{group="down",candidate="a"}', values: '0x20' }
+      - { series: 'corral_failover_primary{group="unknown",candidate="a"}', values: '1x20' }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CorralFailoverNotReady
+        exp_alerts:
+          - exp_labels: { severity: critical, group: stuck }
+            exp_annotations:
+              summary: 'stuck would not survive the loss of its primary'
+              action: '"corral failover status" lists the reasons.'
+      - { eval_time: 9m, alertname: CorralFailoverCommitsBlocked, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: CorralFailoverCommitsBlocked
+        exp_alerts:
+          - exp_labels: { severity: critical, group: stuck }
+            exp_annotations:
+              summary: 'the primary of stuck cannot commit'
+              action: 'Too few standbys acknowledge its writes. "corral failover status" says why.'

@@ -147,6 +147,21 @@ groups:
         annotations:
           summary: 'no standby of {{ $labels.group }} could take over'
           action: 'Repair the standbys. Without one, synchronous commits wait.'
+      - alert: CorralFailoverCommitsBlocked
+        expr: 'max by (group) (corral_failover_commits_blocked) == 1'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'the primary of {{ $labels.group }} cannot commit'
+          action: 'Too few standbys acknowledge its writes. "corral failover status" says why.'
+      # A pause and a missing primary have their own alerts.
+      - alert: CorralFailoverNotReady
+        expr: 'max by (group) (corral_failover_ready) == 0 and max by (group) (corral_failover_primary) == 1 unless max by (group) (corral_failover_paused) == 1'
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.group }} would not survive the loss of its primary'
+          action: '"corral failover status" lists the reasons.'
       - alert: CorralFailoverStandbyBehind
         expr: 'corral_failover_lag_bytes > 100e6 or (corral_failover_replicating == 0 and corral_failover_primary == 0)'
         for: 10m

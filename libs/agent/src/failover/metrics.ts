@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@corral/failover';
+import type { GroupStatus, Readiness } from '@corral/failover';
 import { Gauge, Registry } from 'prom-client';
 
 /** What an agent knows about itself and its group. */
@@ -10,6 +10,17 @@ export interface AgentState {
 }
 
 type Reading = (state: AgentState, own: GroupStatus['candidates'][number] | undefined) => number | boolean | undefined;
+
+/** The last known state is no evidence while the ensemble is unreachable. */
+const readinessIn = ({ status }: AgentState): Readiness | undefined =>
+  status?.stale === false ? status.readiness : undefined;
+
+/** No failover succeeds without the ensemble. */
+function isReady(state: AgentState): boolean | undefined {
+  if (state.status?.stale !== false) return false;
+  const verdict = readinessIn(state)?.state ?? 'unknown';
+  return verdict === 'unknown' ? undefined : verdict === 'ready';
+}
 
 /** Name, description and value. A gauge without a value is left out. */
 const AGENT_METRICS: readonly (readonly [string, string, Reading])[] = [
@@ -40,6 +51,13 @@ const AGENT_METRICS: readonly (readonly [string, string, Reading])[] = [
     'Copies of diverged data on this host.',
     ({ divergedCopies }) => divergedCopies()?.length,
   ],
+  ['corral_failover_ready', 'Whether a failover would succeed now; left out while that is unknown.', isReady],
+  [
+    'corral_failover_commits_blocked',
+    "Whether the primary's commits wait because too few standbys acknowledge them.",
+    (state) => readinessIn(state) && readinessIn(state)?.commitsBlocked !== undefined,
+  ],
+  ['corral_failover_warnings', "Warnings in the group's status.", (state) => readinessIn(state)?.warnings.length],
   ['corral_failover_paused', 'Whether automatic failover is paused.', ({ status }) => status?.paused !== undefined],
   [
     'corral_failover_ensemble_reachable',
