@@ -1,5 +1,5 @@
 import type { Driver, Watchdog } from '@corral/agent';
-import type { Position } from '@corral/failover';
+import type { Condition, Position } from '@corral/failover';
 import type { HostClock } from '@corral/client/internal';
 
 /** A database with a role and a position, and the watchdog beside it. Both keep running while their agent is frozen or dead. */
@@ -11,6 +11,8 @@ export class FakeDatabase {
   /** What `deadlineMs` was as each promotion began. */
   readonly deadlinesAtPromotion: (number | undefined)[] = [];
   canDemote = true;
+  /** What its agent finds in it. */
+  condition: Condition = {};
   readonly #clock: HostClock;
   #position: Position;
   #timer: unknown;
@@ -40,6 +42,7 @@ export class FakeDatabase {
     follow: async ({ timeline = 0 }) => void (this.#position = { ...this.#position, timeline }),
     inspect: async () => ({ position: this.#position }),
     setStandbys: async () => undefined,
+    maintain: async ({ role }) => ({ ...(role === 'primary' && { acknowledgingCount: 1 }), ...this.condition }),
   };
 
   readonly watchdog: Watchdog = {

@@ -23,6 +23,7 @@ const GRANTS = {
   bob: { role: 'writer', ...ALL },
   root: { role: 'admin', ...ALL },
   guest: { role: 'reader', ...ALL },
+  team: { role: 'writer', failover: 'shop-' },
   ci: { role: 'writer', namespace: 'prod' },
 };
 

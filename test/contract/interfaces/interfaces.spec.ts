@@ -3,6 +3,7 @@
  * before and after the loss of the leader. What was stored is always read back over HTTP.
  */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { failoverCheckSuite } from '../failover/check.suite.js';
 import { commandsSuite } from './commands.suite.js';
 import { deliverySuite } from './delivery.suite.js';
 import * as interfaces from './drivers.js';
@@ -43,6 +44,7 @@ afterAll(async () => {
 
 commandsSuite(stage);
 deliverySuite(stage);
+describe('corral failover check', () => failoverCheckSuite(stage));
 
 describe.each(['first', 'second'])('under the %s leader', (round) => {
   if (round === 'second') beforeAll(() => stage.killLeader());

@@ -12,6 +12,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral config approve bank ID': 'test/e2e/platform/contract-delivery.suite.ts',
   'corral config reject bank ID "not today"': 'test/e2e/platform/contract-delivery.suite.ts',
   'corral export data zookeeper-data': 'test/interop/foreign/export.spec.ts',
+  'corral failover check --driver postgres --config db-1.yaml': 'test/databases',
   'corral failover confirm orders-db': 'test/e2e/failover',
   'corral failover proxy orders-db --listen 127.0.0.1:6432': 'test/databases',
   'corral failover run orders-db --driver postgres --config db-1.yaml': 'test/databases',

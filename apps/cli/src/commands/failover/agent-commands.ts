@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
+import { outputOption } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 
 const HOLD_MS = 30_000;
@@ -13,19 +14,37 @@ function positive(text: string): number {
   return value;
 }
 
-/** `corral failover run|proxy` */
+const driverOption = new Option('--driver <name>', 'the kind of database')
+  .choices(['postgres', 'redis', 'command'] as const)
+  .makeOptionMandatory();
+
+/** `corral failover check|run|proxy` */
 export function defineAgentCommands(group: Command): void {
+  group
+    .command('check')
+    .summary('examine a database before its agent starts')
+    .description(
+      'Examine the database on this host, and list what its agent would change and what would prevent a failover. It changes nothing, and needs no ensemble. Run it as the user that will run the agent.',
+    )
+    .addOption(driverOption)
+    .requiredOption('--config <file>', 'the YAML file of this candidate')
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      notes({
+        examples: ['corral failover check --driver postgres --config db-1.yaml'],
+        exitCodes: { 0: 'it found no obstacle', 1: 'the agent would not start, or a failover would fail' },
+      }),
+    )
+    .action(async (options) => (await import('./check-database.js')).checkDatabase(options));
+
   connected(group.command('run'))
     .summary('run a database as a candidate')
     .description(
       'Run a database as a candidate: promote it, demote it and keep it following the active. Stopping the agent hands a primary over.',
     )
     .argument('<group>', 'a failover group')
-    .addOption(
-      new Option('--driver <name>', 'the kind of database')
-        .choices(['postgres', 'redis', 'command'] as const)
-        .makeOptionMandatory(),
-    )
+    .addOption(driverOption)
     .requiredOption('--config <file>', 'the YAML file of this candidate')
     .addHelpText('after', notes({ examples: ['corral failover run orders-db --driver postgres --config db-1.yaml'] }))
     .action(async (name, options) => (await import('./run-agent.js')).runAgent(name, options));

@@ -11,7 +11,7 @@ import { statusLines, transitionInWords } from './status-lines.js';
 
 const SWITCH_TIMEOUT_MS = 30_000;
 
-/** `corral failover list|status|switch|pause|resume|confirm|run|proxy` */
+/** `corral failover list|status|switch|pause|resume|confirm|check|run|proxy` */
 export const failover: DefineCommand = (group) => {
   defineList(group);
   defineStatus(group);
@@ -55,7 +55,7 @@ function defineList(group: Command): void {
 
 function defineStatus(group: Command): void {
   viaPlatform(group.command('status'))
-    .summary('show the candidates of a group')
+    .summary('show the candidates and readiness of a group')
     .argument('<group>', 'a failover group')
     .addOption(outputOption())
     .addHelpText(

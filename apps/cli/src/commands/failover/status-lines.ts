@@ -1,8 +1,11 @@
 import type { Candidate, GroupStatus, Transition } from '@corral/failover';
 import { tableOf } from '../../table.js';
+import { printable } from '../config/as-code/plan-lines.js';
+import { readinessLines } from './readiness-lines.js';
 
-/** A group as an operator reads it: its candidates, and how the last one became active. */
-export function statusLines({ active, candidates, paused, replication, transitions }: GroupStatus): string[] {
+/** A group as an operator reads it: its candidates, its readiness, and how the last one became active. */
+export function statusLines(status: GroupStatus): string[] {
+  const { active, candidates, paused, transitions } = status;
   const hasPositions = candidates.some((candidate) => candidate.replication !== undefined);
   const rows = candidates.map((candidate) => {
     const { address = '', fencingError, id, ineligible, obstacle, priority, problem } = candidate;
@@ -27,15 +30,14 @@ export function statusLines({ active, candidates, paused, replication, transitio
   const obstacle = hasPositions
     ? candidates.find((candidate) => candidate.obstacle !== undefined)?.obstacle
     : undefined;
-  const count = replication?.synchronousCount;
   const notes = [
-    count !== undefined && `replication: ${count === 0 ? 'asynchronous' : `synchronous to ${count} of the standbys`}`,
+    ...readinessLines(status),
     paused !== undefined &&
       `automatic failover: paused by ${paused.askedBy}, ${new Date(paused.sinceMs).toISOString()}`,
     obstacle !== undefined && `waiting: ${obstacle}`,
     last !== undefined && `last change: ${transitionInWords(last)}`,
   ].filter((note) => note !== false);
-  return [...tableOf([head, ...rows]), ...(notes.length === 0 ? [] : ['', ...notes])];
+  return [...tableOf([head, ...rows]), '', ...notes.map(printable)];
 }
 
 function replicationCells({ lag, replication }: Candidate): string[] {

@@ -1,0 +1,39 @@
+import type { GroupStatus, Readiness } from '@corral/failover';
+
+const ANSWERS: Readonly<Record<Readiness['state'], string>> = { ready: 'yes', 'not-ready': 'no', unknown: 'unknown' };
+
+const UNREPORTED: Readiness = {
+  state: 'unknown',
+  reasons: ['the platform is of an earlier release, which does not report it'],
+  warnings: [],
+};
+
+/** How the group replicates, whether a failover would succeed now, and what an operator should know. */
+export function readinessLines(status: GroupStatus): string[] {
+  const { commitsBlocked, reasons, state, warnings } = status.readiness ?? UNREPORTED;
+  const replication = replicationInWords(status);
+  return [
+    ...(replication === undefined ? [] : [`replication: ${replication}`]),
+    ...(commitsBlocked === undefined ? [] : [`commits are blocked: ${commitsBlocked}`]),
+    `ready to fail over: ${ANSWERS[state]}`,
+    ...reasons.map((reason) => `  - ${reason}`),
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ];
+}
+
+/** The group's record holds only the setting. "Synchronous" requires that the primary has confirmed it. */
+function replicationInWords({
+  active,
+  candidates,
+  readiness = UNREPORTED,
+  replication,
+}: GroupStatus): string | undefined {
+  if (replication === undefined) return undefined;
+  if (replication.synchronousCount === 0) return 'asynchronous';
+  const standbys = `${replication.synchronousCount} of the standbys`;
+  if (readiness.notSynchronous !== undefined) return `writes may not reach ${standbys}: ${readiness.notSynchronous}`;
+  // One known obstacle makes a group `not-ready`, even if its primary has reported nothing.
+  const hasReported = candidates.find(({ id }) => id === active?.id)?.replication?.condition !== undefined;
+  const isVerified = readiness.state === 'ready' || (readiness.state === 'not-ready' && hasReported);
+  return isVerified ? `synchronous to ${standbys}` : `set to wait for ${standbys}; not verified`;
+}
