@@ -223,7 +223,7 @@ function checkData(
     if (isForced)
       throw new DataLossError(group, id, lag > 0 ? `${ineligible} (its last known lag is ${lag})` : ineligible);
     // The active waits for a named target that is only behind.
-    if (to !== undefined && replication?.role === 'standby') return;
+    if (to !== undefined && replication?.role === 'standby' && replication.condition?.unready === undefined) return;
   }
   throw new SwitchoverRejectedError(group, `${id} cannot take over: ${ineligible}`);
 }

@@ -13,6 +13,7 @@ export { Queue } from './queue.js';
 export {
   COUNTER_MAX,
   counterOf,
+  ELECTIONS_UNSEEN_MAX,
   EPOCH_MAX,
   epochOf,
   formatZxid,

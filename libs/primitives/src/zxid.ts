@@ -13,6 +13,9 @@ const EPOCH_UNIT = 0x1_0000_0000;
 /** The highest epoch that a Zxid can carry (2^21 - 1). */
 export const EPOCH_MAX = 0x1f_ffff;
 
+/** Elections that a lost ensemble may have held after its newest known epoch. A restore skips at least so many, so such a jump reveals it. */
+export const ELECTIONS_UNSEEN_MAX = 1000;
+
 /** The highest counter of an epoch. After it there must be a new election. */
 export const COUNTER_MAX = 0xffff_ffff;
 

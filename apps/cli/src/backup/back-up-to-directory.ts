@@ -1,9 +1,8 @@
 import { type Client, NoAuthError, UnimplementedError, type Zxid } from '@corral/client';
 import { readTransactions } from '@corral/client/internal';
-import { epochOf, formatZxid } from '@corral/primitives';
+import { ELECTIONS_UNSEEN_MAX, epochOf, formatZxid } from '@corral/primitives';
 import { type BackupDirectory, type LoggedTransaction, zxidOfTransaction } from '@corral/storage';
 import { CommandFailedError } from '../command.js';
-import { ELECTIONS_UNSEEN_MAX } from '../recovery/next-epoch.js';
 import type { RateLimit } from './rate-limit.js';
 import { sizeText, streamSnapshotFile } from './snapshot-stream.js';
 

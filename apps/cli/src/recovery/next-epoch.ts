@@ -1,8 +1,6 @@
-import { EPOCH_MAX, epochOf, type Zxid } from '@corral/primitives';
+import { ELECTIONS_UNSEEN_MAX, EPOCH_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { CommandFailedError, UsageError } from '../command.js';
 
-/** Elections that the lost ensemble may have held after the newest epoch that is known. */
-export const ELECTIONS_UNSEEN_MAX = 1000;
 /** The clock supplies an epoch every 15 minutes from 2026 on, which lasts until 2082. */
 const CLOCK_START_MS = Date.UTC(2026, 0, 1);
 const CLOCK_STEP_MS = 15 * 60_000;

@@ -78,13 +78,18 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   }
 }
 
-/** The watchdog is armed from before a promotion until a demotion has succeeded. */
+/** The watchdog is armed from before a promotion until a demotion has succeeded. A primary whose adoption fails is left running. */
 function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle {
   let isDemoted = true;
+  let isAdopting = false;
   let leaseEndMs = 0;
   return {
     origin: driver.origin?.bind(driver),
-    adopt: driver.adopt?.bind(driver),
+    async adopt(signal) {
+      const position = await driver.adopt?.(signal);
+      isAdopting = position !== undefined;
+      return position;
+    },
     maintain: driver.maintain?.bind(driver),
     memory: driver.memory,
     detach: driver.detach?.bind(driver),
@@ -92,14 +97,18 @@ function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle 
     follow: driver.follow?.bind(driver),
     inspect: driver.inspect?.bind(driver),
     setStandbys: driver.setStandbys?.bind(driver),
-    promote(promotion, signal) {
-      isDemoted = false;
-      watchdog.arm(leaseEndMs - timers.nowMs());
-      return driver.promote(promotion, signal);
+    async promote(promotion, signal) {
+      const arm = (): void => {
+        isDemoted = false;
+        watchdog.arm(leaseEndMs - timers.nowMs());
+      };
+      if (!isAdopting) arm();
+      await driver.promote(promotion, signal);
+      if (isAdopting) arm();
     },
     async demote(demotion, signal) {
       await driver.demote(demotion, signal);
-      isDemoted = true;
+      [isDemoted, isAdopting] = [true, false];
       watchdog.disarm();
     },
     renewLease(remainingMs) {

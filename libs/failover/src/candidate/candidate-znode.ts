@@ -5,7 +5,7 @@ import { deleteOwn } from '../group/delete-own.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateData } from '../group/znode-data.js';
 import type { CandidateSettings } from '../options.js';
-import type { ReplicaState } from '../replication/replica-state.js';
+import type { ReplicaReport } from '../replication/replica-state.js';
 
 const HEALTH_UNKNOWN = 'its health is not known yet';
 
@@ -18,7 +18,8 @@ export interface CandidateCondition {
   readonly obstacle?: string | undefined;
   readonly databaseProblem?: string | undefined;
   readonly promotionProblem?: string | undefined;
-  readonly replication?: ReplicaState;
+  readonly replication?: ReplicaReport;
+  readonly afterLoss?: CandidateData['afterLoss'];
 }
 
 /**
@@ -77,11 +78,20 @@ export class CandidateZnode {
 
   get #data(): string {
     const { address, priority } = this.#settings;
-    const { fencingError, obstacle, replication } = this.#condition;
+    const { afterLoss, fencingError, obstacle, replication } = this.#condition;
     // Earlier releases know only `problem`, and would wait for this candidate to take over.
     const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : undefined);
     const changedAtMs = replication && this.#changedAtMs;
-    const data: CandidateData = { priority, address, problem, fencingError, obstacle, replication, changedAtMs };
+    const data: CandidateData = {
+      priority,
+      address,
+      problem,
+      fencingError,
+      obstacle,
+      replication,
+      changedAtMs,
+      afterLoss,
+    };
     return encodeRecord(data);
   }
 

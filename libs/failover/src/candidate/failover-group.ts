@@ -123,6 +123,12 @@ export class FailoverGroup {
       }
       const decisions = new Decisions(view, policy, timers, wallClockMs);
       stops.push(this.#reportObstacles(decisions, own));
+      stops.push(
+        decisions.watchLossOf(id, (step) => {
+          const isActive = activeIn(view.state)?.id === id;
+          own.update({ afterLoss: isActive ? { obstacle: step && obstacleIn(step) } : undefined });
+        }),
+      );
       if (settings.replication !== undefined) {
         const context = new ReplicaContext(client, view, own, { ...settings, group: this.name }, settings.replication);
         this.#replica = replica = new Replica(context, stopping.signal);

@@ -141,6 +141,13 @@ function takeOver({ id }: Candidate, group: GroupState, { handover, lastActive }
   return { kind: 'activate', id, cause, askedBy, reason: `${lastActive.id} is ${lastActive.end}` };
 }
 
+/** What the policy would say if this candidate were lost now. A pause is left out, because every reader sees it. */
+export function afterLossOf(id: string, group: GroupState, policy: FailoverPolicy, nowMs: number): Step | undefined {
+  if (group.record === 'damaged') return undefined;
+  const candidates = group.candidates.filter((candidate) => candidate.id !== id);
+  return obstacleTo({ ...group, candidates, paused: undefined }, group.record, policy, nowMs);
+}
+
 /** Why there is no automatic failover now, if there is none. */
 function obstacleTo(
   { candidates, paused }: GroupState,

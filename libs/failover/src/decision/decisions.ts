@@ -1,7 +1,7 @@
 import type { Timers } from '@corral/client';
 import { unlessAborted } from '@corral/client/internal';
 import type { GroupView } from '../group/group-view.js';
-import { decide, type FailoverPolicy, type Step } from './decide.js';
+import { afterLossOf, decide, type FailoverPolicy, type Step } from './decide.js';
 
 /** A timer cannot run longer. */
 const DELAY_MS_MAX = 0x7fff_ffff;
@@ -26,12 +26,21 @@ export class Decisions {
 
   /** Calls the listener now and after each change, except while the view is stale. The returned function ends that. */
   watch(listener: (step: Step) => void): () => void {
+    return this.#watch(() => this.now(), listener);
+  }
+
+  /** As `watch`, with what would keep the others from taking over if this candidate were lost. */
+  watchLossOf(id: string, listener: (obstacle: Step | undefined) => void): () => void {
+    return this.#watch(() => afterLossOf(id, this.#view.state, this.#policy, this.#wallClockMs()), listener);
+  }
+
+  #watch<T extends Step | undefined>(next: () => T, listener: (step: T) => void): () => void {
     let timer: unknown;
     const look = (): void => {
       this.#timers.clearTimeout(timer);
       if (this.#view.isStale) return;
-      const step = this.now();
-      const { untilMs } = step as { readonly untilMs?: number };
+      const step = next();
+      const { untilMs } = (step ?? {}) as { readonly untilMs?: number };
       if (untilMs !== undefined) {
         const delayMs = Math.min(Math.max(untilMs - this.#wallClockMs(), 1), DELAY_MS_MAX);
         timer = this.#timers.setTimeout(look, delayMs);

@@ -1,7 +1,7 @@
 /** Which candidates can be promoted without losing data. It depends on no local option, so every reader of the group agrees. */
 import { comparePositions, furthest, lagBehind, type ReportedPosition } from '../replication/position.js';
-import { NO_REPLICATION, type ReplicaState } from '../replication/replica-state.js';
-import type { Candidate, GroupRecord, GroupState } from './group-state.js';
+import { NO_REPLICATION, type ReplicaReport } from '../replication/replica-state.js';
+import type { Candidate, CandidateReport, GroupRecord, GroupState } from './group-state.js';
 
 export const NEVER_PROMOTE = 'it is set to never be promoted';
 
@@ -10,7 +10,7 @@ export const isReplicated = ({ candidates }: GroupState, record: GroupRecord): b
   record.replication !== undefined || candidates.some(({ replication }) => replication !== undefined);
 
 /** A candidate's report, if it has detached from the last active. */
-export function answerOf({ replication }: Candidate, { lastActive }: GroupRecord): ReplicaState | undefined {
+export function answerOf({ replication }: CandidateReport, { lastActive }: GroupRecord): ReplicaReport | undefined {
   return replication?.role === 'detached' && replication.detachedFrom === (lastActive?.token ?? 0)
     ? replication
     : undefined;
@@ -44,7 +44,8 @@ export function whyNotReady(candidate: Candidate, group: GroupState, record: Gro
   const { replication } = candidate;
   const reason = whyNoTarget(candidate, record);
   if (reason !== undefined || replication === undefined) return reason;
-  return replication.role === 'standby' ? whyTooFar(candidate, group, record) : 'it is not replicating from the active';
+  if (replication.role !== 'standby') return 'it is not replicating from the active';
+  return replication.condition?.unready ?? whyTooFar(candidate, group, record);
 }
 
 /** Why promoting this candidate could lose data, while there is no active. */
@@ -57,6 +58,9 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
     return "it is a standby of a primary outside the group; start that primary's agent";
   const answer = answerOf(candidate, record);
   if (answer === undefined) return 'it has not reported its final position yet';
+  if (answer.isStray === true) return 'it is on a timeline that the group did not begin';
+  const unseen = whyUnseen(answer.position, group, record);
+  if (unseen !== undefined) return unseen;
   if (answer.position === undefined) {
     const isAllowed = (isFormer && answer.isComplete === true) || hasNothingToLose(group, record);
     return isAllowed ? undefined : 'it is empty, or has lost its position in a restart';
@@ -70,11 +74,25 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
   return whyNoQuorum(answer.position, group, record) ?? (isFormer ? undefined : whyTooFar(candidate, group, record));
 }
 
+/** A record that is older than the databases says nothing about who has the newest writes, so every member has to answer. */
+function whyUnseen(position: ReportedPosition | undefined, group: GroupState, record: GroupRecord): string | undefined {
+  const answers = new Map(group.candidates.map((each) => [each.id, answerOf(each, record)]));
+  const doubt = [...answers].find(([, answer]) => answer?.outdatedRecord !== undefined);
+  if (doubt === undefined) return undefined;
+  const { members } = record.replication ?? NO_REPLICATION;
+  const silent = members.filter(({ id }) => answers.get(id) === undefined).map(({ id }) => `${id} (no answer)`);
+  const ahead = [...answers].filter(([, answer]) => comparePositions(answer?.position, position) > 0);
+  const missing = [...silent, ...ahead.map(([id]) => `${id} (ahead)`)];
+  if (missing.length === 0) return undefined;
+  return `the group's record may be older than its databases, and newer writes may exist on ${missing.join(', ')}; ${doubt[0]} says: ${doubt[1]?.outdatedRecord ?? ''}`;
+}
+
 /** Where the last active stopped: it had every acknowledged write. */
 function finalPositionIn({ candidates }: GroupState, record: GroupRecord): ReportedPosition | undefined {
   const { demoted, timeline } = record.replication ?? NO_REPLICATION;
   const former = candidates.find(({ id }) => id === record.lastActive?.id);
-  const position = demoted?.position ?? (former && answerOf(former, record)?.position);
+  const answer = former && answerOf(former, record);
+  const position = demoted?.position ?? (answer?.isStray === true ? undefined : answer?.position);
   return position !== undefined && position.timeline >= timeline ? position : undefined;
 }
 
@@ -109,7 +127,12 @@ function whyTooFar(candidate: Candidate, group: GroupState, record: GroupRecord)
 /** No candidate has a position, and no absent one can have data that was promised to survive. */
 function hasNothingToLose({ candidates }: GroupState, record: GroupRecord): boolean {
   const { members, synchronousCount } = record.replication ?? NO_REPLICATION;
-  if (candidates.some(({ replication }) => replication?.position !== undefined || replication?.isForeign)) return false;
+  if (
+    candidates.some(
+      ({ replication }) => replication?.position !== undefined || replication?.isForeign || replication?.isStray,
+    )
+  )
+    return false;
   if (members.length === 0) return true;
   const hasAnswered = (id: string): boolean => candidates.some((each) => each.id === id && answerOf(each, record));
   return synchronousCount === 0 && members.every(({ id }) => hasAnswered(id));

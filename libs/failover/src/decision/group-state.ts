@@ -1,5 +1,5 @@
 /** What the decision rests on. All of it can be read from the ensemble. */
-import type { ReplicaState, ReplicationRecord } from '../replication/replica-state.js';
+import type { ReplicaReport, ReplicaState, ReplicationRecord } from '../replication/replica-state.js';
 
 /** A process that can be active. */
 export interface Candidate {
@@ -22,6 +22,13 @@ export interface Candidate {
   readonly lag?: number;
   /** Why its data rules out a promotion now. Only in a status. */
   readonly ineligible?: string;
+}
+
+/** What candidates tell each other. A status leaves the additions out. */
+export interface CandidateReport extends Candidate {
+  readonly replication?: ReplicaReport;
+  /** Set by the active, because only candidates know the policy: why its loss would not lead to a failover now. Earlier releases do not set it. */
+  readonly afterLoss?: { readonly obstacle?: string };
 }
 
 /** Why another candidate became active. */
@@ -121,7 +128,7 @@ export interface Contender {
 
 /** A failover group as the ensemble has it. */
 export interface GroupState {
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly CandidateReport[];
   /** In the order of their tokens: the first one holds the grant. */
   readonly contenders: readonly Contender[];
   /** `damaged`: it cannot be read, so the last active is unknown. */

@@ -1,3 +1,7 @@
+import type { ReplicationRecord } from '../replication/replica-state.js';
+import { whyNotReady } from './eligibility.js';
+import { activeIn, type Candidate, type CandidateReport, type GroupRecord, type GroupState } from './group-state.js';
+
 /** Whether the group would survive the loss of its active right now. */
 export interface Readiness {
   /** `unknown`: nothing speaks against it, but some evidence is missing. */
@@ -10,4 +14,104 @@ export interface Readiness {
   readonly notSynchronous?: string;
   /** What an operator should know, although it prevents no failover. */
   readonly warnings: readonly string[];
+}
+
+/** Applies the rules of a failover to the reports as they are, with the active taken away. */
+export function readinessOf(group: GroupState, record: GroupRecord, isStale: boolean): Readiness {
+  if (isStale) return { state: 'unknown', reasons: ['the ensemble is unreachable'], warnings: [] };
+  const { candidates, paused } = group;
+  const warnings = candidates.flatMap(({ id, replication }) =>
+    (replication?.condition?.warnings ?? []).map((warning) => `${id}: ${warning}`),
+  );
+  const activeId = activeIn(group)?.id;
+  const active = candidates.find(({ id }) => id === activeId);
+  if (activeId === undefined) return { state: 'not-ready', reasons: ['no candidate is active'], warnings };
+  if (active === undefined) return { state: 'unknown', reasons: [`${activeId} has not reported`], warnings };
+  const standbys = candidates.filter((candidate) => candidate !== active);
+  const successor = standbys.find((each) => (each.problem ?? whyNotReady(each, group, record)) === undefined);
+  const { notSynchronous, unready } = active.replication?.condition ?? {};
+  const commitsBlocked = record.replication && whyBlocked(active, standbys, record.replication);
+  const obstacles = [
+    paused && `automatic failover was paused by ${paused.askedBy}`,
+    unready && `${active.id}: ${unready}`,
+    notSynchronous && `a failover could lose writes: ${notSynchronous}`,
+    successor === undefined ? whyNoSuccessor(standbys, group, record) : active.afterLoss?.obstacle,
+    ...(successor && record.replication ? whyNoWrites(active, standbys, record.replication) : []),
+  ].filter((reason) => reason !== undefined);
+  const silent = [active, ...standbys].filter((each) => !hasEvidence(each, each === active));
+  const reasons =
+    obstacles.length > 0 ? obstacles : silent.map(({ id }) => `${id} has not reported whether it is ready`);
+  const state = obstacles.length > 0 ? 'not-ready' : reasons.length > 0 ? 'unknown' : 'ready';
+  return {
+    state,
+    reasons,
+    ...(commitsBlocked && { commitsBlocked }),
+    ...(notSynchronous && { notSynchronous }),
+    warnings,
+  };
+}
+
+function hasEvidence({ afterLoss, replication }: CandidateReport, isActive: boolean): boolean {
+  if (isActive) return afterLoss !== undefined && (replication === undefined || replication.condition !== undefined);
+  return replication?.role !== 'standby' || replication.condition !== undefined;
+}
+
+function whyNoSuccessor(standbys: readonly Candidate[], group: GroupState, record: GroupRecord): string {
+  const each = standbys.map((one) => `${one.id}: ${one.problem ?? whyNotReady(one, group, record) ?? ''}`);
+  return each.length === 0 ? 'there is no standby' : `no standby can take over; ${each.join('; ')}`;
+}
+
+/** The members that may acknowledge the active's writes, each with the reason why it does not now. */
+function votersOf(
+  active: Candidate,
+  standbys: readonly Candidate[],
+  { members }: ReplicationRecord,
+): { readonly candidate: Candidate | undefined; readonly absence: string | undefined }[] {
+  return members
+    .filter(({ acknowledges, id }) => acknowledges && id !== active.id)
+    .map(({ id }) => {
+      const candidate = standbys.find((each) => each.id === id);
+      if (candidate === undefined) return { candidate, absence: `${id} is absent` };
+      if (candidate.replication?.role === 'standby') return { candidate, absence: undefined };
+      return { candidate, absence: `${id}: ${candidate.problem ?? 'it is not replicating from the active'}` };
+    });
+}
+
+function whyBlocked(active: Candidate, standbys: readonly Candidate[], record: ReplicationRecord): string | undefined {
+  const voters = votersOf(active, standbys, record);
+  const absences = voters.flatMap(({ absence }) => absence ?? []);
+  const count = active.replication?.condition?.acknowledgingCount ?? voters.length - absences.length;
+  if (count >= record.synchronousCount) return undefined;
+  return [`each commit waits for ${record.synchronousCount} of the standbys, and ${count} replicate`, ...absences].join(
+    '; ',
+  );
+}
+
+/** Why writes would not resume, although a standby could be promoted. */
+function whyNoWrites(active: Candidate, standbys: readonly Candidate[], record: ReplicationRecord): string[] {
+  const { synchronousCount } = record;
+  // Any of them may turn out to be the most advanced.
+  const unready = standbys.flatMap(({ id, replication }) => {
+    const reason = replication?.outdatedRecord ?? replication?.condition?.unready;
+    return reason === undefined ? [] : `${id}: ${reason}`;
+  });
+  if (synchronousCount === 0) return unready;
+  const voters = votersOf(active, standbys, record);
+  const absences = voters.flatMap(({ absence }) => absence ?? []);
+  // One that cannot be promoted counts like an absent one if it alone has the last write.
+  const passive = voters.flatMap(({ absence, candidate }) => {
+    const reason = candidate?.replication?.neverPromote === true ? 'it is never promoted' : candidate?.problem;
+    return absence !== undefined || reason === undefined ? [] : `${candidate?.id ?? ''}: ${reason}`;
+  });
+  if (absences.length + passive.length >= synchronousCount)
+    return [
+      ...unready,
+      `the last writes may be only on a standby that cannot take over; ${[...absences, ...passive].join('; ')}`,
+    ];
+  const left = voters.length - absences.length - 1;
+  if (left >= synchronousCount) return unready;
+  return [
+    ...unready,
+    `commits would wait after a failover: each requires ${synchronousCount} of the standbys, and ${left} would be left`,
+  ];
 }

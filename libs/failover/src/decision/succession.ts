@@ -55,6 +55,7 @@ export function replicatedSuccessor(
       first((each) => each.replication !== undefined, a, b) ||
       comparePositions(b.replication?.position, a.replication?.position) ||
       first((each) => each.id === named, a, b) ||
+      first((each) => each.replication?.condition?.unready === undefined, a, b) ||
       first((each) => isFormer(each) && each.replication?.position === undefined, a, b) ||
       first((each) => !(hasLeft && isFormer(each)), a, b) ||
       b.priority - a.priority ||

@@ -1,8 +1,14 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
 import { AsyncQueue, onAbort } from '@corral/client/internal';
 import { lagOf, whyNotReady, whyUnsafe } from '../decision/eligibility.js';
-import { activeIn, type Candidate, type Pause, type Transition } from '../decision/group-state.js';
-import type { Readiness } from '../decision/readiness.js';
+import {
+  activeIn,
+  type Candidate,
+  type CandidateReport,
+  type Pause,
+  type Transition,
+} from '../decision/group-state.js';
+import { type Readiness, readinessOf } from '../decision/readiness.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
@@ -51,7 +57,7 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
   const { paused } = state;
   const record = state.record === 'damaged' ? NEW_GROUP : state.record;
   const active = activeIn(state);
-  const candidates = state.candidates.map((candidate): Candidate => {
+  const candidates = state.candidates.map(publicPartOf).map((candidate): Candidate => {
     if (candidate.id === active?.id) return candidate;
     const lag = lagOf(candidate, state, record);
     const ineligible = (active === undefined ? whyUnsafe : whyNotReady)(candidate, state, record);
@@ -71,8 +77,16 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
     transitions,
     ...(paused && { paused }),
     ...(replication && { replication }),
+    readiness: readinessOf(state, record, isStale),
     stale: isStale,
   };
+}
+
+function publicPartOf({ afterLoss: _afterLoss, replication, ...candidate }: CandidateReport): Candidate {
+  if (replication === undefined) return candidate;
+  const { condition, mark: _mark, ...state } = replication;
+  const { notes: _notes, ...observed } = condition ?? {};
+  return { ...candidate, replication: { ...state, ...(condition && { condition: observed }) } };
 }
 
 /** Yields the status now, then the newest after each change. Ends when the signal aborts or the client is closed. */

@@ -2,15 +2,15 @@
 import type { Znode } from '@corral/client';
 import { decodeRecord } from '@corral/primitives';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
-import type { Candidate, GroupRecord, Pause, SwitchRequest } from '../decision/group-state.js';
+import type { Candidate, CandidateReport, GroupRecord, Pause, SwitchRequest } from '../decision/group-state.js';
 import { isPosition } from '../replication/position.js';
 import type { ReplicationRecord } from '../replication/replica-state.js';
 
 /** What a candidate says about itself. */
-export type CandidateData = Omit<Candidate, 'id' | 'changedAtMs' | 'lag' | 'ineligible'> &
+export type CandidateData = Omit<CandidateReport, 'id' | 'changedAtMs' | 'lag' | 'ineligible'> &
   Partial<Pick<Candidate, 'changedAtMs'>>;
 
-export function readCandidate(id: string, { data, stat }: Znode): Candidate | undefined {
+export function readCandidate(id: string, { data, stat }: Znode): CandidateReport | undefined {
   const json = parse<Partial<CandidateData>>(data);
   if (typeof json?.priority !== 'number') return undefined;
   const { changedAtMs = stat.mtimeMs, problem, ...rest } = json;
@@ -32,10 +32,23 @@ const isPositionOrAbsent = (value: unknown): boolean => value === undefined || i
 
 function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefined): boolean {
   if (replication === undefined) return true;
-  const { demoted, known = [], members, synchronousCount, timeline, timelineMax } = replication ?? {};
+  const {
+    begun = [],
+    demoted,
+    history = [],
+    known = [],
+    members,
+    synchronousCount,
+    timeline,
+    timelineMax,
+  } = replication ?? {};
   return (
     [synchronousCount, timeline, timelineMax].every(Number.isSafeInteger) &&
     Array.isArray(known) &&
+    Array.isArray(begun) &&
+    begun.every((mark: { id?: unknown } | null) => typeof mark?.id === 'string') &&
+    Array.isArray(history) &&
+    history.every(isPosition) &&
     Array.isArray(members) &&
     members.every((member: { id?: unknown } | null) => typeof member?.id === 'string') &&
     isPositionOrAbsent(demoted?.position)

@@ -1,4 +1,6 @@
-import type { Position } from './position.js';
+/** Whether a copy of the data belongs to the group's history. Timeline numbers alone cannot tell: anyone who promotes a standby takes the next one. */
+import { comparePositions, type Position, reported, type ReportedPosition } from './position.js';
+import type { ReplicationRecord } from './replica-state.js';
 
 /** A timeline, and the promotion that began it. Two promotions can share a number if the group's record was restored, but never an id. */
 export interface TimelineMark {
@@ -14,6 +16,85 @@ export interface Lineage {
   readonly history?: readonly Position[];
   /** The highest timeline that exists anywhere, as far as this database knows. */
   readonly timelineMax?: number;
+  /** Something other than the life cycle has promoted it since it last followed a primary. */
+  readonly isStray?: boolean;
   /** It is a primary that stopped cleanly, and could continue on its timeline. */
   readonly canResume?: boolean;
+}
+
+/** How many timelines a record remembers. */
+export const TIMELINES_MAX = 100;
+
+/** `conflicting`: the record has given the same number to another promotion. */
+export type Standing = 'known' | 'unknown' | 'conflicting';
+
+/** Whether the record knows the promotion that a member remembers. Earlier releases record no ids, so their timelines count by number. */
+export function standingOf({ id, timeline }: TimelineMark, { begun = [], timelineMax }: ReplicationRecord): Standing {
+  if (timeline > timelineMax) return 'unknown';
+  if (id === '' || timeline < (begun[0]?.timeline ?? Infinity)) return 'known';
+  const recorded = begun.find((each) => each.timeline === timeline);
+  if (recorded === undefined) return 'unknown';
+  return recorded.id === id ? 'known' : 'conflicting';
+}
+
+/** The record with these promotions. Of two with the same number, the later argument stays. */
+export function withBegun(record: ReplicationRecord, marks: readonly TimelineMark[]): ReplicationRecord {
+  const all = [...(record.begun ?? []), ...marks].filter(({ id }) => id !== '');
+  const begun = [...new Map(all.map((mark) => [mark.timeline, mark])).values()];
+  return { ...record, begun: begun.sort((a, b) => a.timeline - b.timeline).slice(-TIMELINES_MAX) };
+}
+
+/** What a member may claim in a failover. */
+export interface Claim {
+  /** How much of the group's data it has. */
+  readonly position?: ReportedPosition;
+  /** Why it must not be promoted. */
+  readonly stray?: string;
+  /** Why the record may be older than the databases. */
+  readonly outdated?: string;
+}
+
+/** `mark`: the last timeline that the group gave this member. `isRestored`: the ensemble was restored since the last active was seen. */
+export function claimOf(
+  holding: Position & Lineage,
+  mark: TimelineMark | undefined,
+  record: ReplicationRecord | undefined,
+  isRestored: boolean,
+): Claim {
+  const position = reported(holding);
+  if (record === undefined || record.timeline === 0) return { position };
+  const { history, system, timeline } = holding;
+  if (system !== undefined && system !== (record.system ?? system))
+    return { stray: 'it is a copy of another database; move its data away to get a new copy' };
+  const stray = `it is on timeline ${timeline}, which the group did not begin`;
+  const outdated = `it is on timeline ${timeline}, which the record does not know`;
+  const isVouched = mark !== undefined && mark.timeline >= timeline;
+  if (holding.isStray !== true && isVouched) {
+    const standing = standingOf(mark, record);
+    if (standing !== 'known' && mark.timeline >= record.timeline) return { position, outdated };
+    return standing === 'conflicting' ? { stray } : { position };
+  }
+  // A standby can cross to the next timeline by itself, and acknowledge writes there, while its candidate is down.
+  if (holding.isStray !== true && isInHistory(holding, record)) return { position };
+  if (mark !== undefined) {
+    // One that was started as a primary without a new timeline cannot tell where its own writes begin.
+    const shared = isVouched ? undefined : history?.findLast((end) => end.timeline <= mark.timeline);
+    return { position: shared && reported(shared), stray };
+  }
+  if (timeline <= record.timeline) return { stray };
+  // A failed promotion of an earlier release, which left no mark.
+  if (timeline <= record.timelineMax && holding.isStray !== true) return { position };
+  // Either the record is old or the timeline is stray. Without a restore to explain it, only an operator can tell.
+  return { position, outdated, stray: isRestored ? undefined : stray };
+}
+
+/** Whether the last active's data passes through this timeline, from the same branch point. Without both histories, the number decides. */
+function isInHistory({ history, timeline }: Position & Lineage, record: ReplicationRecord): boolean {
+  const ends = record.history;
+  if (history === undefined || ends === undefined) return timeline <= record.timeline;
+  if (timeline <= (ends[0]?.timeline ?? record.timeline)) return true;
+  if (timeline !== record.timeline && !ends.some((end) => end.timeline === timeline)) return false;
+  const own = history.at(-1);
+  const branch = ends.findLast((end) => end.timeline < timeline);
+  return comparePositions(own && reported(own), branch) === 0;
 }

@@ -7,7 +7,7 @@ export interface Upstream {
   readonly address?: string;
   /** The timeline that its promotion began. Absent if the active has no life cycle. */
   readonly timeline?: number;
-  /** Whether the standby has ever been a member of this group. If not, data that the active lacks may be the real data, and must stay. */
+  /** Whether the group's record knows the standby and its data. If not, data that the active lacks may be the real data, and must stay. */
   readonly isKnown: boolean;
 }
 
@@ -35,7 +35,8 @@ export interface Promotion {
  */
 export type Holdings = (Position & Lineage) | 'unknown' | 'complete';
 
-export interface Inspection {
+/** `system` and `history` are read once, after a promotion. */
+export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
   readonly position?: Position;
   /** Whether a standby receives data from the active. Default: true. */
   readonly isStreaming?: boolean;
@@ -93,8 +94,8 @@ export interface Lifecycle {
    */
   origin?(signal: AbortSignal): Promise<'primary' | 'standby' | 'empty'>;
   /**
-   * The position of a database that is running as a primary, without changing it. It is asked only while the group has never had an active. Such a
-   * primary keeps running, and `promote` gets `isResumed`.
+   * The position of a database that is running as a primary, without changing it. In a group that has never had an active, such a primary keeps
+   * running, and `promote` gets `isResumed`. In another group it is asked only until the candidate has been a member, and the primary is left alone.
    */
   adopt?(signal: AbortSignal): Promise<(Position & Lineage) | undefined>;
   /** Makes the database the primary. The candidate is announced as active only after this resolves. */

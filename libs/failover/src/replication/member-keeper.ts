@@ -1,5 +1,13 @@
 import type { Fence } from '@corral/client';
-import { haveReached, isSameMembership, type Primary, standbysOf, wantedMembership, widened } from './membership.js';
+import {
+  haveReached,
+  isAttached,
+  isSameMembership,
+  type Primary,
+  standbysOf,
+  wantedMembership,
+  widened,
+} from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
 import { knowing, type Member, type Membership } from './replica-state.js';
@@ -14,8 +22,11 @@ export class MemberKeeper {
   readonly #absentSinceMs = new Map<string, number>();
   #applied: { readonly membership: Membership; barrier?: ReportedPosition } | undefined;
   #possible: Membership;
+  /** Below the configured count only on an adopted primary, whose commits must not wait for standbys that have not joined yet. It never falls. */
+  #synchronousCount: number;
 
-  constructor(context: ReplicaContext, primary: Primary, recorded: Membership) {
+  constructor(context: ReplicaContext, primary: Primary, recorded: Membership, isAdopted: boolean) {
+    this.#synchronousCount = isAdopted ? 0 : primary.synchronousCount;
     this.#context = context;
     this.#primary = primary;
     this.#possible = recorded;
@@ -44,7 +55,17 @@ export class MemberKeeper {
       if (isWritten) this.#possible = membership;
       await view.refresh({ signal });
     };
-    const wanted = wantedMembership(recorded, candidates, this.#gone(recorded), this.#primary);
+    const { timeline } = this.#primary;
+    const streaming = candidates.filter(
+      ({ replication }) =>
+        replication?.role === 'standby' && replication.joined === timeline && replication.acknowledges,
+    );
+    this.#synchronousCount = Math.max(
+      this.#synchronousCount,
+      Math.min(streaming.length, this.#primary.synchronousCount),
+    );
+    const primary = { ...this.#primary, synchronousCount: this.#synchronousCount };
+    const wanted = wantedMembership(recorded, candidates, this.#gone(recorded), primary);
     const wide = widened(recorded, wanted);
     if (!isSameMembership(wide, recorded)) return write(wide);
     const standbys = standbysOf(wanted, this.#primary.id);
@@ -66,7 +87,8 @@ export class MemberKeeper {
 
   #gone({ members }: Membership): Set<string> {
     const { nowMs, replication, view } = this.#context;
-    const present = new Set([this.#primary.id, ...view.state.candidates.map(({ id }) => id)]);
+    const attached = view.state.candidates.filter((candidate) => isAttached(candidate, this.#primary.timeline));
+    const present = new Set([this.#primary.id, ...attached.map(({ id }) => id)]);
     const since = new Map(this.#absentSinceMs);
     this.#absentSinceMs.clear();
     for (const { id } of members) if (!present.has(id)) this.#absentSinceMs.set(id, since.get(id) ?? nowMs);

@@ -40,13 +40,18 @@ export function wantedMembership(
   { id: activeId, synchronousCount, timeline }: Primary,
 ): Membership {
   const members = new Map(recorded.members.map((member) => [member.id, member]));
-  for (const { id, replication } of candidates) {
-    if (replication?.joined === timeline) members.set(id, memberOf(id, replication));
+  for (const candidate of candidates) {
+    const { id, replication } = candidate;
+    if (replication !== undefined && isAttached(candidate, timeline)) members.set(id, memberOf(id, replication));
   }
   const all = { synchronousCount, members: [...members.values()].sort(byId) };
   const present = { synchronousCount, members: all.members.filter(({ id }) => !gone.has(id)) };
   return standbysOf(present, activeId).acknowledging.length >= synchronousCount ? present : all;
 }
+
+/** Whether a candidate receives the active's data, or is about to: some databases let a standby connect only after it was admitted. */
+export const isAttached = ({ problem, replication }: Candidate, timeline: number): boolean =>
+  replication?.joined === timeline && (replication.role === 'standby' || problem === undefined);
 
 /** Whether enough of these standbys have everything up to `barrier`, so that writes acknowledged by other standbys are safe with them. */
 export function haveReached(standbys: Standbys, candidates: readonly Candidate[], barrier: ReportedPosition): boolean {

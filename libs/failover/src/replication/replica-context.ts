@@ -1,12 +1,14 @@
 import type { Client } from '@corral/client';
 import { pause, withDeadline } from '@corral/client/internal';
 import type { CandidateZnode } from '../candidate/candidate-znode.js';
+import { activeIn } from '../decision/group-state.js';
 import type { GroupView } from '../group/group-view.js';
+import { messageOf } from '../message-of.js';
 import type { CandidateSettings, ReplicationSettings } from '../options.js';
-import type { Inspection, Lifecycle } from './lifecycle.js';
-import type { ReplicaState } from './replica-state.js';
+import type { Condition, Inspection, Lifecycle, Peer } from './lifecycle.js';
+import { NO_REPLICATION, type ReplicaReport, type ReplicationRecord } from './replica-state.js';
 
-export type ReplicaProgress = Omit<ReplicaState, 'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress'>;
+export type ReplicaProgress = Omit<ReplicaReport, 'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress'>;
 
 /** Shared by the primary's and the standby's side of a candidate with a life cycle. */
 export class ReplicaContext {
@@ -54,6 +56,42 @@ export class ReplicaContext {
     const late = (): Error => new UnresponsiveError(`the database did not answer within ${timeoutMs} ms`);
     const { timers } = this.client.lifetime;
     return withDeadline({ signal, timeoutMs, timers, late }, (limit) => this.lifecycle.inspect?.(role, limit) ?? {});
+  }
+
+  /** The group's record of its replication, if it has one. */
+  get recorded(): ReplicationRecord | undefined {
+    const { record } = this.view.state;
+    return record === 'damaged' ? undefined : record.replication;
+  }
+
+  /** Has the life cycle examine and repair the database. A database that cannot be examined is not ready. */
+  async maintain(role: 'primary' | 'standby', signal: AbortSignal): Promise<Condition> {
+    const { state } = this.view;
+    const active = state.candidates.find(({ id }) => id === activeIn(state)?.id);
+    const activeNotes = role === 'standby' ? active?.replication?.condition?.notes : undefined;
+    const duty = { role, peers: this.#peers, activeNotes };
+    try {
+      return await this.bounded(
+        this.inspectTimeoutMs,
+        signal,
+        async (limit) => (await this.lifecycle.maintain?.(duty, limit)) ?? {},
+      );
+    } catch (error) {
+      signal.throwIfAborted();
+      return { unready: `failed to examine its database: ${messageOf(error)}` };
+    }
+  }
+
+  get #peers(): Peer[] {
+    const { candidates } = this.view.state;
+    const ids = new Set([...candidates, ...(this.recorded ?? NO_REPLICATION).members].map(({ id }) => id));
+    ids.delete(this.settings.id);
+    return [...ids].map((id) => {
+      const { address, replication } = candidates.find((candidate) => candidate.id === id) ?? {};
+      const isServing = replication?.role === 'primary' || replication?.role === 'standby';
+      const isReady = replication?.condition !== undefined && replication.condition.unready === undefined;
+      return { id, address, isServing, isReady };
+    });
   }
 
   /** Runs a step with a time limit. Unlike `withDeadline`, it waits for the step to end, so that no two overlap. */

@@ -1,3 +1,4 @@
+import type { TimelineMark } from './history.js';
 import type { Condition } from './lifecycle.js';
 import type { ReportedPosition } from './position.js';
 
@@ -36,6 +37,12 @@ export interface ReplicaState {
   readonly failsafeAddress?: string;
 }
 
+/** What candidates tell each other. A status leaves the additions out. */
+export interface ReplicaReport extends ReplicaState {
+  /** The last timeline that the group gave it. */
+  readonly mark?: TimelineMark;
+}
+
 /** A candidate that an active has admitted. Only members are promoted. */
 export interface Member {
   readonly id: string;
@@ -56,6 +63,11 @@ export interface ReplicationRecord extends Membership {
   readonly timeline: number;
   /** The highest that was handed to a promotion. */
   readonly timelineMax: number;
+  /** The latest promotions, the oldest first. Earlier releases drop this and the next two. */
+  readonly begun?: readonly TimelineMark[];
+  readonly system?: string;
+  /** Where the earlier timelines of the last active ended, the oldest first. */
+  readonly history?: readonly ReportedPosition[];
   readonly isFailsafe?: boolean;
   /** The latest candidates that were members, or began a promotion. */
   readonly known?: readonly string[];

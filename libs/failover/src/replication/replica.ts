@@ -1,14 +1,14 @@
 import { onAbort } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';
-import { answerOf } from '../decision/eligibility.js';
 import type { GroupRecord } from '../decision/group-state.js';
 import { messageOf } from '../message-of.js';
 import type { FailsafeRequest } from './lifecycle.js';
+import { planPromotion } from './plan-promotion.js';
 import { comparePositions, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
-import { knowing, NO_REPLICATION, type ReplicationRecord } from './replica-state.js';
+import { NO_REPLICATION, type ReplicationRecord } from './replica-state.js';
 import { Standby } from './standby.js';
-import { type SessionProof, Tenure } from './tenure.js';
+import { type PromotionPlan, type SessionProof, Tenure } from './tenure.js';
 
 /** Frequent confirmations keep the lease close to its full length. */
 const CONFIRMATIONS_PER_TIMEOUT = { primary: 16, standby: 6 };
@@ -56,6 +56,7 @@ export class Replica {
   }
 
   readonly #reconcile = (): void => {
+    this.#standby.observe();
     if (this.#tenure === undefined && !this.#stopping.aborted) this.#standby.reconcile();
   };
 
@@ -77,36 +78,41 @@ export class Replica {
     const recorded = record.replication ?? NO_REPLICATION;
     const tenure = this.#tenure;
     if (tenure?.record !== undefined && this.#retiring === undefined) {
-      // A later promotion has begun, so this timeline must not grow any more.
-      if (recorded.timelineMax > tenure.record.timelineMax) {
+      // Either a later promotion has begun, so that this timeline must not grow any more, or the record was restored and does not know it.
+      const isForgotten =
+        tenure.isServing && record.replication !== undefined && recorded.timeline !== tenure.record.timeline;
+      if (recorded.timelineMax > tenure.record.timelineMax || isForgotten) {
         await this.#retire(false);
         return 'failed';
       }
       tenure.hold(grant.fence);
       return tenure.isServing ? { ...tenure.record, ...record.replication } : tenure.record;
     }
-    if (tenure !== undefined || !this.#standby.hasAnswered(record.lastActive?.token ?? 0)) {
+    const answered = this.#standby.answerTo(record.lastActive?.token ?? 0);
+    if (tenure !== undefined || answered === undefined) {
       await context.pause(NOT_READY_MS, grant.signal);
       return 'again';
     }
-    const timelines = context.view.state.candidates.map((each) => answerOf(each, record)?.position?.timeline ?? 0);
-    const timelineMax = Math.max(recorded.timelineMax, ...timelines) + 1;
-    const reserved = knowing({ ...recorded, timelineMax }, [context.settings.id]);
     const { fence, signal } = grant;
-    if (!(await context.view.writeRecord({ ...record, replication: reserved }, { fence, signal }))) return 'again';
-    return (await this.#promote(grant, reserved)) ? 'again' : 'failed';
+    const { id, wallClockMs } = context.settings;
+    const promotionId = `${fence.token}-${wallClockMs()}`;
+    const plan = planPromotion({ ...answered, id, promotionId }, context.view.state, record);
+    if (!(await context.view.writeRecord({ ...record, replication: plan.recorded }, { fence, signal }))) return 'again';
+    return (await this.#promote(grant, plan)) ? 'again' : 'failed';
   }
 
-  async #promote({ fence, signal }: Grant, reserved: ReplicationRecord): Promise<boolean> {
+  async #promote({ fence, signal }: Grant, plan: PromotionPlan): Promise<boolean> {
     const context = this.#context;
-    const tenure = (this.#tenure = new Tenure(context));
+    const tenure = (this.#tenure = new Tenure(context, plan));
     this.#demoted = undefined;
     try {
       await this.#standby.stop();
       tenure.hold(fence);
       await this.#confirmSession(signal);
-      context.log('info', 'promoting', { timeline: reserved.timelineMax });
-      await tenure.promote(reserved, signal);
+      context.log('info', plan.isAdoption ? 'adopting the running primary' : 'promoting', { timeline: plan.timeline });
+      const mark = plan.recorded.begun?.find(({ timeline }) => timeline === plan.timeline);
+      if (mark !== undefined) context.lifecycle.memory?.write(mark);
+      await tenure.promote(signal);
     } catch (cause) {
       if (!signal.aborted) this.#reportFailedPromotion(messageOf(cause));
       await this.#retire(false).catch(() => undefined);

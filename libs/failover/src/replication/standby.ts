@@ -1,6 +1,9 @@
+import { ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { activeIn, type LastActive } from '../decision/group-state.js';
 import { messageOf } from '../message-of.js';
-import type { FailsafeRequest, Holdings, Upstream } from './lifecycle.js';
+import { claimOf, standingOf } from './history.js';
+import type { Condition, FailsafeRequest, Holdings, Upstream } from './lifecycle.js';
+import type { Successor } from './plan-promotion.js';
 import { reported, type ReportedPosition } from './position.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
 
@@ -11,12 +14,19 @@ const REJOIN_AFTER_MS = 10_000;
 /** All candidates without `detach` are at this position, so priority decides. */
 const LEVEL: Holdings = { timeline: 0, offset: 0n };
 
+const UNRELATED_PRIMARY =
+  'it is a primary with data of its own, and has never been a member of this group. If that is the right data, stop all agents, delete the group, ' +
+  'empty the other servers and start this agent first; otherwise empty this server';
+
 /** Keeps a database that is not the primary following the active, and detaches it while there is none. */
 export class Standby {
   readonly #context: ReplicaContext;
   #goal: { readonly key: string; readonly ending: AbortController } | undefined;
   #running: Promise<void> = Promise.resolve();
-  #answeredTo: number | undefined;
+  #answered: (Pick<Successor, 'answer' | 'canResume'> & { readonly token: number }) | undefined;
+  /** The last time that an active was seen to hold its grant. */
+  #witnessed: { readonly token: number; readonly zxid: Zxid } | undefined;
+  #condition: Condition | undefined;
   #activePosition: ReportedPosition | undefined;
   /** The primary that may still obtain failsafe promises, and until when. */
   #confirming: { readonly upstream: Upstream; untilMs: number } | undefined;
@@ -30,9 +40,22 @@ export class Standby {
     this.#promisedUntilMs = context.nowMs + context.sessionTimeoutMs;
   }
 
-  /** Whether the database is detached from the active with this token. */
-  hasAnswered(token: number): boolean {
-    return this.#answeredTo === token;
+  /** Set while the database is detached from the active with this token. */
+  answerTo(token: number): Pick<Successor, 'answer' | 'canResume'> | undefined {
+    return this.#answered?.token === token ? this.#answered : undefined;
+  }
+
+  /** Called after each change of the group, also during a tenure. */
+  observe(): void {
+    const { client, view } = this.#context;
+    const active = view.isStale ? undefined : activeIn(view.state);
+    if (active !== undefined) this.#witnessed = { token: active.token, zxid: client.lastZxid };
+  }
+
+  /** Whether the ensemble was restored from a backup since the active with this token was last seen. Tokens are zxids. */
+  #isRestoredSince(token: number): boolean {
+    const seen = this.#witnessed?.token === token ? this.#witnessed.zxid : (token as Zxid);
+    return token > 0 && epochOf(this.#context.client.lastZxid) - epochOf(seen) >= ELECTIONS_UNSEEN_MAX;
   }
 
   /** Pursues what the group's state asks for. */
@@ -58,7 +81,7 @@ export class Standby {
   /** Resolves when no step is running. The last report stands. */
   stop(): Promise<void> {
     this.#goal?.ending.abort();
-    this.#goal = this.#answeredTo = this.#confirming = undefined;
+    this.#goal = this.#answered = this.#confirming = this.#condition = undefined;
     return this.#running;
   }
 
@@ -76,7 +99,7 @@ export class Standby {
   #pursue(key: string, action: string, attempt: (signal: AbortSignal) => Promise<void>): void {
     if (this.#goal?.key === key) return;
     this.#goal?.ending.abort();
-    this.#answeredTo = undefined;
+    this.#answered = undefined;
     const ending = new AbortController();
     this.#goal = { key, ending };
     this.#running = this.#running.then(() => this.#retry(action, attempt, ending.signal));
@@ -92,7 +115,7 @@ export class Standby {
         if (signal.aborted) return;
         const error = messageOf(cause);
         this.#hasFailedToFollow = action !== 'detach' && !(cause instanceof UnresponsiveError);
-        this.#answeredTo = undefined;
+        this.#answered = undefined;
         context.report({ role: 'starting' });
         context.znode.update({ databaseProblem: `failed to ${action}: ${error}` });
         if (error !== known) context.log('error', `failed to ${action}`, { error });
@@ -115,33 +138,72 @@ export class Standby {
     const overdue = timers.setTimeout(() => {
       znode.update({ databaseProblem: 'its database has not reported a position yet' });
     }, context.inspectTimeoutMs);
-    let holdings: Holdings;
+    let holdings: Holdings | undefined;
+    let isAdoptable: boolean;
     try {
+      holdings = token === 0 || !this.#isKnown ? await lifecycle.adopt?.(signal) : undefined;
+      isAdoptable = holdings !== undefined;
+      if (isAdoptable && token !== 0) throw new Error(UNRELATED_PRIMARY);
       // A primary that founds a group has not failed, and is in use.
-      await lifecycle.demote({ isGraceful: token === 0 }, signal);
-      holdings = (await lifecycle.detach?.(signal)) ?? LEVEL;
+      if (!isAdoptable) await lifecycle.demote({ isGraceful: token === 0 }, signal);
+      holdings ??= (await lifecycle.detach?.(signal)) ?? LEVEL;
     } finally {
       timers.clearTimeout(overdue);
     }
     signal.throwIfAborted();
-    this.#answeredTo = token;
-    context.report({
-      role: 'detached',
-      detachedFrom: token,
-      position: typeof holdings === 'string' ? undefined : reported(holdings),
-      isComplete: holdings === 'complete' || undefined,
-      activePosition: this.#activePosition,
-    });
-    znode.update({ databaseProblem: undefined });
+    this.#answer(token, holdings, isAdoptable);
     for (;;) {
       await context.pause(REPORT_INTERVAL_MS, signal);
-      await context.inspect('standby', signal);
+      await context.inspect(isAdoptable ? 'primary' : 'standby', signal);
     }
   }
 
+  #answer(token: number, holdings: Holdings, isAdoptable: boolean): void {
+    const context = this.#context;
+    const holding = typeof holdings === 'string' ? undefined : holdings;
+    const mark = holdings === 'unknown' ? undefined : context.lifecycle.memory?.read();
+    const isRestored = this.#isRestoredSince(token);
+    // A candidate that is no member is never promoted by itself, and must not hold up the members either.
+    const record = this.#isKnown ? context.recorded : undefined;
+    const { outdated, position, stray } = holding === undefined ? {} : claimOf(holding, mark, record, isRestored);
+    const answer = {
+      position,
+      mark: this.#isKnown || token === 0 ? mark : undefined,
+      timelineMax: holding && Math.max(holding.timeline, holding.timelineMax ?? 0),
+      isStray: stray !== undefined || undefined,
+      isAdoptable: isAdoptable || undefined,
+    };
+    this.#answered = { token, answer, canResume: holding?.canResume === true };
+    context.report({
+      ...answer,
+      role: 'detached',
+      detachedFrom: token,
+      isComplete: holdings === 'complete' || undefined,
+      activePosition: this.#activePosition,
+      outdatedRecord: outdated ?? (isRestored ? 'the ensemble was restored from a backup' : undefined),
+      condition: this.#condition?.unready === undefined ? undefined : { unready: this.#condition.unready },
+    });
+    // As a problem, it also keeps candidates of earlier releases from waiting for this one to take over.
+    context.znode.update({ databaseProblem: stray });
+  }
+
   get #isKnown(): boolean {
-    const { record } = this.#context.view.state;
-    return record !== 'damaged' && record.replication?.known?.includes(this.#context.settings.id) === true;
+    const { recorded, settings } = this.#context;
+    return recorded?.known?.includes(settings.id) === true;
+  }
+
+  /** Whether the record knows this candidate and its data. @throws if the data must not even try to follow */
+  async #isDataKnown(signal: AbortSignal): Promise<boolean> {
+    const { lifecycle, recorded } = this.#context;
+    const mark = lifecycle.memory?.read();
+    if (!this.#isKnown || recorded === undefined) return false;
+    const standing = mark === undefined ? 'known' : standingOf(mark, recorded);
+    if (standing === 'known' || (await lifecycle.origin?.(signal)) === 'empty') return true;
+    if (standing === 'unknown' && (mark?.timeline ?? 0) < recorded.timeline) return false;
+    throw new Error(
+      `it has data of timeline ${mark?.timeline ?? 0} from a promotion that the group's record does not know, as after a restore of the ensemble. ` +
+        'If that is the right data, switch to it with --force --accept-data-loss; otherwise empty this server',
+    );
   }
 
   /** Promoting a standby of a primary that the group cannot stop would make two primaries. It keeps replicating until an operator accepts that. */
@@ -166,8 +228,7 @@ export class Standby {
     const confirming = this.#confirming;
     if (confirming) confirming.untilMs = Math.min(confirming.untilMs, context.nowMs + context.sessionTimeoutMs);
     for (;;) {
-      const { record } = context.view.state;
-      const replication = record === 'damaged' ? undefined : record.replication;
+      const replication = context.recorded;
       const mayBePrimary = replication?.isFailsafe === true && replication.demoted === undefined;
       if (!mayBePrimary || context.nowMs >= this.#promisedUntilMs) break;
       await context.pause(PROMISE_POLL_MS, signal);
@@ -178,35 +239,47 @@ export class Standby {
   async #follow(active: LastActive, source: Omit<Upstream, 'isKnown'>, signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { lifecycle, view, znode } = context;
-    const upstream = { ...source, isKnown: this.#isKnown };
-    const joined = upstream.timeline;
+    const joined = source.timeline;
+    this.#condition = undefined;
     // An earlier process of this candidate may have detached from this active for good.
     await view.refresh({ signal });
     if (activeIn(view.state)?.token !== active.token) throw new Error(`${active.id} is no longer active`);
+    const upstream = { ...source, isKnown: await this.#isDataKnown(signal) };
     if (joined !== undefined && !upstream.isKnown && (await lifecycle.origin?.(signal)) === 'primary') {
-      throw new Error(
-        'it is a primary with data of its own, and has never been a member of this group. If that is the right data, stop all agents, delete the group, ' +
-          'empty the other servers and start this agent first; otherwise empty this server',
-      );
+      throw new Error(UNRELATED_PRIMARY);
     }
     this.#confirming = { upstream, untilMs: Infinity };
     context.report({ role: 'joining' });
     await lifecycle.demote({ isGraceful: false }, signal);
     await lifecycle.rejoin?.(upstream, signal);
     signal.throwIfAborted();
+    if (joined !== undefined) {
+      const mark = context.recorded?.begun?.find(({ timeline }) => timeline === joined);
+      lifecycle.memory?.write(mark ?? { timeline: joined, id: '' });
+    }
     context.report({ role: 'joining', joined });
     await lifecycle.follow?.(upstream, signal);
     let last: { readonly isStreaming: boolean; readonly atMs: number } | undefined;
+    let maintainedAtMs = context.nowMs - REPORT_INTERVAL_MS;
     for (let streamedAtMs = context.nowMs; context.nowMs - streamedAtMs < REJOIN_AFTER_MS;) {
       const { isStreaming = true, position } = await context.inspect('standby', signal);
       const { nowMs } = context;
       if (isStreaming) streamedAtMs = nowMs;
       if (isStreaming && last?.isStreaming !== true) context.log('info', 'following the active', { active: active.id });
+      const role = isStreaming ? 'standby' : 'joining';
+      const report = (): void =>
+        context.report({ role, joined, position: position && reported(position), condition: this.#condition });
       // A switchover waits for this report.
       if (last?.isStreaming !== isStreaming || nowMs - last.atMs >= REPORT_INTERVAL_MS || view.state.request) {
-        context.report({ role: isStreaming ? 'standby' : 'joining', joined, position: position && reported(position) });
+        report();
         znode.update({ databaseProblem: undefined });
         last = { isStreaming, atMs: nowMs };
+      }
+      if (nowMs - maintainedAtMs >= REPORT_INTERVAL_MS) {
+        maintainedAtMs = nowMs;
+        this.#condition = await context.maintain('standby', signal);
+        signal.throwIfAborted();
+        report();
       }
       await context.pause(context.replication.inspectIntervalMs, signal);
     }

@@ -1,7 +1,9 @@
 import type { Fence, SessionId } from '@corral/client';
 import { linkSignals, onAbort, withDeadline } from '@corral/client/internal';
 import { messageOf } from '../message-of.js';
+import { TIMELINES_MAX } from './history.js';
 import { Lease } from './lease.js';
+import type { Condition, Inspection, Promotion } from './lifecycle.js';
 import { MemberKeeper } from './member-keeper.js';
 import { memberOf, standbysOf, widened } from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
@@ -21,6 +23,13 @@ export interface SessionProof {
   readonly untilMs: number;
 }
 
+/** What a candidate has decided and recorded before its promotion. */
+export interface PromotionPlan extends Omit<Promotion, 'standbys'> {
+  readonly recorded: ReplicationRecord;
+  /** The database is running as a primary already. */
+  readonly isAdoption: boolean;
+}
+
 /** The time from the start of a promotion to the end of the demotion. In failsafe mode it can span several grants. */
 export class Tenure {
   readonly #context: ReplicaContext;
@@ -32,9 +41,15 @@ export class Tenure {
   #keeper: MemberKeeper | undefined;
   #keeping: Promise<void> | undefined;
   #position: ReportedPosition | undefined;
+  #condition: Condition | undefined;
+  readonly #plan: PromotionPlan;
+  /** A primary whose adoption has failed is left as it was found. */
+  #isInCharge: boolean;
 
-  constructor(context: ReplicaContext) {
+  constructor(context: ReplicaContext, plan: PromotionPlan) {
     this.#context = context;
+    this.#plan = plan;
+    this.#isInCharge = !plan.isAdoption;
     this.#lease = new Lease(context.client.lifetime.timers, (ms) => context.lifecycle.renewLease?.(ms));
     onAbort(this.#lease.lapsed, () => this.#failure.abort(this.#lease.lapsed.reason));
   }
@@ -80,30 +95,42 @@ export class Tenure {
     this.#lease.extend(untilMs - SAFETY_MARGIN * sessionTimeoutMs);
   }
 
-  /** `recorded.timelineMax` is reserved for this promotion. */
-  async promote(recorded: ReplicationRecord, grantSignal: AbortSignal): Promise<void> {
+  async promote(grantSignal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { lifecycle, replication, settings } = context;
-    const { promoteTimeoutMs, synchronousCount, traits } = replication;
+    const { isAdoption, recorded, ...promotion } = this.#plan;
+    const { promoteTimeoutMs, traits } = replication;
+    const synchronousCount = isAdoption ? 0 : replication.synchronousCount;
     if (!this.#lease.isValid) throw new Error('the ensemble has not confirmed the session');
     const membership = widened(recorded, { synchronousCount, members: [memberOf(settings.id, traits)] });
     const standbys = standbysOf({ ...membership, synchronousCount }, settings.id);
     const { release, signal } = linkSignals(grantSignal, this.failed);
+    let inspection: Inspection;
     try {
-      const promotion = { timeline: recorded.timelineMax, standbys };
-      await context.bounded(promoteTimeoutMs, signal, (limit) => lifecycle.promote(promotion, limit));
-      const { position } = await context.inspect('primary', signal);
-      this.#position = position && reported(position);
+      await context.bounded(promoteTimeoutMs, signal, async (limit) => {
+        await lifecycle.promote({ ...promotion, standbys }, limit);
+        this.#isInCharge = true;
+      });
+      inspection = await context.inspect('primary', signal);
     } finally {
       release();
     }
-    const timeline = this.#position?.timeline ?? recorded.timelineMax;
+    const { history, position, system } = inspection;
+    this.#position = position && reported(position);
+    const timeline = position?.timeline ?? promotion.timeline;
+    // A database may choose a higher number than it was given.
+    const begun = recorded.begun?.map((mark) => (mark.timeline === promotion.timeline ? { ...mark, timeline } : mark));
+    const mark = begun?.find((each) => each.timeline === timeline);
+    if (mark !== undefined) lifecycle.memory?.write(mark);
     const timelineMax = Math.max(timeline, recorded.timelineMax);
     this.#record = {
       ...membership,
       timeline,
       timelineMax,
       known: recorded.known,
+      begun,
+      system,
+      history: history?.slice(-TIMELINES_MAX).map(reported),
       isFailsafe: replication.failsafe && true,
     };
   }
@@ -117,10 +144,11 @@ export class Tenure {
     if (this.#keeper !== undefined) return;
     const { inspectIntervalMs, synchronousCount } = context.replication;
     const primary = { id: context.settings.id, timeline: record.timeline, synchronousCount };
-    const keeper = (this.#keeper = new MemberKeeper(context, primary, record));
+    const keeper = (this.#keeper = new MemberKeeper(context, primary, record, this.#plan.isAdoption));
     const { signal } = this.#duties;
     void this.#monitor(signal);
     let known: string | undefined;
+    let maintainedAtMs = -Infinity;
     const keep = async (): Promise<void> => {
       try {
         if (this.#grant !== undefined) await keeper.step(this.#grant.fence, signal);
@@ -129,6 +157,9 @@ export class Tenure {
         if (!signal.aborted && error !== known) context.log('warn', 'failed to change the standbys', { error });
         known = error;
       }
+      if (context.nowMs - maintainedAtMs < REPORT_INTERVAL_MS) return;
+      maintainedAtMs = context.nowMs;
+      await this.#maintain(signal);
     };
     this.#keeping = context.repeat(() => inspectIntervalMs, signal, keep);
     if (context.replication.failsafe === undefined) return;
@@ -137,8 +168,26 @@ export class Tenure {
   }
 
   #report(): void {
-    const isHeldOver = this.isHeldOver || undefined;
-    this.#context.report({ role: 'primary', joined: this.#record?.timeline, position: this.#position, isHeldOver });
+    this.#context.report({
+      role: 'primary',
+      joined: this.#record?.timeline,
+      position: this.#position,
+      isHeldOver: this.isHeldOver || undefined,
+      condition: this.#condition,
+    });
+  }
+
+  async #maintain(signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const condition = await context.maintain('primary', signal);
+    signal.throwIfAborted();
+    const wanted = context.replication.synchronousCount;
+    const isShort = (context.recorded?.synchronousCount ?? wanted) < wanted;
+    const short = isShort ? `synchronousCount is ${wanted}, and so many standbys have not caught up yet` : undefined;
+    const before = this.#condition && JSON.stringify({ ...this.#condition, notes: undefined });
+    this.#condition = { ...condition, notSynchronous: condition.notSynchronous ?? short };
+    // Notes change all the time, and wait for the next report of the position.
+    if (JSON.stringify({ ...this.#condition, notes: undefined }) !== before) this.#report();
   }
 
   async #monitor(signal: AbortSignal): Promise<void> {
@@ -202,6 +251,7 @@ export class Tenure {
     } finally {
       this.#lease.end();
     }
+    if (!this.#isInCharge) return undefined;
     const never = new AbortController().signal;
     for (;;) {
       try {
