@@ -4,6 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { failoverCheckSuite } from '../failover/check.suite.js';
+import { readinessSuite } from '../failover/readiness.suite.js';
 import { commandsSuite } from './commands.suite.js';
 import { deliverySuite } from './delivery.suite.js';
 import * as interfaces from './drivers.js';
@@ -45,6 +46,7 @@ afterAll(async () => {
 commandsSuite(stage);
 deliverySuite(stage);
 describe('corral failover check', () => failoverCheckSuite(stage));
+describe('the readiness of a failover group', () => readinessSuite(stage));
 
 describe.each(['first', 'second'])('under the %s leader', (round) => {
   if (round === 'second') beforeAll(() => stage.killLeader());

@@ -6,6 +6,7 @@ import { needsChromium } from './browser.js';
 import { configurationSuite } from './configuration.suite.js';
 import { ConsoleStage } from './console-stage.js';
 import { editingSuite } from './editing.suite.js';
+import { failoverSuite } from './failover.suite.js';
 import { meshSuite } from './mesh.suite.js';
 import { operationsSuite } from './operations.suite.js';
 import { overviewSuite } from './overview.suite.js';
@@ -29,6 +30,7 @@ describeWith('the console', [needsCorral, needsChromium], () => {
   configurationSuite(() => stage);
   editingSuite(() => stage);
   operationsSuite(() => stage);
+  failoverSuite(() => stage);
   meshSuite(() => stage);
   accessSuite(() => stage);
   signInSuite(() => stage);
