@@ -118,7 +118,7 @@ const suites = [
     tier: 'ecosystem',
     specs: /^test\/databases\//,
     place: 'offline',
-    ci: { 'test/databases/faults.spec.ts': ['rejoin by themselves: kill the database'] },
+    ci: { 'test/databases/production.spec.ts': ['is adopted', 'break the archive', 'is restored in full'] },
   },
   {
     name: 'mesh',

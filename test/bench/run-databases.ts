@@ -2,14 +2,22 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Cluster, type Deployment } from '../databases/harness/cluster.js';
-import { type Database, postgres, redis } from '../databases/harness/databases.js';
+import { Cluster, FASTEST_SESSION_TIMEOUT_MS } from '../databases/harness/cluster.js';
+import { type Database, production15, production18, redis, titleOf } from '../databases/harness/databases.js';
+import type { Deployment } from '../databases/harness/group.js';
 import { makeHome } from '../databases/harness/host.js';
 import { measureOutage } from '../databases/harness/outages.js';
-import { FASTEST_SESSION_TIMEOUT_MS, runRandomFaults } from '../databases/harness/random-faults.js';
-import { startPatroni, startSentinel } from '../databases/harness/rivals.js';
+import { findPatroni, Patroni } from '../databases/harness/patroni.js';
+import {
+  drawSchedule,
+  faultsFor,
+  type Harm,
+  HARMS,
+  runFaults,
+  startForFaults,
+} from '../databases/harness/random-faults.js';
+import { startSentinel } from '../databases/harness/sentinel.js';
 import { TestProcess } from '../harness/test-process.js';
 import type { BenchOptions } from './options.js';
 import type { Goal } from './rows.js';
@@ -20,7 +28,7 @@ type Progress = (line: string) => void;
 type Options = Pick<BenchOptions, 'directory' | 'rounds' | 'faultCount' | 'contentionMinutes' | 'burnerCount'>;
 
 const NONE: Goal = { kind: 'value-at-most', bound: 0 };
-const DATABASES = [postgres, redis];
+const DATABASES = [production15, redis];
 
 const startAgents = (database: Database, { directory }: Options): Promise<Cluster> =>
   Cluster.start({
@@ -71,12 +79,19 @@ async function paired(
 export async function compareOutages(options: Options, progress: Progress): Promise<Figure[]> {
   const tools = makeHome(options.directory);
   try {
-    const program = process.env['CORRAL_PATRONI'] ?? installPatroni(tools);
+    const program = findPatroni(tools);
     progress(execFileSync(program, ['--version'], { encoding: 'utf8' }).trim());
-    const patroni = () => startPatroni({ program, synchronousMode: 'quorum', parentDirectory: options.directory });
+    const patroni = () =>
+      Patroni.start({
+        database: production15,
+        hasPaths: false,
+        program,
+        synchronousMode: 'quorum',
+        parentDirectory: options.directory,
+      });
     const sentinel = () => startSentinel(FASTEST_SESSION_TIMEOUT_MS, options.directory);
     const [crash, switchover] = await paired(
-      [() => startAgents(postgres, options), patroni],
+      [() => startAgents(production15, options), patroni],
       ['crash', 'switchover'],
       options,
       progress,
@@ -92,7 +107,7 @@ export async function compareOutages(options: Options, progress: Progress): Prom
     });
     return [
       figure("PostgreSQL: outage when the primary's host dies, against Patroni", crash, 1 / 3),
-      figure('PostgreSQL: outage in a switchover, against Patroni', switchover, 1 / 2),
+      figure('PostgreSQL: outage in a switchover, against Patroni', switchover, 1 / 3),
       figure("Redis: outage when the primary's host dies, against Sentinel", ofRedis, 1),
     ];
   } finally {
@@ -100,31 +115,23 @@ export async function compareOutages(options: Options, progress: Progress): Prom
   }
 }
 
-function installPatroni(directory: string): string {
-  // The system's Python, because the user `postgres` may be unable to read another.
-  execFileSync('/usr/bin/python3', ['-m', 'venv', directory]);
-  execFileSync(join(directory, 'bin/pip'), ['install', '-q', 'patroni[zookeeper,psycopg2-binary]'], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
-  return join(directory, 'bin/patroni');
-}
-
-/** A database that does not rejoin by itself fails the run. */
-async function countLosses({ directory, faultCount: count }: Options, progress: Progress): Promise<Figure[]> {
+async function countLosses({ directory, faultCount }: Options, progress: Progress): Promise<Figure[]> {
   const figures: Figure[] = [];
-  for (const database of count > 0 ? DATABASES : []) {
-    const { acknowledged, lost } = await runRandomFaults(
-      { database, parentDirectory: directory },
-      { count, seed: 1 },
+  for (const database of faultCount > 0 ? [production15, production18, redis] : []) {
+    const missing = database.whyMissing();
+    if (missing !== undefined) {
+      progress(`skipped: ${titleOf(database)}: ${missing}`);
+      continue;
+    }
+    const schedule = drawSchedule(faultsFor(database, progress), 1, faultCount);
+    const { counts, harms } = await runFaults(
+      () => startForFaults({ database, parentDirectory: directory }),
+      { seed: 1, schedule, auditEvery: 25, keepsEvidence: true },
       progress,
     );
-    figures.push({
-      title: `${database.name}: lost of ${acknowledged} acknowledged writes in ${count} faults`,
-      unit: '',
-      corral: lost,
-      apache: undefined,
-      goal: NONE,
-    });
+    const run = `${titleOf(database)}, ${faultCount} faults, ${counts.acknowledged} writes`;
+    for (const [harm, corral] of Object.entries(harms))
+      figures.push({ title: `${run}: ${HARMS[harm as Harm]}`, unit: '', corral, apache: undefined, goal: NONE });
   }
   return figures;
 }

@@ -5,9 +5,10 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { until } from '../harness/until.js';
 import { describeWith } from '../harness/requirements.js';
 import { Prng } from '../prng.js';
-import { Cluster, CORRAL, GROUP } from './harness/cluster.js';
-import { PASSWORD, postgres, redis, redisConnection } from './harness/databases.js';
-import { clearDivergedCopies, FAULT_NAMES, survive } from './harness/faults.js';
+import { Cluster, CORRAL } from './harness/cluster.js';
+import { PASSWORD, production15, redis, redisConnection } from './harness/databases.js';
+import { clearDivergedCopies, MACHINE_FAULT_NAMES, survive } from './harness/faults.js';
+import { GROUP } from './harness/group.js';
 import type { Host } from './harness/host.js';
 import { Daemon, isRefused } from './harness/processes.js';
 import { WAIT_MS_MAX } from './harness/writer.js';
@@ -17,7 +18,7 @@ const SESSION_TIMEOUT_MS = 8000;
 const HAPROXY = '/usr/sbin/haproxy';
 const needsHaproxy = (): string | undefined => (existsSync(HAPROXY) ? undefined : `${HAPROXY} is missing`);
 
-describeWith('failover agents', [postgres.whyMissing, redis.whyMissing, needsHaproxy], () => {
+describeWith('failover agents', [production15.whyMissing, redis.whyMissing, needsHaproxy], () => {
   const clusters: Cluster[] = [];
   const daemons: Daemon[] = [];
   const start = (command: string[], { home }: Cluster): Daemon => {
@@ -35,7 +36,7 @@ describeWith('failover agents', [postgres.whyMissing, redis.whyMissing, needsHap
 
   beforeAll(async () => {
     const starts = await Promise.allSettled(
-      [postgres, redis].map((database) =>
+      [production15, redis].map((database) =>
         Cluster.start({ database, sessionTimeoutMs: SESSION_TIMEOUT_MS, hasPaths: true }),
       ),
     );
@@ -48,9 +49,9 @@ describeWith('failover agents', [postgres.whyMissing, redis.whyMissing, needsHap
     await Promise.all(clusters.map((cluster) => cluster.stop()));
   });
 
-  it.each(FAULT_NAMES)('lose no acknowledged write, and rejoin by themselves: %s', (name) =>
+  it.each(MACHINE_FAULT_NAMES)('lose no acknowledged write, and rejoin by themselves: %s', (name) =>
     onBoth(async (cluster) => {
-      const prng = new Prng(FAULT_NAMES.indexOf(name));
+      const prng = new Prng(MACHINE_FAULT_NAMES.indexOf(name));
       expect((await survive(cluster, name, () => prng.next())).lost).toEqual([]);
     }),
   );
@@ -180,7 +181,7 @@ describeWith('failover agents', [postgres.whyMissing, redis.whyMissing, needsHap
     const writeThrice = async (): Promise<boolean> => {
       // It takes turns among the servers that it considers up.
       for (let turn = 0; turn < 3; turn += 1) {
-        const connection = await postgres.connect(port);
+        const connection = await production15.connect(port);
         if (!(await connection.write(id--).finally(connection.close))) return false;
       }
       return true;

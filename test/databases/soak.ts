@@ -1,14 +1,9 @@
-/** Random faults on a real database, for `npm run soak`: `node test/dist/databases/soak.js postgres|redis SEED COUNT`. */
-import { postgres, redis } from './harness/databases.js';
-import { runRandomFaults } from './harness/random-faults.js';
+/** Random faults on a real database, for `npm run soak`: `node test/dist/databases/soak.js postgres-15|postgres-18|redis SEED COUNT`. */
+import { readCommandLine } from './harness/command-line.js';
+import { production15, production18, redis, titleOf } from './harness/databases.js';
+import { isHarmless, runFaults, startForFaults, summaryOf } from './harness/random-faults.js';
 
-const [name, ...numbers] = process.argv.slice(2);
-const [seed = 1, count = 28] = numbers.map(Number);
-const database = [postgres, redis].find((each) => each.name === name);
-if (database === undefined) {
-  console.error('soak: the first argument must be postgres or redis');
-  process.exit(2);
-}
-const run = await runRandomFaults({ database }, { seed, count }, console.log);
-console.log(run);
-process.exit(run.lost === 0 ? 0 : 1);
+const { database, plan } = readCommandLine([production15, production18, redis], 25);
+const run = await runFaults(() => startForFaults({ database }), plan, console.log);
+console.log(`\n${titleOf(database)}, seed ${plan.seed}, ${Math.round(process.uptime())} s\n${summaryOf(run)}`);
+process.exit(isHarmless(run) ? 0 : 1);

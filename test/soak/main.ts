@@ -1,5 +1,5 @@
 /**
- * Long fault runs with fresh seeds: `npm run soak -- [--minutes 60] [--seed N] [--only TEXT] [--faults 28]`. Rounds repeat until the
+ * Long fault runs with fresh seeds: `npm run soak -- [--minutes 60] [--seed N] [--only TEXT] [--faults 29]`. Rounds repeat until the
  * time is over; one always runs. Each step prints the command that repeats it, and `--only` selects the steps whose command contains the text.
  * `--only fleet [--instances 10000] [--pace 1]` runs one fleet under churn for the whole time instead, and is not part of the rounds.
  */
@@ -69,7 +69,7 @@ const { values } = parseArgs({
     minutes: { type: 'string', default: '60' },
     seed: { type: 'string' },
     only: { type: 'string', default: '' },
-    faults: { type: 'string', default: '28' },
+    faults: { type: 'string', default: '29' },
     instances: { type: 'string', default: '10000' },
     pace: { type: 'string', default: '1' },
   },
@@ -95,7 +95,9 @@ do {
   seeds.push(seed);
   const commands = [
     ...stepsOf(seed).map(commandOf),
-    ...['postgres', 'redis'].map((name) => `node test/dist/databases/soak.js ${name} ${seed} ${values.faults}`),
+    ...['soak.js postgres-15', 'soak.js postgres-18', 'soak.js redis', 'against-patroni.js 15'].map(
+      (run) => `node test/dist/databases/${run} ${seed} ${values.faults}`,
+    ),
   ].filter((command) => command.includes(values.only));
   if (commands.length === 0) {
     console.error(`soak: no step contains "${values.only}"`);

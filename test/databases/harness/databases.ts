@@ -18,9 +18,18 @@ export interface Connection {
   close(): void;
 }
 
+/** One version of PostgreSQL. */
+export interface Installation {
+  readonly version: number;
+  readonly bin: string;
+  readonly pgbackrest: string;
+}
+
 export interface Database {
   readonly name: 'postgres' | 'redis';
   readonly whyMissing: () => string | undefined;
+  /** Set for a production database, which exists before its agents start. */
+  readonly installation?: Installation;
   connect(port: number): Promise<Connection>;
   /** Whether it runs as a primary. */
   isWritable(port: number): Promise<boolean>;
@@ -31,17 +40,63 @@ export interface Database {
   pids(directory: string): number[];
 }
 
-const requires = (path: string) => (): string | undefined => (existsSync(path) ? undefined : `${path} is missing`);
+const requires =
+  (...paths: string[]) =>
+  (): string | undefined =>
+    paths.flatMap((path) => (existsSync(path) ? [] : `${path} is missing`))[0];
 
-async function postgresClient(port: number): Promise<pg.Client> {
-  const client = new pg.Client({ host: '127.0.0.1', port, user: 'postgres', password: PASSWORD });
+export async function postgresClient(port: number, login: pg.ClientConfig): Promise<pg.Client> {
+  const client = new pg.Client({ host: '127.0.0.1', port, database: 'postgres', password: PASSWORD, ...login });
   client.on('error', () => undefined);
   await client.connect();
   return client;
 }
 
-export const postgres: Database = {
+async function postgresConnection(port: number, login: pg.ClientConfig): Promise<Connection> {
+  const client = await postgresClient(port, login);
+  let isPrimary = false;
+  return {
+    async write(id) {
+      if (!isPrimary) {
+        const { rows } = await client.query<{ standby: boolean; ready: boolean }>(
+          "select pg_is_in_recovery() standby, to_regclass('writes') is not null ready",
+        );
+        if (rows[0]!.standby) return false;
+        if (!rows[0]!.ready) await client.query('create table writes (id int primary key)');
+        isPrimary = true;
+      }
+      await client.query(`insert into writes values (${id})`);
+      return true;
+    },
+    writeLocally: (id) => client.query(`set local synchronous_commit = local; insert into writes values (${id})`),
+    readAll: async () => (await client.query<{ id: number }>('select id from writes')).rows.map(({ id }) => id),
+    close: () => client.connection.stream.destroy(),
+  };
+}
+
+const postgresAs = (
+  application: pg.ClientConfig,
+  administrator: pg.ClientConfig,
+): Omit<Database, 'prepare' | 'whyMissing'> => ({
   name: 'postgres',
+  pids: (directory) => treeOfPidFile(join(directory, 'data/postmaster.pid'), directory),
+  connect: (port) => postgresConnection(port, application),
+  isWritable: (port) =>
+    postgresClient(port, application)
+      .then((client) => client.query('select where not pg_is_in_recovery()').finally(() => client.end()))
+      .then(
+        ({ rowCount }) => rowCount === 1,
+        () => false,
+      ),
+  async pauseReplay(port) {
+    const client = await postgresClient(port, administrator);
+    await client.query('select pg_wal_replay_pause()').finally(() => client.end());
+  },
+});
+
+/** A database that the first agent creates. */
+export const postgres: Database = {
+  ...postgresAs({ user: 'postgres' }, { user: 'postgres' }),
   whyMissing: requires(`${POSTGRES_BIN}/postgres`),
   prepare: (_directory, port) => ({
     dataDirectory: 'data',
@@ -51,39 +106,33 @@ export const postgres: Database = {
     initdbArguments: ['--wal-segsize=1', '--no-sync'],
     settings: { shared_buffers: '16MB', wal_keep_size: '16MB', min_wal_size: '2MB', max_wal_size: '16MB' },
   }),
-  pids: (directory) => treeOfPidFile(join(directory, 'data/postmaster.pid'), directory),
-  // Its watchdog stops it.
-  isWritable: (port) =>
-    postgres.connect(port).then(
-      (connection) => (connection.close(), true),
-      () => false,
-    ),
-  async pauseReplay(port) {
-    const client = await postgresClient(port);
-    await client.query('select pg_wal_replay_pause()').finally(() => client.end());
-  },
-  async connect(port) {
-    const client = await postgresClient(port);
-    let isPrimary = false;
-    return {
-      async write(id) {
-        if (!isPrimary) {
-          const { rows } = await client.query<{ standby: boolean; ready: boolean }>(
-            "select pg_is_in_recovery() standby, to_regclass('writes') is not null ready",
-          );
-          if (rows[0]!.standby) return false;
-          if (!rows[0]!.ready) await client.query('create table writes (id int primary key)');
-          isPrimary = true;
-        }
-        await client.query(`insert into writes values (${id})`);
-        return true;
-      },
-      writeLocally: (id) => client.query(`set local synchronous_commit = local; insert into writes values (${id})`),
-      readAll: async () => (await client.query<{ id: number }>('select id from writes')).rows.map(({ id }) => id),
-      close: () => client.connection.stream.destroy(),
-    };
-  },
 };
+
+/** Roles of the production database. Their password stays the same when that of the agents changes. */
+export const APPLICATION: pg.ClientConfig = { user: 'app', ssl: { rejectUnauthorized: false } };
+export const ADMINISTRATOR: pg.ClientConfig = { ...APPLICATION, user: 'dba' };
+
+const productionOn = (installation: Installation): Database => ({
+  ...postgresAs(APPLICATION, ADMINISTRATOR),
+  installation,
+  whyMissing: requires(`${installation.bin}/postgres`, installation.pgbackrest, '/usr/bin/pg_createcluster'),
+  prepare: (_directory, port) => ({
+    dataDirectory: 'data',
+    configFile: `etc/${installation.version}/main/postgresql.conf`,
+    binDirectory: installation.bin,
+    localAddress: `127.0.0.1:${port}`,
+    passwordFile: 'password',
+  }),
+});
+
+/** Where install-postgres-18.sh has put it. */
+const BIN_18 = join(process.env['CORRAL_POSTGRES_18'] ?? '/opt/corral-postgres-18', 'bin');
+
+export const production15 = productionOn({ version: 15, bin: POSTGRES_BIN, pgbackrest: '/usr/bin/pgbackrest' });
+export const production18 = productionOn({ version: 18, bin: BIN_18, pgbackrest: join(BIN_18, 'pgbackrest') });
+
+export const titleOf = ({ installation, name }: Database): string =>
+  installation === undefined ? name : `${name}-${installation.version}`;
 
 export const REDIS_SETTINGS = ['bind 127.0.0.1', 'appendonly yes', 'appendfsync always', 'repl-diskless-sync-delay 0'];
 

@@ -1,172 +1,125 @@
+import type { Readiness } from '@corral/failover';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../harness/until.js';
-import type { Cluster } from './cluster.js';
-import type { Host } from './host.js';
-import { signalAll } from './processes.js';
-import { WAIT_MS_MAX } from './writer.js';
+import { ADMINISTRATOR_FAULTS } from './administrator-faults.js';
+import type { Group } from './group.js';
+import { lostAtSubscriber } from './judges.js';
+import { MACHINE_FAULTS } from './machine-faults.js';
+import type { Scene } from './scene.js';
 
-interface Scene {
-  readonly cluster: Cluster;
-  readonly primary: Host;
-  /** One of the two, drawn from the seed. */
-  readonly standby: Host;
-  readonly random: () => number;
-  /** Resolves when another database than the primary acknowledges writes. */
-  readonly replaced: () => Promise<unknown>;
-}
-
-/** Each resolves when the group has coped. What is still stopped, frozen or cut off is repaired afterwards. */
-export const FAULTS = {
-  'kill the database': async ({ cluster, primary }) => {
-    signalAll(primary.databasePids, 'SIGKILL');
-    await cluster.writer.progress();
-  },
-  'freeze the database': async ({ cluster, primary }) => {
-    primary.freeze(primary.databasePids);
-    await cluster.writer.progress();
-  },
-  'kill the agent': async ({ primary, replaced }) => {
-    await primary.agent.stop('SIGKILL');
-    await replaced();
-    await until(
-      'the watchdog demotes the old primary',
-      () => primary.database.isWritable(primary.port),
-      (is) => !is,
-    );
-  },
-  'freeze the agent': async ({ primary, replaced }) => {
-    primary.freeze(primary.agentPids);
-    await replaced();
-    await until(
-      'the watchdog demotes the old primary',
-      () => primary.database.isWritable(primary.port),
-      (is) => !is,
-    );
-  },
-  'kill the host': async ({ primary, replaced }) => {
-    await primary.kill();
-    await replaced();
-  },
-  'freeze the host': async ({ primary, replaced }) => {
-    primary.freeze(primary.allPids);
-    await replaced();
-  },
-  'stall a replica, then kill the primary': async ({ cluster, primary, replaced, standby }) => {
-    standby.freeze(standby.databasePids);
-    // Without a new connection, the writes would wait for it in its socket.
-    const [path] = cluster.paths.get(primary)!;
-    path!.cut();
-    path!.mend();
-    for (let count = 0; count < 10; count += 1) await cluster.writer.progress();
-    await primary.kill();
-    standby.thaw();
-    await replaced();
-  },
-  'partition the primary': async ({ cluster, primary, replaced }) => {
-    for (const path of cluster.paths.get(primary)!) path.isolate();
-    await replaced();
-    for (const path of cluster.paths.get(primary)!) path.cut();
-  },
-  'kill the successor during its promotion': async ({ cluster, primary, random }) => {
-    const standbys = cluster.hosts.filter((host) => host !== primary);
-    const promoting = new Promise<Host>((resolve) => {
-      for (const host of standbys) host.agent.onOutput = (text) => text.includes(' promoting ') && resolve(host);
-    });
-    await primary.kill();
-    const successor = await Promise.race([promoting, delay(WAIT_MS_MAX, undefined, { ref: false })]);
-    if (successor === undefined) throw new Error('no standby began a promotion');
-    await delay(random() ** 2 * 200);
-    await successor.kill();
-    primary.start();
-    // Redis forgets its position in a restart, so the successor may be needed.
-    if (primary.database.name === 'postgres') await cluster.writer.progress();
-  },
-  "kill the ensemble's leader": async ({ cluster: { ensemble, writer } }) => {
-    const leader = await until('a leader', () => ensemble.leader(), Boolean);
-    await ensemble.stopMember(leader, 'SIGKILL');
-    await until('another leader', () => ensemble.leader(), Boolean);
-    await writer.progress();
-    await ensemble.startMember(leader);
-  },
-  'lose the quorum': async ({ cluster }) => {
-    const { ensemble, options, writer } = cluster;
-    const down = ensemble.ids.slice(0, 2);
-    await Promise.all(down.map((id) => ensemble.stopMember(id, 'SIGKILL')));
-    try {
-      await delay(1.5 * options.sessionTimeoutMs);
-      // Only failsafe mode lets the primary outlast its session.
-      await writer.progress();
-    } finally {
-      await Promise.all(down.map((id) => ensemble.startMember(id)));
-    }
-  },
-  'restart everything': async ({ cluster: { ensemble, hosts } }) => {
-    await Promise.all([
-      ...hosts.map((host) => host.kill()),
-      ...ensemble.ids.map((id) => ensemble.stopMember(id, 'SIGKILL')),
-    ]);
-    for (const host of hosts) host.start();
-    await Promise.all(ensemble.ids.map((id) => ensemble.startMember(id)));
-  },
-  'stop the agent': async ({ primary, replaced }) => {
-    await primary.agent.stop('SIGTERM');
-    await replaced();
-  },
-  'switch over': async ({ cluster, primary, replaced, standby }) => {
-    await cluster.switchover(primary, standby);
-    await replaced();
-  },
-} satisfies Record<string, (scene: Scene) => Promise<void>>;
+const FAULTS = { ...MACHINE_FAULTS, ...ADMINISTRATOR_FAULTS };
+/** A group that is not ready after this time gets the failure anyway. */
+const READY_MS_MAX = 20_000;
 
 export type FaultName = keyof typeof FAULTS;
-export const FAULT_NAMES = Object.keys(FAULTS) as FaultName[];
+export const MACHINE_FAULT_NAMES = Object.keys(MACHINE_FAULTS) as FaultName[];
+export const ADMINISTRATOR_FAULT_NAMES = Object.keys(ADMINISTRATOR_FAULTS) as FaultName[];
+export const FULL_DISK: FaultName = "fill the primary's WAL disk";
 
 export interface Outcome {
+  /** Why the group did not survive: it stopped taking writes, lost some, or needed an operator. Empty if it did. */
+  readonly problems: readonly string[];
   /** The ids of the acknowledged writes that the primary lacks. */
   readonly lost: readonly number[];
+  readonly lostAtSubscriber: readonly number[];
+  /** What the status said just before the primary failed, if the fault has such a single failure. */
+  readonly readiness: Readiness | undefined;
+  /** The status said `ready`, but writes were lost or did not resume before the repair. */
+  readonly isReadinessWrong: boolean;
   readonly outageMs: number;
 }
 
-/** Injects a fault and repairs it. @throws unless all three databases then replicate again, with no operator */
-export async function survive(cluster: Cluster, name: FaultName, random: () => number): Promise<Outcome> {
-  const { hosts, writer } = cluster;
+/** Injects a fault, repairs it, and waits until all three databases replicate again. */
+export async function inject(group: Group, name: FaultName, random: () => number): Promise<Outcome> {
+  const { production, writer } = group;
+  const problems: string[] = [];
+  const note = (stage: string) => (error: unknown) => void problems.push(`${stage}: ${String(error)}`);
+  const sinceMs = performance.now();
+  const repairs: (() => unknown)[] = [];
+  let readiness: Readiness | undefined;
+  const askReadiness = async (): Promise<void> => void (readiness = await awaitReadiness(group));
+
+  await setScene(group, random, { askReadiness, onRepair: (step) => repairs.push(step) })
+    .then(FAULTS[name])
+    .catch(note('during the fault'));
+  const hasResumed = problems.length === 0;
+  for (const step of repairs) await step();
+  for (const host of group.hosts) {
+    host.thaw();
+    for (const path of group.paths.get(host)!) path.mend();
+    host.start();
+  }
+
+  let [lost, unseen]: [number[], number[]] = [[], []];
   try {
-    const primary = await cluster.healthy();
-    await writer.progress();
-    await delay(random() * 250);
-    const standby = hosts.filter((host) => host !== primary)[Math.floor(random() * 2)]!;
-    const sinceMs = performance.now();
-    const replaced = () => writer.progress((port) => hosts.some((host) => host !== primary && host.port === port));
-    try {
-      await FAULTS[name]({ cluster, primary, standby, random, replaced });
-    } finally {
-      for (const host of hosts) {
-        host.thaw();
-        for (const path of cluster.paths.get(host)!) path.mend();
-        host.start();
-      }
-    }
     await writer.progress();
     const count = writer.acknowledged.length;
-    const lost = await until(
-      'the primary can be read',
-      async () => writer.missingAt((await cluster.healthy()).port, count),
-      () => true,
-      WAIT_MS_MAX,
-    );
+    const read = async (): Promise<number[]> => writer.missingAt((await writer.progress()).port, count);
+    lost = await until('the primary can be read', read, () => true, group.waitMsMax);
+    const primary = await group.healthy();
     const isSame = (missing: number[]): boolean => missing.length === lost.length;
-    for (const { id, port } of hosts)
-      await until(`${id} has every write`, () => writer.missingAt(port, count), isSame, WAIT_MS_MAX);
-    return { lost, outageMs: writer.longestGapMs(sinceMs) };
-  } catch (cause) {
-    throw new Error(`after "${name}": ${String(cause)}\n${cluster.logs()}`, { cause });
+    for (const { id, port } of group.hosts)
+      await until(`${id} has every write`, () => writer.missingAt(port, count), isSame, group.waitMsMax);
+    if (production?.keepsLogicalSlots === true) unseen = await lostAtSubscriber(group, count);
+    else await production?.recreateLogicalSlot(primary);
+  } catch (error) {
+    note('after the repair')(error);
+  }
+  if (lost.length > 0) problems.push(`the primary lacks ${lost.length} acknowledged writes`);
+  if (unseen.length > 0) problems.push(`the subscriber lacks ${unseen.length} acknowledged writes`);
+  return {
+    problems,
+    lost,
+    lostAtSubscriber: unseen,
+    readiness,
+    isReadinessWrong: readiness?.state === 'ready' && (!hasResumed || lost.length + unseen.length > 0),
+    outageMs: writer.longestGapMs(sinceMs),
+  };
+}
+
+/** As `inject`. @throws with the logs, unless the group survives */
+export async function survive(group: Group, name: FaultName, random: () => number): Promise<Outcome> {
+  const outcome = await inject(group, name, random);
+  if (outcome.problems.length > 0) throw new Error(`"${name}": ${outcome.problems.join('\n')}\n${group.logs()}`);
+  return outcome;
+}
+
+async function setScene(
+  group: Group,
+  random: () => number,
+  hooks: Pick<Scene, 'askReadiness' | 'onRepair'>,
+): Promise<Scene> {
+  const { hosts, production, writer } = group;
+  // A logical slot survives only once it is synchronized, which the status is there to tell.
+  if (production !== undefined) await awaitReadiness(group);
+  const primary = await group.healthy();
+  const standbys = hosts.filter((host) => host !== primary);
+  const [standby, reader] = [standbys[Math.floor(random() * 2)]!, standbys[Math.floor(random() * 2)]!];
+  if (production !== undefined) hooks.onRepair(await production.startLongQuery(reader));
+  await writer.progress();
+  await delay(random() * 250);
+  const replaced: Scene['replaced'] = (host = primary) => writer.progress((port) => port !== host.port);
+  return { group, primary, standby, random, replaced, ...hooks };
+}
+
+/** Returns as soon as the status says `ready`, which is when that claim is most likely to be wrong. */
+export async function awaitReadiness(group: Group): Promise<Readiness | undefined> {
+  const endMs = performance.now() + READY_MS_MAX;
+  for (;;) {
+    const readiness = await until(
+      'the status can be read',
+      () => group.readiness(),
+      () => true,
+    );
+    if (readiness === undefined || readiness.state === 'ready' || performance.now() > endMs) return readiness;
+    await delay(100);
   }
 }
 
 /** Removes the copies of diverged data, and returns how many there were. */
-export function clearDivergedCopies({ hosts }: Cluster): number {
+export function clearDivergedCopies({ hosts }: Group): number {
   const copies = hosts.flatMap(({ directory }) =>
     readdirSync(directory).flatMap((name) => (name.includes('.diverged-') ? join(directory, name) : [])),
   );

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ProcessEnsemble } from '../../harness/process-ensemble.js';
 import { type Database, PASSWORD } from './databases.js';
-import { childrenOf, type Daemon, databaseUser, nameOf, signalAll } from './processes.js';
+import { type Daemon, databaseUser, descendantsOf, nameOf, signalAll } from './processes.js';
 
 export const PORTS = { first: 24_000, last: 24_999 };
 
@@ -22,11 +22,16 @@ export function makeHome(parent = tmpdir()): string {
   return home;
 }
 
-export function makeHostDirectory(home: string, id: string): string {
-  const directory = join(home, id);
-  mkdirSync(directory);
+/** A directory that belongs to the database's user. */
+export function makeOwnedDirectory(directory: string): string {
+  mkdirSync(directory, { recursive: true });
   const user = databaseUser();
   if (user !== undefined) chownSync(directory, user.uid, user.gid);
+  return directory;
+}
+
+export function makeHostDirectory(home: string, id: string): string {
+  const directory = makeOwnedDirectory(join(home, id));
   writeFileSync(join(directory, 'password'), `${PASSWORD}\n`);
   return directory;
 }
@@ -58,7 +63,7 @@ export class Host {
   /** The watchdog and the tools come first, so that they cannot react to the end of the others. */
   get allPids(): number[] {
     const children = this.agentPids
-      .flatMap(childrenOf)
+      .flatMap(descendantsOf)
       .sort((a, b) => Number(nameOf(b) === 'node') - Number(nameOf(a) === 'node'));
     return [...children, ...this.agentPids, ...this.databasePids];
   }

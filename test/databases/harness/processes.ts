@@ -1,6 +1,7 @@
-import { type ChildProcess, execFileSync, type SpawnOptions } from 'node:child_process';
+import { type ChildProcess, execFile, execFileSync, type SpawnOptions } from 'node:child_process';
 import { appendFileSync, readFileSync, readlinkSync } from 'node:fs';
 import { connect } from 'node:net';
+import { promisify } from 'node:util';
 import { TestProcess } from '../../harness/test-process.js';
 
 export function childrenOf(pid: number): number[] {
@@ -10,6 +11,9 @@ export function childrenOf(pid: number): number[] {
     return [];
   }
 }
+
+export const descendantsOf = (pid: number): number[] =>
+  childrenOf(pid).flatMap((child) => [child, ...descendantsOf(child)]);
 
 export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
   for (const pid of pids) {
@@ -36,11 +40,11 @@ export function nameOf(pid: number): string {
   }
 }
 
-/** The process of a pid file and its children, if it still works in `directory`. */
+/** The process of a pid file and its descendants, if it still works in `directory`. */
 export function treeOfPidFile(file: string, directory: string): number[] {
   try {
     const pid = Number.parseInt(readFileSync(file, 'utf8'), 10);
-    return readlinkSync(`/proc/${pid}/cwd`).startsWith(directory) ? [pid, ...childrenOf(pid)] : [];
+    return readlinkSync(`/proc/${pid}/cwd`).startsWith(directory) ? [pid, ...descendantsOf(pid)] : [];
   } catch {
     return [];
   }
@@ -52,13 +56,23 @@ export function databaseUser(): { readonly uid: number; readonly gid: number } |
   return process.getuid?.() === 0 ? { uid: id('-u'), gid: id('-g') } : undefined;
 }
 
+/** The command as the database's user runs it, with that user's groups. */
+export const asDatabaseUser = (...command: string[]): string[] =>
+  process.getuid?.() === 0 ? ['setpriv', '--reuid=postgres', '--regid=postgres', '--init-groups', ...command] : command;
+
+/** Runs a command to its end. It must not block, because the cuttable paths run in this process. */
+export async function run([program = '', ...args]: readonly string[], variables: object = {}): Promise<string> {
+  const env = { PATH: process.env['PATH'], LANG: 'C.UTF-8', ...variables };
+  return (await promisify(execFile)(program, args, { cwd: '/', env, timeout: 120_000 })).stdout;
+}
+
 /** A process that can be started again. Its output goes to a file. */
 export class Daemon {
   onOutput: ((text: string) => void) | undefined;
   #child: ChildProcess | undefined;
 
   constructor(
-    readonly command: readonly string[],
+    public command: readonly string[],
     readonly log: string,
     readonly options: SpawnOptions = {},
   ) {}

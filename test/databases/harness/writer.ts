@@ -15,12 +15,18 @@ export interface Acknowledgement {
 /** Writes to every port all the time, so that a deposed primary gets writes too, and records each acknowledgement. */
 export class Writer {
   readonly acknowledged: Acknowledgement[] = [];
+  /** By port: how many connections and writes ended in an error. */
+  readonly errors = new Map<number, number>();
+  /** Ports that get no writes for now. */
+  readonly avoided = new Set<number>();
   readonly #database: Database;
+  readonly #waitMsMax: number;
   readonly #connections = new Set<Connection>();
   #nextId = 1;
   #isStopped = false;
 
-  constructor(database: Database, ports: readonly number[]) {
+  constructor(database: Database, ports: readonly number[], waitMsMax = WAIT_MS_MAX) {
+    this.#waitMsMax = waitMsMax;
     this.#database = database;
     for (const port of ports) this.add(port);
   }
@@ -38,6 +44,7 @@ export class Writer {
         this.#connections.delete(connection);
         connection.close();
       }
+      this.errors.set(port, (this.errors.get(port) ?? 0) + 1);
       await delay(2 * PAUSE_MS);
     }
   }
@@ -45,7 +52,8 @@ export class Writer {
   async #writeOn(connection: Connection, port: number): Promise<void> {
     while (!this.#isStopped) {
       const [id, sentAtMs] = [this.#nextId++, performance.now()];
-      if (await connection.write(id)) this.acknowledged.push({ id, port, sentAtMs, atMs: performance.now() });
+      if (!this.avoided.has(port) && (await connection.write(id)))
+        this.acknowledged.push({ id, port, sentAtMs, atMs: performance.now() });
       await delay(PAUSE_MS);
     }
   }
@@ -55,7 +63,7 @@ export class Writer {
     const [from, sinceMs] = [this.acknowledged.length, performance.now()];
     const find = async () =>
       this.acknowledged.slice(from).find(({ port, sentAtMs }) => sentAtMs >= sinceMs && fits(port));
-    return (await until('a write is acknowledged', find, (found) => found !== undefined, WAIT_MS_MAX))!;
+    return (await until('a write is acknowledged', find, (found) => found !== undefined, this.#waitMsMax))!;
   }
 
   /** The longest time without an acknowledgement that ended after `sinceMs`. */
@@ -69,7 +77,11 @@ export class Writer {
 
   /** The ids among the first `count` acknowledged writes that this database lacks. */
   async missingAt(port: number, count = this.acknowledged.length): Promise<number[]> {
-    const present = new Set(await readAll(this.#database, port));
+    return this.missingIn(await readAll(this.#database, port), count);
+  }
+
+  missingIn(ids: readonly number[], count: number): number[] {
+    const present = new Set(ids);
     return this.acknowledged.slice(0, count).flatMap(({ id }) => (present.has(id) ? [] : id));
   }
 

@@ -1,13 +1,13 @@
-/** Patroni and Redis Sentinel, each with three databases and the same writer as Corral's agents. */
+/** Redis Sentinel, with three databases and the same writer as Corral's agents. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../harness/until.js';
 import { returnPorts, takeFreePorts } from '../../harness/free-ports.js';
-import { type Deployment, serversAt } from './cluster.js';
-import { PASSWORD, postgres, POSTGRES_BIN, redis, redisConnection } from './databases.js';
-import { Host, makeHome, makeHostDirectory, PORTS, startEnsemble } from './host.js';
-import { Daemon, databaseUser } from './processes.js';
+import { PASSWORD, redis, redisConnection } from './databases.js';
+import type { Deployment } from './group.js';
+import { Host, makeHome, makeHostDirectory, PORTS } from './host.js';
+import { Daemon } from './processes.js';
 import { WAIT_MS_MAX, Writer } from './writer.js';
 
 const IDS = ['db-1', 'db-2', 'db-3'];
@@ -40,89 +40,6 @@ async function deploy({ hosts, primary, switchover }: Parts, cleanUp: () => Prom
     throw error;
   }
   return { hosts, writer, healthy, switchover, stop };
-}
-
-export interface PatroniOptions {
-  /** The `patroni` program. */
-  readonly program: string;
-  /** `quorum` requires Patroni 4. */
-  readonly synchronousMode: 'quorum' | true;
-  readonly parentDirectory?: string;
-}
-
-/** Patroni on a Corral ensemble, with the lowest `ttl`, `loop_wait` and `retry_timeout` that it accepts. */
-export async function startPatroni({ parentDirectory, program, synchronousMode }: PatroniOptions): Promise<Deployment> {
-  const ensemble = await startEnsemble();
-  const home = makeHome(parentDirectory);
-  const ports = await takeFreePorts(PORTS, 6);
-  const apiOf = (at: number): string => `127.0.0.1:${ports[at + 3]}`;
-  const hosts = IDS.map((id, at) => {
-    const directory = makeHostDirectory(home, id);
-    const address = `127.0.0.1:${ports[at]}`;
-    const login = { username: 'postgres', password: PASSWORD };
-    const parameters = { shared_buffers: '16MB', unix_socket_directories: directory };
-    const timing = { ttl: 20, loop_wait: 1, retry_timeout: 3 };
-    const config = {
-      scope: 'orders-db',
-      name: id,
-      restapi: { listen: apiOf(at), connect_address: apiOf(at) },
-      zookeeper: { hosts: serversAt(ensemble.clientPorts).split(',') },
-      bootstrap: {
-        dcs: {
-          ...timing,
-          synchronous_mode: synchronousMode,
-          synchronous_mode_strict: true,
-          postgresql: { use_pg_rewind: true, parameters },
-        },
-        initdb: [{ 'wal-segsize': '1' }, 'no-sync'],
-      },
-      postgresql: {
-        listen: address,
-        connect_address: address,
-        data_dir: join(directory, 'data'),
-        bin_dir: POSTGRES_BIN,
-        pgpass: join(directory, 'pgpass'),
-        authentication: { superuser: login, replication: { ...login, username: 'replicator' } },
-        parameters,
-        pg_hba: ['host all all all scram-sha-256', 'host replication all all scram-sha-256'],
-      },
-    };
-    writeFileSync(join(directory, 'patroni.yaml'), JSON.stringify(config));
-    const options = {
-      ...databaseUser(),
-      cwd: directory,
-      env: { PATH: process.env['PATH'], HOME: directory, LANG: 'C.UTF-8' },
-    };
-    return new Host(id, postgres, directory, ports[at]!, [
-      new Daemon([program, 'patroni.yaml'], join(directory, 'agent.log'), options),
-    ]);
-  });
-  const ask = async (host: Host, path: string, body?: object): Promise<Response> => {
-    const init = body && { method: 'POST', body: JSON.stringify(body) };
-    return fetch(`http://${apiOf(hosts.indexOf(host))}${path}`, { ...init, signal: AbortSignal.timeout(WAIT_MS_MAX) });
-  };
-  const holds = async (host: Host, path: string): Promise<boolean> => {
-    const response = await ask(host, path);
-    return (await response.text(), response.ok);
-  };
-  const primary = async (): Promise<Host | undefined> => {
-    const count = async (path: string): Promise<Host[]> => {
-      const answers = await Promise.all(hosts.map((host) => holds(host, path)));
-      return hosts.filter((_, at) => answers[at]);
-    };
-    const [[leader], replicas] = [await count('/primary'), await count('/replica')];
-    const synchronous = await count(synchronousMode === 'quorum' ? '/quorum' : '/sync');
-    return replicas.length === 2 && synchronous.length >= (synchronousMode === 'quorum' ? 2 : 1) ? leader : undefined;
-  };
-  const switchover = async (from: Host, to: Host): Promise<void> => {
-    const response = await ask(from, '/switchover', { leader: from.id, candidate: to.id });
-    if (!response.ok) throw new Error(`Patroni refused the switchover: ${await response.text()}`);
-  };
-  return deploy({ hosts, primary, switchover }, async () => {
-    await ensemble.stop();
-    returnPorts(ports);
-    if (process.env['CORRAL_KEEP_DATABASES'] !== '1') rmSync(home, { recursive: true, force: true, maxRetries: 5 });
-  });
 }
 
 /** One Sentinel beside each Redis server, with a quorum of two. */

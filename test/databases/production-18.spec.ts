@@ -1,0 +1,4 @@
+import { production18 } from './harness/databases.js';
+import { productionSuite } from './production.suite.js';
+
+productionSuite(production18);
