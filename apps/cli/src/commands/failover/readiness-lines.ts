@@ -32,8 +32,8 @@ function replicationInWords({
   if (replication.synchronousCount === 0) return 'asynchronous';
   const standbys = `${replication.synchronousCount} of the standbys`;
   if (readiness.notSynchronous !== undefined) return `writes may not reach ${standbys}: ${readiness.notSynchronous}`;
-  // One known obstacle makes a group `not-ready`, even if its primary has reported nothing.
-  const hasReported = candidates.find(({ id }) => id === active?.id)?.replication?.condition !== undefined;
-  const isVerified = readiness.state === 'ready' || (readiness.state === 'not-ready' && hasReported);
+  // The count is missing if the examination has failed, or if the driver has none.
+  const condition = candidates.find(({ id }) => id === active?.id)?.replication?.condition;
+  const isVerified = readiness.state !== 'unknown' && condition?.acknowledgingCount !== undefined;
   return isVerified ? `synchronous to ${standbys}` : `set to wait for ${standbys}; not verified`;
 }

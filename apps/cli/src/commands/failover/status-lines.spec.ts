@@ -2,6 +2,8 @@ import type { Condition, GroupStatus, Readiness } from '@corral/failover';
 import { expect, it } from '@jest/globals';
 import { statusLines } from './status-lines.js';
 
+const COUNTED: Condition = { acknowledgingCount: 1 };
+
 /** The lines below the table, for a group that is set to wait for one standby. */
 function notesOf(readiness: Partial<Readiness> | undefined, condition?: Condition): string[] {
   const replication = { role: 'primary', acknowledges: true, condition } as const;
@@ -18,17 +20,18 @@ function notesOf(readiness: Partial<Readiness> | undefined, condition?: Conditio
 it('says "synchronous" only if the primary has confirmed it', () => {
   const verified = 'replication: synchronous to 1 of the standbys';
   const unverified = 'replication: set to wait for 1 of the standbys; not verified';
-  expect(notesOf({ state: 'ready' }, {})).toEqual([verified, 'ready to fail over: yes']);
-  expect(notesOf({ state: 'not-ready' }, {})[0]).toBe(verified);
+  expect(notesOf({ state: 'ready' }, COUNTED)).toEqual([verified, 'ready to fail over: yes']);
+  expect(notesOf({ state: 'not-ready' }, COUNTED)[0]).toBe(verified);
   expect(notesOf({ state: 'not-ready' })[0]).toBe(unverified);
-  expect(notesOf({ state: 'unknown' }, {}).slice(0, 2)).toEqual([unverified, 'ready to fail over: unknown']);
-  expect(notesOf({ notSynchronous: 'fsync is off' }, {})[0]).toBe(
+  expect(notesOf({ state: 'ready' }, {})[0]).toBe(unverified);
+  expect(notesOf({ state: 'unknown' }, COUNTED).slice(0, 2)).toEqual([unverified, 'ready to fail over: unknown']);
+  expect(notesOf({ notSynchronous: 'fsync is off' }, COUNTED)[0]).toBe(
     'replication: writes may not reach 1 of the standbys: fsync is off',
   );
 });
 
 it('takes the answer of an earlier platform for unknown', () => {
-  expect(notesOf(undefined, {})).toEqual([
+  expect(notesOf(undefined, COUNTED)).toEqual([
     expect.stringContaining('not verified'),
     'ready to fail over: unknown',
     expect.stringContaining('earlier release'),
@@ -37,7 +40,7 @@ it('takes the answer of an earlier platform for unknown', () => {
 
 it('lists blocked commits, reasons and warnings, without control characters', () => {
   const readiness = { commitsBlocked: 'b\ris down', reasons: ['one\nready', 'two'], warnings: ['\x1b[2Jslot'] };
-  expect(notesOf(readiness, {}).slice(1)).toEqual([
+  expect(notesOf(readiness, COUNTED).slice(1)).toEqual([
     'commits are blocked: b?is down',
     'ready to fail over: no',
     '  - one?ready',
