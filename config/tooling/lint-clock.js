@@ -16,7 +16,7 @@ const adapters = [
   'apps/cli/src/start/compiled-code.ts',
   'libs/agent/src/failover/drivers/postgres/postgres-driver.ts',
   'libs/agent/src/failover/tools/*.ts',
-  'libs/agent/src/failover/watchdog.ts',
+  'libs/agent/src/failover/watchdog*.ts',
   'libs/agent/src/process/*.ts',
   'libs/platform-client/src/system-timers.ts',
 ];

@@ -38,7 +38,8 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   const { id, root } = candidate;
   const failsafe =
     options.failsafe && new FailsafeLink(options.failsafe.address, { ...options.failsafe, group: name, id });
-  const watchdog = options.startWatchdog?.(driver.emergencyStop) ?? new ProcessWatchdog(driver.emergencyStop, logger);
+  const watchdog =
+    options.startWatchdog?.(driver.emergencyStop) ?? new ProcessWatchdog(() => driver.emergencyStop, logger);
   const watching = new AbortController();
   let endpoints: ReturnType<typeof createEndpoints> | undefined;
   try {

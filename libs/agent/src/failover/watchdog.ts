@@ -1,35 +1,14 @@
 import type { Logger } from '@corral/primitives';
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import type { Writable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+import { AgentSetupError } from './setup-error.js';
 import { environmentOf, type Tool } from './tools/run-tool.js';
+import type { WatchdogOrder } from './watchdog-process.js';
 
-/**
- * The watchdog's program. Its first line of input is the tool; each further one is a deadline on the machine's monotonic clock, or 0 to disarm. It runs
- * the tool when a deadline passes, or when the agent ends while it is armed.
- */
-const PROGRAM = `
-  let tool, timer;
-  const fire = () => {
-    timer = undefined;
-    const { program, args, ...options } = tool;
-    const { status } = require('node:child_process').spawnSync(program, args, { ...options, stdio: 'ignore', timeout: 60000 });
-    const outcome = status === 0 ? 'stopped the primary' : 'ran the emergency stop without success';
-    try { require('node:fs').writeSync(2, 'corral watchdog: the lease was not renewed; ' + outcome + '\\n'); } catch {}
-  };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
-  require('node:readline').createInterface({ input: process.stdin })
-    .on('line', (line) => {
-      if (tool === undefined) return void (tool = JSON.parse(line));
-      clearTimeout(timer);
-      const remainingMs = Number(line) - Number(process.hrtime.bigint() / 1000000n);
-      // After a stall of its own, it first reads the renewals that are waiting.
-      const own = (timer = line === '0' ? undefined : setTimeout(() => setImmediate(() => timer === own && fire()), remainingMs));
-    })
-    .on('close', () => {
-      if (timer !== undefined) fire();
-      process.exit();
-    });
-`;
+/** Built code, also for programs that run from the sources. The bundler recognizes this form, and ships the file. */
+const PROGRAM = fileURLToPath(new URL('../../dist/failover/watchdog-process.js', import.meta.url));
 
 /** Stops the primary when its agent is killed or frozen, so it runs outside the agent's process. */
 export interface Watchdog {
@@ -42,22 +21,32 @@ export interface Watchdog {
 
 /** A watchdog in a process of its own. */
 export class ProcessWatchdog implements Watchdog {
-  readonly #tool: Tool;
+  readonly #emergencyStop: () => Tool;
   readonly #logger: Logger;
   #child: ChildProcessByStdio<Writable, null, null> | undefined;
+  /** The emergency stop that `#child` has, as JSON. */
+  #sentTool: string | undefined;
 
-  constructor(tool: Tool, logger: Logger) {
-    this.#tool = tool;
+  /** `emergencyStop` is asked at each renewal, because its password can change. @throws AgentSetupError */
+  constructor(emergencyStop: () => Tool, logger: Logger) {
+    if (!existsSync(PROGRAM)) throw new AgentSetupError(`the watchdog ${PROGRAM} is missing; install Corral again`);
+    this.#emergencyStop = emergencyStop;
     this.#logger = logger;
-    this.#send(0);
+    this.disarm();
   }
 
   arm(remainingMs: number): void {
-    this.#send(Number(process.hrtime.bigint() / 1_000_000n) + Math.floor(remainingMs));
+    const deadlineMs = Number(process.hrtime.bigint() / 1_000_000n) + Math.floor(remainingMs);
+    this.#child ??= this.#start();
+    const tool = this.#emergencyStop();
+    const text = JSON.stringify(tool);
+    const env = text === this.#sentTool ? undefined : (environmentOf(tool) as Tool['env']);
+    this.#sentTool = text;
+    this.#send({ deadlineMs, tool: env && { ...tool, env } });
   }
 
   disarm(): void {
-    this.#send(0);
+    this.#send({});
   }
 
   close(): void {
@@ -65,24 +54,21 @@ export class ProcessWatchdog implements Watchdog {
     this.#child = undefined;
   }
 
-  #send(deadlineMs: number): void {
-    (this.#child ??= this.#start()).stdin.write(`${deadlineMs}\n`);
+  #send(order: WatchdogOrder): void {
+    (this.#child ??= this.#start()).stdin.write(`${JSON.stringify(order)}\n`);
   }
 
   #start(): ChildProcessByStdio<Writable, null, null> {
     // In a session of its own, so that a signal to the agent's process group does not reach it.
-    const child = spawn(process.execPath, ['-e', PROGRAM], {
-      detached: true,
-      env: {},
-      stdio: ['pipe', 'ignore', 'inherit'],
-    });
+    const child = spawn(process.execPath, [PROGRAM], { detached: true, env: {}, stdio: ['pipe', 'ignore', 'inherit'] });
     const lost = (): void => {
       if (this.#child !== child) return;
       this.#child = undefined;
       this.#logger('warn', 'the watchdog has ended; the next renewal starts another', {});
     };
     child.on('error', lost).on('exit', lost).unref();
-    child.stdin.on('error', lost).write(`${JSON.stringify({ ...this.#tool, env: environmentOf(this.#tool) })}\n`);
+    child.stdin.on('error', lost);
+    this.#sentTool = undefined;
     return child;
   }
 }

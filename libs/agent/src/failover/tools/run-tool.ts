@@ -14,6 +14,8 @@ export interface Tool {
   readonly cwd?: string;
   readonly uid?: number;
   readonly gid?: number;
+  /** For an emergency stop: the watchdog repeats it while it fails with this text on its standard error. */
+  readonly busyText?: string;
 }
 
 const OUTPUT_MAX = 1024 * 1024;
