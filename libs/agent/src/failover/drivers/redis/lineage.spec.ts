@@ -1,9 +1,11 @@
 import { expect, it } from '@jest/globals';
-import { advanced, holdingsOf, type Lineage, mayHaveDiverged, parseInfo, type RedisInfo } from './lineage.js';
+import { NOWHERE, parseInfo, type RedisInfo } from './info.js';
+import { following, holdingsOf, type Lineage, mayHaveDiverged, observed } from './lineage.js';
 
 const INFO =
   'run_id:run\r\nrole:slave\r\nmaster_replid:new\r\nmaster_replid2:old\r\nmaster_repl_offset:0\r\nsecond_repl_offset:101\r\naof_enabled:1\r\ndb0:keys=1\r\n';
 const info = (change: Partial<RedisInfo>): RedisInfo => ({ ...parseInfo(INFO), ...change });
+/** As older agents wrote it, without the ids of the streams. */
 const FOLLOWING: Lineage = {
   runId: 'run',
   timeline: 1,
@@ -11,7 +13,7 @@ const FOLLOWING: Lineage = {
   next: { timeline: 2, forkOffset: '100', offset: '500', runId: 'run' },
 };
 const after = (lineage: Lineage, change: Partial<RedisInfo>) =>
-  holdingsOf(advanced(lineage, info(change)), info(change));
+  holdingsOf(observed(lineage, info(change)), info(change));
 
 it('is on the next timeline only once it has the data from before the fork', () => {
   expect(after(FOLLOWING, { offset: 99n })).toEqual({ timeline: 1, offset: 99n });
@@ -46,4 +48,46 @@ it('may have diverged unless its history is a prefix of that of the primary', ()
     true,
     false,
   ]);
+});
+
+const PRIMARY: Lineage = { runId: 'run', timeline: 2, replicationId: 'old', streamId: 'a' };
+const JOINING = following(PRIMARY, info({ replicationId: 'a' }), info({ replicationId: 'b' }), {
+  timeline: 3,
+  upstream: 'db-1 6379',
+});
+const STANDBY = observed(JOINING, info({ replicationId: 'b', formerId: 'a', offset: 200n, upstream: 'db-1 6379' }));
+const strayAt = (timeline: number) => ({
+  timeline: timeline + 1,
+  offset: 900n,
+  isStray: true,
+  history: [{ timeline, offset: 300n }],
+});
+const at = (timeline: number) => ({ timeline, offset: 900n });
+
+it.each<[string, Lineage, Partial<RedisInfo>, unknown]>([
+  ['a standby that streams', STANDBY, { replicationId: 'b', upstream: 'db-1 6379' }, at(3)],
+  ['a standby that was only pointed elsewhere', STANDBY, { replicationId: 'b', upstream: 'x 1' }, at(3)],
+  ['a standby whose primary made its backlog', JOINING, { formerId: '', upstream: 'db-1 6379' }, at(3)],
+  ['a standby promoted by hand', STANDBY, { formerId: 'b', isPrimary: true }, strayAt(3)],
+  ['a standby of one promoted by hand', STANDBY, { formerId: 'b', upstream: 'x 1' }, strayAt(3)],
+  ['a standby promoted by hand twice', STANDBY, { formerId: 'c', isPrimary: true }, 'unknown'],
+  ['a standby with a foreign copy', STANDBY, { formerId: '', upstream: 'x 1' }, 'unknown'],
+  ['a standby whose primary was promoted again', STANDBY, { formerId: 'b', upstream: 'db-1 6379' }, 'unknown'],
+  ['a standby of an older agent, promoted by hand', FOLLOWING, { isPrimary: true }, 'unknown'],
+  ['a primary that made its backlog', PRIMARY, { formerId: '', isPrimary: true }, at(2)],
+  ['a primary that continues its history', PRIMARY, { formerId: 'a', upstream: NOWHERE }, at(2)],
+  ['a primary that follows one promoted by hand', PRIMARY, { formerId: 'a', upstream: 'x 1' }, strayAt(2)],
+  ['a primary with a foreign copy', PRIMARY, { formerId: '', upstream: 'x 1' }, 'unknown'],
+  [
+    'a restarted primary with a foreign copy',
+    { ...PRIMARY, runId: 'earlier', durable: { hasKeys: true } },
+    { isLinkUp: true },
+    'unknown',
+  ],
+])('claims only what belongs to the group: %s', (_name, lineage, change, holdings) => {
+  const now = info({ offset: 900n, forkOffset: 300n, ...change });
+  const recorded = observed(lineage, now);
+  expect(holdingsOf(recorded, now)).toEqual(holdings);
+  const detached = { ...now, isPrimary: false, isLinkUp: false, upstream: NOWHERE };
+  expect(holdingsOf(observed(recorded, detached), detached)).toEqual(holdings);
 });

@@ -1,84 +1,92 @@
 /** Redis has a replication id and an offset, but no timeline, and a restart loses or rolls back both. The agent keeps what is missing in a file. */
 import type { Holdings } from '@corral/failover';
-
-/** What `INFO` says. */
-export interface RedisInfo {
-  readonly runId: string;
-  readonly pid: number;
-  readonly version: string;
-  readonly isPrimary: boolean;
-  readonly isLoading: boolean;
-  readonly isLinkUp: boolean;
-  readonly upstream: string;
-  readonly replicationId: string;
-  readonly offset: bigint;
-  /** The history that it continues, and the offset at which it left it. */
-  readonly formerId: string;
-  readonly forkOffset: bigint;
-  /** What its online replicas have acknowledged, and how many seconds ago. */
-  readonly replicas: readonly { readonly offset: bigint; readonly lagS: number }[];
-  readonly hasKeys: boolean;
-  readonly isCluster: boolean;
-  readonly isAofOn: boolean;
-  /** A rewrite of the append-only file is running, is due, or has failed. */
-  readonly isAofPending: boolean;
-}
+import { NOWHERE, type RedisInfo } from './info.js';
 
 export interface Lineage {
-  /** The process whose memory has all that this server ever acknowledged. Absent while it catches up after a restart. */
+  /** The process whose memory has all that this server ever acknowledged, and nothing from outside the group. Absent while it catches up. */
   readonly runId?: string;
   readonly timeline: number;
-  /** The replication id under which it was on `timeline`. */
+  /** The replication id that it had before it was told to follow `next`. */
   readonly replicationId: string;
+  /** The last replication id that the agent could account for. Absent during a promotion, and in the files of older agents. */
+  readonly streamId?: string;
   /** The primary that it was told to follow, and that primary's offsets at its promotion and at that moment. */
   readonly next?: {
     readonly timeline: number;
     readonly forkOffset: string;
     readonly offset: string;
     readonly runId: string;
+    readonly upstream?: string;
+    readonly streamId?: string;
   };
+  /** Set from a promotion by hand until it follows again: where that process left `timeline`. */
+  readonly stray?: { readonly runId: string; readonly forkOffset: string };
   /** Set while it is the last primary, if its append-only file has every write. */
   readonly durable?: { readonly hasKeys: boolean };
 }
 
-export function parseInfo(text: string): RedisInfo {
-  const fields = new Map([...text.matchAll(/^(\w+):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
-  const get = (name: string): string => fields.get(name) ?? '';
-  if (get('run_id') === '') throw new Error(`Redis answered INFO with: ${text.slice(0, 200)}`);
-  const secondOffset = BigInt(get('second_repl_offset'));
-  return {
-    runId: get('run_id'),
-    pid: Number(get('process_id')),
-    version: get('redis_version'),
-    isPrimary: get('role') === 'master',
-    isLoading: get('loading') === '1' || get('async_loading') === '1',
-    isLinkUp: get('master_link_status') === 'up',
-    upstream: `${get('master_host')} ${get('master_port')}`,
-    replicationId: get('master_replid'),
-    offset: BigInt(get('master_repl_offset')),
-    formerId: get('master_replid2'),
-    forkOffset: secondOffset > 0n ? secondOffset - 1n : 0n,
-    replicas: [...text.matchAll(/^slave\d+:.*state=online,offset=(\d+),lag=(\d+)/gm)].map(([, offset = '0', lag]) => ({
-      offset: BigInt(offset),
-      lagS: Number(lag),
-    })),
-    hasKeys: /^db\d+:keys=/m.test(text),
-    isCluster: get('cluster_enabled') === '1',
-    isAofOn: get('aof_enabled') === '1',
-    isAofPending:
-      get('aof_rewrite_in_progress') === '1' ||
-      get('aof_rewrite_scheduled') === '1' ||
-      get('aof_last_bgrewrite_status') === 'err',
-  };
+/** The lineage after what has happened to the server since it was last seen. */
+export function observed(lineage: Lineage, info: RedisInfo): Lineage {
+  if (info.isLoading) return lineage;
+  const { next, runId } = lineage;
+  if (runId !== info.runId && next?.runId !== info.runId) {
+    // It has restarted. A copy from another server replaces its append-only file.
+    return info.isLinkUp ? { ...lineage, durable: undefined } : lineage;
+  }
+  if (hasStrayed(lineage, info)) return strayed(lineage, info);
+  return advanced({ ...lineage, streamId: info.replicationId }, info);
 }
 
-/** The lineage after what a replica has received. It takes its primary's id on connecting, and is on that timeline only from the fork on. */
-export function advanced(lineage: Lineage, info: RedisInfo): Lineage {
+/** Whether a `REPLICAOF` by hand has put it on a history that the group did not begin. Its offset then says nothing about the group's writes. */
+function hasStrayed({ next, streamId }: Lineage, info: RedisInfo): boolean {
+  if (info.isPrimary && next !== undefined) return true;
+  if (streamId === undefined || streamId === info.replicationId) return false;
+  // A primary without a backlog takes a new id when its first replica connects. Unlike a promotion, that leaves no former id.
+  const isNewBacklog = info.formerId === '';
+  // The last primary has every write of its timeline for as long as it continues its own history.
+  if (next === undefined)
+    return !((isNewBacklog || info.formerId === streamId) && (info.isPrimary || info.upstream === NOWHERE));
+  if (info.replicationId === next.streamId) return false;
+  return !(isNewBacklog && [next.upstream ?? info.upstream, NOWHERE].includes(info.upstream));
+}
+
+function strayed({ next, replicationId, runId, streamId, timeline }: Lineage, info: RedisInfo): Lineage {
+  // One that got the new id from its own primary may have acknowledged writes after the fork.
+  const hasLeft = info.isPrimary || ![next?.upstream, NOWHERE].includes(info.upstream);
+  const isForkKnown = hasLeft && runId === info.runId && info.formerId === streamId;
+  const stray = isForkKnown ? { runId: info.runId, forkOffset: String(info.forkOffset) } : undefined;
+  return { timeline, replicationId, next: next && { ...next, runId: '' }, stray };
+}
+
+/** A replica takes its primary's id on connecting, and is on that timeline only from the fork on. */
+function advanced(lineage: Lineage, info: RedisInfo): Lineage {
   const { next } = lineage;
-  const isReceiving = next?.runId === info.runId && !info.isLoading && info.replicationId !== lineage.replicationId;
-  if (!isReceiving || info.isPrimary) return lineage;
+  if (next?.runId !== info.runId || info.replicationId === lineage.replicationId) return lineage;
   const neededOffset = lineage.runId === info.runId ? next.forkOffset : next.offset;
   return info.offset >= BigInt(neededOffset) ? { ...lineage, runId: info.runId, timeline: next.timeline } : lineage;
+}
+
+/** The lineage of a server that is about to follow `primary`. */
+export function following(
+  lineage: Lineage | undefined,
+  own: RedisInfo,
+  primary: RedisInfo,
+  active: { readonly timeline: number; readonly upstream: string },
+): Lineage {
+  return {
+    runId: lineage?.runId,
+    timeline: lineage?.timeline ?? 0,
+    // A replica of this same primary has its id already.
+    replicationId: own.replicationId === primary.replicationId ? '' : own.replicationId,
+    streamId: own.replicationId,
+    next: {
+      ...active,
+      forkOffset: String(primary.forkOffset),
+      offset: String(primary.offset),
+      runId: own.runId,
+      streamId: primary.replicationId,
+    },
+  };
 }
 
 /** After a full copy from another server, the append-only file holds the old data until a rewrite has finished. Later rewrites leave it whole. */
@@ -89,6 +97,10 @@ export function durabilityOf(info: RedisInfo, wasDurable: boolean): Lineage['dur
 export function holdingsOf(lineage: Lineage | undefined, info: RedisInfo): Holdings {
   if (lineage === undefined) return info.hasKeys ? { timeline: 0, offset: info.offset } : 'unknown';
   if (lineage.runId === info.runId) return { timeline: lineage.timeline, offset: info.offset };
+  if (lineage.stray?.runId === info.runId) {
+    const history = [{ timeline: lineage.timeline, offset: BigInt(lineage.stray.forkOffset) }];
+    return { timeline: lineage.timeline + 1, offset: info.offset, history, isStray: true };
+  }
   return lineage.durable !== undefined && info.isAofOn && (info.hasKeys || !lineage.durable.hasKeys)
     ? 'complete'
     : 'unknown';

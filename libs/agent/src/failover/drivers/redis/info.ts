@@ -1,0 +1,71 @@
+/** Nothing can listen on port 0, so a replica of this address is read-only and receives nothing. */
+export const NOWHERE = '127.0.0.1 0';
+
+/** What `INFO` says. */
+export interface RedisInfo {
+  readonly runId: string;
+  readonly pid: number;
+  readonly version: string;
+  readonly isPrimary: boolean;
+  readonly isLoading: boolean;
+  readonly isLinkUp: boolean;
+  /** `HOST PORT`, as `REPLICAOF` takes them. */
+  readonly upstream: string;
+  readonly replicationId: string;
+  readonly offset: bigint;
+  /** The history that it continues, and the offset at which it left it. Empty after a full copy. */
+  readonly formerId: string;
+  readonly forkOffset: bigint;
+  /** What its online replicas have acknowledged, and how many seconds ago. */
+  readonly replicas: readonly { readonly offset: bigint; readonly lagS: number }[];
+  readonly hasKeys: boolean;
+  readonly isCluster: boolean;
+  readonly isAofOn: boolean;
+  /** A rewrite of the append-only file is running, is due, or has failed. */
+  readonly isAofPending: boolean;
+  readonly hasAofFailed: boolean;
+  readonly hasSaveFailed: boolean;
+  readonly configFile: string;
+  readonly clientCount: number;
+  /** As `maxmemory` counts them. */
+  readonly usedBytes: number;
+  /** One more than the number of the highest database with keys. */
+  readonly databasesInUse: number;
+}
+
+export function parseInfo(text: string): RedisInfo {
+  const fields = new Map([...text.matchAll(/^(\w+):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
+  const get = (name: string): string => fields.get(name) ?? '';
+  if (get('run_id') === '') throw new Error(`Redis answered INFO with: ${text.slice(0, 200)}`);
+  const secondOffset = BigInt(get('second_repl_offset'));
+  return {
+    runId: get('run_id'),
+    pid: Number(get('process_id')),
+    version: get('redis_version'),
+    isPrimary: get('role') === 'master',
+    isLoading: get('loading') === '1' || get('async_loading') === '1',
+    isLinkUp: get('master_link_status') === 'up',
+    upstream: `${get('master_host')} ${get('master_port')}`,
+    replicationId: get('master_replid'),
+    offset: BigInt(get('master_repl_offset')),
+    formerId: get('master_replid2').replace(/^0+$/, ''),
+    forkOffset: secondOffset > 0n ? secondOffset - 1n : 0n,
+    replicas: [...text.matchAll(/^slave\d+:.*state=online,offset=(\d+),lag=(\d+)/gm)].map(([, offset = '0', lag]) => ({
+      offset: BigInt(offset),
+      lagS: Number(lag),
+    })),
+    hasKeys: /^db\d+:keys=/m.test(text),
+    isCluster: get('cluster_enabled') === '1',
+    isAofOn: get('aof_enabled') === '1',
+    isAofPending:
+      get('aof_rewrite_in_progress') === '1' ||
+      get('aof_rewrite_scheduled') === '1' ||
+      get('aof_last_bgrewrite_status') === 'err',
+    hasAofFailed: get('aof_last_write_status') === 'err',
+    hasSaveFailed: get('rdb_last_bgsave_status') === 'err',
+    configFile: get('config_file'),
+    clientCount: Number(get('connected_clients')),
+    usedBytes: Number(get('used_memory')) - Number(get('mem_not_counted_for_evict')),
+    databasesInUse: Math.max(0, ...[...text.matchAll(/^db(\d+):keys=/gm)].map(([, index]) => Number(index) + 1)),
+  };
+}

@@ -1,0 +1,111 @@
+import { withDeadline } from '@corral/client/internal';
+import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
+import { NOWHERE, type RedisInfo } from './info.js';
+import { LineageFile } from './lineage-file.js';
+import { type Lineage, observed } from './lineage.js';
+import type { RedisOptions } from './options.js';
+import { isRefused, RedisCli } from './redis-cli.js';
+import { startServer } from './start-server.js';
+
+export const SERVER_NAME = /^(redis|valkey)/;
+const KILL_AFTER_MS = 1000;
+
+/** The agent's own server: its process, the connection to it, and the lineage of its data. */
+export class RedisServer {
+  readonly cli: RedisCli;
+  readonly file: LineageFile;
+  /** The process that the last step has worked on. */
+  #seen: Pick<RedisInfo, 'runId' | 'pid'> | undefined;
+  /** What the agent has told it to replicate from. Absent while that changes, and on a primary. */
+  #upstream: string | undefined;
+
+  constructor(readonly options: RedisOptions) {
+    this.cli = new RedisCli(options);
+    this.file = new LineageFile(options.stateFile);
+  }
+
+  get upstream(): string | undefined {
+    return this.#upstream;
+  }
+
+  /** Whether the process that the last step has worked on still exists, as far as the agent can see it. */
+  get isAlive(): boolean {
+    return this.#seen !== undefined && isRunning(this.#seen.pid, SERVER_NAME);
+  }
+
+  /** Reads the state, and records what has become of the data. */
+  async observe(signal: AbortSignal): Promise<RedisInfo> {
+    const before = this.file.lineage;
+    const info = await this.cli.info(signal);
+    // A step that overlaps this one may have recorded something newer than the reply.
+    if (before !== undefined && before === this.file.lineage) this.file.record(observed(before, info));
+    return info;
+  }
+
+  /** As `observe`. @throws if the server has restarted since the last step */
+  async sameProcess(signal: AbortSignal): Promise<RedisInfo> {
+    const info = await this.observe(signal);
+    if (info.runId !== this.#seen?.runId) throw new Error('Redis has restarted');
+    return info;
+  }
+
+  /** Starts the server if it is down and the agent may. Resolves with whether it did. */
+  async ensureRunning(signal: AbortSignal): Promise<boolean> {
+    const { configFile } = this.options;
+    try {
+      await this.cli.info(signal);
+      return false;
+    } catch (error) {
+      if (configFile === undefined || !isRefused(error)) throw error;
+    }
+    await startServer(this.options, configFile, this.cli, signal);
+    return true;
+  }
+
+  /** Waits until the server has loaded its data. Later steps work on this process. */
+  async loaded(signal: AbortSignal): Promise<RedisInfo> {
+    await this.ensureRunning(signal);
+    let info = await this.observe(signal);
+    await waitFor(async () => !info.isLoading || !(info = await this.observe(signal)).isLoading, signal);
+    return this.workOn(info);
+  }
+
+  workOn(info: RedisInfo): RedisInfo {
+    this.#seen = info;
+    return info;
+  }
+
+  /** The lineage is recorded first: the server has all data from before its timeline already. */
+  async promote(lineage: Lineage, signal: AbortSignal): Promise<void> {
+    this.#upstream = undefined;
+    this.file.record(lineage);
+    await this.cli.run(['REPLICAOF', 'NO', 'ONE'], signal);
+  }
+
+  /** Takes `HOST PORT`. */
+  async replicate(upstream: string, signal: AbortSignal): Promise<void> {
+    this.#upstream = undefined;
+    await this.cli.run(['REPLICAOF', ...upstream.split(' ')], signal);
+    this.#upstream = upstream;
+  }
+
+  /** Resolves with the state in which it stays until the next `replicate`. */
+  async detach(signal: AbortSignal): Promise<RedisInfo> {
+    await this.loaded(signal);
+    await this.replicate(NOWHERE, signal);
+    return this.sameProcess(signal);
+  }
+
+  /** Kills a server that does not take commands, provided that the agent can start it again. */
+  async killIfStuck(signal: AbortSignal): Promise<void> {
+    if (this.#seen === undefined || this.options.configFile === undefined) return;
+    const { pid } = this.#seen;
+    const isStuck = await withDeadline({ timeoutMs: KILL_AFTER_MS, signal }, (limit) => this.cli.info(limit)).then(
+      () => false,
+      () => !signal.aborted && this.isAlive,
+    );
+    if (!isStuck) return;
+    killWithChildren(pid);
+    await waitFor(() => !this.isAlive, signal);
+  }
+}
