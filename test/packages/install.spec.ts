@@ -159,6 +159,26 @@ describe('the command', () => {
     expect(exported.trim()).toBe('CommandFailedError,ExitCode,UsageError,run');
   });
 
+  it.each(['command', 'library'])('has a watchdog that demotes the primary of a killed agent: %s', async (form) => {
+    const step = (role: string): string[] => ['sh', '-c', `echo ${role} > ${form}.role`];
+    const command = { promote: step('primary'), demote: step('standby') };
+    const [file, server] = [`${form}.json`, `127.0.0.1:${serverPort}`];
+    writeFileSync(join(nest12.folder, file), JSON.stringify({ id: 'a', address: '127.0.0.1:1', command }));
+    writeFileSync(
+      join(nest12.folder, 'agent.js'),
+      `import { readAgentConfig, runFailoverAgent } from '@corral/agent';
+      import { Client } from '@corral/client';
+      const config = readAgentConfig('${file}', { driver: 'command', group: '${form}', logger: console.log });
+      await runFailoverAgent(await Client.connect('${server}'), { ...config, signal: new AbortController().signal });`,
+    );
+    const words = `failover run ${form} --driver command --config ${file} --server ${server}`.split(' ');
+    const agent = form === 'command' ? start(nest12, 'node_modules/.bin/corral', ...words) : start(nest12, 'agent.js');
+    const role = async (): Promise<string> => readFileSync(join(nest12.folder, `${form}.role`), 'utf8').trim();
+    await until('it is promoted', role, (seen) => seen === 'primary');
+    agent.child.kill('SIGKILL');
+    expect(await until('the watchdog demotes it', role, (seen) => seen !== 'primary' && seen !== '')).toBe('standby');
+  });
+
   it('starts from compiled code, and from its source when a power cut has damaged that', async () => {
     const folderOfCode = join(nest12.folder, 'node_modules/@corral/cli/dist/bundle/compiled');
     const version = await nest12.command('corral', 'version');

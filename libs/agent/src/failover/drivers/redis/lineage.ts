@@ -8,7 +8,7 @@ export interface Lineage {
   readonly timeline: number;
   /** The replication id that it had before it was told to follow `next`. */
   readonly replicationId: string;
-  /** The last replication id that the agent could account for. Absent during a promotion, and in the files of older agents. */
+  /** The last replication id that the agent could account for. Absent in the files of older agents. */
   readonly streamId?: string;
   /** The primary that it was told to follow, and that primary's offsets at its promotion and at that moment. */
   readonly next?: {

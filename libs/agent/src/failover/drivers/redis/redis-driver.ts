@@ -118,9 +118,9 @@ export class RedisDriver implements Driver {
     if (isResumed !== true) await this.setStandbys(standbys, signal);
     this.#syncsEachWrite = syncsEachWrite(await server.cli.settings(SETTINGS, signal));
     const durable = this.#syncsEachWrite ? durabilityOf(before, false) : undefined;
-    const promoted = { runId: before.runId, timeline, replicationId: before.replicationId, durable };
+    const { replicationId, runId } = before;
     this.#isPromoted = true;
-    await server.promote(promoted, signal);
+    await server.promote({ runId, timeline, replicationId, streamId: replicationId, durable }, signal);
   }
 
   async demote({ isGraceful }: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<void> {
