@@ -5,10 +5,10 @@ import { dirname, resolve } from 'node:path';
 import { parse, YAMLParseError } from 'yaml';
 import { type Address, formatAddress, parseAddress } from './address.js';
 import type { AgentOptions } from './agent.js';
-import { ConfigSection, isLine } from './config-section.js';
+import { ConfigSection } from './config-section.js';
 import type { DivergedPolicy, Driver, DriverContext } from './driver.js';
 import { commandDriver, type CommandOptions, STEPS } from './drivers/command-driver.js';
-import { MANAGED_SETTINGS, PostgresDriver } from './drivers/postgres/postgres-driver.js';
+import { readPostgres } from './drivers/postgres/read-postgres.js';
 import { readRedis } from './drivers/redis/read-redis.js';
 import { requireProgram } from './tools/run-tool.js';
 
@@ -41,7 +41,7 @@ type DriverReader = (
 ) => (context: DriverContext) => Driver;
 
 const DRIVERS: Readonly<Record<DriverName, DriverReader>> = {
-  postgres: readPostgres,
+  postgres: (section, address) => readPostgres(section, localOf(section, address)),
   redis: (section, address) => readRedis(section, localOf(section, address)),
   command: readCommand,
 };
@@ -121,35 +121,6 @@ function readFailsafe(root: ConfigSection, listen: Address | undefined): AgentOp
 
 const localOf = (section: ConfigSection, address: Address): Address =>
   parseAddress(section.get('localAddress', ADDRESS)) ?? address;
-
-function readPostgres(section: ConfigSection, address: Address): ReturnType<DriverReader> {
-  section.require('dataDirectory', 'passwordFile');
-  const given = section.section('settings');
-  const settings: Record<string, string> = {};
-  for (const name of given.names) {
-    const accepts = (value: unknown): boolean =>
-      value === '' || isLine(value) || ['number', 'boolean'].includes(typeof value);
-    settings[name] = String(given.get<string | number | boolean>(name, { allowed: 'a single value', accepts }) ?? '');
-    if (!/^[a-z_][a-z\d_.]*$/.test(name)) given.fail(name, 'is not the lower-case name of a PostgreSQL setting');
-    if ((MANAGED_SETTINGS as readonly string[]).includes(name)) given.fail(name, 'is set by the agent; remove it');
-  }
-  const options = {
-    dataDirectory: section.path('dataDirectory') ?? '',
-    local: localOf(section, address),
-    user:
-      section.get<string>(
-        'user',
-        textRule(/^\w[\w.-]*$/, 'a user name of letters, digits, dots, dashes and underscores'),
-      ) ?? 'postgres',
-    password: section.secret('passwordFile') ?? '',
-    binDirectory: section.path('binDirectory'),
-    osUser: section.text('osUser') ?? 'postgres',
-    configFile: section.path('configFile'),
-    initdbArguments: section.words('initdbArguments') ?? [],
-    settings,
-  };
-  return (context) => new PostgresDriver(options, context);
-}
 
 function readCommand(section: ConfigSection, _address: Address, synchronousCount: number): ReturnType<DriverReader> {
   section.require('promote', 'demote', ...(synchronousCount > 0 ? ['detach', 'follow', 'inspect', 'setStandbys'] : []));

@@ -26,12 +26,12 @@ export function readIfExists(path: string): string | undefined {
   }
 }
 
-/** Replaces a file atomically and durably. Only its owner can read it. */
-export function writeDurably(path: string, text: string, owner?: Owner): void {
+/** Replaces a file atomically and durably. By default, only its owner can read it. */
+export function writeDurably(path: string, text: string, owner?: Owner, mode = 0o600): void {
   if (readIfExists(path) === text) return;
   // Exclusive, with a fresh name: the agent may be root in a directory that belongs to the database's user.
   const temporary = `${path}.${process.pid}-${Date.now()}.tmp`;
-  writeNew(temporary, text, { mode: 0o600, isDurable: true, owner });
+  writeNew(temporary, text, { mode, isDurable: true, owner });
   renameDurably(temporary, path);
 }
 

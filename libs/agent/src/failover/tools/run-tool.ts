@@ -11,6 +11,8 @@ export interface Tool {
   readonly args: readonly string[];
   /** Added to the agent's environment. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Variables of the agent's environment that the program must not inherit. */
+  readonly unset?: readonly string[];
   readonly cwd?: string;
   readonly uid?: number;
   readonly gid?: number;
@@ -22,9 +24,9 @@ const OUTPUT_MAX = 1024 * 1024;
 const ERROR_LINES_MAX = 4;
 
 /** The agent's credentials for the ensemble are of no concern to a database. */
-export function environmentOf({ env }: Tool): NodeJS.ProcessEnv {
-  const { CORRAL_AUTH: _auth, CORRAL_TOKEN: _token, ...inherited } = process.env;
-  return { ...inherited, ...env };
+export function environmentOf({ env, unset = [] }: Tool): NodeJS.ProcessEnv {
+  const hidden = ['CORRAL_AUTH', 'CORRAL_TOKEN', ...unset];
+  return { ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !hidden.includes(name))), ...env };
 }
 
 /** The tool leads a process group, so that Ctrl-C reaches only the agent, and `killTool` reaches the tool's children. */

@@ -1,141 +1,104 @@
-import type { Position, Upstream } from '@corral/failover';
-import { appendFileSync, chmodSync, readdirSync, rmSync } from 'node:fs';
+import type { Upstream } from '@corral/failover';
+import { appendFileSync, chmodSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { addressOf } from '../../address.js';
 import { checkMayOverwrite, checkRoom, type DriverContext } from '../../driver.js';
 import { divergedSuffix, readIfExists } from '../../tools/files.js';
 import { isRunning } from '../../tools/processes.js';
 import { runTool, type Tool } from '../../tools/run-tool.js';
+import type { Connections } from './connections.js';
+import type { DataDirectory } from './data-directory.js';
+import { claimLayout, filesOutside, keepLocalFiles, recordLayout, restoreLocalFiles } from './local-layout.js';
 import type { PostgresServer } from './server.js';
-import { ancestryOf, parseLsn, segmentStart } from './wal.js';
+import type { Source } from './source.js';
+import { adoptHistory } from './timelines.js';
+import { parseLsn } from './wal.js';
 
 /** `writing`: a tool is changing the files, so they are worthless. `recovering`: they become consistent only with WAL of this timeline. */
-type Marker =
-  { readonly stage: 'writing'; readonly pid?: number } | { readonly stage: 'recovering'; readonly timeline: number };
-
-interface Source {
-  readonly connection: string;
-  readonly systemId: string;
-  readonly timeline: number;
-  readonly history: string;
-  /** It has no WAL before this location. */
-  readonly oldestLsn: bigint;
-}
-
-const SOURCE_QUERY = `
-  select json_build_object(
-    'systemId', (select system_identifier::text from pg_control_system()),
-    'timeline', timeline,
-    'history', coalesce(pg_read_file('pg_wal/' || timeline || '.history', 0, 1000000, true), ''),
-    'oldest', (select min(substr(name, 9)) from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'),
-    'segmentBytes', (select bytes_per_wal_segment from pg_control_init()))
-  from substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) timeline`;
+export type Marker =
+  | { readonly stage: 'writing'; readonly pid?: number }
+  | { readonly stage: 'recovering'; readonly timeline: number; readonly readsArchive?: boolean };
 
 /** Creates, rewinds and copies a data directory. A marker file beside it lets the work resume after a crash. */
 export class DataBuilder {
+  readonly #data: DataDirectory;
   readonly #server: PostgresServer;
+  readonly #connections: Connections;
   readonly #context: DriverContext;
-  readonly #markerPath: string;
 
-  constructor(server: PostgresServer, context: DriverContext) {
+  constructor(data: DataDirectory, server: PostgresServer, connections: Connections, context: DriverContext) {
+    this.#data = data;
     this.#server = server;
+    this.#connections = connections;
     this.#context = context;
-    this.#markerPath = server.sibling('rebuilding');
   }
 
-  get #marker(): Marker | undefined {
-    const text = readIfExists(this.#markerPath);
+  get marker(): Marker | undefined {
+    const text = readIfExists(this.#data.sibling('rebuilding'));
     return text === undefined ? undefined : (JSON.parse(text) as Marker);
   }
 
-  get isRebuilding(): boolean {
-    return this.#marker !== undefined;
+  mark(marker: Marker): void {
+    this.#data.writeSibling('rebuilding', JSON.stringify(marker));
+  }
+
+  /** Whether the directory has a database that can start by itself. */
+  get isIntact(): boolean {
+    return this.#data.hasData && this.marker === undefined;
   }
 
   /** The server has reached a consistent state. */
   finish(): void {
-    rmSync(this.#markerPath, { force: true });
+    rmSync(this.#data.sibling('rebuilding'), { force: true });
+    rmSync(this.#data.sibling('kept'), { force: true, recursive: true });
   }
 
   /** Creates the first database of a group. */
   async initialize(signal: AbortSignal): Promise<void> {
-    const server = this.#server;
-    const { initdbArguments, password, user } = server.options;
-    if (this.#marker?.stage === 'recovering')
-      throw new Error('its copy of the data is incomplete, and needs a primary');
+    const data = this.#data;
+    const { initdbArguments, local, password, user } = data.options;
+    if (this.marker?.stage === 'recovering') throw new Error('its copy of the data is incomplete, and needs a primary');
     await this.#clear(signal);
-    const passwordFile = server.sibling('password');
-    server.write(passwordFile, password);
+    const layout = claimLayout(data, {});
+    data.writeSibling('password', password);
     try {
-      const own = ['-D', server.path(), '-U', user, '--auth=scram-sha-256', `--pwfile=${passwordFile}`, '-E', 'UTF8'];
-      await this.#write(server.tool('initdb', ...own, ...initdbArguments), signal);
+      const own = [
+        '-D',
+        data.path(),
+        '-U',
+        user,
+        '--auth=scram-sha-256',
+        `--pwfile=${data.sibling('password')}`,
+        '-E',
+        'UTF8',
+      ];
+      await this.#write(data.tool('initdb', ...own, ...layout, ...initdbArguments), signal);
     } finally {
-      rmSync(passwordFile);
+      rmSync(data.sibling('password'));
     }
     appendFileSync(
-      server.path('pg_hba.conf'),
+      data.path('pg_hba.conf'),
       'host all all all scram-sha-256\nhost replication all all scram-sha-256\n',
     );
-    appendFileSync(server.path('postgresql.conf'), "wal_keep_size = 1GB\nunix_socket_directories = ''\n");
+    appendFileSync(data.path('postgresql.conf'), "wal_keep_size = 1GB\nunix_socket_directories = ''\n");
+    data.assign({ listen_addresses: local.host });
     this.finish();
   }
 
-  /** Leaves data that the active's WAL continues. `detach` gives the position of the present data. */
-  async rejoin(active: Upstream, detach: () => Promise<Position | 'unknown'>, signal: AbortSignal): Promise<void> {
-    const server = this.#server;
-    const source = await this.#describe(active, signal);
-    const marker = this.#marker;
-    if (marker?.stage === 'recovering' && marker.timeline === source.timeline) return;
-    const own = await detach();
-    if (own === 'unknown') {
-      // An incomplete copy is the agent's own work.
-      if (marker?.stage === 'recovering') await this.#setAside({ ...active, isKnown: true }, signal);
-      return this.#clone(source, signal);
-    }
-    const control = await server.controlData(signal);
-    if (control.get('Database system identifier') !== source.systemId) {
-      throw new Error(
-        `${server.path()} belongs to another database system than ${active.id}; move it away to get a copy`,
-      );
-    }
-    const ancestry = ancestryOf(own, source.timeline, source.history);
-    if (!ancestry.isDiverged) {
-      if (own.offset < source.oldestLsn) return this.#clone(source, signal);
-      // Recovery may be aiming at a timeline in between that was abandoned, and only a restart makes it choose again.
-      if (source.timeline > own.timeline + 1) await server.stop(true, signal);
-      return server.adoptHistory(source.timeline, source.history);
-    }
-    await this.#setAside(active, signal);
-    if (!(await this.#rewind(source, own, ancestry.forkedAt, signal))) await this.#clone(source, signal);
-  }
-
-  async #describe(active: Upstream, signal: AbortSignal): Promise<Source> {
-    const connection = this.#server.connectionTo(addressOf(active));
-    type Row = Record<'systemId' | 'timeline' | 'history' | 'oldest', string> & { segmentBytes: number };
-    const row = JSON.parse(await this.#server.queryAt(connection, SOURCE_QUERY, signal)) as Row;
-    const timeline = Number.parseInt(row.timeline, 16);
-    if (timeline !== (active.timeline ?? timeline))
-      throw new Error(`${active.id} is on timeline ${timeline}, not on the announced one`);
-    const oldestLsn = segmentStart(row.timeline + row.oldest, row.segmentBytes);
-    return { connection, timeline, oldestLsn, systemId: row.systemId, history: row.history };
-  }
-
-  async #setAside(active: Upstream, signal: AbortSignal): Promise<void> {
+  /** Stops the server, and keeps a copy of its data if the policy says so. @throws if the data must stay as it is */
+  async setAside(active: Upstream, signal: AbortSignal): Promise<void> {
     const { id } = active;
-    const server = this.#server;
+    const data = this.#data;
     const { logger, onDiverged } = this.#context;
     checkMayOverwrite(active, onDiverged);
-    await server.stop(true, signal);
+    await this.#server.stop(true, signal);
     if (onDiverged === 'discard') return logger('warn', 'discarding diverged data', { active: id });
-    const copy = server.sibling(divergedSuffix());
-    checkRoom(
-      dirname(copy),
-      1024 * Number.parseInt(await runTool(server.asOwner('du', '-skL', server.path()), signal), 10),
-    );
+    const copy = data.sibling(divergedSuffix());
+    const sizeKiB = Number.parseInt(await runTool(data.asOwner('du', '-skL', data.path()), signal), 10);
+    checkRoom(dirname(copy), 1024 * sizeKiB);
     try {
       // -L: the WAL directory and tablespaces may be links.
-      await runTool(server.asOwner('cp', '-RLp', server.path(), copy), signal);
+      await runTool(data.asOwner('cp', '-RLp', data.path(), copy), signal);
     } catch (error) {
       await rm(copy, { recursive: true, force: true });
       throw error;
@@ -143,21 +106,19 @@ export class DataBuilder {
     logger('warn', 'kept a copy of diverged data', { active: id, path: copy });
   }
 
-  /** Resolves with whether it succeeded. */
-  async #rewind(source: Source, own: Position, forkedAt: bigint | undefined, signal: AbortSignal): Promise<boolean> {
-    const server = this.#server;
-    const control = await server.controlData(signal);
+  /** Takes a stopped server on `timeline` back to the branch point. Resolves with whether it succeeded. */
+  async rewind(source: Source, timeline: number, forkedAt: bigint, signal: AbortSignal): Promise<boolean> {
+    const data = this.#data;
+    const control = await data.controlData(signal);
     // Before version 16, pg_rewind takes the timelines of both servers from their last checkpoints.
-    const isOnTimeline = Number(control.get("Latest checkpoint's TimeLineID")) === own.timeline;
+    const isOnTimeline = Number(control.get("Latest checkpoint's TimeLineID")) === timeline;
     const redoLsn = parseLsn(control.get("Latest checkpoint's REDO location"));
-    if (forkedAt === undefined || !isOnTimeline || forkedAt < source.oldestLsn || redoLsn < source.oldestLsn)
-      return false;
-    await server.queryAt(source.connection, 'checkpoint', signal);
+    if (!isOnTimeline || forkedAt < source.oldestLsn || redoLsn < source.oldestLsn) return false;
+    await this.#connections.askMember(source.conninfo, ['checkpoint'], signal);
+    await this.#begin(signal);
     try {
-      await this.#write(
-        server.client('pg_rewind', '--no-ensure-shutdown', '-D', server.path(), `--source-server=${source.connection}`),
-        signal,
-      );
+      const args = ['--no-ensure-shutdown', '-D', data.path(), `--source-server=${source.conninfo}`];
+      await this.#write(this.#connections.remoteTool('pg_rewind', ...args), signal);
     } catch (error) {
       signal.throwIfAborted();
       this.#context.logger('warn', 'failed to rewind; copying the database instead', {
@@ -166,43 +127,68 @@ export class DataBuilder {
       return false;
     }
     // Without this label it found nothing to rewind, although the positions differ.
-    if (readIfExists(server.path('backup_label')) === undefined) return false;
-    server.adoptHistory(source.timeline, source.history);
-    this.#mark({ stage: 'recovering', timeline: source.timeline });
+    if (!data.has('backup_label')) return false;
+    await this.#end(source, signal);
     this.#context.logger('info', 'rewound the database', { timeline: source.timeline });
     return true;
   }
 
-  async #clone(source: Source, signal: AbortSignal): Promise<void> {
-    const server = this.#server;
-    this.#context.logger('info', 'copying the database from the active', { path: server.path() });
+  async clone(source: Source, signal: AbortSignal): Promise<void> {
+    const data = this.#data;
+    const connections = this.#connections;
+    // Nothing is deleted unless the primary allows the copy.
+    await connections.askMember(`${source.conninfo} replication=true`, ['IDENTIFY_SYSTEM'], signal);
+    this.#context.logger('info', 'copying the database from the active', { path: data.path() });
     await this.#clear(signal);
+    const slot = source.slot === '' ? ['--no-slot'] : ['-S', source.slot];
+    const args = ['-w', '-D', data.path(), '-d', source.conninfo, '-X', 'stream', '-c', 'fast', ...slot];
     await this.#write(
-      server.client('pg_basebackup', '-w', '-D', server.path(), '-d', source.connection, '-X', 'stream', '-c', 'fast'),
+      connections.remoteTool('pg_basebackup', ...args, ...claimLayout(data, source.tablespaces)),
       signal,
     );
-    server.adoptHistory(source.timeline, source.history);
-    this.#mark({ stage: 'recovering', timeline: source.timeline });
+    await this.#end(source, signal);
+  }
+
+  /** From here on, the files count as worthless. */
+  async #begin(signal: AbortSignal): Promise<void> {
+    const data = this.#data;
+    const { marker } = this;
+    if (marker?.stage === 'writing' && isRunning(marker.pid ?? 0, /^(initdb|pg_)/)) {
+      throw new Error(`process ${marker.pid ?? 0} of an earlier agent is still writing to ${data.path()}`);
+    }
+    await this.#server.stop(false, signal);
+    if (data.hasData && marker?.stage !== 'writing') {
+      recordLayout(data);
+      await keepLocalFiles(data, signal);
+    } else if (marker === undefined) {
+      // An operator has emptied the data directory, perhaps by moving it away to save it.
+      const [left] = filesOutside(data);
+      if (left !== undefined) throw new Error(`${dirname(left)} has files of the former database; move them away too`);
+      data.state.update({ archive: undefined });
+    }
+    this.mark({ stage: 'writing' });
+    data.state.update({ role: undefined, isStray: undefined, hasPrimarySlots: undefined });
+  }
+
+  async #end(source: Source, signal: AbortSignal): Promise<void> {
+    const data = this.#data;
+    const { configFile, local } = data.options;
+    // The primary's addresses are not this host's. A configuration outside the data directory has its own.
+    if (!(await restoreLocalFiles(data, signal)))
+      data.assign({ listen_addresses: configFile === undefined ? local.host : undefined });
+    adoptHistory(data, source.timeline, source.historyText);
+    this.mark({ stage: 'recovering', timeline: source.timeline });
   }
 
   async #clear(signal: AbortSignal): Promise<void> {
-    const server = this.#server;
-    const marker = this.#marker;
-    if (marker?.stage === 'writing' && isRunning(marker.pid ?? 0, /^(initdb|pg_)/)) {
-      throw new Error(`process ${marker.pid ?? 0} of an earlier agent is still writing to ${server.path()}`);
-    }
-    await server.stop(false, signal);
-    this.#mark({ stage: 'writing' });
-    for (const name of readdirSync(server.path())) await rm(server.path(name), { recursive: true });
-    chmodSync(server.path(), 0o700);
+    const data = this.#data;
+    await this.#begin(signal);
+    const inside = readdirSync(data.path()).map((name) => data.path(name));
+    for (const path of [...filesOutside(data), ...inside]) await rm(path, { recursive: true });
+    chmodSync(data.path(), (statSync(data.path()).mode & 0o777) === 0o750 ? 0o750 : 0o700);
   }
 
   async #write(tool: Tool, signal: AbortSignal): Promise<void> {
-    this.#mark({ stage: 'writing' });
-    await runTool(tool, signal, (pid) => this.#mark({ stage: 'writing', pid }));
-  }
-
-  #mark(marker: Marker): void {
-    this.#server.write(this.#markerPath, JSON.stringify(marker));
+    await runTool(tool, signal, (pid) => this.mark({ stage: 'writing', pid }));
   }
 }

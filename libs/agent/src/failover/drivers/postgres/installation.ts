@@ -1,8 +1,9 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AgentSetupError } from '../../setup-error.js';
-import { type Owner, readIfExists } from '../../tools/files.js';
+import { type Account, accountOf } from '../../tools/account.js';
+import { readIfExists } from '../../tools/files.js';
 import { findProgram } from '../../tools/run-tool.js';
 import type { PostgresOptions } from './options.js';
 
@@ -24,17 +25,17 @@ export function binDirectoryOf({ binDirectory, dataDirectory }: PostgresOptions)
 }
 
 /** Whom to run the tools as: PostgreSQL refuses to run as root. @throws AgentSetupError */
-export function ownerOf({ osUser }: PostgresOptions): Owner | undefined {
+export function ownerOf({ osUser }: PostgresOptions): Account | undefined {
   if (process.getuid?.() !== 0) return undefined;
-  try {
-    const id = (flag: string): number =>
-      Number(execFileSync('id', [flag, '--', osUser], { encoding: 'utf8', stdio: 'pipe' }));
-    const owner = { uid: id('-u'), gid: id('-g') };
-    if (owner.uid !== 0) return owner;
-  } catch {
-    // Reported below.
-  }
+  const account = accountOf(osUser);
+  if (account !== undefined && account.uid !== 0) return account;
   throw new AgentSetupError(
     `PostgreSQL cannot run as root, and ${osUser} is no other user of this machine; set postgres.osUser`,
   );
+}
+
+/** The major version of the programs in this directory; NaN if they do not run. */
+export function versionIn(bin: string): number {
+  const { stdout } = spawnSync(join(bin, 'postgres'), ['--version'], { encoding: 'utf8' });
+  return Number(/\) (\d+)/.exec(String(stdout))?.[1]);
 }

@@ -1,189 +1,333 @@
-import type { Inspection, Position, Promotion, Standbys, Upstream } from '@corral/failover';
-import { existsSync } from 'node:fs';
+import type {
+  Condition,
+  Duty,
+  Inspection,
+  Lineage,
+  Position,
+  Promotion,
+  Standbys,
+  TimelineMemory,
+  Upstream,
+} from '@corral/failover';
+import { chownSync, existsSync, mkdirSync } from 'node:fs';
 import { addressOf } from '../../address.js';
 import { divergedCopiesOf, type Driver, type DriverContext } from '../../driver.js';
+import { enforce, type Finding } from '../../findings.js';
+import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
-import { checkSetup } from './check-setup.js';
+import { ArchiveKeeper } from './archive-keeper.js';
+import { raisedLimits } from './condition.js';
+import { Connections, isTurnedAway, literal } from './connections.js';
 import { DataBuilder } from './data-builder.js';
+import { DataDirectory } from './data-directory.js';
+import { needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
+import { examine } from './examine.js';
+import { Liveness } from './liveness.js';
+import { observe } from './observation.js';
 import type { PostgresOptions } from './options.js';
+import { type Joining, Rejoiner } from './rejoin.js';
 import { PostgresServer } from './server.js';
+import { assignmentsFor, type Intent, RECOVERY_TARGETS, SLOT_SYNC_VERSION, synchronousNames } from './settings.js';
+import { slotsBeforeSubscribers } from './slot-rules.js';
+import { Supervisor } from './supervisor.js';
+import { dropTimelinesAbove, historyIn, laterTimelines, reserveBelow, timelinesIn } from './timelines.js';
 import { parseLsn } from './wal.js';
 
-/** How often a standby without a primary looks for more WAL. */
-const RETRIEVE_INTERVAL_MS = 200;
 const CHECKPOINT_MS_MAX = 5000;
+const RELOAD_MS_MAX = 5000;
 const STOP_MS_MAX = 60_000;
-/** Not a valid candidate id, so commits wait until a real standby is named. */
-const NO_STANDBY = '(no standby yet)';
-
-/** The settings that the driver owns. */
-export const MANAGED_SETTINGS = [
-  'port',
-  'hot_standby',
-  'wal_log_hints',
-  'primary_conninfo',
-  'primary_slot_name',
-  'recovery_target_timeline',
-  'synchronous_standby_names',
-  'wal_retrieve_retry_interval',
-] as const;
 
 const INSPECT_QUERY = `
   select pg_is_in_recovery(),
     case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end,
     case when pg_is_in_recovery() then (select to_hex(received_tli) from pg_stat_wal_receiver where status = 'streaming')
-      else substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) end`;
+      else substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) end,
+    current_setting('synchronous_commit'), current_setting('synchronous_standby_names')`;
 
-const DETACHED_QUERY = `
-  select pg_is_in_recovery(),
-    current_setting('primary_conninfo') = '' and not exists (select from pg_stat_wal_receiver)
-      and exists (select from pg_stat_activity where backend_type = 'startup' and wait_event = 'RecoveryRetrieveRetryInterval'),
-    pg_last_wal_replay_lsn(),
-    coalesce(pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn(), true)`;
+type Holding = Position & Lineage;
 
 /** Runs PostgreSQL 13 or later with streaming replication and quorum commit. */
 export class PostgresDriver implements Driver {
   readonly emergencyStop: Tool;
-  readonly #server: PostgresServer;
-  readonly #builder: DataBuilder;
+  readonly memory: TimelineMemory;
   readonly #context: DriverContext;
+  readonly #data: DataDirectory;
+  readonly #server: PostgresServer;
+  readonly #connections: Connections;
+  readonly #builder: DataBuilder;
+  readonly #archive: ArchiveKeeper;
+  readonly #liveness: Liveness;
+  readonly #rejoiner: Rejoiner;
+  /** Absent until the agent has first changed the server. */
+  #intent: Intent | undefined;
+  #supervisor: Supervisor | undefined;
+  #joining: Joining | undefined;
   /** The postmaster that is known to be a standby, with no promotion under way. */
   #standbyPid: number | undefined;
-  #isPromoting = false;
+  /** The postmaster that is known to have no recovery target. */
+  #checkedPid: number | undefined;
+  /** The standbys that the primary was seen to use. */
+  #confirmed: Standbys | undefined;
   #needsCheckpoint = false;
+  /** That of the primary. */
+  #lineage: Lineage | undefined;
   /** The last result of `detach`, and the postmaster that gave it, if one was running. */
-  #detached: { readonly holdings: Position | 'unknown'; readonly pid: number | undefined } | undefined;
-  #upstream = '';
+  #detached: { readonly holdings: Holding | 'unknown'; readonly pid: number | undefined } | undefined;
 
   /** @throws AgentSetupError */
   constructor(options: PostgresOptions, context: DriverContext) {
-    const server = (this.#server = new PostgresServer(options));
-    this.#builder = new DataBuilder(server, context);
     this.#context = context;
-    this.emergencyStop = server.tool('pg_ctl', 'stop', '-m', 'immediate', '-D', server.path());
+    const data = (this.#data = new DataDirectory(options));
+    const server = (this.#server = new PostgresServer(data));
+    const connections = (this.#connections = new Connections(data));
+    this.#builder = new DataBuilder(data, server, connections, context);
+    this.#archive = new ArchiveKeeper(data, context.logger);
+    this.#liveness = new Liveness(connections);
+    this.#rejoiner = new Rejoiner({ ...this.#parts, detach: (signal) => this.detach(signal) });
+    this.emergencyStop = data.tool('pg_ctl', 'stop', '-m', 'immediate', '-D', data.path());
+    this.memory = memoryInFile(data.sibling('timeline'), data.owner);
   }
 
-  check(): Promise<void> {
-    return checkSetup(this.#server, this.#context.synchronousCount, this.#builder.isRebuilding);
+  get #parts(): Omit<ConstructorParameters<typeof Rejoiner>[0], 'detach'> {
+    const [data, server, connections] = [this.#data, this.#server, this.#connections];
+    return { data, server, connections, builder: this.#builder, archive: this.#archive, context: this.#context };
+  }
+
+  examine(): Promise<readonly Finding[]> {
+    return examine(this.#parts).finally(() => this.#connections.close());
+  }
+
+  async check(): Promise<void> {
+    const data = this.#data;
+    enforce(await this.examine(), this.#context.logger);
+    if (existsSync(data.path())) return;
+    mkdirSync(data.path(), { mode: 0o700 });
+    if (data.owner !== undefined) chownSync(data.path(), data.owner.uid, data.owner.gid);
   }
 
   divergedCopies(): readonly string[] {
-    return divergedCopiesOf(this.#server.path());
+    return divergedCopiesOf(this.#data.path());
   }
 
   async origin(signal: AbortSignal): Promise<'primary' | 'standby' | 'empty'> {
-    const server = this.#server;
-    if (!server.hasData || this.#builder.isRebuilding) return 'empty';
-    const state = (await server.controlData(signal)).get('Database cluster state');
+    if (!this.#builder.isIntact) return 'empty';
+    const state = (await this.#data.controlData(signal)).get('Database cluster state');
     const isStandby = state === 'in archive recovery' || state === 'shut down in recovery';
-    return isStandby || existsSync(server.path('backup_label')) ? 'standby' : 'primary';
+    return isStandby || this.#data.has('backup_label') ? 'standby' : 'primary';
   }
 
-  async promote({ standbys, timeline }: Promotion, signal: AbortSignal): Promise<void> {
+  async adopt(signal: AbortSignal): Promise<Holding | undefined> {
     const server = this.#server;
-    if (!server.hasData || this.#builder.isRebuilding) {
+    if (server.pid === undefined || this.#data.has('standby.signal') || (await this.origin(signal)) !== 'primary')
+      return undefined;
+    // It may be recovering from a crash.
+    await waitFor(() => server.pid === undefined || server.isReady, signal);
+    if (server.pid === undefined) return undefined;
+    const { position } = await this.#look('primary', signal);
+    this.#detached = undefined;
+    return position && this.#holdingAt(position, signal);
+  }
+
+  async #holdingAt(position: Position, signal: AbortSignal): Promise<Holding> {
+    const data = this.#data;
+    const { isStray, timelineMax = 0 } = data.state.current;
+    const system = (await data.controlData(signal)).get('Database system identifier');
+    const { ends: history } = historyIn(data, position.timeline);
+    return { ...position, system, history, isStray, timelineMax: Math.max(timelineMax, ...timelinesIn(data)) };
+  }
+
+  async promote(promotion: Promotion, signal: AbortSignal): Promise<void> {
+    const data = this.#data;
+    const server = this.#server;
+    const { isResumed, standbys } = promotion;
+    const isAdoption = isResumed === true && this.#detached === undefined;
+    if (isAdoption) await this.#look('primary', signal);
+    else if (!this.#builder.isIntact) {
       await this.#builder.initialize(signal);
       this.#detached = undefined;
     }
+    await this.#archive.prime(signal);
+    if (isAdoption) this.#take({ role: 'promoted', standbys: undefined });
+    else if (isResumed === true) await this.#resume(standbys, signal);
+    else await this.#promoteStandby(promotion, signal);
+    const { position } = await this.#look('primary', signal);
+    if (position === undefined || server.pid === undefined) throw new Error('PostgreSQL has stopped');
+    const { history, system } = await this.#holdingAt(position, signal);
+    this.#lineage = { history, system };
+    this.#supervisor = new Supervisor(this.#parts, position.timeline);
+    data.state.update({ isStray: undefined });
+  }
+
+  /** Becomes responsible for the server as a primary. */
+  #take(intent: Intent): void {
+    this.#data.state.update({ role: 'primary', hasPrimarySlots: true });
+    this.#detached = this.#standbyPid = undefined;
+    // An adopted primary archives all the time.
+    this.#apply(intent.standbys === undefined ? { ...intent, role: 'primary' } : intent);
+  }
+
+  async #resume(standbys: Standbys, signal: AbortSignal): Promise<void> {
+    const answered = this.#detached?.holdings;
+    const position = await shutdownPosition(this.#parts, signal);
+    if (typeof answered !== 'object' || position?.offset !== answered.offset)
+      throw new Error('PostgreSQL was started after it had reported its position');
+    this.#take({ role: 'promoted', standbys });
+    await this.#server.startPrimary(signal);
+  }
+
+  async #promoteStandby({ isPlanned, standbys, timeline }: Promotion, signal: AbortSignal): Promise<void> {
+    const [data, server, connections] = [this.#data, this.#server, this.#connections];
     const own = await this.detach(signal);
-    if (own === 'unknown') throw new Error(`${server.path()} has no data`);
-    this.#detached = undefined;
-    this.#configure('', standbys);
-    await server.start(signal);
-    server.reserveTimelinesBelow(timeline, own.timeline);
-    this.#isPromoting = this.#needsCheckpoint = true;
-    await server.query('select pg_reload_conf(), pg_promote(false)', signal);
-    await waitFor(async () => (await server.query('select pg_is_in_recovery()', signal))[0] === 'f', signal);
+    if (own === 'unknown') throw new Error(`${data.path()} has no data`);
+    if (laterTimelines(data, own.timeline).length > 0) {
+      // It would name a timeline that it has never reached as the parent of its own.
+      await this.#stop(true, signal);
+      dropTimelinesAbove(data, own.timeline);
+    }
+    await server.startStandby(signal);
+    const seen = await observe(connections, signal);
+    const copiesSlots = data.version >= SLOT_SYNC_VERSION && seen.settings['wal_level'] === 'logical';
+    this.#take({
+      role: 'promoted',
+      standbys,
+      standbySlots: copiesSlots ? slotsBeforeSubscribers(seen, standbys, []) : undefined,
+    });
+    await this.#confirmStandbys(standbys, signal);
+    reserveBelow(data, timeline, own.timeline);
+    this.#needsCheckpoint = true;
+    await connections.ask('select case when pg_is_in_recovery() then pg_promote(false) end', signal);
+    await waitFor(async () => (await connections.ask('select pg_is_in_recovery()', signal)) === 'f', signal);
+    // Only a primary may start with lower limits than the WAL has recorded.
+    if (isPlanned !== true || raisedLimits(seen).length === 0) return;
+    await this.#stop(true, signal);
+    await server.startPrimary(signal);
   }
 
   async demote({ isGraceful }: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<void> {
-    const server = this.#server;
+    const [data, server, connections] = [this.#data, this.#server, this.#connections];
     const { pid } = server;
-    if (pid !== undefined && !(await this.#isStandby(pid, signal))) {
+    if (data.has('standby.signal')) await this.#noteFormerSlot(signal).catch(() => undefined);
+    const wasPrimary = this.#intent !== undefined && this.#intent.role !== 'standby';
+    if (
+      pid !== undefined &&
+      !wasPrimary &&
+      (await this.#isStandby(pid, signal)) &&
+      !(await this.#liveness.isHung(signal))
+    )
+      return;
+    this.#intent = { role: 'standby', standbys: this.#anyStandby };
+    this.#supervisor = this.#lineage = undefined;
+    this.#archive.stop();
+    let subscribers: number[] = [];
+    if (pid !== undefined && isGraceful) {
+      const limit = AbortSignal.any([signal, AbortSignal.timeout(CHECKPOINT_MS_MAX)]);
       // Clients keep working during this checkpoint, and it leaves little for the one that shuts them out.
-      if (isGraceful) await server.query('checkpoint', AbortSignal.timeout(CHECKPOINT_MS_MAX)).catch(() => undefined);
-      await server.stop(isGraceful, signal);
+      const sql =
+        "checkpoint; select string_agg(active_pid::text, '|') from pg_replication_slots where slot_type = 'logical'";
+      subscribers = (await connections.row(sql, limit).catch(() => [])).map(Number).filter((each) => each > 0);
     }
-    this.#isPromoting = false;
-    // If something else starts the server, it comes up as a standby.
-    if (server.hasData && server.pid === undefined) server.write(server.path('standby.signal'), '');
+    await this.#stop(isGraceful, signal, subscribers);
+    if (this.#builder.isIntact && server.pid === undefined) this.#markAsStandby();
+  }
+
+  /** If something else starts the server, it comes up as a standby. A full disk must not make the demotion fail. */
+  #markAsStandby(): void {
+    const data = this.#data;
+    const wasPrimary = !['standby.signal', 'recovery.signal', 'backup_label'].some((name) => data.has(name));
+    try {
+      if (wasPrimary)
+        data.state.update({ hasPrimarySlots: true, ...(data.state.current.role === 'standby' && { isStray: true }) });
+      data.write('standby.signal', '');
+      data.state.update({ role: 'standby' });
+    } catch (error) {
+      this.#context.logger('warn', 'failed to mark the stopped server as a standby', {
+        error: (error as Error).message,
+      });
+    }
+  }
+
+  async #stop(isGraceful: boolean, signal: AbortSignal, stragglers?: readonly number[]): Promise<void> {
+    this.#connections.close();
+    await this.#server.stop(isGraceful, signal, stragglers);
   }
 
   async #isStandby(pid: number, signal: AbortSignal): Promise<boolean> {
-    const server = this.#server;
-    if (this.#isPromoting || !existsSync(server.path('standby.signal')) || existsSync(server.path('promote')))
-      return false;
+    const data = this.#data;
+    if (!data.has('standby.signal') || data.has('promote')) return false;
     if (this.#standbyPid === pid) return true;
-    const isStandby = (await server.controlData(signal)).get('Database cluster state') === 'in archive recovery';
+    const isStandby = (await data.controlData(signal)).get('Database cluster state') === 'in archive recovery';
     if (isStandby) this.#standbyPid = pid;
     return isStandby;
   }
 
-  async detach(signal: AbortSignal): Promise<Position | 'unknown'> {
-    const server = this.#server;
-    if (!server.hasData || this.#builder.isRebuilding) {
-      await server.stop(false, signal);
+  /** A standby names synchronous standbys too, so that one that is promoted by hand acknowledges nothing. */
+  get #anyStandby(): Standbys {
+    return { synchronousCount: this.#context.synchronousCount, acknowledging: [] };
+  }
+
+  async detach(signal: AbortSignal): Promise<Holding | 'unknown'> {
+    const [data, server] = [this.#data, this.#server];
+    this.#supervisor = undefined;
+    this.#archive.stop();
+    if (!this.#builder.isIntact) {
+      await this.#stop(false, signal);
       this.#detached = { holdings: 'unknown', pid: undefined };
     } else if (this.#detached?.pid === undefined || this.#detached.pid !== server.pid) {
       this.#detached = undefined;
-      this.#configure('');
-      const holdings = (await this.#shutdownPosition(signal)) ?? (await this.#replayedPosition(signal));
-      this.#detached = { holdings, pid: server.pid };
+      const stopped = await shutdownPosition(this.#parts, signal);
+      const standby = { role: 'standby', standbys: this.#anyStandby } as const;
+      // A restored backup may need the archive to become consistent.
+      this.#apply({ ...standby, readsArchive: data.has('backup_label') });
+      if (stopped === undefined) await this.#startStandby(signal);
+      this.#apply(standby);
+      const holding = await this.#holdingAt(stopped ?? (await replayedPosition(this.#parts, signal)), signal);
+      this.#detached = { holdings: { ...holding, canResume: stopped !== undefined }, pid: server.pid };
     }
     return this.#detached.holdings;
   }
 
-  /** A primary that has shut down cleanly need not start to tell its position: only a standby with its last record is past that record's first byte. */
-  async #shutdownPosition(signal: AbortSignal): Promise<Position | undefined> {
-    if (this.#server.pid !== undefined) return undefined;
-    const control = await this.#server.controlData(signal);
-    if (control.get('Database cluster state') !== 'shut down') return undefined;
-    const offset = parseLsn(control.get('Latest checkpoint location')) + 1n;
-    return { timeline: Number(control.get("Latest checkpoint's TimeLineID")), offset };
-  }
-
-  /** The end of the WAL on this server's disk, once it receives no more and has replayed all of it. */
-  async #replayedPosition(signal: AbortSignal): Promise<Position> {
-    const server = this.#server;
-    await server.start(signal);
-    // A paused replay, as during a dump, would hold up the failover of the whole group.
-    await server.query(
-      'select pg_reload_conf(), case when pg_is_in_recovery() then pg_wal_replay_resume() end',
-      signal,
-    );
-    let idle: { readonly lsn: string | undefined; readonly sinceMs: number } | undefined;
-    await waitFor(async () => {
-      const [inRecovery, isIdle, lsn, hasReplayedAll] = await server.query(DETACHED_QUERY, signal);
-      if (inRecovery !== 't') throw new Error('PostgreSQL is running as a primary');
-      const before = idle?.lsn === lsn ? idle : undefined;
-      idle = isIdle === 't' ? (before ?? { lsn, sinceMs: performance.now() }) : undefined;
-      if (before === undefined || idle === undefined) return false;
-      // The rest may be part of a record, which is never replayed. Recovery shows that by looking again in vain.
-      return hasReplayedAll === 't' || performance.now() - before.sinceMs > 3 * RETRIEVE_INTERVAL_MS;
-    }, signal);
-    const replication = `${server.connectionTo(server.options.local)} replication=database`;
-    const [, timeline] = (await server.queryAt(replication, 'IDENTIFY_SYSTEM', signal)).split('|');
-    return { timeline: Number(timeline), offset: parseLsn(idle?.lsn) };
+  /** A standby that something else has started may be about to stop at an old recovery target. */
+  async #startStandby(signal: AbortSignal): Promise<void> {
+    const wasRunning = this.#server.pid;
+    await this.#server.startStandby(signal);
+    this.#data.state.update({ role: 'standby' });
+    if (wasRunning === undefined || wasRunning === this.#checkedPid) return;
+    const targets = Object.entries(RECOVERY_TARGETS).map(([name, value]) => `current_setting('${name}') <> '${value}'`);
+    if ((await this.#connections.ask(`select ${targets.join(' or ')}`, signal)) === 't')
+      await restartStandby(this.#parts, signal);
+    this.#checkedPid = this.#server.pid;
   }
 
   async rejoin(active: Upstream, signal: AbortSignal): Promise<void> {
-    if (this.#upstream === this.#conninfo(active) && this.#server.pid !== undefined && !this.#builder.isRebuilding) {
-      const { position } = await this.inspect('standby', signal);
-      if (position !== undefined && position.timeline === active.timeline) return;
-    }
-    await this.#builder.rejoin(active, () => this.detach(signal), signal);
+    this.#joining = undefined;
+    this.#archive.stop();
+    this.#joining = await this.#rejoiner.rejoin(active, signal);
+  }
+
+  /** Must run before the agent first replaces `primary_slot_name`. */
+  async #noteFormerSlot(signal: AbortSignal): Promise<void> {
+    const data = this.#data;
+    if (this.#intent !== undefined || data.state.current.role !== undefined || !this.#builder.isIntact) return;
+    const formerSlot = await data.configured('primary_slot_name', signal);
+    if (formerSlot !== '' && !formerSlot.startsWith('corral_')) data.state.update({ formerSlot });
   }
 
   async follow(active: Upstream, signal: AbortSignal): Promise<void> {
-    const server = this.#server;
-    const { password, user } = server.options;
+    const [data, connections] = [this.#data, this.#connections];
+    const { readsArchive = false, slot = '', timeline = active.timeline ?? 1 } = this.#joining ?? {};
     this.#detached = undefined;
-    server.write(server.sibling('pgpass'), `*:*:*:${user}:${password.replace(/[:\\]/g, '\\$&')}\n`);
-    this.#configure(this.#conninfo(active));
-    await server.start(signal);
+    await this.#archive.prime(signal);
+    this.#archive.dismissWaiting();
+    connections.writePassfile();
+    const conninfo = connections.conninfo(addressOf(active), {
+      application_name: this.#context.id,
+      passfile: data.sibling('pgpass'),
+    });
+    this.#apply({ role: 'standby', standbys: this.#anyStandby, upstream: { conninfo, slot }, readsArchive });
+    await this.#startStandby(signal);
     this.#builder.finish();
-    await server.query('select pg_reload_conf()', signal);
+    this.#supervisor = new Supervisor(this.#parts, timeline);
   }
 
   async inspect(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection> {
@@ -192,53 +336,105 @@ export class PostgresDriver implements Driver {
       throw new Error('PostgreSQL has stopped or restarted');
     if (pid === undefined && this.#detached !== undefined) return { isStreaming: false };
     if (pid === undefined) throw new Error('PostgreSQL is not running');
-    const [inRecovery, lsn, timeline] = await this.#server.query(INSPECT_QUERY, signal);
+    if (!this.#data.has('global', 'pg_control')) throw new Error(`${this.#data.path()} has lost its files`);
+    await this.#liveness.confirm(signal);
+    try {
+      return { ...(await this.#look(role, signal)), ...this.#lineage };
+    } catch (error) {
+      // No standby would accept the agent's login either, and the applications are being served.
+      if (role === 'primary' && isTurnedAway(error)) return {};
+      throw error;
+    }
+  }
+
+  async #look(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection> {
+    const intent = this.#intent;
+    const [inRecovery, lsn, timeline, commit = '', ...names] = await this.#connections.row(INSPECT_QUERY, signal);
     if ((inRecovery === 't') !== (role === 'standby')) throw new Error(`PostgreSQL is not running as a ${role}`);
+    if (intent === this.#intent && intent?.role === 'primary') this.#guardCommits(intent, commit, names.join('|'));
     if (timeline === undefined || timeline === '') return { isStreaming: false };
     return { position: { timeline: Number.parseInt(timeline, 16), offset: parseLsn(lsn) } };
   }
 
-  async setStandbys(standbys: Standbys, signal: AbortSignal): Promise<void> {
-    const server = this.#server;
-    this.#configure('', standbys);
-    await server.query('select pg_reload_conf()', signal);
-    // Each WAL sender reads the setting on its own.
-    const names = standbys.acknowledging.map((id) => `'${id.replaceAll("'", "''")}'`).join(', ');
-    const others = `select count(*) from pg_stat_replication where sync_priority > 0 and application_name <> all (array[${names}]::text[])`;
-    await waitFor(async () => (await server.query(others, signal))[0] === '0', signal);
+  /** Runs at each inspection, because every moment without synchronous standbys can lose writes. */
+  #guardCommits(intent: Intent, commit: string, names: string): void {
+    const { standbys } = intent;
+    if (standbys === undefined || standbys.synchronousCount === 0) return;
+    const repairs = this.#supervisor?.repairsFor({ synchronous_commit: commit }) ?? {};
+    const isWrong =
+      Object.keys(repairs).length > 0 || (this.#confirmed === standbys && names !== synchronousNames(standbys));
+    if (isWrong) this.#supervisor?.noteUnprotected();
+    try {
+      this.#repair(repairs);
+      if (isWrong) this.#server.reload();
+    } catch {
+      // `maintain` reports what remains wrong.
+    }
+  }
+
+  async setStandbys(wanted: Standbys, signal: AbortSignal): Promise<void> {
+    const connections = this.#connections;
+    // An adopted primary keeps the synchronous standbys that it has until the group has some.
+    const standbys = wanted.synchronousCount === 0 && this.#context.synchronousCount > 0 ? undefined : wanted;
+    this.#apply({ ...this.#intent, role: 'primary', standbys });
+    if (standbys !== undefined) await this.#confirmStandbys(standbys, signal);
     if (!this.#needsCheckpoint) return;
     this.#needsCheckpoint = false;
     // Until its first checkpoint on the new timeline, this server could not be rewound after a crash.
-    server.queryAt(server.connectionTo(server.options.local), 'checkpoint', signal).catch(() => undefined);
+    connections.askOnce('checkpoint', signal).catch(() => undefined);
   }
 
-  async close(): Promise<void> {
-    await this.#server.stop(true, AbortSignal.timeout(STOP_MS_MAX));
+  /** Each process reads the setting on its own, and an error elsewhere in the files makes all of them ignore it. */
+  async #confirmStandbys(standbys: Standbys, signal: AbortSignal): Promise<void> {
+    const names = standbys.acknowledging.map(literal).join(', ');
+    const sql = `select current_setting('synchronous_standby_names') = ${literal(synchronousNames(standbys))}
+      and not exists (select from pg_stat_replication where sync_priority > 0 and application_name <> all (array[${names}]::text[]))`;
+    if (!(await waitFor(async () => (await this.#connections.ask(sql, signal)) === 't', signal, RELOAD_MS_MAX)))
+      throw new Error('PostgreSQL does not apply synchronous_standby_names; look for an error in its configuration');
+    this.#confirmed = standbys;
   }
 
-  #conninfo(active: Upstream): string {
-    const passfile = this.#server.sibling('pgpass').replace(/['\\]/g, '\\$&');
-    return `${this.#server.connectionTo(addressOf(active))} application_name=${this.#context.id} passfile='${passfile}'`;
+  async maintain(duty: Duty, signal: AbortSignal): Promise<Condition> {
+    const [supervisor, intent] = [this.#supervisor, this.#intent];
+    if (supervisor === undefined || intent === undefined) throw new Error('PostgreSQL has no role yet');
+    const { condition, intent: change, seen } = await supervisor.round(duty, intent, signal);
+    this.#repair(supervisor.repairsFor(seen.settings));
+    this.#apply({ ...intent, ...change });
+    if (seen.isStandby && seen.settings['primary_conninfo'] !== intent.upstream?.conninfo) this.#server.reload();
+    if (seen.isPaused && (await needsHigherLimits(this.#parts, signal))) {
+      this.#context.logger('warn', 'restarting the standby with the higher limits of the primary', {});
+      await restartStandby(this.#parts, signal);
+    }
+    return { ...condition, unready: this.#liveness.problem ?? condition.unready };
   }
 
-  /** A standby names synchronous standbys too, so that no commit slips through between its promotion and the reload. */
-  #configure(upstream: string, standbys?: Standbys): void {
-    const { local, settings } = this.#server.options;
-    const { acknowledging = [], synchronousCount } = standbys ?? { ...this.#context, acknowledging: [] };
-    const names = (acknowledging.length > 0 ? acknowledging : [NO_STANDBY]).map(
-      (id) => `"${id.replaceAll('"', '""')}"`,
+  /** Puts back what an administrator has changed. */
+  #repair(repairs: Readonly<Record<string, string>>): void {
+    const data = this.#data;
+    const before = data.autoConf;
+    const isRepaired = data.assign(repairs);
+    if (!(this.#intent !== undefined && this.#apply(this.#intent)) && !isRepaired) return;
+    const settings = [...data.autoConf].flatMap(([name, value]) => (before.get(name) === value ? [] : name));
+    this.#context.logger('warn', 'restored settings that something else had changed', { settings: settings.join(',') });
+    this.#server.reload();
+  }
+
+  /** Returns whether the file has changed. */
+  #apply(intent: Intent): boolean {
+    const data = this.#data;
+    const { local, settings } = data.options;
+    this.#intent = intent;
+    const isChanged = data.assign(
+      assignmentsFor(intent, { settings, port: local.port, present: data.autoConf, version: data.version }),
     );
-    const managed: Record<(typeof MANAGED_SETTINGS)[number], string> = {
-      port: String(local.port),
-      hot_standby: 'on',
-      wal_log_hints: 'on',
-      primary_conninfo: upstream,
-      primary_slot_name: '',
-      recovery_target_timeline: 'latest',
-      synchronous_standby_names: synchronousCount === 0 ? '' : `ANY ${synchronousCount} (${names.join(', ')})`,
-      wal_retrieve_retry_interval: `${RETRIEVE_INTERVAL_MS}ms`,
-    };
-    this.#upstream = upstream;
-    this.#server.configure({ listen_addresses: local.host, ...settings, ...managed });
+    if (isChanged) this.#server.reload();
+    return isChanged;
+  }
+
+  /** A server that the agent has never changed keeps running. */
+  async close(): Promise<void> {
+    this.#archive.stop();
+    if (this.#intent !== undefined) await this.#stop(true, AbortSignal.timeout(STOP_MS_MAX));
+    this.#connections.close();
   }
 }

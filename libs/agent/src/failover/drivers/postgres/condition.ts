@@ -1,0 +1,107 @@
+/** What an observation means for a failover. */
+import type { Standbys } from '@corral/failover';
+import type { Notes } from './notes.js';
+import type { Configuration, Observation, Sender } from './observation.js';
+import { LIMITS, RECOVERY_TARGETS, safeguardsFor, SLOT_SYNC_VERSION, synchronousNames } from './settings.js';
+import { isStandbySlot, isSubscriberSlot, KEEPING_SLOT, keptBytesOf } from './slot-rules.js';
+import { parseLsn } from './wal.js';
+
+/** A promotion writes a new segment and a checkpoint. */
+const FREE_SEGMENTS_MIN = 4;
+
+const mebibytes = (bytes: number): string => `${Math.floor(bytes / 2 ** 20)} MiB`;
+
+/** The senders that a commit can count on. */
+export const acknowledgingSenders = ({ senders }: Observation): Sender[] =>
+  senders.filter(
+    ({ flush_lsn: flushed, state, sync_priority: priority }) =>
+      priority > 0 && state === 'streaming' && flushed !== null,
+  );
+
+/** Whether so many standbys have everything up to this location. */
+export const haveFlushed = (seen: Observation, lsn: bigint, count: number): boolean =>
+  acknowledgingSenders(seen).filter(({ flush_lsn: flushed }) => parseLsn(flushed) >= lsn).length >= count;
+
+export function whyNotSynchronous(seen: Observation, standbys: Standbys | undefined): string | undefined {
+  if (standbys === undefined || standbys.synchronousCount === 0) return undefined;
+  const actual = seen.settings['synchronous_standby_names'] ?? '';
+  if (actual !== synchronousNames(standbys))
+    return `synchronous_standby_names is '${actual}', and a reload does not correct it`;
+  const [unsafe] = unsafeSettings(seen, standbys.synchronousCount);
+  const names = acknowledgingSenders(seen).map(({ application_name: name }) => name.toLowerCase());
+  const twice = names.find((name, index) => names.indexOf(name) !== index);
+  return unsafe ?? (twice && `two connections acknowledge commits as ${twice}; stop the one that is not that member`);
+}
+
+export function unsafeSettings({ settings }: Pick<Observation, 'settings'>, synchronousCount: number): string[] {
+  return safeguardsFor(synchronousCount).flatMap(({ isUnsafe, name, remedy }) => {
+    const value = settings[name];
+    return value !== undefined && isUnsafe(value) ? `unsafe PostgreSQL setting ${name} = ${value}: ${remedy}` : [];
+  });
+}
+
+export function whyDiskIsFull(freeBytes: number, { segmentBytes }: Observation): string | undefined {
+  if (freeBytes >= FREE_SEGMENTS_MIN * segmentBytes) return undefined;
+  return `its disk has only ${mebibytes(freeBytes)} free`;
+}
+
+export const configurationErrors = ({ errors }: Configuration): string[] =>
+  errors.map((error) => `its configuration has an error, so a reload or a restart may fail: ${error}`);
+
+/** Why a subscriber would lose its place if this standby were promoted. */
+export function whySlotsAreMissing({ settings, slots }: Observation, notes: Notes | undefined): string | undefined {
+  const isCopied = (name: string): boolean =>
+    slots.some(
+      (slot) => slot.slot_name === name && slot.synced === true && !slot.temporary && slot.invalidation_reason === null,
+    );
+  const missing = (notes?.logicalSlots ?? []).filter((name) => !isCopied(name));
+  if (missing.length === 0) return undefined;
+  const reason =
+    settings['wal_level'] === 'logical'
+      ? 'a copy is complete once its subscriber has advanced'
+      : 'set wal_level to logical and restart it';
+  return `it has no copy of the logical slot ${missing.join(', ')} yet; ${reason}`;
+}
+
+/** The settings that wait for a restart, without those that the agent overrides or does not need. */
+export function pendingRestart({ hasChecksums, pendingRestart: names }: Observation): string[] {
+  return names.filter((name) => !(name in RECOVERY_TARGETS) && !(name === 'wal_log_hints' && hasChecksums));
+}
+
+/** The limits that the agent has raised, because the server would not have started as a standby with its own. */
+export const raisedLimits = ({ onCommandLine }: Observation): string[] =>
+  onCommandLine.filter((name) => name in LIMITS);
+
+export function restartWarnings(seen: Observation): string[] {
+  const raised = raisedLimits(seen);
+  const pending = pendingRestart(seen).filter((name) => !raised.includes(name));
+  return [
+    ...raised.map(
+      (name) =>
+        `it runs with ${name} = ${seen.settings[name] ?? ''}, as a primary did before it; its own lower value applies after a switchover to it`,
+    ),
+    ...(pending.length === 0
+      ? []
+      : [`${pending.join(', ')} takes effect after a restart; restart its agent when it suits you`]),
+  ];
+}
+
+/** Slots that are not the agent's: it never drops one from a primary. */
+export function foreignSlotWarnings({ lsn, slots }: Observation, version: number): string[] {
+  const foreign = slots.filter((slot) => !slot.temporary && !isStandbySlot(slot) && slot.slot_name !== KEEPING_SLOT);
+  return foreign.flatMap((slot) => {
+    const { active_pid: pid, slot_name: name, slot_type: type } = slot;
+    const unused =
+      pid === null ? `; nothing uses it now, and it keeps ${mebibytes(keptBytesOf(slot, lsn))} of WAL` : '';
+    if (type === 'physical') return `the slot ${name} does not survive a failover${unused}`;
+    if (!isSubscriberSlot(slot)) return [];
+    if (version < SLOT_SYNC_VERSION)
+      return `the logical slot ${name} does not survive a failover before PostgreSQL ${SLOT_SYNC_VERSION}${unused}`;
+    return unused === '' ? [] : `the logical slot ${name} has no subscriber${unused}`;
+  });
+}
+
+export const asynchronousWarnings = ({ asynchronous }: Configuration, synchronousCount: number): string[] =>
+  synchronousCount === 0
+    ? []
+    : asynchronous.map((who) => `${who} lowers synchronous_commit, so a failover can lose its writes`);

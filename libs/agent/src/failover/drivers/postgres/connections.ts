@@ -1,0 +1,152 @@
+import type { Address } from '../../address.js';
+import { PasswordFile } from '../../password-file.js';
+import { readIfExists } from '../../tools/files.js';
+import { runTool, type Tool } from '../../tools/run-tool.js';
+import { ToolSession } from '../../tools/tool-session.js';
+import type { DataDirectory } from './data-directory.js';
+
+const PSQL = ['-X', '-A', '-t', '-q', '-w'];
+const STRICT = ['-v', 'ON_ERROR_STOP=1'];
+/** Not a host. Its line in the passfile keeps the password that this server accepts, which is an old one until it has replayed the change. */
+const OWN_ENTRY = 'corral.invalid';
+
+/** Settings that are meant for applications must not cancel the agent's statements, and no user's function may stand in for the catalog's. */
+const SESSION: readonly (readonly [setting: string, sinceVersion: number])[] = [
+  ['search_path=pg_catalog', 0],
+  ['statement_timeout=0', 0],
+  ['lock_timeout=0', 0],
+  ['default_transaction_read_only=off', 0],
+  ['default_transaction_isolation=read\\ committed', 0],
+  ['idle_session_timeout=0', 14],
+  ['transaction_timeout=0', 17],
+];
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : '');
+
+export const isDenied = (error: unknown): boolean => /authentication failed/.test(messageOf(error));
+
+/** The server is up and has refused only this login. */
+export const isTurnedAway = (error: unknown): boolean =>
+  /authentication failed|pg_hba\.conf|too many clients|too many connections|connection slots|not permitted to log in/.test(
+    messageOf(error),
+  );
+
+export const literal = (text: string): string => `E'${text.replace(/['\\]/g, '$&$&')}'`;
+
+const parameter = ([name, value]: readonly [string, string]): string =>
+  `${name}=${/^[^\s'\\]+$/.test(value) ? value : `'${value.replace(/['\\]/g, '\\$&')}'`}`;
+
+/** The agent's logins: to its own server, over a session that stays open, and to other members. */
+export class Connections {
+  readonly #data: DataDirectory;
+  readonly #own: PasswordFile;
+  readonly #remote: PasswordFile;
+  #isFileDenied = false;
+  #session: { readonly password: string; readonly psql: ToolSession } | undefined;
+
+  constructor(data: DataDirectory) {
+    const { password, passwordFile } = data.options;
+    this.#data = data;
+    const first = this.#savedPassword() ?? password;
+    [this.#own, this.#remote] = [new PasswordFile(passwordFile, first), new PasswordFile(passwordFile, first)];
+  }
+
+  get warnings(): string[] {
+    return this.#isFileDenied
+      ? ['the server denies the password in passwordFile, and the agent uses the previous one']
+      : [];
+  }
+
+  #savedPassword(): string | undefined {
+    try {
+      const line = readIfExists(this.#data.sibling('pgpass'))?.trimEnd().split('\n').at(-1);
+      return /^[^:]*:\*:\*:[^:]*:(.*)$/.exec(line ?? '')?.[1]?.replace(/\\(.)/g, '$1');
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** The WAL receiver reads this file at each connection. */
+  writePassfile(): void {
+    const line = (host: string, { accepted }: PasswordFile): string =>
+      `${host}:*:*:${this.#data.options.user}:${accepted.replace(/[:\\]/g, '\\$&')}\n`;
+    this.#data.writeSibling('pgpass', line('*', this.#remote) + line(OWN_ENTRY, this.#own));
+  }
+
+  conninfo({ host, port }: Address, more: Readonly<Record<string, string>> = {}): string {
+    const { connectionParameters, local, user } = this.#data.options;
+    const configured = host === local.host && port === local.port ? {} : connectionParameters;
+    const own = { host, port: String(port), user, dbname: 'postgres', connect_timeout: '10' };
+    return Object.entries({ ...own, ...configured, ...more })
+      .map(parameter)
+      .join(' ');
+  }
+
+  #client(password: string, name: string, ...args: string[]): Tool {
+    const { version } = this.#data;
+    const tool = this.#data.tool(name, ...args);
+    const options = SESSION.filter(([, since]) => version >= since).map(([setting]) => `-c ${setting}`);
+    const env = { PGPASSWORD: password, PGAPPNAME: 'corral agent', PGOPTIONS: options.join(' '), LC_MESSAGES: 'C' };
+    return { ...tool, env: { ...tool.env, ...env } };
+  }
+
+  /** A tool that connects to another member, with the password that one has last accepted. */
+  remoteTool(name: string, ...args: string[]): Tool {
+    return this.#client(this.#remote.accepted, name, ...args);
+  }
+
+  /** Runs statements over a new connection to another member. Only the last one has to succeed. */
+  askMember(conninfo: string, statements: readonly string[], signal: AbortSignal): Promise<string> {
+    return this.#once(this.#remote, conninfo, statements, signal);
+  }
+
+  /** Runs a statement over a new connection to the agent's own server. */
+  async askOnce(sql: string, signal: AbortSignal, more: Readonly<Record<string, string>> = {}): Promise<string> {
+    const tried = this.#own.read();
+    const answer = await this.#once(this.#own, this.conninfo(this.#data.options.local, more), [sql], signal);
+    this.#isFileDenied = this.#own.accepted !== tried;
+    return answer;
+  }
+
+  async #once(
+    passwords: PasswordFile,
+    conninfo: string,
+    statements: readonly string[],
+    signal: AbortSignal,
+  ): Promise<string> {
+    const args = [...PSQL, '-d', conninfo, ...statements.flatMap((sql) => ['-c', sql])];
+    const output = await passwords.use(
+      (password) => runTool(this.#client(password, 'psql', ...args), signal),
+      isDenied,
+    );
+    return output.trim().split('\n').at(-1) ?? '';
+  }
+
+  /** The last row of an idempotent statement. The session outlives a change of the password. */
+  async ask(sql: string, signal: AbortSignal): Promise<string> {
+    const attempt = async (): Promise<string> => {
+      const password = this.#own.accepted;
+      const conninfo = this.conninfo(this.#data.options.local);
+      const psql = (): Tool => this.#client(password, 'psql', ...PSQL, ...STRICT, '-d', conninfo);
+      this.#session ??= { password, psql: new ToolSession(psql(), { echo: (text) => `\\echo ${text}` }) };
+      return (await this.#session.psql.ask(`${sql};`, signal)).split('\n').at(-1) ?? '';
+    };
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!isDenied(error)) throw error;
+      this.close();
+      await this.askOnce('select', signal);
+      return attempt();
+    }
+  }
+
+  async row(sql: string, signal: AbortSignal): Promise<string[]> {
+    return (await this.ask(sql, signal)).split('|');
+  }
+
+  close(): void {
+    this.#session?.psql.close();
+    this.#session = undefined;
+  }
+}

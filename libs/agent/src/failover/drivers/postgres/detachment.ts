@@ -1,0 +1,92 @@
+/** Finds the end of a server's WAL once it receives no more. */
+import type { Position } from '@corral/failover';
+import { waitFor } from '../../tools/processes.js';
+import type { Connections } from './connections.js';
+import type { DataDirectory } from './data-directory.js';
+import type { PostgresServer } from './server.js';
+import { LIMITS, RETRIEVE_INTERVAL_MS } from './settings.js';
+import { parseLsn } from './wal.js';
+
+/** How long replay may wait for a query or for the archive before the agent steps in. */
+const PATIENCE_MS = { query: 300, archive: 2000 };
+
+const PROGRESS_QUERY = `
+  select pg_is_in_recovery(),
+    current_setting('primary_conninfo') = '' and not exists (select from pg_stat_wal_receiver) and wait_event = 'RecoveryRetrieveRetryInterval',
+    pg_last_wal_replay_lsn(),
+    coalesce(pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn(), true),
+    wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%' or wait_event = 'BufferCleanup',
+    current_setting('restore_command') <> '' or wait_event = 'RestoreCommand',
+    case when pg_is_in_recovery() then pg_is_wal_replay_paused() end
+  from (select) one left join pg_stat_activity on backend_type = 'startup'`;
+
+const END_QUERIES = `
+  select count(pg_terminate_backend(pid)) from pg_stat_activity
+  where backend_type = 'client backend' and pid <> pg_backend_pid() and (xact_start is not null or backend_xmin is not null)`;
+
+export interface DetachmentParts {
+  readonly data: DataDirectory;
+  readonly server: PostgresServer;
+  readonly connections: Connections;
+}
+
+/** A primary that has shut down cleanly need not start to tell its position: only a standby with its last record is past that record's first byte. */
+export async function shutdownPosition(
+  { data, server }: DetachmentParts,
+  signal: AbortSignal,
+): Promise<Position | undefined> {
+  if (server.pid !== undefined) return undefined;
+  const control = await data.controlData(signal);
+  if (control.get('Database cluster state') !== 'shut down' || data.has('backup_label')) return undefined;
+  const offset = parseLsn(control.get('Latest checkpoint location')) + 1n;
+  return { timeline: Number(control.get("Latest checkpoint's TimeLineID")), offset };
+}
+
+/** Whether replay has met a higher limit of the primary. It pauses then, and would end the server if it were resumed. */
+export async function needsHigherLimits({ connections, data }: DetachmentParts, signal: AbortSignal): Promise<boolean> {
+  const control = await data.controlData(signal);
+  const running = await connections.row(
+    `select ${Object.keys(LIMITS)
+      .map((name) => `current_setting('${name}')`)
+      .join(', ')}`,
+    signal,
+  );
+  return Object.values(LIMITS).some((label, index) => Number(control.get(label)) > Number(running[index]));
+}
+
+export async function restartStandby({ connections, server }: DetachmentParts, signal: AbortSignal): Promise<void> {
+  connections.close();
+  await server.stop(true, signal);
+  await server.startStandby(signal);
+}
+
+/** The position of a running standby without a primary, once it has replayed all that it has. Nothing may hold that up: the group has no primary. */
+export async function replayedPosition(parts: DetachmentParts, signal: AbortSignal): Promise<Position> {
+  const { connections } = parts;
+  let last: { readonly lsn: string | undefined; readonly isIdle: boolean; readonly sinceMs: number } | undefined;
+  let hasRestarted = false;
+  await waitFor(async () => {
+    const row = await connections.row(PROGRESS_QUERY, signal);
+    const [isStandby, isIdle, , hasReplayedAll, isInConflict, readsArchive, isPaused] = row.map(
+      (value) => value === 't',
+    );
+    if (isStandby !== true) throw new Error('PostgreSQL is running as a primary');
+    const isSteady = last !== undefined && last.lsn === row[2] && last.isIdle === isIdle;
+    if (last === undefined || !isSteady) last = { lsn: row[2], isIdle: isIdle === true, sinceMs: performance.now() };
+    const steadyMs = performance.now() - last.sinceMs;
+    if (isPaused === true) {
+      if (await needsHigherLimits(parts, signal)) await restartStandby(parts, signal);
+      else await connections.ask('select pg_wal_replay_resume()', signal);
+    } else if (isInConflict === true && steadyMs > PATIENCE_MS.query) {
+      await connections.ask(END_QUERIES, signal);
+    } else if (readsArchive === true && !hasRestarted && (steadyMs > PATIENCE_MS.archive || parts.data.version < 14)) {
+      // A reload does not end a command that hangs, and does not change the setting before version 14.
+      hasRestarted = true;
+      await restartStandby(parts, signal);
+    }
+    // The rest may be part of a record, which is never replayed. Recovery shows that by looking again in vain.
+    return isSteady && isIdle === true && (hasReplayedAll === true || steadyMs > 3 * RETRIEVE_INTERVAL_MS);
+  }, signal);
+  const [, timeline] = (await connections.askOnce('IDENTIFY_SYSTEM', signal, { replication: 'database' })).split('|');
+  return { timeline: Number(timeline), offset: parseLsn(last?.lsn) };
+}

@@ -1,0 +1,90 @@
+/** What belongs to this host rather than to the database, and has to survive `pg_rewind` and `pg_basebackup`. */
+import { existsSync, lstatSync, readdirSync, readlinkSync, renameSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { runTool } from '../../tools/run-tool.js';
+import type { DataDirectory } from './data-directory.js';
+
+const LOCAL_FILE = /\.(conf|crt|crl|key|pem)$|^conf\.d$/;
+
+const entriesOf = (directory: string): string[] => (existsSync(directory) ? readdirSync(directory) : []);
+
+function targetOf(path: string): string | undefined {
+  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  return isLink ? resolve(path, '..', readlinkSync(path)) : undefined;
+}
+
+/** Records where the WAL and the tablespaces of intact data are. */
+export function recordLayout(data: DataDirectory): void {
+  const links = entriesOf(data.path('pg_tblspc')).map((oid) => [oid, targetOf(data.path('pg_tblspc', oid))] as const);
+  const tablespaces = links.flatMap(([oid, target]): [string, string][] =>
+    target === undefined ? [] : [[oid, target]],
+  );
+  data.state.update({ walDirectory: targetOf(data.path('pg_wal')), tablespaces: Object.fromEntries(tablespaces) });
+}
+
+export const walDirectoryOf = (data: DataDirectory): string | undefined =>
+  data.options.walDirectory ?? data.state.current.walDirectory;
+
+/** The files of the database that are outside its directory. A tablespace's directory may also hold those of other versions. */
+export function filesOutside(data: DataDirectory): string[] {
+  const { tablespaces = {}, walDirectory } = data.state.current;
+  const within = (directory: string, prefix = ''): string[] =>
+    entriesOf(directory).flatMap((name) => (name.startsWith(prefix) ? join(directory, name) : []));
+  return [
+    ...(walDirectory === undefined ? [] : within(walDirectory)),
+    ...Object.values(tablespaces).flatMap((directory) => within(directory, `PG_${data.version}_`)),
+  ];
+}
+
+/**
+ * The arguments that make `pg_basebackup` use this host's directories. They are recorded first, so that an interrupted copy can be cleared.
+ * @throws if one has files, which are not the agent's to delete
+ */
+export function claimLayout(data: DataDirectory, sourceTablespaces: Readonly<Record<string, string>>): string[] {
+  const walDirectory = walDirectoryOf(data);
+  const own = data.state.current.tablespaces ?? {};
+  const tablespaces = Object.entries(sourceTablespaces).map(([oid, source]) => ({
+    oid,
+    source,
+    target: own[oid] ?? source,
+  }));
+  const directories = [
+    ...(walDirectory === undefined ? [] : [walDirectory]),
+    ...tablespaces.map(({ target }) => target),
+  ];
+  const used = directories.find((directory) => entriesOf(directory).length > 0);
+  if (used !== undefined) throw new Error(`a new database needs ${used}, which has files; move them away`);
+  data.state.update({
+    walDirectory,
+    tablespaces: Object.fromEntries(tablespaces.map(({ oid, target }) => [oid, target])),
+  });
+  const escaped = (path: string): string => path.replaceAll('=', '\\=');
+  return [
+    ...(walDirectory === undefined ? [] : [`--waldir=${walDirectory}`]),
+    ...tablespaces.map(({ source, target }) => `--tablespace-mapping=${escaped(source)}=${escaped(target)}`),
+  ];
+}
+
+/** Copies the configuration files and keys of intact data to a directory beside it. */
+export async function keepLocalFiles(data: DataDirectory, signal: AbortSignal): Promise<void> {
+  const [kept, partial] = [data.sibling('kept'), data.sibling('keeping')];
+  const files = entriesOf(data.path()).flatMap((name) => (LOCAL_FILE.test(name) ? data.path(name) : []));
+  await runTool(data.asOwner('rm', '-rf', kept, partial), signal);
+  await runTool(data.asOwner('mkdir', '-m', '700', partial), signal);
+  if (files.length > 0) await runTool(data.asOwner('cp', '-RPp', ...files, partial), signal);
+  await runTool(data.asOwner('sync', '-f', partial), signal);
+  renameSync(partial, kept);
+}
+
+/** Puts them back over the primary's. Resolves with whether there were any. */
+export async function restoreLocalFiles(data: DataDirectory, signal: AbortSignal): Promise<boolean> {
+  const names = entriesOf(data.sibling('kept'));
+  if (names.length === 0) return false;
+  await runTool(data.asOwner('rm', '-rf', ...names.map((name) => data.path(name))), signal);
+  await runTool(
+    data.asOwner('cp', '-RPp', ...names.map((name) => join(data.sibling('kept'), name)), data.path()),
+    signal,
+  );
+  await runTool(data.asOwner('sync', '-f', data.path()), signal);
+  return true;
+}

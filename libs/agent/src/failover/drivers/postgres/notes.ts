@@ -1,0 +1,19 @@
+import { decodeRecord } from '@corral/primitives';
+import type { ArchiveProgress } from './archive-progress.js';
+
+/** What a primary's agent tells those of its standbys, through the ensemble. */
+export interface Notes {
+  /** Absent if the primary does not archive. */
+  readonly archive?: ArchiveProgress;
+  /** The oldest segment that a member may need from the next primary. */
+  readonly keptSegment: number;
+  /** The logical slots that have to survive a failover. */
+  readonly logicalSlots: readonly string[];
+  readonly timelineMax: number;
+}
+
+/** A primary of an earlier release has none. */
+export function readNotes(text: string | undefined): Notes | undefined {
+  const notes = decodeRecord<Notes>(text ?? '');
+  return Array.isArray(notes?.logicalSlots) ? notes : undefined;
+}

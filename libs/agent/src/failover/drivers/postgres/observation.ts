@@ -1,0 +1,104 @@
+/** One look at a running server. */
+import type { Connections } from './connections.js';
+import { LIMITS, RECOVERY_TARGETS, safeguardsFor } from './settings.js';
+import { parseLsn } from './wal.js';
+
+/** A row of `pg_replication_slots`. Older versions lack the last three columns. */
+export interface Slot {
+  readonly slot_name: string;
+  readonly slot_type: 'physical' | 'logical';
+  readonly database: string | null;
+  readonly temporary: boolean;
+  readonly active_pid: number | null;
+  readonly restart_lsn: string | null;
+  readonly wal_status: string | null;
+  readonly failover?: boolean;
+  readonly synced?: boolean;
+  readonly invalidation_reason?: string | null;
+}
+
+/** A row of `pg_stat_replication`. */
+export interface Sender {
+  readonly pid: number;
+  readonly application_name: string;
+  readonly state: string;
+  readonly sync_priority: number;
+  readonly flush_lsn: string | null;
+}
+
+export interface Observation {
+  readonly isStandby: boolean;
+  /** Flushed on a primary, replayed on a standby. */
+  readonly lsn: bigint;
+  readonly redoLsn: bigint;
+  readonly segmentBytes: number;
+  readonly hasChecksums: boolean;
+  readonly isPaused: boolean;
+  readonly isStreaming: boolean;
+  /** The file that the archiver has failed on since its last success. */
+  readonly archiveFailure: string | null;
+  readonly settings: Readonly<Record<string, string>>;
+  readonly pendingRestart: readonly string[];
+  readonly onCommandLine: readonly string[];
+  readonly slots: readonly Slot[];
+  readonly senders: readonly Sender[];
+}
+
+const SETTINGS = [
+  ...Object.keys({ ...LIMITS, ...RECOVERY_TARGETS }),
+  ...safeguardsFor(0).map(({ name }) => name),
+  ...['archive_mode', 'archive_command', 'archive_library', 'restore_command', 'data_directory', 'wal_log_hints'],
+  ...['primary_conninfo', 'primary_slot_name', 'synchronous_standby_names', 'synchronized_standby_slots'],
+  ...['hot_standby', 'max_replication_slots'],
+];
+
+const QUERY = `
+  with settings as materialized (select name, setting, source, pending_restart from pg_settings)
+  select jsonb_build_object(
+    'isStandby', pg_is_in_recovery(),
+    'lsn', case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end,
+    'redoLsn', (select redo_lsn from pg_control_checkpoint()),
+    'segmentBytes', (select bytes_per_wal_segment from pg_control_init()),
+    'hasChecksums', current_setting('data_checksums') = 'on',
+    'isPaused', case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end,
+    'isStreaming', exists (select from pg_stat_wal_receiver where status = 'streaming'),
+    'archiveFailure', (select last_failed_wal from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')),
+    'settings', (select jsonb_object_agg(name, setting) from settings where name = any ('{${SETTINGS.join(',')}}')),
+    'pendingRestart', array(select name from settings where pending_restart),
+    'onCommandLine', array(select name from settings where source = 'command line'),
+    'slots', array(select to_jsonb(slot) from pg_replication_slots slot),
+    'senders', array(select jsonb_build_object('pid', pid, 'application_name', application_name, 'state', state,
+      'sync_priority', sync_priority, 'flush_lsn', flush_lsn) from pg_stat_replication))`;
+
+export async function observe(connections: Connections, signal: AbortSignal): Promise<Observation> {
+  type Row = Omit<Observation, 'lsn' | 'redoLsn'> & Record<'lsn' | 'redoLsn', string>;
+  const row = JSON.parse(await connections.ask(QUERY, signal)) as Row;
+  return { ...row, lsn: parseLsn(row.lsn), redoLsn: parseLsn(row.redoLsn) };
+}
+
+/** What the configuration files and the catalog say, which costs more to find out. */
+export interface Configuration {
+  /** Why a reload or the next start would fail. */
+  readonly errors: readonly string[];
+  /** Roles and databases whose commits do not wait for a standby. */
+  readonly asynchronous: readonly string[];
+  /** The archive's settings in all files but `postgresql.auto.conf`. */
+  readonly inFiles: Readonly<Record<string, string>>;
+}
+
+const CONFIGURATION_QUERY = `
+  with files as materialized (select * from pg_file_settings)
+  select jsonb_build_object(
+    'errors', array(
+      select concat_ws(': ', sourcefile || ':' || sourceline, name, error) from files
+        where error is not null and not exists (select from pg_settings s where s.name = lower(files.name) and context = 'postmaster' and pending_restart)
+      union all select 'pg_hba.conf:' || line_number || ': ' || error from pg_hba_file_rules where error is not null),
+    'asynchronous', array(
+      select concat_ws(' in ', 'the role ' || nullif(setrole, 0)::regrole, (select 'the database ' || datname from pg_database where oid = setdatabase))
+        from pg_db_role_setting, unnest(setconfig) setting where setting ~* '^synchronous_commit=(off|false|no|0|local|remote_write)$'),
+    'inFiles', (select coalesce(jsonb_object_agg(lower(name), setting order by seqno), '{}') from files
+      where lower(name) in ('archive_command', 'archive_library', 'restore_command') and sourcefile !~ '/postgresql.auto.conf$'))`;
+
+export async function readConfiguration(connections: Connections, signal: AbortSignal): Promise<Configuration> {
+  return JSON.parse(await connections.ask(CONFIGURATION_QUERY, signal)) as Configuration;
+}

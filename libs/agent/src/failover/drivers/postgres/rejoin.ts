@@ -1,0 +1,180 @@
+/** Makes a server's data something that the primary's WAL continues. */
+import type { Lineage, Position, Upstream } from '@corral/failover';
+import { readdirSync, rmSync } from 'node:fs';
+import type { DriverContext } from '../../driver.js';
+import type { ArchiveKeeper } from './archive-keeper.js';
+import { isInArchive } from './archive-tools.js';
+import { ownValueOf } from './auto-conf.js';
+import type { Connections } from './connections.js';
+import type { DataBuilder } from './data-builder.js';
+import type { DataDirectory } from './data-directory.js';
+import { readConfiguration } from './observation.js';
+import type { PostgresServer } from './server.js';
+import { KEEPING_SLOT, slotOf } from './slot-rules.js';
+import { contactSource, type Source } from './source.js';
+import { adoptHistory, dropTimelinesAbove, historyIn, laterTimelines } from './timelines.js';
+import { type Ancestry, ancestryOf, historyName, parseLsn } from './wal.js';
+
+export interface RejoinParts {
+  readonly data: DataDirectory;
+  readonly server: PostgresServer;
+  readonly connections: Connections;
+  readonly builder: DataBuilder;
+  readonly archive: ArchiveKeeper;
+  readonly context: DriverContext;
+  readonly detach: (signal: AbortSignal) => Promise<(Position & Lineage) | 'unknown'>;
+}
+
+/** How the standby has to follow. */
+export interface Joining {
+  readonly timeline: number;
+  readonly slot: string;
+  readonly readsArchive: boolean;
+}
+
+const RECEIVER_QUERY = `
+  select (select received_tli from pg_stat_wal_receiver where status = 'streaming'), pg_last_wal_replay_lsn(), system_identifier from pg_control_system()`;
+
+export class Rejoiner {
+  readonly #parts: RejoinParts;
+  /** Where the last attempt to catch up from the archive began. */
+  #archiveTriedAt: bigint | undefined;
+
+  constructor(parts: RejoinParts) {
+    this.#parts = parts;
+  }
+
+  async rejoin(active: Upstream, signal: AbortSignal): Promise<Joining> {
+    const { builder, connections, context, data, server } = this.#parts;
+    const isRunning = server.isReady && builder.isIntact;
+    const [received, replayed, system] = isRunning ? await connections.row(RECEIVER_QUERY, signal) : [];
+    const isStreaming = received !== undefined && received !== '';
+    const contact = (): Promise<Source> =>
+      contactSource(connections, active, { isStreaming, slot: slotOf(context.id) }, signal);
+    const source = await contact();
+    const joining = (readsArchive: boolean): Joining => ({
+      timeline: source.timeline,
+      slot: source.slot,
+      readsArchive,
+    });
+    if (
+      isStreaming &&
+      system === source.system &&
+      Number(received) === source.timeline &&
+      data.state.current.isStray !== true
+    ) {
+      // It is not disturbed, so that neither its queries nor the primary's commits notice.
+      const own = { ...historyIn(data, source.timeline), offset: parseLsn(replayed) };
+      if (!ancestryOf(own, source).isDiverged) return joining(false);
+    }
+    if (
+      isRunning &&
+      this.#archiveTriedAt !== undefined &&
+      parseLsn(replayed) > this.#archiveTriedAt &&
+      parseLsn(replayed) < source.oldestLsn
+    ) {
+      this.#archiveTriedAt = parseLsn(replayed);
+      return joining(true);
+    }
+    if (builder.isIntact && data.has('backup_label') && !server.isReady)
+      await this.#acceptBackup(active, source, signal);
+    const { marker } = builder;
+    if (marker?.stage === 'recovering' && marker.timeline === source.timeline)
+      return joining(marker.readsArchive === true);
+    return joining(await this.#reconcile(active, source, contact, signal));
+  }
+
+  /** Resolves with whether the standby has to read the archive. */
+  async #reconcile(
+    active: Upstream,
+    source: Source,
+    contact: () => Promise<Source>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { archive, builder, detach } = this.#parts;
+    const own = await detach(signal);
+    if (own === 'unknown') {
+      // An incomplete copy is the agent's own work.
+      if (builder.marker?.stage === 'recovering') await builder.setAside({ ...active, isKnown: true }, signal);
+      await builder.clone(source, signal);
+      return false;
+    }
+    this.#checkSystem(own.system, active, source);
+    const reach = { timeline: own.timeline, offset: own.offset, ends: own.history ?? [] };
+    // It may have received more while the primary was being asked.
+    let ancestry: Ancestry = ancestryOf(reach, own.offset > source.offset ? await contact() : source);
+    const isShared = own.timeline === source.timeline || source.ends.some(({ timeline }) => timeline === own.timeline);
+    // Its own writes are on a timeline whose number the group uses too, so no tool can find where they begin.
+    if (own.isStray === true && isShared) ancestry = { isDiverged: true };
+    await archive.prime(signal);
+    if (!ancestry.isDiverged) {
+      const readsArchive = own.offset < source.oldestLsn;
+      if (!readsArchive || (await this.#mayTryArchive(own.offset, source, signal))) {
+        await this.#aim(own.timeline, source, signal);
+        return readsArchive;
+      }
+    } else await builder.setAside(active, signal);
+    const forkedAt = ancestry.isDiverged ? ancestry.forkedAt : own.offset;
+    if (forkedAt !== undefined) await archive.rescue(source, forkedAt, signal);
+    const isRewound =
+      ancestry.isDiverged && forkedAt !== undefined && (await builder.rewind(source, own.timeline, forkedAt, signal));
+    if (!isRewound) await builder.clone(source, signal);
+    return false;
+  }
+
+  #checkSystem(system: string | undefined, { id }: Upstream, source: Source): void {
+    if (system !== source.system)
+      throw new Error(
+        `${this.#parts.data.path()} belongs to another database system than ${id}; move it away to get a copy`,
+      );
+  }
+
+  /** A restored backup becomes consistent only with later WAL, so it cannot tell its position first. */
+  async #acceptBackup(active: Upstream, source: Source, signal: AbortSignal): Promise<void> {
+    const { builder, data } = this.#parts;
+    this.#checkSystem((await data.controlData(signal)).get('Database system identifier'), active, source);
+    const label = data.read('backup_label') ?? '';
+    const offset = parseLsn(/^START WAL LOCATION: (\S+)/m.exec(label)?.[1]);
+    const timeline = Number(/^START TIMELINE: (\d+)/m.exec(label)?.[1]);
+    if (ancestryOf({ timeline, offset, ends: [] }, source).isDiverged)
+      throw new Error(
+        `${data.path()} is a backup from timeline ${timeline}, which ${active.id} does not continue; restore another, or empty it`,
+      );
+    adoptHistory(data, source.timeline, source.historyText);
+    builder.mark({ stage: 'recovering', timeline: source.timeline, readsArchive: offset < source.oldestLsn });
+  }
+
+  /** The archive is tried for as long as that helps, unless it has a later timeline that recovery would follow. */
+  async #mayTryArchive(offset: bigint, source: Source, signal: AbortSignal): Promise<boolean> {
+    const { connections, data, server } = this.#parts;
+    const isStuck = this.#archiveTriedAt === offset;
+    this.#archiveTriedAt = isStuck ? undefined : offset;
+    if (isStuck) return false;
+    await server.startStandby(signal);
+    const command =
+      ownValueOf(data.autoConf, 'restore_command') ??
+      (await readConfiguration(connections, signal)).inFiles['restore_command'] ??
+      '';
+    if (command === '' || (await isInArchive(data, command, historyName(source.timeline + 1)))) return false;
+    if (data.version < 14) await server.stop(true, signal);
+    return true;
+  }
+
+  /** Prepares a server whose data the primary continues. */
+  async #aim(timeline: number, source: Source, signal: AbortSignal): Promise<void> {
+    const { context, data, server } = this.#parts;
+    // Recovery may be aiming at a timeline that was abandoned, and only a restart makes it choose again.
+    const isMisled = laterTimelines(data, timeline).some((later) => later !== source.timeline);
+    const { hasPrimarySlots } = data.state.current;
+    if (isMisled || hasPrimarySlots === true) await server.stop(true, signal);
+    if (isMisled) dropTimelinesAbove(data, source.timeline);
+    if (hasPrimarySlots === true) {
+      const slots = readdirSync(data.path('pg_replslot')).filter((slot) => slot !== KEEPING_SLOT);
+      for (const slot of slots) rmSync(data.path('pg_replslot', slot), { recursive: true });
+      if (slots.length > 0)
+        context.logger('info', 'dropped the slots of its time as a primary', { slots: slots.join(',') });
+      data.state.update({ hasPrimarySlots: undefined });
+    }
+    adoptHistory(data, source.timeline, source.historyText);
+  }
+}

@@ -1,0 +1,246 @@
+import type { Condition, Duty } from '@corral/failover';
+import { encodeRecord } from '@corral/primitives';
+import { statfsSync } from 'node:fs';
+import type { DriverContext } from '../../driver.js';
+import type { ArchiveCommands, ArchiveKeeper } from './archive-keeper.js';
+import { isInArchive } from './archive-tools.js';
+import { ownValueOf } from './auto-conf.js';
+import * as judge from './condition.js';
+import { type Connections, literal } from './connections.js';
+import type { DataDirectory } from './data-directory.js';
+import { type Notes, readNotes } from './notes.js';
+import { type Configuration, type Observation, observe, readConfiguration } from './observation.js';
+import { PeerProbes } from './peer-probes.js';
+import { type Intent, safeguardsFor, SLOT_SYNC_VERSION } from './settings.js';
+import { SlotKeeper } from './slot-keeper.js';
+import { isStandbySlot, isSubscriberSlot, slotsBeforeSubscribers } from './slot-rules.js';
+import { historyIn } from './timelines.js';
+import { historyName } from './wal.js';
+
+const CONFIGURATION_INTERVAL_MS = 3000;
+const ARCHIVE_PROBE_INTERVAL_MS = 60_000;
+
+export interface SupervisorParts {
+  readonly data: DataDirectory;
+  readonly connections: Connections;
+  readonly archive: ArchiveKeeper;
+  readonly context: DriverContext;
+}
+
+/** What one round has found, and how the server's settings should change because of it. */
+export interface Round {
+  readonly seen: Observation;
+  readonly condition: Condition;
+  readonly intent: Partial<Intent>;
+}
+
+interface Look {
+  readonly seen: Observation;
+  readonly configuration: Configuration;
+  readonly commands: ArchiveCommands;
+  readonly freeBytes: number;
+  readonly peerProblems: readonly string[];
+}
+
+/** Keeps the slots, the archive and the safeguards of a server right, for as long as it has one role on one timeline. */
+export class Supervisor {
+  readonly #parts: SupervisorParts;
+  readonly #timeline: number;
+  readonly #slots: SlotKeeper;
+  readonly #peers: PeerProbes;
+  #configuration: { readonly value: Configuration; readonly atMs: number } | undefined;
+  #archiveProbeAtMs = 0;
+  #laterInArchive: number | undefined;
+  /** Commits up to here may have been acknowledged without a standby. */
+  #unprotectedLsn: bigint | 'now' | undefined;
+
+  constructor(parts: SupervisorParts, timeline: number) {
+    this.#parts = parts;
+    this.#timeline = timeline;
+    this.#slots = new SlotKeeper(parts.connections, parts.data.options, parts.context.logger);
+    this.#peers = new PeerProbes(parts.connections);
+  }
+
+  /** Called when the primary was found without its synchronous standbys. */
+  noteUnprotected(): void {
+    this.#unprotectedLsn = 'now';
+  }
+
+  async round(duty: Duty, intent: Intent, signal: AbortSignal): Promise<Round> {
+    const { archive, connections, data } = this.#parts;
+    const peerProblems = await this.#peers.problems(duty.peers, signal);
+    const seen = await observe(connections, signal);
+    if (seen.isStandby !== (duty.role === 'standby')) throw new Error(`PostgreSQL is not running as a ${duty.role}`);
+    if (performance.now() - (this.#configuration?.atMs ?? -Infinity) >= CONFIGURATION_INTERVAL_MS)
+      this.#configuration = { value: await readConfiguration(connections, signal), atMs: performance.now() };
+    const configuration = this.#configuration!.value;
+    const present = data.autoConf;
+    const own = (name: string): string => ownValueOf(present, name) ?? configuration.inFiles[name] ?? '';
+    const commands = {
+      archive: own('archive_command'),
+      library: own('archive_library'),
+      restore: own('restore_command'),
+    };
+    const freeBytes = Math.min(
+      ...[data.path(), data.path('pg_wal')].map((path) => statfsSync(path)).map(({ bavail, bsize }) => bavail * bsize),
+    );
+    const full = judge.whyDiskIsFull(freeBytes, seen);
+    const look = { seen, configuration, commands, freeBytes, peerProblems };
+    let round: Omit<Round, 'seen'>;
+    try {
+      connections.writePassfile();
+      round = seen.isStandby
+        ? await this.#asStandby(look, duty, intent, signal)
+        : await this.#asPrimary(look, duty, intent, signal);
+    } catch (error) {
+      throw full === undefined ? error : new Error(full, { cause: error });
+    }
+    const warnings = [
+      ...(round.condition.warnings ?? []),
+      ...judge.restartWarnings(seen),
+      ...archive.warnings,
+      ...connections.warnings,
+    ];
+    const { timelineMax } = data.state.current;
+    return {
+      ...round,
+      seen,
+      condition: { ...round.condition, timelineMax, warnings: warnings.length > 0 ? warnings : undefined },
+    };
+  }
+
+  /** The safe values of the settings that are unsafe now and need no restart. */
+  repairsFor(settings: Observation['settings']): Record<string, string> {
+    const unsafe = safeguardsFor(this.#parts.context.synchronousCount).filter(
+      ({ isUnsafe, name }) => settings[name] !== undefined && isUnsafe(settings[name]),
+    );
+    return Object.fromEntries(unsafe.flatMap(({ name, repair }) => (repair === undefined ? [] : [[name, repair]])));
+  }
+
+  async #asPrimary(
+    look: Look,
+    { peers }: Duty,
+    { standbys }: Intent,
+    signal: AbortSignal,
+  ): Promise<Omit<Round, 'seen'>> {
+    const { archive, connections, context, data } = this.#parts;
+    const { commands, configuration, freeBytes, peerProblems, seen } = look;
+    const slots = this.#slots;
+    const progress = archive.step(seen, historyIn(data, this.#timeline), commands);
+    const keptSegment = await slots.tendStandbySlots(seen, freeBytes, signal);
+    const kept = slots.awaits(peers, seen) ? 0 : Math.min(keptSegment, progress?.to ?? Infinity);
+    const hasSlot = await slots.keepFrom(kept, seen, freeBytes, signal);
+    const copiesSlots = data.version >= SLOT_SYNC_VERSION && seen.settings['wal_level'] === 'logical';
+    const subscribers = copiesSlots ? seen.slots.filter(isSubscriberSlot) : [];
+    if (copiesSlots) slots.enableFailover(seen);
+    // A standby completes its copy of a slot only after the subscriber has passed such a record.
+    if (subscribers.length > 0 && peers.some(({ isReady, isServing }) => isServing && !isReady))
+      await connections.ask('select pg_log_standby_snapshot()', signal);
+    this.#probeArchive(commands);
+    const timelineMax = Math.max(data.state.current.timelineMax ?? 0, this.#timeline, this.#laterInArchive ?? 0);
+    data.state.update({ timelineMax });
+    const notes: Notes = {
+      archive: progress,
+      keptSegment,
+      timelineMax,
+      logicalSlots: subscribers.map((slot) => slot.slot_name),
+    };
+    const warnings = [
+      judge.whyDiskIsFull(freeBytes, seen),
+      progress &&
+        seen.archiveFailure &&
+        `archive_command fails for ${seen.archiveFailure}; every member keeps the WAL until it succeeds`,
+      this.#laterInArchive &&
+        `the archive has timeline ${this.#laterInArchive}, which is not the group's; restores require recovery_target_timeline = ${this.#timeline} until the next switchover`,
+      hasSlot ? undefined : NO_SLOT_LEFT,
+      ...peerProblems,
+      ...judge.configurationErrors(configuration),
+      ...judge.asynchronousWarnings(configuration, context.synchronousCount),
+      ...judge.foreignSlotWarnings(seen, data.version),
+    ].filter((warning) => typeof warning === 'string');
+    const condition = {
+      warnings,
+      notes: encodeRecord(notes),
+      acknowledgingCount: judge.acknowledgingSenders(seen).length,
+      notSynchronous: this.#whyNotSynchronous(seen, standbys),
+    };
+    return { condition, intent: copiesSlots ? { standbySlots: slotsBeforeSubscribers(seen, standbys, peers) } : {} };
+  }
+
+  #whyNotSynchronous(seen: Observation, standbys: Intent['standbys']): string | undefined {
+    const problem = judge.whyNotSynchronous(seen, standbys);
+    if (problem !== undefined) this.#unprotectedLsn = 'now';
+    else if (this.#unprotectedLsn === 'now') this.#unprotectedLsn = seen.lsn;
+    if (typeof this.#unprotectedLsn !== 'bigint') return problem;
+    if (judge.haveFlushed(seen, this.#unprotectedLsn, standbys?.synchronousCount ?? 0))
+      return (this.#unprotectedLsn = undefined);
+    return 'some commits were acknowledged while synchronous replication was switched off, and have not reached a standby yet';
+  }
+
+  /** The next promotion must not take a number that something else, such as a test of a restore, has used in the archive. */
+  #probeArchive({ restore }: ArchiveCommands): void {
+    if (restore === '' || performance.now() < this.#archiveProbeAtMs) return;
+    this.#archiveProbeAtMs = Infinity;
+    void (async () => {
+      let latest = this.#timeline;
+      while (await isInArchive(this.#parts.data, restore, historyName(latest + 1))) latest += 1;
+      this.#laterInArchive = latest > this.#timeline ? latest : undefined;
+      this.#archiveProbeAtMs = performance.now() + ARCHIVE_PROBE_INTERVAL_MS;
+    })();
+  }
+
+  async #asStandby(look: Look, duty: Duty, intent: Intent, signal: AbortSignal): Promise<Omit<Round, 'seen'>> {
+    const { archive, context, data } = this.#parts;
+    const { commands, configuration, freeBytes, peerProblems, seen } = look;
+    const notes = readNotes(duty.activeNotes);
+    const progress = archive.step(seen, historyIn(data, this.#timeline), commands, notes?.archive);
+    // Unless the primary archives too, no progress would ever release the WAL.
+    const kept = Math.min(
+      notes?.keptSegment ?? Infinity,
+      (notes === undefined || notes.archive ? progress?.to : undefined) ?? Infinity,
+    );
+    const hasSlot = await this.#slots.keepFrom(kept, seen, freeBytes, signal);
+    for (const slot of seen.slots) {
+      const isInTheWay = slot.synced === false && notes?.logicalSlots.includes(slot.slot_name) === true;
+      if (isInTheWay || isStandbySlot(slot))
+        await this.#slots.drop(slot, 'it is left from the time as a primary', signal);
+    }
+    if (seen.isStreaming && intent.upstream !== undefined) await this.#dropFormerSlot(intent.upstream, signal);
+    data.state.update({ timelineMax: Math.max(data.state.current.timelineMax ?? 0, notes?.timelineMax ?? 0) });
+    const [unready] = [
+      judge.whyDiskIsFull(freeBytes, seen),
+      ...judge.unsafeSettings(seen, context.synchronousCount),
+      ...judge.configurationErrors(configuration),
+      ...peerProblems,
+      judge.whySlotsAreMissing(seen, notes),
+    ].filter((reason) => reason !== undefined);
+    const warnings = [
+      seen.isPaused && 'its replay is paused; a failover resumes it',
+      notes?.archive !== undefined &&
+        progress === undefined &&
+        'it would not archive WAL as a primary; set archive_mode and archive_command as on the primary',
+      !hasSlot && NO_SLOT_LEFT,
+      intent.upstream?.slot === '' && 'it replicates without a slot; raise max_replication_slots on the primary',
+    ].filter((warning) => typeof warning === 'string');
+    const copiesLogicalSlots = (notes?.logicalSlots.length ?? 0) > 0 && seen.settings['wal_level'] === 'logical';
+    return {
+      condition: { unready, warnings },
+      intent: { copiesLogicalSlots, ...(seen.isStreaming && { readsArchive: false }) },
+    };
+  }
+
+  /** The slot that the standby used before its adoption would keep WAL on the primary for ever. */
+  async #dropFormerSlot({ conninfo, slot }: NonNullable<Intent['upstream']>, signal: AbortSignal): Promise<void> {
+    const { connections, context, data } = this.#parts;
+    const { formerSlot } = data.state.current;
+    if (formerSlot === undefined || slot === '') return;
+    const own = `from pg_replication_slots where slot_name = ${literal(formerSlot)} and slot_type = 'physical'`;
+    const statements = [`select pg_drop_replication_slot(slot_name) ${own} and not active`, `select count(*) ${own}`];
+    if ((await connections.askMember(conninfo, statements, signal).catch(() => '')) !== '0') return;
+    data.state.update({ formerSlot: undefined });
+    context.logger('info', "replaced the standby's slot on the primary", { former: formerSlot, slot });
+  }
+}
+
+const NO_SLOT_LEFT =
+  'it has no free slot to keep WAL for the other members and the archive; raise max_replication_slots';
