@@ -1,15 +1,18 @@
 import type { Client } from '@corral/client';
 import { pause } from '@corral/client/internal';
 import { TestEnsemble } from '@corral/client/testing';
-import { silentLogger } from '@corral/primitives';
+import { ELECTIONS_UNSEEN_MAX, silentLogger, zxidOf } from '@corral/primitives';
 import { FailoverGroup } from '../candidate/failover-group.js';
 import { Failover } from '../failover.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { CandidateOptions } from '../options.js';
-import type { Failsafe, Lifecycle, ReplicationOptions, Standbys } from './lifecycle.js';
+import type { TimelineMark } from './history.js';
+import type { Condition, Failsafe, Lifecycle, ReplicationOptions, Standbys } from './lifecycle.js';
+import type { Position } from './position.js';
 
 export const GROUP = 'orders-db';
 export const SESSION_TIMEOUT_MS = 2000;
+const RECORD = `/failover/${GROUP}/record`;
 const TICK_MS = 100;
 /** Offsets are beyond what a double holds exactly. */
 const BASE = 2n ** 62n;
@@ -18,6 +21,13 @@ const BASE = 2n ** 62n;
 export class FakeNode {
   log: number[] = [];
   timeline = 0;
+  history: Position[] = [];
+  mark: TimelineMark | undefined;
+  isStray = false;
+  /** It has stopped gracefully as a primary. */
+  canResume = false;
+  condition: Condition = {};
+  demotions = 0;
   isPrimary = false;
   isUp = true;
   /** Cut off from the other nodes, for replication and for failsafe requests. */
@@ -41,11 +51,26 @@ export class FakeNode {
   ) {}
 }
 
+const copyOf = ({ history, log, timeline }: FakeNode) => ({
+  history,
+  log: [...log],
+  timeline,
+  isStray: false,
+  canResume: false,
+});
+
+function branched({ history, log, timeline: parent }: FakeNode, timeline: number): Partial<FakeNode> {
+  const ends = parent === 0 ? [] : [...history, { timeline: parent, offset: BASE + BigInt(log.length) }];
+  return { timeline, history: ends, isPrimary: true, canResume: false };
+}
+
 export interface StageOptions {
   readonly replication: Omit<ReplicationOptions, 'failsafe'>;
   readonly isFailsafe?: boolean;
   /** Whether a database stops being primary when its lease ends. */
   readonly hasWatchdog?: boolean;
+  /** Whether the databases know their histories, remember their timelines and can be adopted. */
+  readonly hasLineage?: boolean;
   /** Breaks a rule on purpose, to show that the judge notices. */
   readonly sabotage?: 'detach keeps replicating' | 'promises are assumed';
 }
@@ -60,6 +85,8 @@ export class ReplicaStage {
   failover!: Failover;
   #latest = { timeline: 0, id: '' };
   #nextWrite = 1;
+  #operator!: Client;
+  #restores = 0;
 
   private constructor(readonly options: StageOptions) {}
 
@@ -69,7 +96,8 @@ export class ReplicaStage {
     nodes: Record<string, Partial<CandidateOptions>> = { a: {}, b: {}, c: {} },
   ): Promise<ReplicaStage> {
     const stage = new ReplicaStage(options);
-    stage.failover = new Failover(await stage.ensemble.connect({ sessionTimeoutMs: 60_000 }));
+    stage.#operator = await stage.ensemble.connect({ sessionTimeoutMs: 60_000 });
+    stage.failover = new Failover(stage.#operator);
     for (const [id, own] of Object.entries(nodes)) {
       stage.nodes.set(id, new FakeNode(id, own));
       stage.launch(id);
@@ -101,6 +129,13 @@ export class ReplicaStage {
     const node = this.node(id);
     node.isUp = true;
     node.client = this.ensemble.client({ sessionTimeoutMs: SESSION_TIMEOUT_MS });
+    const { client } = node;
+    // A restore skips epochs, which the members of a test ensemble cannot.
+    Object.defineProperty(client, 'lastZxid', {
+      get: () =>
+        Reflect.get(Object.getPrototypeOf(client), 'lastZxid', client) +
+        zxidOf(this.#restores * ELECTIONS_UNSEEN_MAX, 0),
+    });
     node.stopping = new AbortController();
     const failsafe = this.options.isFailsafe === true ? this.#failsafe(node) : undefined;
     node.group = new FailoverGroup(node.client, GROUP, {
@@ -126,6 +161,26 @@ export class ReplicaStage {
     Object.assign(this.node(id), { isUp: false, isPrimary: false, upstream: undefined });
   }
 
+  /** Promotes a standby as an administrator would, to the next number that it knows. */
+  promoteByHand(id: string): void {
+    const node = this.node(id);
+    if (node.isPrimary || !node.isUp || node.timeline === 0) return;
+    const standbys = { synchronousCount: 1, acknowledging: [] };
+    Object.assign(node, { ...branched(node, node.timeline + 1), standbys, isStray: true, upstream: undefined });
+  }
+
+  async backUp(): Promise<Buffer> {
+    return (await this.ensemble.result(this.#operator.get(RECORD))).data;
+  }
+
+  /** Kills every host, and puts an earlier record back. `isSilent`: as from a snapshot of the disks, which leaves no trace in the epochs. */
+  async restore(backup: Buffer, { isSilent = false } = {}): Promise<void> {
+    for (const id of this.nodes.keys()) this.killHost(id);
+    await this.pass(2 * SESSION_TIMEOUT_MS);
+    await this.ensemble.result(this.#operator.set(RECORD, backup));
+    this.#restores += Number(!isSilent);
+  }
+
   async pass(durationMs: number): Promise<void> {
     for (let passedMs = 0; passedMs < durationMs; passedMs += TICK_MS) {
       await this.ensemble.pass(TICK_MS);
@@ -148,7 +203,7 @@ export class ReplicaStage {
     const write = this.#nextWrite++;
     primary.log.push(write);
     const followers = this.#followersOf(primary);
-    for (const follower of followers) Object.assign(follower, { log: [...primary.log], timeline: primary.timeline });
+    for (const follower of followers) Object.assign(follower, copyOf(primary));
     const { acknowledging, synchronousCount } = primary.standbys;
     if (followers.filter(({ id }) => acknowledging.includes(id)).length < synchronousCount) return;
     this.acknowledged.push(write);
@@ -165,23 +220,49 @@ export class ReplicaStage {
       if (!node.isUp) throw new Error('the database is down');
       Object.assign(node, change);
     };
+    const hasLineage = this.options.hasLineage === true;
+    const lineage = () =>
+      hasLineage ? { history: node.history, isStray: node.isStray, canResume: node.canResume } : {};
+    const withLineage: Partial<Lifecycle> = {
+      origin: async () => (node.timeline === 0 ? 'empty' : node.isPrimary || node.canResume ? 'primary' : 'standby'),
+      adopt: async () => (node.isPrimary && node.isUp ? { ...position(), ...lineage() } : undefined),
+      maintain: async () => node.condition,
+      memory: { read: () => node.mark, write: (mark) => void (node.mark = mark) },
+      rejoin: async ({ id, isKnown }, signal) => {
+        await step(signal, {});
+        const primary = this.node(id);
+        if (!primary.isUp || primary.isIsolated || node.isIsolated) throw new Error(`${id} is unreachable`);
+        const isDiverged = node.isStray || node.log.some((write, index) => primary.log[index] !== write);
+        if (isDiverged && !isKnown) throw new Error(`it has data that ${id} lacks`);
+        Object.assign(node, isDiverged ? copyOf(primary) : { canResume: false });
+      },
+    };
     return {
-      promote: async ({ standbys, timeline }, signal) => {
+      ...(hasLineage && withLineage),
+      promote: async ({ isResumed, standbys, timeline }, signal) => {
         if (node.promoteError !== undefined) throw new Error(node.promoteError);
-        await step(signal, { isPrimary: true, timeline, standbys }, node.promoteMs);
+        const begun = isResumed === true ? { isPrimary: true, canResume: false } : branched(node, timeline);
+        await step(signal, { ...begun, standbys, isStray: false }, node.promoteMs);
         await step(signal, {});
       },
-      demote: async () => void (node.isPrimary = false),
+      demote: async ({ isGraceful }) => {
+        if (node.isPrimary)
+          Object.assign(node, { isPrimary: false, canResume: isGraceful, demotions: node.demotions + 1 });
+      },
       detach: async (signal) => {
         await step(signal, this.options.sabotage === 'detach keeps replicating' ? {} : { upstream: undefined });
-        return node.timeline === 0 && node.log.length === 0 ? 'unknown' : position();
+        return node.timeline === 0 && node.log.length === 0 ? 'unknown' : { ...position(), ...lineage() };
       },
       follow: ({ id, timeline }, signal) => step(signal, { upstream: `${id} ${timeline ?? 0}` }),
       setStandbys: (standbys, signal) => step(signal, { standbys }),
       inspect: async (role) => {
         if (!node.isUp || node.isPrimary !== (role === 'primary')) throw new Error(`the database is no ${role}`);
         const isStreaming = [...this.nodes.values()].some((other) => this.#followersOf(other).includes(node));
-        return { position: node.timeline === 0 ? undefined : position(), isStreaming };
+        return {
+          position: node.timeline === 0 ? undefined : position(),
+          isStreaming,
+          ...(hasLineage && { history: node.history }),
+        };
       },
       renewLease: (remainingMs) => void (node.leaseUntilMs = this.ensemble.timers.nowMs() + remainingMs),
     };

@@ -20,13 +20,17 @@ const KINDS = [
   ...(['switchover', 'repair', 'repair', 'repair all', 'repair all'] as const),
 ];
 
+const BY_ADMINISTRATORS = ['promote by hand', 'promote by hand', 'restart agent', 'restore'] as const;
+type Kind = (typeof KINDS | typeof BY_ADMINISTRATORS)[number];
+
 /** `at` counts from the primary, so that half of the faults hit it. */
-const incident = fc.record({
-  kind: fc.constantFrom(...KINDS),
-  at: fc.constantFrom(0, 0, 0, 1, 2, 3),
-  thenMs: fc.integer({ min: 100, max: 2 * SESSION_TIMEOUT_MS }),
-});
-type Incident = typeof incident extends fc.Arbitrary<infer T> ? T : never;
+const incidentOf = (kinds: readonly Kind[]) =>
+  fc.record({
+    kind: fc.constantFrom(...kinds),
+    at: fc.constantFrom(0, 0, 0, 1, 2, 3),
+    thenMs: fc.integer({ min: 100, max: 2 * SESSION_TIMEOUT_MS }),
+  });
+type Incident = ReturnType<typeof incidentOf> extends fc.Arbitrary<infer T> ? T : never;
 
 async function storm(options: StageOptions, ids: string, incidents: readonly Incident[]): Promise<string[]> {
   const stage = await ReplicaStage.start(options, Object.fromEntries([...ids].map((id) => [id, {}])));
@@ -34,6 +38,7 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
   const dead = new Set<string>();
   const silenced = new Set<string>();
   let isStopped = false;
+  const backup = options.hasLineage === true ? await stage.backUp() : undefined;
   const repair = (id: string): void => {
     const node = stage.node(id);
     node.isIsolated = false;
@@ -64,6 +69,19 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
     if (kind === 'new leader') ensemble.restart();
     if (kind === 'stop ensemble' || kind === 'new leader') isStopped = kind === 'stop ensemble';
     if (kind === 'switchover') stage.failover.switchover(GROUP, { to: id, timeoutMs: 2000 }).catch(() => undefined);
+    if (kind === 'promote by hand') stage.promoteByHand(id);
+    if (kind === 'restart agent') {
+      node.stopping.abort();
+      await stage.pass(300);
+      stage.killProcess(id);
+      stage.launch(id);
+      dead.delete(id);
+    }
+    if (kind === 'restore' && !isStopped) {
+      await stage.restore(backup!);
+      for (const each of ids) dead.add(each);
+      repair(id);
+    }
     if (kind === 'repair') repair(id);
     if (kind === 'repair all') repairAll();
     await stage.pass(thenMs);
@@ -93,9 +111,15 @@ it.each<[string, string, StageOptions]>([
     { replication: { synchronousCount: 2, dropAfterMs: 500 }, isFailsafe: true },
   ],
   ['asynchronous, failsafe', 'abc', { replication: { dropAfterMs: 1500 }, isFailsafe: true, hasWatchdog: true }],
+  [
+    'synchronous, with an administrator',
+    'abc',
+    { replication: { synchronousCount: 1 }, hasLineage: true, hasWatchdog: true },
+  ],
 ])(
   '%s',
   async (_name, ids, options) => {
+    const incident = incidentOf(options.hasLineage === true ? [...KINDS, ...BY_ADMINISTRATORS] : KINDS);
     await fc.assert(
       fc.asyncProperty(fc.array(incident, { minLength: 6, maxLength: 10, size: 'max' }), async (incidents) => {
         expect(await storm(options, ids, incidents)).toEqual([]);
