@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   appendFileSync,
+  chmodSync,
   chownSync,
   existsSync,
   readdirSync,
@@ -205,7 +206,7 @@ describeWith('an agent that is root', [redis.whyMissing, needsRoot], () => {
     expect(readFileSync(`/proc/${pidOf(server)}/environ`, 'utf8').split('\0')).toContain(`HOME=${directory}`);
   });
 
-  it('stays root for the files of an older agent, with a warning, and otherwise only if asked', async () => {
+  it('stays root for data that belongs to root, with a warning, and otherwise only if asked', async () => {
     const server = await Server.create();
     await server.driverWith({ osUser: 'root' }).check();
     expect(statSync(`/proc/${pidOf(server)}`).uid).toBe(0);
@@ -214,11 +215,14 @@ describeWith('an agent that is root', [redis.whyMissing, needsRoot], () => {
     await server.driver.check();
     expect(statSync(`/proc/${pidOf(server)}`).uid).toBe(0);
     await expect(server.driverWith({ osUser: 'nobody' }).check()).rejects.toThrow('nobody has no access to');
-    await expect(server.driverWith({ stateFile: 'new.json' }).check()).rejects.toThrow('has no access to');
+    expect(await findingsOf(server.driverWith({ stateFile: 'new.json' }))).toMatch(/^warning: .* as root/m);
     const { gid, uid } = statSync(server.directory);
     for (const name of readdirSync(server.directory, { recursive: true }))
       chownSync(server.path(String(name)), uid, gid);
     expect(await findingsOf(server.driver)).toMatch(/^restart: Redis runs as root/m);
+    const fresh = await Server.create();
+    chmodSync(fresh.path('redis.conf'), 0o600);
+    await expect(fresh.driver.check()).rejects.toThrow(/has no access to .*redis.conf/);
   });
 });
 

@@ -17,8 +17,8 @@ const READ_FILES = /^(aclfile|loadmodule|tls-.*-file)$/;
 const PRIVILEGED_PORT_MAX = 1023;
 
 /**
- * Without `osUser` it is the owner of the server's directory. Root remains only where that owner is root, or cannot use the files of a server that an agent
- * has run before, because older agents ran every server as themselves.
+ * Without `osUser` it is the owner of the server's directory. If that user cannot run the server, root remains only where the data belongs to root, or an
+ * agent has run the server before: older agents ran every server as themselves.
  */
 export async function serverUserOf(options: RedisOptions, config: ConfigFile): Promise<ServerUser> {
   const { osUser, stateFile } = options;
@@ -30,10 +30,15 @@ export async function serverUserOf(options: RedisOptions, config: ConfigFile): P
     account === undefined ? `the user ${user} does not exist` : await obstacleOf(account, options, config);
   if (obstacle === undefined) return { account };
   const remedy = "give the server's files to an unprivileged user and name it in redis.osUser, or set that to root";
-  return osUser === undefined && (user === '0' || existsSync(stateFile))
+  return osUser === undefined && (hasDataOfRoot(config) || existsSync(stateFile))
     ? { finding: { kind: 'warning', text: `the agent starts Redis as root, because ${obstacle}; ${remedy}` } }
     : { finding: { kind: 'error', text: `the agent cannot start Redis, because ${obstacle}; ${remedy}` } };
 }
+
+const hasDataOfRoot = (config: ConfigFile): boolean =>
+  ['.', config.get('dbfilename') ?? 'dump.rdb', config.get('appenddirname') ?? 'appendonlydir'].some(
+    (name) => statSync(resolve(config.dir, name), { throwIfNoEntry: false })?.uid === 0,
+  );
 
 async function obstacleOf(account: Account, options: RedisOptions, config: ConfigFile): Promise<string | undefined> {
   if (account.uid === 0) return `${config.dir} belongs to root`;
