@@ -1,5 +1,5 @@
 import type { Logger } from '@corral/primitives';
-import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { runTool } from '../../tools/run-tool.js';
 import { type ArchiveProgress, firstOwnSegment, merged, onTimeline } from './archive-progress.js';
@@ -223,7 +223,8 @@ export class ArchiveKeeper {
     isStandby: boolean,
   ): Promise<void> {
     const data = this.#data;
-    const isThere = async (): Promise<boolean> => restore !== '' && isInArchive(data, restore, name);
+    const bytesMin = 'path' in content ? statSync(content.path).size : 1;
+    const isThere = async (): Promise<boolean> => restore !== '' && isInArchive(data, restore, name, bytesMin);
     // A history file in the archive may be that of a real timeline.
     if ('text' in content && (await isThere())) return;
     if (library === '') {

@@ -38,10 +38,10 @@ export async function pushToArchive(
   }
 }
 
-/** False also if the archive is unreachable: a `restore_command` does not tell the two apart. */
-export async function isInArchive(data: DataDirectory, command: string, name: string): Promise<boolean> {
+/** False also if the archive is unreachable: a `restore_command` does not tell the two apart. An interrupted copy leaves a file that is too short. */
+export async function isInArchive(data: DataDirectory, command: string, name: string, bytesMin = 1): Promise<boolean> {
   const copy = `${STAGE}/${name}.found`;
-  const script = `umask 077; mkdir -p ${STAGE} && sh -c "$1" && test -s ${copy}; found=$?; rm -f ${copy}; exit $found`;
+  const script = `umask 077; mkdir -p ${STAGE} && sh -c "$1" && test $(wc -c < ${copy}) -ge ${bytesMin}; found=$?; rm -f ${copy}; exit $found`;
   return shell(data, script, expandCommand(command, copy, name)).then(
     () => true,
     () => false,

@@ -17,7 +17,8 @@ const PROGRESS_QUERY = `
     coalesce(pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn(), true),
     wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%' or wait_event = 'BufferCleanup',
     current_setting('restore_command') <> '' or wait_event = 'RestoreCommand',
-    case when pg_is_in_recovery() then pg_is_wal_replay_paused() end
+    case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
+    current_setting('recovery_min_apply_delay') <> '0'
   from (select) one left join pg_stat_activity on backend_type = 'startup'`;
 
 const END_QUERIES = `
@@ -67,13 +68,14 @@ export async function replayedPosition(parts: DetachmentParts, signal: AbortSign
   let hasRestarted = false;
   await waitFor(async () => {
     const row = await connections.row(PROGRESS_QUERY, signal);
-    const [isStandby, isIdle, , hasReplayedAll, isInConflict, readsArchive, isPaused] = row.map(
+    const [isStandby, isIdle, , hasReplayedAll, isInConflict, readsArchive, isPaused, isDelayed] = row.map(
       (value) => value === 't',
     );
     if (isStandby !== true) throw new Error('PostgreSQL is running as a primary');
     const isSteady = last !== undefined && last.lsn === row[2] && last.isIdle === isIdle;
     if (last === undefined || !isSteady) last = { lsn: row[2], isIdle: isIdle === true, sinceMs: performance.now() };
     const steadyMs = performance.now() - last.sinceMs;
+    if (isDelayed === true && parts.data.assign({ recovery_min_apply_delay: '0' })) parts.server.reload();
     if (isPaused === true) {
       if (await needsHigherLimits(parts, signal)) await restartStandby(parts, signal);
       else await connections.ask('select pg_wal_replay_resume()', signal);

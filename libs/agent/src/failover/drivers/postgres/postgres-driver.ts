@@ -23,6 +23,7 @@ import { DataBuilder } from './data-builder.js';
 import { DataDirectory } from './data-directory.js';
 import { needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
 import { examine } from './examine.js';
+import { prepareStop } from './handover.js';
 import { Liveness } from './liveness.js';
 import { observe } from './observation.js';
 import type { PostgresOptions } from './options.js';
@@ -34,7 +35,6 @@ import { Supervisor } from './supervisor.js';
 import { dropTimelinesAbove, historyIn, laterTimelines, reserveBelow, timelinesIn } from './timelines.js';
 import { parseLsn } from './wal.js';
 
-const CHECKPOINT_MS_MAX = 5000;
 const RELOAD_MS_MAX = 5000;
 const STOP_MS_MAX = 60_000;
 
@@ -216,18 +216,14 @@ export class PostgresDriver implements Driver {
       !(await this.#liveness.isHung(signal))
     )
       return;
-    this.#intent = { role: 'standby', standbys: this.#anyStandby };
+    const intent = this.#intent;
     this.#supervisor = this.#lineage = undefined;
     this.#archive.stop();
-    let subscribers: number[] = [];
-    if (pid !== undefined && isGraceful) {
-      const limit = AbortSignal.any([signal, AbortSignal.timeout(CHECKPOINT_MS_MAX)]);
-      // Clients keep working during this checkpoint, and it leaves little for the one that shuts them out.
-      const sql =
-        "checkpoint; select string_agg(active_pid::text, '|') from pg_replication_slots where slot_type = 'logical'";
-      subscribers = (await connections.row(sql, limit).catch(() => [])).map(Number).filter((each) => each > 0);
-    }
+    const suspendArchive = (): void =>
+      void (intent?.role === 'primary' && this.#apply({ ...intent, role: 'promoted' }));
+    const subscribers = pid !== undefined && isGraceful ? await prepareStop(connections, suspendArchive, signal) : [];
     await this.#stop(isGraceful, signal, subscribers);
+    this.#intent = { role: 'standby', standbys: this.#anyStandby };
     if (this.#builder.isIntact && server.pid === undefined) this.#markAsStandby();
   }
 
@@ -320,11 +316,19 @@ export class PostgresDriver implements Driver {
     await this.#archive.prime(signal);
     this.#archive.dismissWaiting();
     connections.writePassfile();
+    // Some versions reject the names of slots that it no longer has.
+    const standbySlots = data.autoConf.has('synchronized_standby_slots') ? [] : undefined;
     const conninfo = connections.conninfo(addressOf(active), {
       application_name: this.#context.id,
       passfile: data.sibling('pgpass'),
     });
-    this.#apply({ role: 'standby', standbys: this.#anyStandby, upstream: { conninfo, slot }, readsArchive });
+    this.#apply({
+      role: 'standby',
+      standbys: this.#anyStandby,
+      upstream: { conninfo, slot },
+      readsArchive,
+      standbySlots,
+    });
     await this.#startStandby(signal);
     this.#builder.finish();
     this.#supervisor = new Supervisor(this.#parts, timeline);

@@ -48,9 +48,13 @@ export class PostgresServer {
     }
   }
 
-  /** Whether it runs and accepts connections, by its own account. */
+  /** By its own account. `standby` means that it replays without `hot_standby`, and will never accept a connection. */
+  get #status(): string | undefined {
+    return this.pid === undefined ? undefined : (this.#data.read('postmaster.pid')?.split('\n')[7]?.trim() ?? '');
+  }
+
   get isReady(): boolean {
-    return this.pid !== undefined && this.#data.read('postmaster.pid')?.split('\n')[7]?.trim() === 'ready';
+    return this.#status === 'ready';
   }
 
   reload(): void {
@@ -60,7 +64,8 @@ export class PostgresServer {
 
   /** Resolves when it accepts connections. It starts with the limits of its last primary if its own are too low for a standby. */
   async startStandby(signal: AbortSignal): Promise<void> {
-    await waitFor(() => this.pid === undefined || this.isReady, signal);
+    await waitFor(() => [undefined, 'ready', 'standby'].includes(this.#status), signal);
+    if (this.#status === 'standby') await this.stop(true, signal);
     if (this.pid !== undefined) return;
     const data = this.#data;
     data.write('standby.signal', '');

@@ -84,7 +84,7 @@ export function synchronousNames({ acknowledging, synchronousCount }: Standbys):
 
 /** What a server is to be. */
 export interface Intent {
-  /** `promoted`: it is a primary that the group has not announced yet. */
+  /** `promoted`: it is a primary that the group has not announced yet, or that is handing over. */
   readonly role: 'standby' | 'promoted' | 'primary';
   /** Absent on an adopted primary that keeps its own synchronous standbys for now. */
   readonly standbys: Standbys | undefined;
