@@ -174,7 +174,7 @@ export const ADMINISTRATOR_FAULTS = {
     const { group, primary, replaced } = scene;
     const restore = await backUpCorral(scene);
     await primary.agent.stop('SIGTERM');
-    await replaced();
+    for (let count = 0; count < 10; count += 1) await replaced();
     await Promise.all(group.hosts.map((host) => host.kill()));
     await restore();
     primary.start();

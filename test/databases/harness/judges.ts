@@ -61,11 +61,11 @@ async function restore(group: Group, count: number): Promise<number[]> {
   return lasting(async () => writer.missingIn(await production!.archive.restore(port), count), 3000);
 }
 
-/** A slot that is in use passes every location sooner or later. */
+/** A slot that is in use passes every location, at the latest with a checkpoint in a later segment. */
 async function slotsBehind({ hosts }: Group, lsn: string): Promise<string[]> {
   const query = `select slot_name from pg_replication_slots where coalesce(confirmed_flush_lsn, restart_lsn, '0/0') < '${lsn}'`;
   const slots = await Promise.all(
-    hosts.map(async (host) => (await sql(host, query)).map((name) => `${name} on ${host.id}`)),
+    hosts.map(async (host) => (await sql(host, 'checkpoint', query)).map((name) => `${name} on ${host.id}`)),
   );
   return slots.flat();
 }
