@@ -238,4 +238,13 @@ describeWith('PostgreSQL keeps its writes', [needsPostgres], () => {
     await expect(a.driver.check()).rejects.toThrow('name a directory inside that mount point');
     expect(readdirSync(a.data)).toEqual(['lost+found']);
   });
+
+  it('warns of a standby that would not archive WAL after its promotion', async () => {
+    const a = await group.add('a', { settings: { archive_mode: 'on', archive_command: '/bin/true' } });
+    const b = await group.add('b', { settings: { archive_mode: 'off' } });
+    await group.found(a);
+    await group.join(b);
+    const { warnings } = await group.untilCondition(b, 'it is shown', (seen) => seen.warnings !== undefined);
+    expect(warnings).toEqual([expect.stringContaining('archive_mode')]);
+  });
 });

@@ -1,6 +1,6 @@
 /** Incidents of the kind that Patroni and CloudNativePG have recorded, in which a supervisor causes an outage or cannot end one. */
 import { expect, it } from '@jest/globals';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWith } from '../harness/requirements.js';
 import { TestProcess } from '../harness/test-process.js';
@@ -213,5 +213,56 @@ describeWith('PostgreSQL stays available', [needsPostgres], () => {
       await group.untilCondition(standby, 'it uses a slot', async () => (await a.sql(ACTIVE_SLOTS)).length === count);
     }
     expect(await a.sql(ACTIVE_SLOTS)).toHaveLength(ids.length);
+  });
+
+  it.each([
+    ['max_locks_per_transaction', '100'],
+    ['max_prepared_transactions', '5'],
+    ['max_worker_processes', '12'],
+  ])('fails over to a standby whose %s is lower than the primary has just set', async (name, value) => {
+    const [a, b] = await group.startPair();
+    await a.alterSystem(name, value);
+    await group.failOverTo(a);
+    await b.driver.rejoin(group.upstream, inTime());
+    await b.driver.follow(group.upstream, inTime());
+    await a.driver.setStandbys({ synchronousCount: 1, acknowledging: ['b'] }, inTime());
+    await group.write();
+    await group.failOverTo(b);
+    expect(await group.writesOn(b)).toEqual(group.written);
+  });
+
+  it('joins a running standby that has hot_standby = off, or names that setting', async () => {
+    const [a] = await group.startPair();
+    const c = await group.add('c');
+    await run(a.tool('pg_basebackup', '-D', c.data, '-R', '-c', 'fast'));
+    appendFileSync(join(c.data, 'postgresql.auto.conf'), `hot_standby = off\nport = ${c.port}\n`);
+    await run(c.tool('pg_ctl', 'start', '-D', c.data, '-l', join(c.directory, 'by-hand.log')));
+    const refusal = await c.driver.check().then(() => undefined, String);
+    if (refusal === undefined) await group.follow(c);
+    expect(refusal?.includes('hot_standby') ?? (await group.writesOn(c)).length === 1).toBe(true);
+  });
+
+  it('keeps the WAL that an absent standby needs through a failover, so that it is not copied again', async () => {
+    const setup = { settings: { wal_keep_size: '1MB', max_wal_size: '2MB' } };
+    const [a, b] = await group.startPair(setup);
+    const c = await group.add('c', setup);
+    await group.join(c);
+    const inodeOf = (): number => statSync(join(c.data, 'PG_VERSION')).ino;
+    // The link keeps the inode from being reused by a new copy.
+    linkSync(join(c.data, 'PG_VERSION'), join(c.directory, 'version'));
+    const inode = inodeOf();
+    await c.crash();
+    for (let round = 0; round < 6; round += 1) {
+      for (const server of [a, b]) await group.maintain(server);
+      await group.write();
+      await a.sql('select pg_switch_wal()', 'checkpoint');
+      await group.writesOn(b);
+      await b.sql('checkpoint');
+    }
+    await group.failOverTo(b);
+    await group.maintain(b);
+    await b.sql('checkpoint');
+    await group.follow(c);
+    expect([await group.writesOn(c), inodeOf()]).toEqual([group.written, inode]);
   });
 });
