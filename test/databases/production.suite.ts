@@ -30,7 +30,12 @@ export function productionSuite(database: Database): void {
     }
 
     beforeAll(async () => {
-      cluster = await Cluster.start({ database, sessionTimeoutMs: SESSION_TIMEOUT_MS, hasPaths: true });
+      cluster = await Cluster.start({
+        database,
+        sessionTimeoutMs: SESSION_TIMEOUT_MS,
+        hasPaths: true,
+        hasSmallDisks: true,
+      });
     });
 
     afterAll(() => cluster?.stop());

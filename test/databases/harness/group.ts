@@ -30,6 +30,8 @@ export interface GroupOptions {
   readonly database: Database;
   /** Whether others reach each host over paths that can be cut. */
   readonly hasPaths: boolean;
+  /** Whether each production server has its WAL on a tmpfs that can be filled. A sync costs nothing there. */
+  readonly hasSmallDisks?: boolean;
   readonly parentDirectory?: string;
   /** How long the group may take to accept writes again, or to become healthy. */
   readonly waitMsMax?: number;
@@ -114,7 +116,7 @@ export abstract class Group<Options extends GroupOptions = GroupOptions> impleme
         this.paths.set(host, paths);
         this.healthPorts.set(host, layout.healthPort);
       }
-      await this.production?.start();
+      await this.production?.start(this.options.hasSmallDisks === true);
       for (const { port } of this.hosts) this.writer.add(port);
       if (this.production === undefined) await this.#manage();
       else this.adoption = await this.#adopt(this.production);

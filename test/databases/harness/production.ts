@@ -55,14 +55,14 @@ export class Production {
     return this.#walDisks.get(port)!;
   }
 
-  async start(): Promise<void> {
+  async start(hasSmallDisks: boolean): Promise<void> {
     const common = { ...SIZES, ...(await this.#makeCertificate()), listen_addresses: LISTEN_ADDRESSES };
     const replication = { wal_level: 'logical', wal_keep_size: '16MB', max_standby_streaming_delay: -1 };
     await all([
       ...this.servers.map((server) => {
         const disk = dirname(server.wal);
         mkdirSync(disk);
-        this.#walDisks.set(server.port, new SmallDisk(disk));
+        if (hasSmallDisks) this.#walDisks.set(server.port, new SmallDisk(disk));
         makeOwnedDirectory(disk);
         return server.create({ ...common, ...replication, ...this.archive.settingsOf(server) });
       }),

@@ -17,7 +17,7 @@ import { whyNoSmallDisk } from './small-disk.js';
 type Progress = (line: string) => void;
 
 /** A group that takes no writes for a minute has not survived. */
-export const RUN_OPTIONS = { hasPaths: true, waitMsMax: 60_000 };
+export const RUN_OPTIONS = { hasPaths: true, hasSmallDisks: true, waitMsMax: 60_000 };
 
 /** The figures of a run that must be 0. */
 export const HARMS = {
