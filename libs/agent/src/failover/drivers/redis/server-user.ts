@@ -43,11 +43,11 @@ const hasDataOfRoot = (config: ConfigFile): boolean =>
 async function obstacleOf(account: Account, options: RedisOptions, config: ConfigFile): Promise<string | undefined> {
   if (account.uid === 0) return `${config.dir} belongs to root`;
   if (options.local.port <= PRIVILEGED_PORT_MAX && options.osUser === undefined)
-    return `${account.name} cannot listen on port ${options.local.port}`;
+    return `the user ${account.name} cannot listen on port ${options.local.port}`;
   const script = 'while [ $# -gt 0 ]; do test "$1" "$2" || { echo "$2"; break; }; shift 2; done';
   const args = ['-c', script, 'sh', ...accessesOf(options, config).flat()];
   const path = (await runTool(asUser(account, { program: '/bin/sh', args, cwd: '/' }))).trim();
-  return path === '' ? undefined : `${account.name} has no access to ${path}`;
+  return path === '' ? undefined : `the user ${account.name} has no access to ${path}`;
 }
 
 /** The arguments of `test` for each file that the server needs. */
