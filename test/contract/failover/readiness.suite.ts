@@ -111,7 +111,7 @@ export function readinessSuite(stage: InterfaceStage): void {
   it("leaves out the primary's notes for its standbys", async () => {
     primary.condition = { notes: 'internal-note', timelineMax: 41 };
     await stage.sleep(SETTLE_MS);
-    const answers = [JSON.parse(await printed('-o', 'json')) as Body, await overHttp(`/v1/failover/${group}`)];
+    const answers = [JSON.parse(await printed('-o', 'json')), await overHttp(`/v1/failover/${group}`)];
     for (const { candidates } of answers) expect(candidates[0].replication.condition.timelineMax).toBe(41);
     expect(JSON.stringify(answers)).not.toContain('internal-note');
   });
