@@ -3,9 +3,10 @@ import type { Deployment } from './group.js';
 
 /** The longest time without an acknowledged write, when the primary's host dies or in a switchover. The host is restarted afterwards. */
 export async function measureOutage(deployment: Deployment, event: 'crash' | 'switchover'): Promise<number> {
-  const { hosts, writer } = deployment;
+  const { hosts, production, writer } = deployment;
   const primary = await deployment.healthy();
-  const endQuery = await deployment.production?.startLongQuery(hosts[(hosts.indexOf(primary) + 2) % hosts.length]!);
+  if (production?.keepsLogicalSlots === false) await production.recreateLogicalSlot(primary);
+  const endQuery = await production?.startLongQuery(hosts[(hosts.indexOf(primary) + 2) % hosts.length]!);
   // At a random moment of the heartbeats.
   await delay(1000 + Math.random() * 1000);
   await writer.progress();

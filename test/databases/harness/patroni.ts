@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../harness/until.js';
 import { PASSWORD } from './databases.js';
 import { GROUP, Group, type GroupOptions, type HostLayout } from './group.js';
@@ -123,15 +124,19 @@ export class Patroni extends Group<PatroniOptions> {
     return this.hosts.find(({ id }) => isWhole && id === primaries[0]) ?? { primaries, replicas, synchronous };
   }
 
+  /** Patroni refuses while it restarts the candidate, as it does to copy a logical slot. An operator would ask again. */
   async switchover(from: Host, to: Host): Promise<void> {
-    const response = await fetch(`http://127.0.0.1:${this.healthPorts.get(from)}/switchover`, {
-      method: 'POST',
-      body: JSON.stringify({ leader: from.id, candidate: to.id }),
-      signal: AbortSignal.timeout(this.waitMsMax),
-    });
-    const text = await response.text();
-    // It stops waiting for the result after 20 s, but goes on.
-    if (!response.ok && !text.includes('status unknown')) throw new Error(`Patroni refused the switchover: ${text}`);
+    const ask = async (): Promise<string | undefined> => {
+      const response = await fetch(`http://127.0.0.1:${this.healthPorts.get(from)}/switchover`, {
+        method: 'POST',
+        body: JSON.stringify({ leader: from.id, candidate: to.id }),
+        signal: AbortSignal.timeout(this.waitMsMax),
+      });
+      const text = await response.text();
+      const hasBegun = response.ok || (await this.health(from, '/primary')) !== 200;
+      return hasBegun ? undefined : delay(1000, text);
+    };
+    await until('Patroni accepts the switchover', ask, (refusal) => refusal === undefined, this.waitMsMax);
   }
 
   usePassword(password: string): void {
