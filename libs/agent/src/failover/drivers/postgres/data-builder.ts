@@ -173,6 +173,8 @@ export class DataBuilder {
   async #end(source: Source, signal: AbortSignal): Promise<void> {
     const data = this.#data;
     const { configFile, local } = data.options;
+    // The server decides by this directory whether its group may read new files, and the tools leave it as they found it.
+    chmodSync(data.path(), statSync(data.path('global')).mode & 0o750);
     // The primary's addresses are not this host's. A configuration outside the data directory has its own.
     if (!(await restoreLocalFiles(data, signal)))
       data.assign({ listen_addresses: configFile === undefined ? local.host : undefined });
@@ -185,7 +187,7 @@ export class DataBuilder {
     await this.#begin(signal);
     const inside = readdirSync(data.path()).map((name) => data.path(name));
     for (const path of [...filesOutside(data), ...inside]) await rm(path, { recursive: true });
-    chmodSync(data.path(), (statSync(data.path()).mode & 0o777) === 0o750 ? 0o750 : 0o700);
+    chmodSync(data.path(), 0o700);
   }
 
   async #write(tool: Tool, signal: AbortSignal): Promise<void> {

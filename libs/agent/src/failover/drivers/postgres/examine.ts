@@ -176,6 +176,7 @@ function changesOf(
     isStandby && formerSlot !== '' && formerSlot !== slotOf(id) && `its slot ${formerSlot} on the primary is dropped`,
     `it gets the slot ${KEEPING_SLOT}, which keeps WAL for the other members and the archive`,
     hasArchive && 'archive_command and restore_command are suspended while it is a standby',
+    settings['recovery_end_command'] !== '' && 'recovery_end_command is not run, because a promotion would wait for it',
     targets.length > 0 &&
       `${targets.join(', ')} is ignored when it runs as a standby${isStandby ? ', which restarts it' : ''}`,
     ...plain.map(

@@ -49,7 +49,7 @@ const SETTINGS = [
   ...safeguardsFor(0).map(({ name }) => name),
   ...['archive_mode', 'archive_command', 'archive_library', 'restore_command', 'data_directory', 'wal_log_hints'],
   ...['primary_conninfo', 'primary_slot_name', 'synchronous_standby_names', 'synchronized_standby_slots'],
-  ...['hot_standby', 'max_replication_slots'],
+  ...['hot_standby', 'max_replication_slots', 'recovery_end_command'],
 ];
 
 const QUERY = `

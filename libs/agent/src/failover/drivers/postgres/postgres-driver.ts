@@ -28,7 +28,7 @@ import { Liveness } from './liveness.js';
 import { observe } from './observation.js';
 import type { PostgresOptions } from './options.js';
 import { type Joining, Rejoiner } from './rejoin.js';
-import { PostgresServer } from './server.js';
+import { PostgresServer, type Senders } from './server.js';
 import { assignmentsFor, type Intent, RECOVERY_TARGETS, SLOT_SYNC_VERSION, synchronousNames } from './settings.js';
 import { slotsBeforeSubscribers } from './slot-rules.js';
 import { Supervisor } from './supervisor.js';
@@ -221,8 +221,9 @@ export class PostgresDriver implements Driver {
     this.#archive.stop();
     const suspendArchive = (): void =>
       void (intent?.role === 'primary' && this.#apply({ ...intent, role: 'promoted' }));
-    const subscribers = pid !== undefined && isGraceful ? await prepareStop(connections, suspendArchive, signal) : [];
-    await this.#stop(isGraceful, signal, subscribers);
+    const senders =
+      pid !== undefined && isGraceful ? await prepareStop(connections, suspendArchive, signal) : undefined;
+    await this.#stop(isGraceful, signal, senders);
     this.#intent = { role: 'standby', standbys: this.#anyStandby };
     if (this.#builder.isIntact && server.pid === undefined) this.#markAsStandby();
   }
@@ -243,9 +244,9 @@ export class PostgresDriver implements Driver {
     }
   }
 
-  async #stop(isGraceful: boolean, signal: AbortSignal, stragglers?: readonly number[]): Promise<void> {
+  async #stop(isGraceful: boolean, signal: AbortSignal, senders?: Senders): Promise<void> {
     this.#connections.close();
-    await this.#server.stop(isGraceful, signal, stragglers);
+    await this.#server.stop(isGraceful, signal, senders);
   }
 
   async #isStandby(pid: number, signal: AbortSignal): Promise<boolean> {

@@ -4,12 +4,23 @@ import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
 import { runTool, signalProcess } from '../../tools/run-tool.js';
 import type { DataDirectory } from './data-directory.js';
 import { LIMITS, listensOn, RECOVERY_TARGETS } from './settings.js';
+import { freeSocket } from './socket.js';
 import { dropReservations } from './timelines.js';
 
 const POSTGRES = /^post(gres|master)/;
 const LIMIT_TOO_LOW = /insufficient parameter settings|is a lower setting than on the/;
 const KILL_AFTER_MS = 1000;
 const SHUTDOWN_POLL_MS = 500;
+const SENDING_MS_MAX = 5000;
+
+/** The processes of a primary that send WAL. */
+export interface Senders {
+  /** Those whose standbys keep up. */
+  readonly standbys: readonly number[];
+  readonly subscribers: readonly number[];
+}
+
+export const NO_SENDERS: Senders = { standbys: [], subscribers: [] };
 
 /** Tells a process from a later one with the same id. */
 const startOf = (pid: number): string | undefined =>
@@ -102,6 +113,15 @@ export class PostgresServer {
   }
 
   async #start(overrides: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#launch(overrides, signal);
+    } catch (error) {
+      if (!(await freeSocket(this.#data, (error as Error).message))) throw error;
+      await this.#launch(overrides, signal);
+    }
+  }
+
+  async #launch(overrides: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
     const data = this.#data;
     const { configFile, local } = data.options;
     await this.#clearRemains(signal);
@@ -152,24 +172,29 @@ export class PostgresServer {
       rmSync(this.#data.path('postmaster.pid'), { force: true });
   }
 
-  /**
-   * A graceful stop sends the remaining WAL to the standbys, but does not wait long for one that is stalled, or for the archive. `stragglers` are
-   * processes that would delay the last checkpoint for as long as their clients like.
-   */
-  async stop(isGraceful: boolean, signal: AbortSignal, stragglers: readonly number[] = []): Promise<void> {
+  /** A graceful stop sends the remaining WAL to the standbys, but does not wait long for one that is stalled, or for the archive. */
+  async stop(isGraceful: boolean, signal: AbortSignal, senders: Senders = NO_SENDERS): Promise<void> {
     const { pid } = this;
     if (pid !== undefined) {
       const hasEnded = (): boolean => !isRunning(pid, POSTGRES);
-      if (isGraceful) signalProcess(pid, 'SIGINT');
-      for (let isDown = !isGraceful; !isDown && !(await waitFor(hasEnded, signal, SHUTDOWN_POLL_MS));) {
-        for (const each of stragglers)
-          if (isRunning(each, POSTGRES) && this.#worksHere(each) === true) signalProcess(each, 'SIGTERM');
-        isDown = (await this.#data.controlData(signal)).get('Database cluster state')?.startsWith('shut down') === true;
-      }
+      if (isGraceful) await this.#shutDown(pid, senders, signal);
       if (!hasEnded()) signalProcess(pid, 'SIGQUIT');
       if (!(await waitFor(hasEnded, signal, KILL_AFTER_MS))) killWithChildren(pid);
       await waitFor(hasEnded, signal);
     }
     await this.#clearRemains(signal);
+  }
+
+  /** Resolves when the last checkpoint is written and sent. */
+  async #shutDown(pid: number, { standbys, subscribers }: Senders, signal: AbortSignal): Promise<void> {
+    const isAlive = (each: number): boolean => isRunning(each, POSTGRES) && this.#worksHere(each) !== false;
+    signalProcess(pid, 'SIGINT');
+    while (!(await waitFor(() => !isRunning(pid, POSTGRES), signal, SHUTDOWN_POLL_MS))) {
+      // The checkpoint waits for them for as long as their clients like.
+      for (const each of subscribers.filter(isAlive)) signalProcess(each, 'SIGTERM');
+      const state = (await this.#data.controlData(signal)).get('Database cluster state');
+      if (state?.startsWith('shut down') === true) break;
+    }
+    await waitFor(() => !standbys.some(isAlive), signal, SENDING_MS_MAX);
   }
 }

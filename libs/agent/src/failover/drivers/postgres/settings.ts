@@ -106,7 +106,7 @@ export interface ServerFacts {
 
 /**
  * Only the announced primary archives, so that neither a failed promotion nor one by hand puts a timeline into the archive that restores would
- * follow. Standbys do not read the archive unless they must: it may be slow, or hold such a timeline.
+ * follow. Standbys do not read the archive unless they must: it may be slow, or hold such a timeline. A promotion would wait for `recovery_end_command`.
  */
 export function assignmentsFor(intent: Intent, { port, present, settings, version }: ServerFacts): Assignments {
   const { copiesLogicalSlots, readsArchive, role, standbys, standbySlots, upstream } = intent;
@@ -124,7 +124,10 @@ export function assignmentsFor(intent: Intent, { port, present, settings, versio
     ...suspended('archive_command', role !== 'primary'),
     ...(version >= 15 && suspended('archive_library', role !== 'primary')),
     ...suspended('restore_command', role !== 'primary' && readsArchive !== true),
+    ...suspended('recovery_end_command', role !== 'primary'),
     ...(standbySlots && { synchronized_standby_slots: standbySlots.join(', ') }),
+    // Without a primary, the server would log a complaint at every connection.
+    ...(upstream === undefined && present.has('sync_replication_slots') && { sync_replication_slots: 'off' }),
     ...(copiesLogicalSlots === true && { hot_standby_feedback: 'on', sync_replication_slots: 'on' }),
   };
 }

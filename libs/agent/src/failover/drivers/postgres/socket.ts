@@ -1,0 +1,31 @@
+import { chownSync, existsSync, mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { isRunning } from '../../tools/processes.js';
+import { runTool } from '../../tools/run-tool.js';
+import type { DataDirectory } from './data-directory.js';
+
+/** The server's user can write any path into the log, so root creates only what a service manager would. */
+const RUNTIME_DIRECTORY = /^(\/var)?\/run\/[\w-]+$/;
+
+/**
+ * Repairs what keeps a server from creating its Unix socket after a reboot or a crash: a missing directory, or a lock file that names a process which
+ * is no server. Resolves with whether another start is worthwhile.
+ */
+export async function freeSocket(data: DataDirectory, failure: string): Promise<boolean> {
+  const lock = /lock file "(\/[^"]*\/\.s\.PGSQL\.\d+\.lock)"/.exec(failure)?.[1];
+  if (lock === undefined) return false;
+  const directory = dirname(lock);
+  try {
+    if (existsSync(directory)) {
+      const pid = Number.parseInt(await runTool(data.asOwner('head', '-n', '1', lock)), 10);
+      if (isRunning(pid, /^post(gres|master)/)) return false;
+      await runTool(data.asOwner('rm', lock));
+    } else if (data.owner !== undefined && RUNTIME_DIRECTORY.test(directory)) {
+      mkdirSync(directory, { mode: 0o755 });
+      chownSync(directory, data.owner.uid, data.owner.gid);
+    } else await runTool(data.asOwner('mkdir', '-p', directory));
+    return true;
+  } catch {
+    return false;
+  }
+}
