@@ -9,6 +9,7 @@ import type { Deployment } from '../databases/harness/group.js';
 import { makeHome } from '../databases/harness/host.js';
 import { measureOutage } from '../databases/harness/outages.js';
 import { findPatroni, Patroni } from '../databases/harness/patroni.js';
+import { cleanUpOnSignals } from '../databases/harness/processes.js';
 import {
   drawSchedule,
   faultsFor,
@@ -41,6 +42,7 @@ const startAgents = (database: Database, { directory }: Options): Promise<Cluste
   });
 
 export async function measureDatabases(options: Options, progress: Progress): Promise<Figure[]> {
+  cleanUpOnSignals();
   return [
     ...(await compareOutages(options, progress)),
     ...(await countLosses(options, progress)),

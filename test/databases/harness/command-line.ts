@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { type Database, titleOf } from './databases.js';
+import { cleanUpOnSignals } from './processes.js';
 import { drawSchedule, faultsFor, type Plan } from './random-faults.js';
 
 /** Reads `DATABASE SEED COUNT [--fault PATTERN] [--audit-every N]`. Exits if they are wrong or the database is not installed. */
@@ -19,8 +20,7 @@ export function readCommandLine(
   if (missing !== undefined) exit(process.env['CORRAL_REQUIRE_ALL'] === '1' ? 1 : 0, `skipped: ${title}: ${missing}`);
   const names = faultsFor(database, console.log).filter((name) => new RegExp(values.fault).test(name));
   if (names.length === 0) exit(2, `no fault matches "${values.fault}"`);
-  // The handlers of `exit` stop the servers and unmount their disks.
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+  cleanUpOnSignals();
   const schedule = drawSchedule(names, seed, count);
   return { database, plan: { seed, schedule, auditEvery: Number(values['audit-every']), keepsEvidence: true } };
 }

@@ -66,6 +66,11 @@ export async function run([program = '', ...args]: readonly string[], variables:
   return (await promisify(execFile)(program, args, { cwd: '/', env, timeout: 120_000 })).stdout;
 }
 
+/** A signal would skip the handlers of `exit`, which stop the servers and unmount their disks. */
+export function cleanUpOnSignals(): void {
+  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+}
+
 /** A process that can be started again. Its output goes to a file. */
 export class Daemon {
   onOutput: ((text: string) => void) | undefined;
