@@ -123,16 +123,16 @@ describeWith('PostgreSQL stays available', [needsPostgres], () => {
     expect(unready).toMatch(/from b: .*pg_hba\.conf/);
   });
 
-  it('starts after a reboot has removed the socket directory, or names it', async () => {
-    const sockets = makeHostDirectory(group.home, 'run');
-    const [, b] = await group.startPair({ settings: { unix_socket_directories: sockets } });
-    await group.primary.crash();
-    await b.crash();
+  it('starts after a reboot has removed the socket directory', async () => {
+    // Outside /run, the agent creates it only where the server's user may.
+    const sockets = makeHostDirectory(makeHostDirectory(group.home, 'run'), 'postgresql');
+    const [a, b] = await group.startPair({ settings: { unix_socket_directories: sockets } });
+    for (const server of [a, b]) await server.crash();
     rmSync(sockets, { recursive: true });
     b.driver = b.newDriver();
-    const refusal = await b.driver.check().then(() => undefined, String);
-    if (refusal === undefined) await group.promote(b);
-    expect(refusal?.includes(sockets) ?? (await group.writesOn(b)).length === 1).toBe(true);
+    await b.driver.check();
+    await group.promote(b);
+    expect(await group.writesOn(b)).toEqual(group.written);
   });
 
   it('starts with an empty pid file', async () => {
