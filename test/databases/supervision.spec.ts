@@ -1,6 +1,16 @@
 /** What the PostgreSQL driver does to a server that it did not create, or that an administrator changes. */
 import { expect, it } from '@jest/globals';
-import { appendFileSync, chownSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { describeWith } from '../harness/requirements.js';
 import { until } from '../harness/until.js';
@@ -61,6 +71,74 @@ describeWith('the supervision of PostgreSQL', [needsPostgres], () => {
     ]);
   });
 
+  it("refuses another cluster's configuration, which would start that cluster's data", async () => {
+    const a = await group.add('a');
+    writeFileSync(join(a.directory, 'other.conf'), `data_directory = '${a.directory}/other'\n`);
+    reconfigure(a, { configFile: 'other.conf' });
+    await expect(a.driver.check()).rejects.toThrow(/other.conf sets data_directory to .*other, not to .*data/);
+  });
+
+  it.each([true, false])(
+    'joins a standby that has missed a new password and a higher limit; with a socket: %s',
+    async (hasSocket) => {
+      const [a, b] = [await group.add('a'), await group.add('b')];
+      await group.found(a);
+      await run(a.tool('pg_basebackup', '-D', b.data, '-N', '-c', 'fast'));
+      writeFileSync(join(b.data, 'recovery.signal'), '');
+      if (hasSocket) {
+        writeFileSync(
+          join(b.data, 'pg_hba.conf'),
+          `local all all trust\n${readFileSync(join(a.data, 'pg_hba.conf'), 'utf8')}`,
+        );
+        appendFileSync(join(b.data, 'postgresql.auto.conf'), `unix_socket_directories = '${b.directory}'\n`);
+      }
+      await a.alterSystem('max_connections', '120');
+      await a.driver.demote({ isGraceful: true }, inTime());
+      await group.promote(a);
+      const session = await a.session('-c synchronous_commit=local');
+      await session.query("alter role postgres password 'next'");
+      for (const { directory } of [a, b]) writeFileSync(join(directory, 'password'), 'next\n');
+      b.driver = b.newDriver();
+      await b.driver.check();
+      // As an agent does, it starts again after each failure.
+      await until('it follows', () => group.follow(b).then(() => true), Boolean, 60_000);
+      expect((await session.query('select application_name from pg_stat_replication')).rows).toEqual([
+        { application_name: 'b' },
+      ]);
+      await group.failOverTo(b);
+      expect(existsSync(join(b.data, 'recovery.signal'))).toBe(false);
+    },
+  );
+
+  it('does not take a restored backup for the remains of its own interrupted copy', async () => {
+    const [a, b] = [await group.add('a'), await group.add('b')];
+    await group.found(a);
+    await b.driver.check();
+    const stopping = new AbortController();
+    const copying = b.driver.rejoin(group.upstream, stopping.signal);
+    await until('the copy has begun', async () => existsSync(join(b.data, 'backup_label')), Boolean);
+    stopping.abort();
+    await copying.catch(() => undefined);
+    rmSync(b.data, { recursive: true });
+    await a.sql('select pg_terminate_backend(pid) from pg_stat_replication');
+    await run(a.tool('pg_basebackup', '-D', b.data, '-N', '-c', 'fast'));
+    writeFileSync(join(b.data, 'witness'), '');
+    b.driver = b.newDriver();
+    await group.join(b);
+    await group.write();
+    expect([await group.writesOn(b), existsSync(join(b.data, 'witness'))]).toEqual([group.written, true]);
+  });
+
+  it('lets a standby with archive_mode = always remove its WAL', async () => {
+    const [a, b] = await group.startPair({ settings: { archive_mode: 'always', archive_command: '/bin/true' } });
+    await a.sql('select pg_switch_wal()');
+    await group.write();
+    const waiting = () => readdirSync(join(b.data, 'pg_wal/archive_status')).filter((name) => name.endsWith('.ready'));
+    expect(waiting()).not.toEqual([]);
+    await group.maintain(b);
+    expect(waiting()).toEqual([]);
+  });
+
   it('applies a lower max_connections at a planned promotion, and follows a primary with a higher one', async () => {
     const [a, b] = await group.startPair({ settings: { max_connections: '100' } });
     await b.driver.close();
@@ -119,6 +197,11 @@ describeWith('the supervision of PostgreSQL', [needsPostgres], () => {
     await group.untilCondition(a, 'it is ready', async (condition) => (await inspected(condition)) === undefined);
     b.driver = b.newDriver();
     await group.join(b);
+    writeFileSync(join(a.directory, 'password'), 'wrong\n');
+    expect(await a.newDriver().examine()).toContainEqual({
+      kind: 'unready',
+      text: expect.stringContaining('denies the password'),
+    });
     expect((await session.query('select application_name from pg_stat_replication')).rows).toEqual([
       { application_name: 'b' },
     ]);
@@ -127,7 +210,7 @@ describeWith('the supervision of PostgreSQL', [needsPostgres], () => {
   it.each([
     [{ slotSizeMaxMb: 3 }, 'too much WAL'],
     [{ slotRetentionMs: 1 }, 'WAL for too long'],
-  ])('drops the slot of an absent standby with %j, which keeps %s', async (bound) => {
+  ])('drops the slot of an absent standby with %j, which keeps %s', async (bound, _keeps) => {
     const [a, b] = [await group.add('a'), await group.add('b')];
     reconfigure(a, bound);
     await group.found(a);

@@ -85,8 +85,10 @@ export class ArchiveKeeper {
   /** On a standby these files are either covered by the progress or not part of the group's history, and must not be archived after a later promotion. */
   dismissWaiting(): void {
     const status = (name: string): string => this.#data.path('pg_wal', 'archive_status', name);
-    for (const name of this.#waiting()) renameSync(status(`${name}.ready`), status(`${name}.done`));
-    this.#handled.clear();
+    for (const name of this.#waiting()) {
+      renameSync(status(`${name}.ready`), status(`${name}.done`));
+      this.#handled.delete(name);
+    }
   }
 
   /** Before a rewind or a new copy: saves the segments up to `endLsn` that are not known to be archived and that the primary does not have. */
@@ -119,6 +121,8 @@ export class ArchiveKeeper {
     const { isStandby, lsn, segmentBytes } = seen;
     if (state.current.archive === undefined) return undefined;
     let progress = onTimeline(state.current.archive, history, segmentBytes);
+    // With its command suspended, such a standby would keep every segment.
+    if (isStandby && seen.settings['archive_mode'] === 'always') this.dismissWaiting();
     const current = segmentOf(lsn, segmentBytes);
     const debts: Debt[] = [];
     if (seen.settings['archive_mode'] === 'off' || (commands.archive === '' && commands.library === '')) {

@@ -38,7 +38,7 @@ const seen = (more: object = {}) =>
     pendingRestart: [],
     onCommandLine: [],
     ...more,
-  }) as Observation;
+  }) as unknown as Observation;
 
 it.each([
   [{ senders: [sender('b'), sender('c')] }, undefined],

@@ -21,6 +21,8 @@ const SESSION: readonly (readonly [setting: string, sinceVersion: number])[] = [
   ['transaction_timeout=0', 17],
 ];
 
+type LoginParameters = Readonly<Record<string, string>>;
+
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : '');
 
 export const isDenied = (error: unknown): boolean => /authentication failed/.test(messageOf(error));
@@ -42,7 +44,7 @@ export class Connections {
   readonly #own: PasswordFile;
   readonly #remote: PasswordFile;
   #isFileDenied = false;
-  #session: { readonly password: string; readonly psql: ToolSession } | undefined;
+  #session: ToolSession | undefined;
 
   constructor(data: DataDirectory) {
     const { password, passwordFile } = data.options;
@@ -73,7 +75,7 @@ export class Connections {
     this.#data.writeSibling('pgpass', line('*', this.#remote) + line(OWN_ENTRY, this.#own));
   }
 
-  conninfo({ host, port }: Address, more: Readonly<Record<string, string>> = {}): string {
+  conninfo({ host, port }: Address, more: LoginParameters = {}): string {
     const { connectionParameters, local, user } = this.#data.options;
     const configured = host === local.host && port === local.port ? {} : connectionParameters;
     const own = { host, port: String(port), user, dbname: 'postgres', connect_timeout: '10' };
@@ -100,12 +102,34 @@ export class Connections {
     return this.#once(this.#remote, conninfo, statements, signal);
   }
 
-  /** Runs a statement over a new connection to the agent's own server. */
-  async askOnce(sql: string, signal: AbortSignal, more: Readonly<Record<string, string>> = {}): Promise<string> {
+  /** Runs a statement over a new connection to the agent's own server, with a password, as other members would. */
+  async logIn(sql: string, signal: AbortSignal, more: LoginParameters = {}): Promise<string> {
     const tried = this.#own.read();
     const answer = await this.#once(this.#own, this.conninfo(this.#data.options.local, more), [sql], signal);
     this.#isFileDenied = this.#own.accepted !== tried;
     return answer;
+  }
+
+  /** As `logIn`, by any means. */
+  askOnce(sql: string, signal: AbortSignal, more: LoginParameters = {}): Promise<string> {
+    return this.#orOverSocket(
+      () => this.logIn(sql, signal, more),
+      (socket) => this.#once(this.#own, this.conninfo(this.#data.options.local, { ...more, ...socket }), [sql], signal),
+    );
+  }
+
+  /** A standby that has not replayed a change of the password denies the new one. Most installations admit the server's own user on its Unix socket. */
+  async #orOverSocket(
+    usual: () => Promise<string>,
+    fallback: (socket: LoginParameters) => Promise<string>,
+  ): Promise<string> {
+    try {
+      return await usual();
+    } catch (error) {
+      const host = isDenied(error) ? this.#data.read('postmaster.pid')?.split('\n')[4] : undefined;
+      if (host === undefined || host === '') throw error;
+      return fallback({ host }).catch(() => Promise.reject(error as Error));
+    }
   }
 
   async #once(
@@ -124,21 +148,25 @@ export class Connections {
 
   /** The last row of an idempotent statement. The session outlives a change of the password. */
   async ask(sql: string, signal: AbortSignal): Promise<string> {
-    const attempt = async (): Promise<string> => {
-      const password = this.#own.accepted;
-      const conninfo = this.conninfo(this.#data.options.local);
-      const psql = (): Tool => this.#client(password, 'psql', ...PSQL, ...STRICT, '-d', conninfo);
-      this.#session ??= { password, psql: new ToolSession(psql(), { echo: (text) => `\\echo ${text}` }) };
-      return (await this.#session.psql.ask(`${sql};`, signal)).split('\n').at(-1) ?? '';
+    const attempt = async (more: LoginParameters = {}): Promise<string> => {
+      const conninfo = this.conninfo(this.#data.options.local, more);
+      const psql = (): Tool => this.#client(this.#own.accepted, 'psql', ...PSQL, ...STRICT, '-d', conninfo);
+      const session = (this.#session ??= new ToolSession(psql(), { echo: (text) => `\\echo ${text}` }));
+      try {
+        return (await session.ask(`${sql};`, signal)).split('\n').at(-1) ?? '';
+      } catch (error) {
+        // The next one may need another password or address. Statements that are queued still use this one.
+        if (this.#session === session && isDenied(error)) this.close();
+        throw error;
+      }
     };
-    try {
-      return await attempt();
-    } catch (error) {
-      if (!isDenied(error)) throw error;
-      this.close();
-      await this.askOnce('select', signal);
-      return attempt();
-    }
+    const withPassword = (): Promise<string> =>
+      attempt().catch(async (error: unknown) => {
+        if (!isDenied(error)) throw error;
+        await this.logIn('select', signal);
+        return attempt();
+      });
+    return this.#orOverSocket(withPassword, attempt);
   }
 
   async row(sql: string, signal: AbortSignal): Promise<string[]> {
@@ -146,7 +174,7 @@ export class Connections {
   }
 
   close(): void {
-    this.#session?.psql.close();
+    this.#session?.close();
     this.#session = undefined;
   }
 }

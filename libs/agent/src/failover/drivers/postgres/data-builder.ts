@@ -3,23 +3,19 @@ import { appendFileSync, chmodSync, readdirSync, rmSync, statSync } from 'node:f
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { checkMayOverwrite, checkRoom, type DriverContext } from '../../driver.js';
-import { divergedSuffix, readIfExists } from '../../tools/files.js';
+import { divergedSuffix } from '../../tools/files.js';
 import { isRunning } from '../../tools/processes.js';
 import { runTool, type Tool } from '../../tools/run-tool.js';
 import type { Connections } from './connections.js';
 import type { DataDirectory } from './data-directory.js';
 import { claimLayout, filesOutside, keepLocalFiles, recordLayout, restoreLocalFiles } from './local-layout.js';
+import { BACKUP_LABEL, type Marker, readMarker, removeMarker, writeMarker } from './rebuild-marker.js';
 import type { PostgresServer } from './server.js';
 import type { Source } from './source.js';
 import { adoptHistory } from './timelines.js';
 import { parseLsn } from './wal.js';
 
-/** `writing`: a tool is changing the files, so they are worthless. `recovering`: they become consistent only with WAL of this timeline. */
-export type Marker =
-  | { readonly stage: 'writing'; readonly pid?: number }
-  | { readonly stage: 'recovering'; readonly timeline: number; readonly readsArchive?: boolean };
-
-/** Creates, rewinds and copies a data directory. A marker file beside it lets the work resume after a crash. */
+/** Creates, rewinds and copies a data directory. */
 export class DataBuilder {
   readonly #data: DataDirectory;
   readonly #server: PostgresServer;
@@ -34,12 +30,11 @@ export class DataBuilder {
   }
 
   get marker(): Marker | undefined {
-    const text = readIfExists(this.#data.sibling('rebuilding'));
-    return text === undefined ? undefined : (JSON.parse(text) as Marker);
+    return readMarker(this.#data);
   }
 
   mark(marker: Marker): void {
-    this.#data.writeSibling('rebuilding', JSON.stringify(marker));
+    writeMarker(this.#data, marker);
   }
 
   /** Whether the directory has a database that can start by itself. */
@@ -49,7 +44,7 @@ export class DataBuilder {
 
   /** The server has reached a consistent state. */
   finish(): void {
-    rmSync(this.#data.sibling('rebuilding'), { force: true });
+    removeMarker(this.#data);
     rmSync(this.#data.sibling('kept'), { force: true, recursive: true });
   }
 
@@ -141,7 +136,20 @@ export class DataBuilder {
     this.#context.logger('info', 'copying the database from the active', { path: data.path() });
     await this.#clear(signal);
     const slot = source.slot === '' ? ['--no-slot'] : ['-S', source.slot];
-    const args = ['-w', '-D', data.path(), '-d', source.conninfo, '-X', 'stream', '-c', 'fast', ...slot];
+    const args = [
+      '-w',
+      '-D',
+      data.path(),
+      '-d',
+      source.conninfo,
+      '-X',
+      'stream',
+      '-c',
+      'fast',
+      '-l',
+      BACKUP_LABEL,
+      ...slot,
+    ];
     await this.#write(
       connections.remoteTool('pg_basebackup', ...args, ...claimLayout(data, source.tablespaces)),
       signal,

@@ -86,10 +86,10 @@ export class DataDirectory {
   }
 
   /** The value that the server would start with. */
-  async configured(name: string, signal?: AbortSignal): Promise<string> {
+  async configured(name: string, signal?: AbortSignal, directory = this.path()): Promise<string> {
     const { configFile } = this.options;
     const config = configFile === undefined ? [] : ['-c', `config_file=${configFile}`];
-    return (await runTool(this.tool('postgres', '-C', name, '-D', this.path(), ...config), signal)).trim();
+    return (await runTool(this.tool('postgres', '-C', name, '-D', directory, ...config), signal)).trim();
   }
 
   get autoConf(): Map<string, string> {

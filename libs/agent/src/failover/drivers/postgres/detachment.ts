@@ -1,9 +1,7 @@
 /** Finds the end of a server's WAL once it receives no more. */
 import type { Position } from '@corral/failover';
 import { waitFor } from '../../tools/processes.js';
-import type { Connections } from './connections.js';
-import type { DataDirectory } from './data-directory.js';
-import type { PostgresServer } from './server.js';
+import type { Parts } from './parts.js';
 import { LIMITS, RETRIEVE_INTERVAL_MS } from './settings.js';
 import { parseLsn } from './wal.js';
 
@@ -25,17 +23,8 @@ const END_QUERIES = `
   select count(pg_terminate_backend(pid)) from pg_stat_activity
   where backend_type = 'client backend' and pid <> pg_backend_pid() and (xact_start is not null or backend_xmin is not null)`;
 
-export interface DetachmentParts {
-  readonly data: DataDirectory;
-  readonly server: PostgresServer;
-  readonly connections: Connections;
-}
-
 /** A primary that has shut down cleanly need not start to tell its position: only a standby with its last record is past that record's first byte. */
-export async function shutdownPosition(
-  { data, server }: DetachmentParts,
-  signal: AbortSignal,
-): Promise<Position | undefined> {
+export async function shutdownPosition({ data, server }: Parts, signal: AbortSignal): Promise<Position | undefined> {
   if (server.pid !== undefined) return undefined;
   const control = await data.controlData(signal);
   if (control.get('Database cluster state') !== 'shut down' || data.has('backup_label')) return undefined;
@@ -44,7 +33,7 @@ export async function shutdownPosition(
 }
 
 /** Whether replay has met a higher limit of the primary. It pauses then, and would end the server if it were resumed. */
-export async function needsHigherLimits({ connections, data }: DetachmentParts, signal: AbortSignal): Promise<boolean> {
+export async function needsHigherLimits({ connections, data }: Parts, signal: AbortSignal): Promise<boolean> {
   const control = await data.controlData(signal);
   const running = await connections.row(
     `select ${Object.keys(LIMITS)
@@ -55,14 +44,14 @@ export async function needsHigherLimits({ connections, data }: DetachmentParts, 
   return Object.values(LIMITS).some((label, index) => Number(control.get(label)) > Number(running[index]));
 }
 
-export async function restartStandby({ connections, server }: DetachmentParts, signal: AbortSignal): Promise<void> {
+export async function restartStandby({ connections, server }: Parts, signal: AbortSignal): Promise<void> {
   connections.close();
   await server.stop(true, signal);
   await server.startStandby(signal);
 }
 
 /** The position of a running standby without a primary, once it has replayed all that it has. Nothing may hold that up: the group has no primary. */
-export async function replayedPosition(parts: DetachmentParts, signal: AbortSignal): Promise<Position> {
+export async function replayedPosition(parts: Parts, signal: AbortSignal): Promise<Position> {
   const { connections } = parts;
   let last: { readonly lsn: string | undefined; readonly isIdle: boolean; readonly sinceMs: number } | undefined;
   let hasRestarted = false;

@@ -1,5 +1,5 @@
 /** What can be examined without a running server. */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AgentSetupError } from '../../setup-error.js';
 import { readIfExists } from '../../tools/files.js';
@@ -27,6 +27,7 @@ export async function checkInstallation(data: DataDirectory, isRebuilding: boole
   if (configFile !== undefined && !existsSync(configFile))
     throw new AgentSetupError(`postgres.configFile ${configFile} does not exist`);
   await checkDirectory(data, isRebuilding);
+  await checkOwnConfiguration(data);
   if (!data.hasData || isRebuilding) return;
   const ofData = data.read('PG_VERSION')?.trim() ?? '';
   if (ofData !== String(version))
@@ -37,6 +38,20 @@ export async function checkInstallation(data: DataDirectory, isRebuilding: boole
   if (configFile === undefined && !data.has('postgresql.conf'))
     throw new AgentSetupError(
       `${dataDirectory} has no postgresql.conf; set postgres.configFile${last === undefined ? '' : ` to ${last}`}`,
+    );
+}
+
+/** A `data_directory` in the file overrides the one that the agent passes. */
+async function checkOwnConfiguration(data: DataDirectory): Promise<void> {
+  const { configFile, dataDirectory } = data.options;
+  if (configFile === undefined && !data.hasData) return;
+  // Whether the settings can be read is checked later.
+  const passed = existsSync(dataDirectory) ? dataDirectory : dirname(dataDirectory);
+  const named = await data.configured('data_directory', undefined, passed).catch(() => passed);
+  const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+  if (named !== passed && real(named) !== real(dataDirectory))
+    throw new AgentSetupError(
+      `${configFile ?? data.path('postgresql.conf')} sets data_directory to ${named}, not to ${dataDirectory}; correct postgres.configFile or postgres.dataDirectory`,
     );
 }
 

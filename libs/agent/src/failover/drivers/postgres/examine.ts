@@ -1,17 +1,15 @@
 /** Examines a server without changing it: for `corral failover check`, and before an agent joins its group. */
 import { realpathSync } from 'node:fs';
 import { formatAddress } from '../../address.js';
-import type { DriverContext } from '../../driver.js';
 import type { Finding } from '../../findings.js';
 import { AgentSetupError } from '../../setup-error.js';
 import { ownValueOf } from './auto-conf.js';
 import * as judge from './condition.js';
 import { type Connections, literal } from './connections.js';
-import type { DataBuilder } from './data-builder.js';
 import type { DataDirectory } from './data-directory.js';
 import { checkInstallation, settingErrors, whoElseStartsIt } from './examine-files.js';
 import { type Configuration, type Observation, observe, readConfiguration } from './observation.js';
-import type { PostgresServer } from './server.js';
+import type { Parts } from './parts.js';
 import { LIMITS, MANAGED_SETTINGS, RECOVERY_TARGETS, RETRIEVE_INTERVAL_MS, SLOT_SYNC_VERSION } from './settings.js';
 import { isSubscriberSlot, KEEPING_SLOT, slotOf } from './slot-rules.js';
 
@@ -20,18 +18,10 @@ const NAMES_MAX = 5;
 /** A restart by the agent gives these the same or a better value. */
 const HARMLESS_ON_COMMAND_LINE = ['config_file', 'data_directory', 'port', ...Object.keys(RECOVERY_TARGETS)];
 
-export interface ExaminationParts {
-  readonly data: DataDirectory;
-  readonly server: PostgresServer;
-  readonly connections: Connections;
-  readonly builder: DataBuilder;
-  readonly context: DriverContext;
-}
-
 const each = (kind: Finding['kind'], texts: readonly (string | false | undefined)[]): Finding[] =>
   texts.flatMap((text) => (typeof text === 'string' ? { kind, text } : []));
 
-export async function examine(parts: ExaminationParts): Promise<Finding[]> {
+export async function examine(parts: Parts): Promise<Finding[]> {
   const { builder, context, data, server } = parts;
   const findings: Finding[] = [];
   try {
@@ -67,10 +57,10 @@ export async function examine(parts: ExaminationParts): Promise<Finding[]> {
   }
 }
 
-async function examineRunning(parts: ExaminationParts, isManaged: boolean, signal: AbortSignal): Promise<Finding[]> {
+async function examineRunning(parts: Parts, isManaged: boolean, signal: AbortSignal): Promise<Finding[]> {
   const { connections, context, data } = parts;
   const { dataDirectory, local, user } = data.options;
-  if ((await connections.ask("select current_setting('is_superuser')", signal)) !== 'on')
+  if ((await connections.logIn("select current_setting('is_superuser')", signal)) !== 'on')
     return each('error', [`${user} is not a superuser; set postgres.user to one`]);
   const seen = await observe(connections, signal);
   const reached = seen.settings['data_directory'] ?? '';
@@ -104,7 +94,7 @@ async function examineRunning(parts: ExaminationParts, isManaged: boolean, signa
       ),
     ),
     ...each(isManaged ? 'unready' : 'error', judge.configurationErrors(configuration)),
-    ...each('unready', [replication]),
+    ...each('unready', [replication, ...connections.warnings]),
     ...each('restart', await restartsOf(parts, seen, signal)),
     ...each('change', isManaged ? [] : changesOf(parts, seen, configuration)),
     ...each('warning', [
@@ -128,11 +118,7 @@ async function examineRunning(parts: ExaminationParts, isManaged: boolean, signa
 
 const SAME_PID = "select split_part(pg_read_file('postmaster.pid'), E'\\n', 1)";
 
-async function restartsOf(
-  { connections, data }: ExaminationParts,
-  seen: Observation,
-  signal: AbortSignal,
-): Promise<string[]> {
+async function restartsOf({ connections, data }: Parts, seen: Observation, signal: AbortSignal): Promise<string[]> {
   const wanted = Object.entries(data.options.settings).map(([name, value]) => `(${literal(name)}, ${literal(value)})`);
   const sql = `select string_agg(name, '|') from pg_settings join (values ${wanted.join(', ')}) wanted (name, value) using (name)
     where context = 'postmaster' and value not in (setting, current_setting(name), case setting when 'on' then 'true' when 'off' then 'false' else '' end)`;
@@ -149,11 +135,7 @@ async function restartsOf(
   ];
 }
 
-function changesOf(
-  { context, data }: ExaminationParts,
-  seen: Observation,
-  { inFiles }: Configuration,
-): (string | false)[] {
+function changesOf({ context, data }: Parts, seen: Observation, { inFiles }: Configuration): (string | false)[] {
   const { isStandby, settings, slots } = seen;
   const { id, synchronousCount } = context;
   const formerSlot = settings['primary_slot_name'] ?? '';
@@ -177,6 +159,7 @@ function changesOf(
     `it gets the slot ${KEEPING_SLOT}, which keeps WAL for the other members and the archive`,
     hasArchive && 'archive_command and restore_command are suspended while it is a standby',
     settings['recovery_end_command'] !== '' && 'recovery_end_command is not run, because a promotion would wait for it',
+    settings['archive_mode'] === 'always' && 'archive_mode = always has no effect, because only the primary archives',
     targets.length > 0 &&
       `${targets.join(', ')} is ignored when it runs as a standby${isStandby ? ', which restarts it' : ''}`,
     ...plain.map(
@@ -186,7 +169,7 @@ function changesOf(
   ];
 }
 
-function tlsWarnings({ data }: ExaminationParts, { settings }: Observation): (string | false)[] {
+function tlsWarnings({ data }: Parts, { settings }: Observation): (string | false)[] {
   const mode = /\bsslmode='?(require|verify-\w+)/.exec(settings['primary_conninfo'] ?? '')?.[1];
   const isKept = mode === undefined || data.options.connectionParameters['sslmode'] !== undefined;
   return [!isKept && `it replicates with sslmode=${mode}; set postgres.connectionParameters to keep that`];

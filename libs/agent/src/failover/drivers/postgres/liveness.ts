@@ -19,7 +19,7 @@ export class Liveness {
   async confirm(signal: AbortSignal): Promise<void> {
     if (performance.now() < this.#dueAtMs) return;
     try {
-      const logIn = (): Promise<string> => this.#connections.askOnce('select', signal, { connect_timeout: '0' });
+      const logIn = (): Promise<string> => this.#connections.logIn('select', signal, { connect_timeout: '0' });
       // An administrator who terminates all sessions may hit this one.
       await logIn().catch(logIn);
       this.problem = undefined;

@@ -1,27 +1,17 @@
 /** Makes a server's data something that the primary's WAL continues. */
 import type { Lineage, Position, Upstream } from '@corral/failover';
 import { readdirSync, rmSync } from 'node:fs';
-import type { DriverContext } from '../../driver.js';
-import type { ArchiveKeeper } from './archive-keeper.js';
 import { isInArchive } from './archive-tools.js';
 import { ownValueOf } from './auto-conf.js';
-import type { Connections } from './connections.js';
-import type { DataBuilder } from './data-builder.js';
-import type { DataDirectory } from './data-directory.js';
+import { isDenied } from './connections.js';
 import { readConfiguration } from './observation.js';
-import type { PostgresServer } from './server.js';
+import type { Parts } from './parts.js';
 import { KEEPING_SLOT, slotOf } from './slot-rules.js';
 import { contactSource, type Source } from './source.js';
 import { adoptHistory, dropTimelinesAbove, historyIn, laterTimelines } from './timelines.js';
 import { type Ancestry, ancestryOf, historyName, parseLsn } from './wal.js';
 
-export interface RejoinParts {
-  readonly data: DataDirectory;
-  readonly server: PostgresServer;
-  readonly connections: Connections;
-  readonly builder: DataBuilder;
-  readonly archive: ArchiveKeeper;
-  readonly context: DriverContext;
+interface RejoinParts extends Parts {
   readonly detach: (signal: AbortSignal) => Promise<(Position & Lineage) | 'unknown'>;
 }
 
@@ -33,7 +23,9 @@ export interface Joining {
 }
 
 const RECEIVER_QUERY = `
-  select (select received_tli from pg_stat_wal_receiver where status = 'streaming'), pg_last_wal_replay_lsn(), system_identifier from pg_control_system()`;
+  select (select received_tli from pg_stat_wal_receiver where status = 'streaming'), pg_last_wal_replay_lsn()`;
+
+const DENIED = 'denied';
 
 export class Rejoiner {
   readonly #parts: RejoinParts;
@@ -46,23 +38,25 @@ export class Rejoiner {
 
   async rejoin(active: Upstream, signal: AbortSignal): Promise<Joining> {
     const { builder, connections, context, data, server } = this.#parts;
+    const system = builder.isIntact ? (await data.controlData(signal)).get('Database system identifier') : undefined;
     const isRunning = server.isReady && builder.isIntact;
-    const [received, replayed, system] = isRunning ? await connections.row(RECEIVER_QUERY, signal) : [];
+    const asked = isRunning ? connections.row(RECEIVER_QUERY, signal) : Promise.resolve([]);
+    const [received, replayed] = await asked.catch((error: unknown) => this.#allowDenial(error, [DENIED]));
     const isStreaming = received !== undefined && received !== '';
     const contact = (): Promise<Source> =>
-      contactSource(connections, active, { isStreaming, slot: slotOf(context.id) }, signal);
+      contactSource(connections, active, { isStreaming, system, slot: slotOf(context.id) }, signal);
     const source = await contact();
+    if (system !== undefined && system !== source.system)
+      throw new Error(
+        `${data.path()} belongs to another database system than ${active.id}; move it away to get a copy`,
+      );
     const joining = (readsArchive: boolean): Joining => ({
       timeline: source.timeline,
       slot: source.slot,
       readsArchive,
     });
-    if (
-      isStreaming &&
-      system === source.system &&
-      Number(received) === source.timeline &&
-      data.state.current.isStray !== true
-    ) {
+    if (received === DENIED) return joining(await this.#followBlindly(source, signal));
+    if (isStreaming && Number(received) === source.timeline && data.state.current.isStray !== true) {
       // It is not disturbed, so that neither its queries nor the primary's commits notice.
       const own = { ...historyIn(data, source.timeline), offset: parseLsn(replayed) };
       if (!ancestryOf(own, source).isDiverged) return joining(false);
@@ -76,12 +70,29 @@ export class Rejoiner {
       this.#archiveTriedAt = parseLsn(replayed);
       return joining(true);
     }
-    if (builder.isIntact && data.has('backup_label') && !server.isReady)
-      await this.#acceptBackup(active, source, signal);
+    if (builder.isIntact && data.has('backup_label') && !server.isReady) this.#acceptBackup(active, source);
     const { marker } = builder;
     if (marker?.stage === 'recovering' && marker.timeline === source.timeline)
       return joining(marker.readsArchive === true);
     return joining(await this.#reconcile(active, source, contact, signal));
+  }
+
+  /** @throws the error, unless it is a denied login at a server that has only been a standby */
+  #allowDenial<const T>(error: unknown, result: T): T {
+    const { hasPrimarySlots, isStray } = this.#parts.data.state.current;
+    if (!isDenied(error) || hasPrimarySlots === true || isStray === true) throw error;
+    return result;
+  }
+
+  /**
+   * A standby with an old password learns the new one only by replaying, so it follows without telling its position. PostgreSQL itself refuses to
+   * replay beyond a branch point. Resolves with whether it has to read the archive.
+   */
+  async #followBlindly(source: Source, signal: AbortSignal): Promise<boolean> {
+    const { data, server } = this.#parts;
+    // Its replay may have paused at a higher limit first.
+    if (await server.lacksLimits(signal)) await server.stop(true, signal);
+    return parseLsn((await data.controlData(signal)).get("Latest checkpoint's REDO location")) < source.oldestLsn;
   }
 
   /** Resolves with whether the standby has to read the archive. */
@@ -92,14 +103,14 @@ export class Rejoiner {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { archive, builder, detach } = this.#parts;
-    const own = await detach(signal);
+    const own = await detach(signal).catch((error: unknown) => this.#allowDenial(error, DENIED));
+    if (own === DENIED) return this.#followBlindly(source, signal);
     if (own === 'unknown') {
       // An incomplete copy is the agent's own work.
       if (builder.marker?.stage === 'recovering') await builder.setAside({ ...active, isKnown: true }, signal);
       await builder.clone(source, signal);
       return false;
     }
-    this.#checkSystem(own.system, active, source);
     const reach = { timeline: own.timeline, offset: own.offset, ends: own.history ?? [] };
     // It may have received more while the primary was being asked.
     let ancestry: Ancestry = ancestryOf(reach, own.offset > source.offset ? await contact() : source);
@@ -122,17 +133,9 @@ export class Rejoiner {
     return false;
   }
 
-  #checkSystem(system: string | undefined, { id }: Upstream, source: Source): void {
-    if (system !== source.system)
-      throw new Error(
-        `${this.#parts.data.path()} belongs to another database system than ${id}; move it away to get a copy`,
-      );
-  }
-
   /** A restored backup becomes consistent only with later WAL, so it cannot tell its position first. */
-  async #acceptBackup(active: Upstream, source: Source, signal: AbortSignal): Promise<void> {
+  #acceptBackup(active: Upstream, source: Source): void {
     const { builder, data } = this.#parts;
-    this.#checkSystem((await data.controlData(signal)).get('Database system identifier'), active, source);
     const label = data.read('backup_label') ?? '';
     const offset = parseLsn(/^START WAL LOCATION: (\S+)/m.exec(label)?.[1]);
     const timeline = Number(/^START TIMELINE: (\d+)/m.exec(label)?.[1]);

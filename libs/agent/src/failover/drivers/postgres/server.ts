@@ -80,7 +80,7 @@ export class PostgresServer {
     if (this.pid !== undefined) return;
     const data = this.#data;
     data.write('standby.signal', '');
-    rmSync(data.path('promote'), { force: true });
+    for (const name of ['promote', 'recovery.signal']) rmSync(data.path(name), { force: true });
     dropReservations(data);
     for (let limits: Record<string, string> = {}; ;) {
       try {
@@ -99,6 +99,13 @@ export class PostgresServer {
   async startPrimary(signal: AbortSignal): Promise<void> {
     for (const name of ['standby.signal', 'recovery.signal']) rmSync(this.#data.path(name), { force: true });
     await this.#start({}, signal);
+  }
+
+  /** Whether the running standby has replayed a limit above its own, as far as its files tell. */
+  async lacksLimits(signal: AbortSignal): Promise<boolean> {
+    const options = (this.#data.read('postmaster.opts') ?? '').matchAll(/"(max_\w+)=(\d+)"/g);
+    const overrides = Object.fromEntries([...options].map(([, name = '', value = '']) => [name, value]));
+    return Object.keys(await this.#requiredLimits(overrides, signal)).length > 0;
   }
 
   async #requiredLimits(tried: Readonly<Record<string, string>>, signal: AbortSignal): Promise<Record<string, string>> {

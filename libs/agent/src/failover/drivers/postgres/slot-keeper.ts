@@ -17,6 +17,7 @@ export class SlotKeeper {
   readonly #logger: Logger;
   readonly #sinceMs = performance.now();
   #idleSinceMs = new Map<string, number>();
+  #awaited: readonly string[] | undefined;
   readonly #altered = new Set<string>();
 
   constructor(connections: Connections, options: PostgresOptions, logger: Logger) {
@@ -57,11 +58,13 @@ export class SlotKeeper {
     return segmentOf(seen.lsn - BigInt(Math.max(0, keptBytes)), seen.segmentBytes);
   }
 
-  /** Whether a new primary still keeps its old WAL for a member that has no slot here yet. */
+  /** Whether a new primary still keeps its old WAL for a member that has no slot here yet, such as the former primary. */
   awaits(peers: readonly Peer[], { slots }: Observation): boolean {
-    const hasArrived = ({ id, isServing }: Peer): boolean =>
-      isServing || slots.some((slot) => slot.slot_name === slotOf(id) && slot.active_pid !== null);
-    return performance.now() - this.#sinceMs < this.#options.slotRetentionMs && !peers.every(hasArrived);
+    const hasArrived = (id: string): boolean =>
+      peers.some((peer) => peer.id === id && peer.isServing) ||
+      slots.some((slot) => slot.slot_name === slotOf(id) && slot.active_pid !== null);
+    this.#awaited = (this.#awaited ?? peers.map(({ id }) => id)).filter((id) => !hasArrived(id));
+    return this.#awaited.length > 0 && performance.now() - this.#sinceMs < this.#options.slotRetentionMs;
   }
 
   /** Keeps the WAL from this segment on, within the bound. Resolves with whether the server has a slot for that. */

@@ -44,15 +44,21 @@ const describing = (slot: string): string => `
 export async function contactSource(
   connections: Connections,
   active: Upstream,
-  { isStreaming, slot }: { readonly slot: string; readonly isStreaming: boolean },
+  {
+    isStreaming,
+    slot,
+    system,
+  }: { readonly slot: string; readonly isStreaming: boolean; readonly system: string | undefined },
   signal: AbortSignal,
 ): Promise<Source> {
   const conninfo = connections.conninfo(addressOf(active));
   const own = `from pg_replication_slots where slot_name = ${literal(slot)}`;
+  const isRelated =
+    system === undefined ? 'true' : `(select system_identifier::text from pg_control_system()) = ${literal(system)}`;
   const statements = [
     ...(isStreaming ? [] : [`select pg_terminate_backend(active_pid) ${own} and active`]),
     `select pg_drop_replication_slot(slot_name) ${own} and wal_status = 'lost'`,
-    `select pg_create_physical_replication_slot(${literal(slot)}, true) where not pg_is_in_recovery() and not exists (select ${own})`,
+    `select pg_create_physical_replication_slot(${literal(slot)}, true) where ${isRelated} and not pg_is_in_recovery() and not exists (select ${own})`,
     describing(slot),
   ];
   const { lsn, oldest, ...row } = JSON.parse(await connections.askMember(conninfo, statements, signal)) as Row;

@@ -1,17 +1,16 @@
 import type { Condition, Duty } from '@corral/failover';
 import { encodeRecord } from '@corral/primitives';
 import { statfsSync } from 'node:fs';
-import type { DriverContext } from '../../driver.js';
-import type { ArchiveCommands, ArchiveKeeper } from './archive-keeper.js';
+import type { ArchiveCommands } from './archive-keeper.js';
 import { isInArchive } from './archive-tools.js';
 import { ownValueOf } from './auto-conf.js';
 import * as judge from './condition.js';
-import { type Connections, literal } from './connections.js';
-import type { DataDirectory } from './data-directory.js';
+import { literal } from './connections.js';
 import { type Notes, readNotes } from './notes.js';
 import { type Configuration, type Observation, observe, readConfiguration } from './observation.js';
+import type { Parts } from './parts.js';
 import { PeerProbes } from './peer-probes.js';
-import { type Intent, safeguardsFor, SLOT_SYNC_VERSION } from './settings.js';
+import { type Intent, SLOT_SYNC_VERSION } from './settings.js';
 import { SlotKeeper } from './slot-keeper.js';
 import { isStandbySlot, isSubscriberSlot, slotsBeforeSubscribers } from './slot-rules.js';
 import { historyIn } from './timelines.js';
@@ -19,13 +18,6 @@ import { historyName } from './wal.js';
 
 const CONFIGURATION_INTERVAL_MS = 3000;
 const ARCHIVE_PROBE_INTERVAL_MS = 60_000;
-
-export interface SupervisorParts {
-  readonly data: DataDirectory;
-  readonly connections: Connections;
-  readonly archive: ArchiveKeeper;
-  readonly context: DriverContext;
-}
 
 /** What one round has found, and how the server's settings should change because of it. */
 export interface Round {
@@ -44,7 +36,7 @@ interface Look {
 
 /** Keeps the slots, the archive and the safeguards of a server right, for as long as it has one role on one timeline. */
 export class Supervisor {
-  readonly #parts: SupervisorParts;
+  readonly #parts: Parts;
   readonly #timeline: number;
   readonly #slots: SlotKeeper;
   readonly #peers: PeerProbes;
@@ -54,7 +46,7 @@ export class Supervisor {
   /** Commits up to here may have been acknowledged without a standby. */
   #unprotectedLsn: bigint | 'now' | undefined;
 
-  constructor(parts: SupervisorParts, timeline: number) {
+  constructor(parts: Parts, timeline: number) {
     this.#parts = parts;
     this.#timeline = timeline;
     this.#slots = new SlotKeeper(parts.connections, parts.data.options, parts.context.logger);
@@ -107,14 +99,6 @@ export class Supervisor {
       seen,
       condition: { ...round.condition, timelineMax, warnings: warnings.length > 0 ? warnings : undefined },
     };
-  }
-
-  /** The safe values of the settings that are unsafe now and need no restart. */
-  repairsFor(settings: Observation['settings']): Record<string, string> {
-    const unsafe = safeguardsFor(this.#parts.context.synchronousCount).filter(
-      ({ isUnsafe, name }) => settings[name] !== undefined && isUnsafe(settings[name]),
-    );
-    return Object.fromEntries(unsafe.flatMap(({ name, repair }) => (repair === undefined ? [] : [[name, repair]])));
   }
 
   async #asPrimary(

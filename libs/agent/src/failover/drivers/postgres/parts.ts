@@ -1,0 +1,26 @@
+import type { DriverContext } from '../../driver.js';
+import { ArchiveKeeper } from './archive-keeper.js';
+import { Connections } from './connections.js';
+import { DataBuilder } from './data-builder.js';
+import { DataDirectory } from './data-directory.js';
+import type { PostgresOptions } from './options.js';
+import { PostgresServer } from './server.js';
+
+/** What the steps of one driver share. */
+export interface Parts {
+  readonly context: DriverContext;
+  readonly data: DataDirectory;
+  readonly server: PostgresServer;
+  readonly connections: Connections;
+  readonly builder: DataBuilder;
+  readonly archive: ArchiveKeeper;
+}
+
+/** @throws AgentSetupError */
+export function partsOf(options: PostgresOptions, context: DriverContext): Parts {
+  const data = new DataDirectory(options);
+  const server = new PostgresServer(data);
+  const connections = new Connections(data);
+  const builder = new DataBuilder(data, server, connections, context);
+  return { context, data, server, connections, builder, archive: new ArchiveKeeper(data, context.logger) };
+}
