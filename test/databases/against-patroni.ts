@@ -24,7 +24,15 @@ const [corral, patroni] = await Promise.all([
     (line) => console.log(`Corral   ${line}`),
   ),
   runFaults(
-    () => Patroni.start({ ...RUN_OPTIONS, database, program, synchronousMode: 'quorum' }),
+    // Its sessions are longer, and it restarts a new standby to copy a logical slot.
+    () =>
+      Patroni.start({
+        ...RUN_OPTIONS,
+        waitMsMax: 2 * RUN_OPTIONS.waitMsMax,
+        database,
+        program,
+        synchronousMode: 'quorum',
+      }),
     { ...plan, keepsEvidence: false },
     (line) => console.log(`Patroni  ${line}`),
   ),
