@@ -129,6 +129,27 @@ describeWith('the supervision of PostgreSQL', [needsPostgres], () => {
     expect([await group.writesOn(b), existsSync(join(b.data, 'witness'))]).toEqual([group.written, true]);
   });
 
+  it("repairs synchronous_commit although the agent's own role sets another value", async () => {
+    const [a] = await group.startPair();
+    await a.sql('alter role postgres set synchronous_commit = on', 'create role shop');
+    await a.sql("select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'corral agent'");
+    appendFileSync(join(a.data, 'postgresql.conf'), 'synchronous_commit = off\n');
+    await a.sql('select pg_reload_conf()');
+    const inForce = "select setting from pg_file_settings where name = 'synchronous_commit' and applied";
+    await group.untilCondition(a, 'it is on again', async () => (await a.sql(inForce))[0] === 'on');
+  });
+
+  it('keeps one copy of diverged data, however often the new copy fails to begin', async () => {
+    const [a, b] = await group.startPair();
+    await run(b.tool('pg_ctl', 'stop', '-D', b.data));
+    rmSync(join(b.data, 'standby.signal'));
+    await run(b.tool('pg_ctl', 'start', '-D', b.data, '-l', 'by-hand.log'));
+    writeFileSync(join(a.data, 'pg_hba.conf'), 'host all all all scram-sha-256\n');
+    await a.sql('select pg_reload_conf()');
+    for (let attempt = 0; attempt < 3; attempt += 1) await expect(group.follow(b)).rejects.toThrow('pg_hba.conf');
+    expect(b.driver.divergedCopies()).toHaveLength(1);
+  });
+
   it('lets a standby with archive_mode = always remove its WAL', async () => {
     const [a, b] = await group.startPair({ settings: { archive_mode: 'always', archive_command: '/bin/true' } });
     await a.sql('select pg_switch_wal()');

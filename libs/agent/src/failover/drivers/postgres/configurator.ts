@@ -74,10 +74,10 @@ export class Configurator {
   }
 
   /** Runs at each inspection of a primary, because every moment without synchronous standbys can lose writes. Returns whether there was such a moment. */
-  guardCommits(commit: string, names: string): boolean {
+  guardCommits(names: string): boolean {
     const { role, standbys } = this.#intent ?? {};
     if (role !== 'primary' || standbys === undefined || standbys.synchronousCount === 0) return false;
-    const running = { synchronous_commit: commit };
+    const running = { synchronous_commit: this.#parts.data.autoConf.get('synchronous_commit') ?? 'on' };
     const hasOtherNames = this.#confirmed === standbys && names !== synchronousNames(standbys);
     const isUnprotected = hasOtherNames || Object.keys(this.#repairsFor(running)).length > 0;
     try {

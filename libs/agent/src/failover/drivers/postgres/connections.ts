@@ -23,15 +23,9 @@ const SESSION: readonly (readonly [setting: string, sinceVersion: number])[] = [
 
 type LoginParameters = Readonly<Record<string, string>>;
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : '');
-
-export const isDenied = (error: unknown): boolean => /authentication failed/.test(messageOf(error));
-
-/** The server is up and has refused only this login. */
-export const isTurnedAway = (error: unknown): boolean =>
-  /authentication failed|pg_hba\.conf|too many clients|too many connections|connection slots|not permitted to log in/.test(
-    messageOf(error),
-  );
+/** Whether a server has answered a login with an error. Its words are in the language of `lc_messages`, so only the client's frame around them counts. */
+export const isDenied = (error: unknown): boolean =>
+  error instanceof Error && /(?:failed|error): [^:\s][^:]{0,30}: {2}\S/.test(error.message);
 
 export const literal = (text: string): string => `E'${text.replace(/['\\]/g, '$&$&')}'`;
 
@@ -88,7 +82,7 @@ export class Connections {
     const { version } = this.#data;
     const tool = this.#data.tool(name, ...args);
     const options = SESSION.filter(([, since]) => version >= since).map(([setting]) => `-c ${setting}`);
-    const env = { PGPASSWORD: password, PGAPPNAME: 'corral agent', PGOPTIONS: options.join(' '), LC_MESSAGES: 'C' };
+    const env = { PGPASSWORD: password, PGAPPNAME: 'corral agent', PGOPTIONS: options.join(' '), LC_ALL: 'C' };
     return { ...tool, env: { ...tool.env, ...env } };
   }
 
@@ -167,6 +161,15 @@ export class Connections {
         return attempt();
       });
     return this.#orOverSocket(withPassword, attempt);
+  }
+
+  /** Whether the agent's own server takes connections, whatever it says to the agent's: it is neither starting nor stopping. */
+  isAccepting(signal: AbortSignal): Promise<boolean> {
+    const tool = this.#data.tool('pg_isready', '-q', '-t', '0', '-d', this.conninfo(this.#data.options.local));
+    return runTool(tool, signal).then(
+      () => true,
+      () => false,
+    );
   }
 
   async row(sql: string, signal: AbortSignal): Promise<string[]> {

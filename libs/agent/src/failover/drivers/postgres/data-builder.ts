@@ -80,14 +80,15 @@ export class DataBuilder {
     this.finish();
   }
 
-  /** Stops the server, and keeps a copy of its data if the policy says so. @throws if the data must stay as it is */
-  async setAside(active: Upstream, signal: AbortSignal): Promise<void> {
+  /** Stops the server, and keeps a copy of its data if the policy says so, once for each `content`. @throws if the data must stay as it is */
+  async setAside(active: Upstream, content: string, signal: AbortSignal): Promise<void> {
     const { id } = active;
     const data = this.#data;
     const { logger, onDiverged } = this.#context;
     checkMayOverwrite(active, onDiverged);
     await this.#server.stop(true, signal);
     if (onDiverged === 'discard') return logger('warn', 'discarding diverged data', { active: id });
+    if (data.state.current.copiedContent === content) return;
     const copy = data.sibling(divergedSuffix());
     const sizeKiB = Number.parseInt(await runTool(data.asOwner('du', '-skL', data.path()), signal), 10);
     checkRoom(dirname(copy), 1024 * sizeKiB);
@@ -98,6 +99,7 @@ export class DataBuilder {
       await rm(copy, { recursive: true, force: true });
       throw error;
     }
+    data.state.update({ copiedContent: content });
     logger('warn', 'kept a copy of diverged data', { active: id, path: copy });
   }
 
@@ -175,7 +177,7 @@ export class DataBuilder {
       data.state.update({ archive: undefined });
     }
     this.mark({ stage: 'writing' });
-    data.state.update({ role: undefined, isStray: undefined, hasPrimarySlots: undefined });
+    data.state.update({ copiedContent: undefined, role: undefined, isStray: undefined, hasPrimarySlots: undefined });
   }
 
   async #end(source: Source, signal: AbortSignal): Promise<void> {

@@ -8,7 +8,7 @@ import { unsafeSettings } from './condition.js';
 import type { DataDirectory } from './data-directory.js';
 import { isOff, safeguardsFor } from './settings.js';
 
-const TOOLS = ['postgres', 'pg_ctl', 'psql', 'initdb', 'pg_controldata', 'pg_basebackup', 'pg_rewind'];
+const TOOLS = ['postgres', 'pg_ctl', 'psql', 'pg_isready', 'initdb', 'pg_controldata', 'pg_basebackup', 'pg_rewind'];
 /** The first version that changes `primary_conninfo` without a restart. */
 const VERSION_MIN = 13;
 

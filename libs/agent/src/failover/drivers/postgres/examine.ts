@@ -82,7 +82,8 @@ async function examineRunning(parts: Parts, isManaged: boolean, signal: AbortSig
     (name) => !HARMLESS_ON_COMMAND_LINE.includes(name) && !(isManaged && name in LIMITS),
   );
   const fixed = onCommandLine.filter(
-    (name) => MANAGED_SETTINGS.includes(name) && !['hot_standby', 'wal_log_hints'].includes(name),
+    (name) =>
+      [...MANAGED_SETTINGS, 'synchronous_commit'].includes(name) && !['hot_standby', 'wal_log_hints'].includes(name),
   );
   const freeSlots = Number(seen.settings['max_replication_slots']) - seen.slots.length;
   return [

@@ -1,4 +1,4 @@
-import { type Connections, isTurnedAway } from './connections.js';
+import { type Connections, isDenied } from './connections.js';
 
 const INTERVAL_MS = 2000;
 const HUNG_AFTER_MS = 5000;
@@ -25,11 +25,16 @@ export class Liveness {
       this.problem = undefined;
     } catch (error) {
       this.#wasCutShort = signal.aborted;
-      if (!isTurnedAway(error)) throw error;
+      if (!(await this.isTurnedAway(error, signal))) throw error;
       this.problem = `the agent cannot log in; check passwordFile and pg_hba.conf: ${(error as Error).message}`;
     }
     this.#wasCutShort = false;
     this.#dueAtMs = performance.now() + INTERVAL_MS;
+  }
+
+  /** Whether this error means that the server serves others, and has refused only the agent. */
+  async isTurnedAway(error: unknown, signal: AbortSignal): Promise<boolean> {
+    return isDenied(error) && this.#connections.isAccepting(signal);
   }
 
   /** Whether the last login got no answer, and another gets none either. */

@@ -82,7 +82,7 @@ export interface Configuration {
   readonly errors: readonly string[];
   /** Roles and databases whose commits do not wait for a standby. */
   readonly asynchronous: readonly string[];
-  /** The archive's settings in all files but `postgresql.auto.conf`. */
+  /** The archive's settings and `synchronous_commit` in all files but `postgresql.auto.conf`. */
   readonly inFiles: Readonly<Record<string, string>>;
 }
 
@@ -94,10 +94,10 @@ const CONFIGURATION_QUERY = `
         where error is not null and not exists (select from pg_settings s where s.name = lower(files.name) and context = 'postmaster' and pending_restart)
       union all select 'pg_hba.conf:' || line_number || ': ' || error from pg_hba_file_rules where error is not null),
     'asynchronous', array(
-      select concat_ws(' in ', 'the role ' || nullif(setrole, 0)::regrole, (select 'the database ' || datname from pg_database where oid = setdatabase))
+      select concat_ws(' in ', coalesce('the role ' || nullif(setrole, 0)::regrole, 'every role'), (select 'the database ' || datname from pg_database where oid = setdatabase))
         from pg_db_role_setting, unnest(setconfig) setting where setting ~* '^synchronous_commit=(off|false|no|0|local|remote_write)$'),
     'inFiles', (select coalesce(jsonb_object_agg(lower(name), setting order by seqno), '{}') from files
-      where lower(name) in ('archive_command', 'archive_library', 'restore_command') and sourcefile !~ '/postgresql.auto.conf$'))`;
+      where lower(name) in ('archive_command', 'archive_library', 'restore_command', 'synchronous_commit') and sourcefile !~ '/postgresql.auto.conf$'))`;
 
 export async function readConfiguration(connections: Connections, signal: AbortSignal): Promise<Configuration> {
   return JSON.parse(await connections.ask(CONFIGURATION_QUERY, signal)) as Configuration;

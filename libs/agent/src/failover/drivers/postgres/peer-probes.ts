@@ -1,7 +1,7 @@
 import type { Peer } from '@corral/failover';
 import { setTimeout as delay } from 'node:timers/promises';
 import { addressOf } from '../../address.js';
-import { type Connections, isTurnedAway } from './connections.js';
+import type { Connections } from './connections.js';
 
 const INTERVAL_MS = { reachable: 15_000, failing: 2000 };
 const PROBE_MS_MAX = 5000;
@@ -52,8 +52,7 @@ export class PeerProbes {
     } catch (error) {
       probe.failures += 1;
       // A member that is just restarting says so itself.
-      if (probe.failures > 1 || isTurnedAway(error))
-        probe.problem = `it could not replicate from ${peer.id}: ${(error as Error).message}`;
+      if (probe.failures > 1) probe.problem = `it could not replicate from ${peer.id}: ${(error as Error).message}`;
     }
     probe.dueAtMs = performance.now() + INTERVAL_MS[probe.failures === 0 ? 'reachable' : 'failing'];
   }

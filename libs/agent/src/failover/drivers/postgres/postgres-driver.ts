@@ -17,7 +17,6 @@ import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
 import { Configurator } from './configurator.js';
-import { isTurnedAway } from './connections.js';
 import { needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
 import { examine } from './examine.js';
 import { prepareStop } from './handover.js';
@@ -38,7 +37,7 @@ const INSPECT_QUERY = `
     case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end,
     case when pg_is_in_recovery() then (select to_hex(received_tli) from pg_stat_wal_receiver where status = 'streaming')
       else substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) end,
-    current_setting('synchronous_commit'), current_setting('synchronous_standby_names')`;
+    current_setting('synchronous_standby_names')`;
 
 type Holding = Position & Lineage;
 
@@ -275,7 +274,7 @@ export class PostgresDriver implements Driver {
       return { ...(await this.#look(role, signal)), ...this.#lineage };
     } catch (error) {
       // No standby would accept the agent's login either, and the applications are being served.
-      if (role === 'primary' && isTurnedAway(error)) return {};
+      if (role === 'primary' && (await this.#liveness.isTurnedAway(error, signal))) return {};
       throw this.#liveness.problem === undefined ? error : new Error(this.#liveness.problem, { cause: error });
     }
   }
@@ -283,10 +282,10 @@ export class PostgresDriver implements Driver {
   async #look(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection> {
     const { configurator, connections } = this.#parts;
     const { intent } = configurator;
-    const [inRecovery, lsn, timeline, commit = '', ...names] = await connections.row(INSPECT_QUERY, signal);
+    const [inRecovery, lsn, timeline, ...names] = await connections.row(INSPECT_QUERY, signal);
     if ((inRecovery === 't') !== (role === 'standby')) throw new Error(`PostgreSQL is not running as a ${role}`);
     // The answer may be older than a change of the standbys.
-    if (intent?.standbys === configurator.intent?.standbys && configurator.guardCommits(commit, names.join('|')))
+    if (intent?.standbys === configurator.intent?.standbys && configurator.guardCommits(names.join('|')))
       this.#supervisor?.noteUnprotected();
     if (timeline === undefined || timeline === '') return { isStreaming: false };
     return { position: { timeline: Number.parseInt(timeline, 16), offset: parseLsn(lsn) } };

@@ -107,7 +107,8 @@ export class Rejoiner {
     if (own === DENIED) return this.#followBlindly(source, signal);
     if (own === 'unknown') {
       // An incomplete copy is the agent's own work.
-      if (builder.marker?.stage === 'recovering') await builder.setAside({ ...active, isKnown: true }, signal);
+      if (builder.marker?.stage === 'recovering')
+        await builder.setAside({ ...active, isKnown: true }, 'incomplete', signal);
       await builder.clone(source, signal);
       return false;
     }
@@ -124,7 +125,7 @@ export class Rejoiner {
         await this.#aim(own.timeline, source, signal);
         return readsArchive;
       }
-    } else await builder.setAside(active, signal);
+    } else await builder.setAside(active, `${own.timeline}:${own.offset}`, signal);
     const forkedAt = ancestry.isDiverged ? ancestry.forkedAt : own.offset;
     if (forkedAt !== undefined) await archive.rescue(source, forkedAt, signal);
     const isRewound =

@@ -8,7 +8,7 @@ import { freeSocket } from './socket.js';
 import { dropReservations } from './timelines.js';
 
 const POSTGRES = /^post(gres|master)/;
-const LIMIT_TOO_LOW = /insufficient parameter settings|is a lower setting than on the/;
+const LOG_LINES_SHOWN = 3;
 const KILL_AFTER_MS = 1000;
 const SHUTDOWN_POLL_MS = 500;
 const SENDING_MS_MAX = 5000;
@@ -86,9 +86,9 @@ export class PostgresServer {
       try {
         return await this.#start({ ...RECOVERY_TARGETS, ...limits }, signal);
       } catch (error) {
-        if (!LIMIT_TOO_LOW.test((error as Error).message)) throw error;
+        signal.throwIfAborted();
         // Replay may meet several changes of the primary's limits, one for each attempt.
-        const higher = await this.#requiredLimits(limits, signal);
+        const higher = await this.#requiredLimits(limits, signal).catch(() => ({}));
         if (Object.keys(higher).length === 0) throw error;
         limits = { ...limits, ...higher };
       }
@@ -157,12 +157,8 @@ export class PostgresServer {
     const reasons = [...tail.matchAll(/(?:FATAL|PANIC): +(.*)/g)].map(([, reason = '']) => reason);
     // Clients that connect too early are refused with the same severity.
     const reason = reasons.findLast((each) => !each.startsWith('the database system is'));
-    // With the logging collector on, the reason is in another file, and the control file has to tell.
-    if (reason !== undefined || !data.has('standby.signal')) return reason;
-    const lacking = Object.keys(await this.#requiredLimits({}, signal).catch(() => ({})));
-    return lacking.length === 0
-      ? undefined
-      : `insufficient parameter settings, or another cause: ${lacking.join(', ')}`;
+    // The severity may be in another language.
+    return reason ?? (tail.trim().split('\n').slice(-LOG_LINES_SHOWN).join(' ') || undefined);
   }
 
   /** After a postmaster was killed, a busy backend lives on, can still commit, and keeps the next server from starting. */

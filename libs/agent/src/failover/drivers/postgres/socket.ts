@@ -12,7 +12,7 @@ const RUNTIME_DIRECTORY = /^(\/var)?\/run\/[\w-]+$/;
  * is no server. Resolves with whether another start is worthwhile.
  */
 export async function freeSocket(data: DataDirectory, failure: string): Promise<boolean> {
-  const lock = /lock file "(\/[^"]*\/\.s\.PGSQL\.\d+\.lock)"/.exec(failure)?.[1];
+  const lock = /(\/[^"\s]*\/\.s\.PGSQL\.\d+\.lock)/.exec(failure)?.[1];
   if (lock === undefined) return false;
   const directory = dirname(lock);
   try {

@@ -12,6 +12,8 @@ export interface DriverState {
   readonly hasPrimarySlots?: boolean;
   /** The slot that it used before its adoption, until that is dropped. */
   readonly formerSlot?: string;
+  /** Identifies the diverged data that it has kept a copy of, while the rewind or the new copy cannot begin. */
+  readonly copiedContent?: string;
   /** The highest timeline that it has heard of. */
   readonly timelineMax?: number;
   readonly archive?: ArchiveProgress;

@@ -61,12 +61,15 @@ export class Supervisor {
   async round(duty: Duty, intent: Intent, signal: AbortSignal): Promise<Round> {
     const { archive, connections, data } = this.#parts;
     const peerProblems = await this.#peers.problems(duty.peers, signal);
-    const seen = await observe(connections, signal);
-    if (seen.isStandby !== (duty.role === 'standby')) throw new Error(`PostgreSQL is not running as a ${duty.role}`);
+    const session = await observe(connections, signal);
+    if (session.isStandby !== (duty.role === 'standby')) throw new Error(`PostgreSQL is not running as a ${duty.role}`);
     if (performance.now() - (this.#configuration?.atMs ?? -Infinity) >= CONFIGURATION_INTERVAL_MS)
       this.#configuration = { value: await readConfiguration(connections, signal), atMs: performance.now() };
     const configuration = this.#configuration!.value;
     const present = data.autoConf;
+    // The agent's session may have the value of its role or database.
+    const commit = present.get('synchronous_commit') ?? configuration.inFiles['synchronous_commit'] ?? 'on';
+    const seen = { ...session, settings: { ...session.settings, synchronous_commit: commit } };
     const own = (name: string): string => ownValueOf(present, name) ?? configuration.inFiles[name] ?? '';
     const commands = {
       archive: own('archive_command'),
