@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -146,8 +147,46 @@ describeWith('the supervision of PostgreSQL', [needsPostgres], () => {
     await run(b.tool('pg_ctl', 'start', '-D', b.data, '-l', 'by-hand.log'));
     writeFileSync(join(a.data, 'pg_hba.conf'), 'host all all all scram-sha-256\n');
     await a.sql('select pg_reload_conf()');
-    for (let attempt = 0; attempt < 3; attempt += 1) await expect(group.follow(b)).rejects.toThrow('pg_hba.conf');
+    await b.driver.demote({ isGraceful: false }, inTime());
+    for (let attempt = 0; attempt < 3; attempt += 1)
+      await expect(b.driver.rejoin(group.upstream, inTime())).rejects.toThrow('pg_hba.conf');
     expect(b.driver.divergedCopies()).toHaveLength(1);
+  });
+
+  it.each(['by its agent', 'by hand'])(
+    'claims no position for a restored member that is started %s, until it has caught up',
+    async (how) => {
+      const [a, b] = await group.startPair();
+      const backup = join(b.directory, 'backup');
+      await run(a.tool('pg_basebackup', '-D', backup, '-N', '-c', 'fast'));
+      await group.write();
+      b.driver = b.newDriver();
+      await group.follow(b);
+      await b.driver.close();
+      rmSync(b.data, { recursive: true });
+      renameSync(backup, b.data);
+      if (how === 'by hand') {
+        writeFileSync(join(b.data, 'standby.signal'), '');
+        await run(b.tool('pg_ctl', 'start', '-D', b.data, '-l', 'by-hand.log', '-o', `-p ${b.port}`));
+      }
+      b.driver = b.newDriver();
+      expect(await b.driver.detach(inTime())).toMatchObject({ hasLostData: true });
+      await group.follow(b);
+      await group.untilCondition(b, 'it has caught up', ({ unready }) => unready === undefined);
+      expect(await b.driver.detach(inTime())).toMatchObject({ hasLostData: false });
+    },
+  );
+
+  it('keeps a primary that turns only the agent away', async () => {
+    const [a] = await group.startPair();
+    await a.driver.inspect('primary', inTime());
+    const closing = [
+      'alter database postgres allow_connections false',
+      "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'postgres'",
+    ];
+    await run(a.tool('psql', '-d', 'template1', ...closing.flatMap((sql) => ['-c', sql])));
+    expect(await a.driver.inspect('primary', inTime())).toEqual({});
+    expect((await group.maintain(a)).unready).toContain('not currently accepting connections');
   });
 
   it('lets a standby with archive_mode = always remove its WAL', async () => {

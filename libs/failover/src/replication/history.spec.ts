@@ -184,6 +184,7 @@ it.each([
     MARK,
     { stray },
   ],
+  ['a member that was restored from a backup', { hasLostData: true }, MARK, {}],
   ['another database', { system: 'two' }, MARK, { stray }],
   [
     'a later timeline that nothing explains',

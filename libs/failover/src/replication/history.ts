@@ -18,6 +18,8 @@ export interface Lineage {
   readonly timelineMax?: number;
   /** Something other than the life cycle has promoted it since it last followed a primary. */
   readonly isStray?: boolean;
+  /** Its data was replaced by an older copy, so it may have acknowledged writes that it lacks. */
+  readonly hasLostData?: boolean;
   /** It is a primary that stopped cleanly, and could continue on its timeline. */
   readonly canResume?: boolean;
 }
@@ -66,6 +68,7 @@ export function claimOf(
   const { history, system, timeline } = holding;
   if (system !== undefined && system !== (record.system ?? system))
     return { stray: 'it is a copy of another database; move its data away to get a new copy' };
+  if (holding.hasLostData === true) return {};
   const stray = `it is on timeline ${timeline}, which the group did not begin`;
   const outdated = `it is on timeline ${timeline}, which the record does not know`;
   const isVouched = mark !== undefined && mark.timeline >= timeline;

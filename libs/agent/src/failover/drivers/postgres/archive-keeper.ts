@@ -212,7 +212,9 @@ export class ArchiveKeeper {
         await this.#archive(debt, commands, isStandby);
         this.#handled.add(debt.name);
         this.#failures.delete(debt.name);
-        this.#logger('info', 'archived a file that no primary had archived', { file: debt.name });
+        this.#logger('info', 'made sure that the archive has a file from before the last failover', {
+          file: debt.name,
+        });
       } catch (error) {
         this.#failures.set(debt.name, { error: (error as Error).message, atMs: performance.now() });
         failures += 1;

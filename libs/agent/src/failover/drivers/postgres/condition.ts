@@ -78,7 +78,7 @@ export function restartWarnings(seen: Observation): string[] {
   return [
     ...raised.map(
       (name) =>
-        `it runs with ${name} = ${seen.settings[name] ?? ''}, as a primary did before it; its own lower value applies after a switchover to it`,
+        `it runs with ${name} = ${seen.settings[name] ?? ''}, as a primary did before it; its own lower value applies after a switchover to it, or after a restart once the primary has that value`,
     ),
     ...(pending.length === 0
       ? []

@@ -163,12 +163,12 @@ export class Connections {
     return this.#orOverSocket(withPassword, attempt);
   }
 
-  /** Whether the agent's own server takes connections, whatever it says to the agent's: it is neither starting nor stopping. */
-  isAccepting(signal: AbortSignal): Promise<boolean> {
-    const tool = this.#data.tool('pg_isready', '-q', '-t', '0', '-d', this.conninfo(this.#data.options.local));
+  /** Whether the agent's own server tells every client that it is starting or stopping. */
+  isRejecting(signal: AbortSignal): Promise<boolean> {
+    const tool = this.#client('', 'pg_isready', '-t', '0', '-d', this.conninfo(this.#data.options.local));
     return runTool(tool, signal).then(
-      () => true,
       () => false,
+      (error: Error) => (signal.throwIfAborted(), error.message.includes('rejecting connections')),
     );
   }
 

@@ -8,7 +8,14 @@ import { isRunning } from '../../tools/processes.js';
 import { runTool, type Tool } from '../../tools/run-tool.js';
 import type { Connections } from './connections.js';
 import type { DataDirectory } from './data-directory.js';
-import { claimLayout, filesOutside, keepLocalFiles, recordLayout, restoreLocalFiles } from './local-layout.js';
+import {
+  checkLayout,
+  claimLayout,
+  filesOutside,
+  keepLocalFiles,
+  recordLayout,
+  restoreLocalFiles,
+} from './local-layout.js';
 import { BACKUP_LABEL, type Marker, readMarker, removeMarker, writeMarker } from './rebuild-marker.js';
 import type { PostgresServer } from './server.js';
 import type { Source } from './source.js';
@@ -133,8 +140,12 @@ export class DataBuilder {
   async clone(source: Source, signal: AbortSignal): Promise<void> {
     const data = this.#data;
     const connections = this.#connections;
-    // Nothing is deleted unless the primary allows the copy.
+    // Nothing is deleted unless the copy can be made.
     await connections.askMember(`${source.conninfo} replication=true`, ['IDENTIFY_SYSTEM'], signal);
+    if (!source.hasConfiguration && data.options.configFile === undefined && !data.has('postgresql.conf'))
+      throw new Error("the primary's postgresql.conf is outside its data directory; set postgres.configFile");
+    if (this.isIntact) recordLayout(data);
+    checkLayout(data, source.tablespaces, filesOutside(data));
     this.#context.logger('info', 'copying the database from the active', { path: data.path() });
     await this.#clear(signal);
     const slot = source.slot === '' ? ['--no-slot'] : ['-S', source.slot];
@@ -177,7 +188,14 @@ export class DataBuilder {
       data.state.update({ archive: undefined });
     }
     this.mark({ stage: 'writing' });
-    data.state.update({ copiedContent: undefined, role: undefined, isStray: undefined, hasPrimarySlots: undefined });
+    data.state.update({
+      copiedContent: undefined,
+      hasLostData: undefined,
+      reachedLsn: undefined,
+      role: undefined,
+      isStray: undefined,
+      hasPrimarySlots: undefined,
+    });
   }
 
   async #end(source: Source, signal: AbortSignal): Promise<void> {

@@ -36,7 +36,7 @@ export async function examine(parts: Parts): Promise<Finding[]> {
     return [
       ...findings,
       ...each('change', [
-        `${data.path()} has no database; the agent copies the primary's, or creates one if the group is new`,
+        `${data.path()} has no database; the agent copies the primary's, or creates one if the group is new. No login was examined`,
       ]),
     ];
   // The agent must be able to repair a server that it manages, whatever state that is in.
@@ -147,7 +147,7 @@ function changesOf({ context, data }: Parts, seen: Observation, { inFiles }: Con
   const plain =
     data.version >= SLOT_SYNC_VERSION ? slots.filter((slot) => isSubscriberSlot(slot) && slot.failover === false) : [];
   return [
-    `the agent starts and stops the server from now on, and keeps these in postgresql.auto.conf: ${[...MANAGED_SETTINGS.filter((name) => !(name in RECOVERY_TARGETS)), ...Object.keys(data.options.settings)].join(', ')}`,
+    `the agent starts and stops the server from now on, with the log ${data.sibling('log')}, and keeps these in postgresql.auto.conf: ${[...MANAGED_SETTINGS.filter((name) => !(name in RECOVERY_TARGETS)), ...Object.keys(data.options.settings)].join(', ')}`,
     !isStandby &&
       synchronousCount > 0 &&
       `commits wait for ${synchronousCount} of the standbys once those have joined; until then synchronous_standby_names stays '${names}'`,

@@ -15,26 +15,30 @@ export class Liveness {
     this.#connections = connections;
   }
 
-  /** Waits for as long as the server does not answer. @throws if it takes no connections */
+  /** Waits for as long as the server does not answer. Any other failure may concern only the agent. @throws if the server takes no connections */
   async confirm(signal: AbortSignal): Promise<void> {
     if (performance.now() < this.#dueAtMs) return;
-    try {
-      const logIn = (): Promise<string> => this.#connections.logIn('select', signal, { connect_timeout: '0' });
-      // An administrator who terminates all sessions may hit this one.
-      await logIn().catch(logIn);
-      this.problem = undefined;
-    } catch (error) {
-      this.#wasCutShort = signal.aborted;
-      if (!(await this.isTurnedAway(error, signal))) throw error;
-      this.problem = `the agent cannot log in; check passwordFile and pg_hba.conf: ${(error as Error).message}`;
-    }
+    const logIn = (): Promise<string> => this.#connections.logIn('select', signal, { connect_timeout: '0' });
+    this.#wasCutShort = true;
+    // An administrator who terminates all sessions may hit this one.
+    const error = await logIn()
+      .catch(logIn)
+      .then(
+        () => undefined,
+        (cause: Error) => cause,
+      );
+    const isRejecting = error !== undefined && (await this.#connections.isRejecting(signal));
     this.#wasCutShort = false;
+    if (error !== undefined && isRejecting) throw error;
+    this.problem =
+      error && `the agent cannot log in; check passwordFile, pg_hba.conf and free connections: ${error.message}`;
     this.#dueAtMs = performance.now() + INTERVAL_MS;
   }
 
-  /** Whether this error means that the server serves others, and has refused only the agent. */
+  /** Whether a session has failed to open although the server may well serve others. */
   async isTurnedAway(error: unknown, signal: AbortSignal): Promise<boolean> {
-    return isDenied(error) && this.#connections.isAccepting(signal);
+    if ((error as Error).message.includes('could not translate host name')) return true;
+    return isDenied(error) && !(await this.#connections.isRejecting(signal));
   }
 
   /** Whether the last login got no answer, and another gets none either. */

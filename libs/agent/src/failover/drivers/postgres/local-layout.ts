@@ -1,10 +1,11 @@
 /** What belongs to this host rather than to the database, and has to survive `pg_rewind` and `pg_basebackup`. */
 import { existsSync, lstatSync, readdirSync, readlinkSync, renameSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { runTool } from '../../tools/run-tool.js';
 import type { DataDirectory } from './data-directory.js';
 
 const LOCAL_FILE = /\.(conf|crt|crl|key|pem)$|^conf\.d$/;
+const WAL_FILE = /^([\dA-F]{8}|xlogtemp\.|RECOVERY)|^(archive_status|summaries|corral)$/;
 
 const entriesOf = (directory: string): string[] => (existsSync(directory) ? readdirSync(directory) : []);
 
@@ -22,46 +23,48 @@ export function recordLayout(data: DataDirectory): void {
   data.state.update({ walDirectory: targetOf(data.path('pg_wal')), tablespaces: Object.fromEntries(tablespaces) });
 }
 
-export const walDirectoryOf = (data: DataDirectory): string | undefined =>
+const walDirectoryOf = (data: DataDirectory): string | undefined =>
   data.options.walDirectory ?? data.state.current.walDirectory;
 
 /** The files of the database that are outside its directory. A tablespace's directory may also hold those of other versions. */
 export function filesOutside(data: DataDirectory): string[] {
   const { tablespaces = {}, walDirectory } = data.state.current;
-  const within = (directory: string, prefix = ''): string[] =>
-    entriesOf(directory).flatMap((name) => (name.startsWith(prefix) ? join(directory, name) : []));
+  const within = (directory: string, own: RegExp): string[] =>
+    entriesOf(directory).flatMap((name) => (own.test(name) ? join(directory, name) : []));
   return [
-    ...(walDirectory === undefined ? [] : within(walDirectory)),
-    ...Object.values(tablespaces).flatMap((directory) => within(directory, `PG_${data.version}_`)),
+    ...(walDirectory === undefined ? [] : within(walDirectory, WAL_FILE)),
+    ...Object.values(tablespaces).flatMap((directory) => within(directory, new RegExp(`^PG_${data.version}_`))),
   ];
 }
 
-/**
- * The arguments that make `pg_basebackup` use this host's directories. They are recorded first, so that an interrupted copy can be cleared.
- * @throws if one has files, which are not the agent's to delete
- */
-export function claimLayout(data: DataDirectory, sourceTablespaces: Readonly<Record<string, string>>): string[] {
-  const walDirectory = walDirectoryOf(data);
+type Locations = Readonly<Record<string, string>>;
+
+/** This host's directory for each of the primary's tablespaces. */
+function targetsOf(data: DataDirectory, source: Locations): Locations {
   const own = data.state.current.tablespaces ?? {};
-  const tablespaces = Object.entries(sourceTablespaces).map(([oid, source]) => ({
-    oid,
-    source,
-    target: own[oid] ?? source,
-  }));
-  const directories = [
-    ...(walDirectory === undefined ? [] : [walDirectory]),
-    ...tablespaces.map(({ target }) => target),
-  ];
-  const used = directories.find((directory) => entriesOf(directory).length > 0);
-  if (used !== undefined) throw new Error(`a new database needs ${used}, which has files; move them away`);
-  data.state.update({
-    walDirectory,
-    tablespaces: Object.fromEntries(tablespaces.map(({ oid, target }) => [oid, target])),
-  });
-  const escaped = (path: string): string => path.replaceAll('=', '\\=');
+  return Object.fromEntries(Object.entries(source).map(([oid, location]) => [oid, own[oid] ?? location]));
+}
+
+/** The tools require empty directories. @throws if one has other files than these, which are not the agent's to delete */
+export function checkLayout(data: DataDirectory, sourceTablespaces: Locations, own: readonly string[]): void {
+  const directories = [walDirectoryOf(data) ?? [], Object.values(targetsOf(data, sourceTablespaces))].flat();
+  const paths = directories.flatMap((directory) => entriesOf(directory).map((name) => join(directory, name)));
+  const owned = new Set(own);
+  const other = paths.find((path) => !owned.has(path));
+  if (other !== undefined) throw new Error(`a new database requires ${dirname(other)} to be empty; move ${other} away`);
+}
+
+/** The arguments that make the tools use this host's directories. They are recorded first, so that an interrupted copy can be cleared. */
+export function claimLayout(data: DataDirectory, sourceTablespaces: Locations): string[] {
+  checkLayout(data, sourceTablespaces, []);
+  const [walDirectory, tablespaces] = [walDirectoryOf(data), targetsOf(data, sourceTablespaces)];
+  data.state.update({ walDirectory, tablespaces });
+  const escaped = (path = ''): string => path.replaceAll('=', '\\=');
   return [
     ...(walDirectory === undefined ? [] : [`--waldir=${walDirectory}`]),
-    ...tablespaces.map(({ source, target }) => `--tablespace-mapping=${escaped(source)}=${escaped(target)}`),
+    ...Object.entries(tablespaces).map(
+      ([oid, target]) => `--tablespace-mapping=${escaped(sourceTablespaces[oid])}=${escaped(target)}`,
+    ),
   ];
 }
 

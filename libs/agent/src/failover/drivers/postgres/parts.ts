@@ -4,6 +4,7 @@ import { Connections } from './connections.js';
 import { DataBuilder } from './data-builder.js';
 import { DataDirectory } from './data-directory.js';
 import type { PostgresOptions } from './options.js';
+import { Regression } from './regression.js';
 import { PostgresServer } from './server.js';
 
 /** What the steps of one driver share. */
@@ -14,6 +15,7 @@ export interface Parts {
   readonly connections: Connections;
   readonly builder: DataBuilder;
   readonly archive: ArchiveKeeper;
+  readonly regression: Regression;
 }
 
 /** @throws AgentSetupError */
@@ -22,5 +24,6 @@ export function partsOf(options: PostgresOptions, context: DriverContext): Parts
   const server = new PostgresServer(data);
   const connections = new Connections(data);
   const builder = new DataBuilder(data, server, connections, context);
-  return { context, data, server, connections, builder, archive: new ArchiveKeeper(data, context.logger) };
+  const archive = new ArchiveKeeper(data, context.logger);
+  return { context, data, server, connections, builder, archive, regression: new Regression(data) };
 }

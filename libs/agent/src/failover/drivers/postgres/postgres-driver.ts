@@ -140,6 +140,7 @@ export class PostgresDriver implements Driver {
     this.#lineage = { history, system };
     this.#supervisor = new Supervisor(parts, position.timeline);
     data.state.update({ isStray: undefined });
+    parts.regression.forget();
   }
 
   async demote({ isGraceful }: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<void> {
@@ -189,7 +190,7 @@ export class PostgresDriver implements Driver {
   }
 
   async detach(signal: AbortSignal): Promise<Holding | 'unknown'> {
-    const { archive, builder, configurator, data, server } = this.#parts;
+    const { archive, builder, configurator, data, regression, server } = this.#parts;
     this.#supervisor = undefined;
     archive.stop();
     if (!builder.isIntact) {
@@ -197,6 +198,7 @@ export class PostgresDriver implements Driver {
       this.#detached = { holdings: 'unknown', pid: undefined };
     } else if (this.#detached?.pid === undefined || this.#detached.pid !== server.pid) {
       this.#detached = undefined;
+      regression.look();
       const stopped = await shutdownPosition(this.#parts, signal);
       const standby = configurator.asStandby;
       // A restored backup may need the archive to become consistent.
@@ -204,7 +206,9 @@ export class PostgresDriver implements Driver {
       if (stopped === undefined) await this.#startStandby(signal);
       configurator.apply(standby);
       const holding = await this.#holdingAt(stopped ?? (await replayedPosition(this.#parts, signal)), signal);
-      this.#detached = { holdings: { ...holding, canResume: stopped !== undefined }, pid: server.pid };
+      regression.look(holding.offset);
+      const { hasLostData } = regression;
+      this.#detached = { holdings: { ...holding, hasLostData, canResume: stopped !== undefined }, pid: server.pid };
     }
     return this.#detached.holdings;
   }

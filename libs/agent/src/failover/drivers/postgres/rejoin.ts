@@ -37,7 +37,7 @@ export class Rejoiner {
   }
 
   async rejoin(active: Upstream, signal: AbortSignal): Promise<Joining> {
-    const { builder, connections, context, data, server } = this.#parts;
+    const { builder, connections, context, data, regression, server } = this.#parts;
     const system = builder.isIntact ? (await data.controlData(signal)).get('Database system identifier') : undefined;
     const isRunning = server.isReady && builder.isIntact;
     const asked = isRunning ? connections.row(RECEIVER_QUERY, signal) : Promise.resolve([]);
@@ -50,6 +50,8 @@ export class Rejoiner {
       throw new Error(
         `${data.path()} belongs to another database system than ${active.id}; move it away to get a copy`,
       );
+    if (builder.isIntact) regression.look(isStreaming && received !== DENIED ? parseLsn(replayed) : undefined);
+    regression.aimAt(source.offset);
     const joining = (readsArchive: boolean): Joining => ({
       timeline: source.timeline,
       slot: source.slot,

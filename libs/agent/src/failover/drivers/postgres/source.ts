@@ -12,13 +12,18 @@ export interface Source extends Reach {
   /** It has no WAL before this location. */
   readonly oldestLsn: bigint;
   readonly segmentBytes: number;
+  /** Whether a copy includes `postgresql.conf`. */
+  readonly hasConfiguration: boolean;
   /** Their directories, by oid. */
   readonly tablespaces: Readonly<Record<string, string>>;
   /** The standby's slot there; empty if the primary has none left. */
   readonly slot: string;
 }
 
-interface Row extends Pick<Source, 'system' | 'historyText' | 'segmentBytes' | 'tablespaces' | 'slot'> {
+interface Row extends Pick<
+  Source,
+  'system' | 'historyText' | 'segmentBytes' | 'hasConfiguration' | 'tablespaces' | 'slot'
+> {
   readonly timeline: string;
   readonly lsn: string;
   readonly oldest: string;
@@ -28,7 +33,8 @@ const describing = (slot: string): string => `
   select jsonb_build_object(
     'system', (select system_identifier::text from pg_control_system()),
     'timeline', timeline,
-    'lsn', pg_current_wal_insert_lsn(),
+    'lsn', pg_current_wal_flush_lsn(),
+    'hasConfiguration', (pg_stat_file('postgresql.conf', true)).size is not null,
     'historyText', coalesce(pg_read_file('pg_wal/' || timeline || '.history', 0, 1000000, true), ''),
     'oldest', (select min(substr(name, 9)) from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'),
     'segmentBytes', (select bytes_per_wal_segment from pg_control_init()),

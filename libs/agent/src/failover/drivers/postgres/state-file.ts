@@ -14,6 +14,9 @@ export interface DriverState {
   readonly formerSlot?: string;
   /** Identifies the diverged data that it has kept a copy of, while the rewind or the new copy cannot begin. */
   readonly copiedContent?: string;
+  /** A location that its WAL has reached, in decimal, and whether it was found to have less since. */
+  readonly reachedLsn?: string;
+  readonly hasLostData?: boolean;
   /** The highest timeline that it has heard of. */
   readonly timelineMax?: number;
   readonly archive?: ArchiveProgress;

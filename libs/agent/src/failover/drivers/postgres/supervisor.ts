@@ -84,6 +84,7 @@ export class Supervisor {
     let round: Omit<Round, 'seen'>;
     try {
       connections.writePassfile();
+      this.#parts.regression.note(seen);
       round = seen.isStandby
         ? await this.#asStandby(look, duty, intent, signal)
         : await this.#asPrimary(look, duty, intent, signal);
@@ -200,6 +201,7 @@ export class Supervisor {
       ...judge.configurationErrors(configuration),
       ...peerProblems,
       judge.whySlotsAreMissing(seen, notes),
+      this.#parts.regression.hasLostData ? 'it was restored from an older copy, and has not caught up yet' : undefined,
     ].filter((reason) => reason !== undefined);
     const warnings = [
       seen.isPaused && 'its replay is paused; a failover resumes it',
