@@ -214,7 +214,7 @@ describeWith('an agent that is root', [redis.whyMissing, needsRoot], () => {
     expect(await findingsOf(server.driver)).toMatch(/^warning: the agent starts Redis as root, .*appendonlydir/m);
     await server.driver.check();
     expect(statSync(`/proc/${pidOf(server)}`).uid).toBe(0);
-    await expect(server.driverWith({ osUser: 'nobody' }).check()).rejects.toThrow('nobody has no access to');
+    await expect(server.driverWith({ osUser: 'daemon' }).check()).rejects.toThrow('daemon has no access to');
     expect(await findingsOf(server.driverWith({ stateFile: 'new.json' }))).toMatch(/^warning: .* as root/m);
     const { gid, uid } = statSync(server.directory);
     for (const name of readdirSync(server.directory, { recursive: true }))

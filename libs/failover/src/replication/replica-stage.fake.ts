@@ -1,4 +1,4 @@
-import type { Client } from '@corral/client';
+import { Client } from '@corral/client';
 import { pause } from '@corral/client/internal';
 import { TestEnsemble } from '@corral/client/testing';
 import { ELECTIONS_UNSEEN_MAX, silentLogger, zxidOf } from '@corral/primitives';
@@ -133,8 +133,7 @@ export class ReplicaStage {
     // A restore skips epochs, which the members of a test ensemble cannot.
     Object.defineProperty(client, 'lastZxid', {
       get: () =>
-        Reflect.get(Object.getPrototypeOf(client), 'lastZxid', client) +
-        zxidOf(this.#restores * ELECTIONS_UNSEEN_MAX, 0),
+        Number(Reflect.get(Client.prototype, 'lastZxid', client)) + zxidOf(this.#restores * ELECTIONS_UNSEEN_MAX, 0),
     });
     node.stopping = new AbortController();
     const failsafe = this.options.isFailsafe === true ? this.#failsafe(node) : undefined;

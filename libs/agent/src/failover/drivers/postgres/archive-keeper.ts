@@ -1,6 +1,7 @@
 import type { Logger } from '@corral/primitives';
-import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { renameDurably } from '../../tools/files.js';
 import { runTool } from '../../tools/run-tool.js';
 import { type ArchiveProgress, firstOwnSegment, merged, onTimeline } from './archive-progress.js';
 import { isInArchive, pushToArchive } from './archive-tools.js';
@@ -86,7 +87,7 @@ export class ArchiveKeeper {
   dismissWaiting(): void {
     const status = (name: string): string => this.#data.path('pg_wal', 'archive_status', name);
     for (const name of this.#waiting()) {
-      renameSync(status(`${name}.ready`), status(`${name}.done`));
+      renameDurably(status(`${name}.ready`), status(`${name}.done`));
       this.#handled.delete(name);
     }
   }

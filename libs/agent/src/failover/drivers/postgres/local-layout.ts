@@ -1,6 +1,7 @@
 /** What belongs to this host rather than to the database, and has to survive `pg_rewind` and `pg_basebackup`. */
-import { existsSync, lstatSync, readdirSync, readlinkSync, renameSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { renameDurably } from '../../tools/files.js';
 import { runTool } from '../../tools/run-tool.js';
 import type { DataDirectory } from './data-directory.js';
 
@@ -76,7 +77,7 @@ export async function keepLocalFiles(data: DataDirectory, signal: AbortSignal): 
   await runTool(data.asOwner('mkdir', '-m', '700', partial), signal);
   if (files.length > 0) await runTool(data.asOwner('cp', '-RPp', ...files, partial), signal);
   await runTool(data.asOwner('sync', '-f', partial), signal);
-  renameSync(partial, kept);
+  renameDurably(partial, kept);
 }
 
 /** Puts them back over the primary's. Resolves with whether there were any. */

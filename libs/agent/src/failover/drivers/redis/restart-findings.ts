@@ -17,7 +17,7 @@ export function restartFindings(
   const userLines = config?.directives.filter(([name]) => name === 'user') ?? [];
   const hasSavedUsers =
     userLines.some(([, user]) => user?.startsWith(USER_PREFIX)) || acl.includes(`user ${USER_PREFIX}`);
-  // The agent itself starts a server as a replica without a link, from which nobody can copy.
+  // The agent itself starts a server as a replica without a link, from which no other server can copy.
   if (configFile === undefined && hasSavedUsers) {
     texts.push(
       `the users ${USER_PREFIX}* are saved in ${settings.aclfile || path}, so the standbys could copy from this server after it has restarted empty; remove them from the file`,
