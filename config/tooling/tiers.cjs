@@ -118,7 +118,12 @@ const suites = [
     tier: 'ecosystem',
     specs: /^test\/databases\//,
     place: 'offline',
-    ci: { 'test/databases/production.spec.ts': ['is adopted', 'break the archive', 'is restored in full'] },
+    ci: {
+      'test/databases/production.spec.ts': ['is adopted', 'break the archive', 'is restored in full'],
+      'test/databases/supervision.spec.ts': ['claims no position for a restored member'],
+      'test/databases/backups.spec.ts': ['has a history file'],
+      'test/databases/redis.spec.ts': ['is adopted without a failed write'],
+    },
   },
   {
     name: 'mesh',
