@@ -122,6 +122,20 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
     );
   });
 
+  it('gets what was written while an empty archive_command had paused it', async () => {
+    const { archive_command: command, ...settings } = archiving().settings;
+    const [a, b] = await group.startPair({ settings });
+    await b.alterSystem('archive_command', command);
+    await group.maintain(b);
+    const backup = await group.add('backup');
+    await run(a.tool('pg_basebackup', '-D', backup.data, '-c', 'fast', '-N'));
+    await writeSegments(4);
+    await recycle(b);
+    await group.failOverTo(b);
+    await group.join(await group.add('c'));
+    expect(await restored(backup, b)).toEqual(group.written);
+  });
+
   it('gets from a standby what the new primary never had', async () => {
     const setup = archiving();
     const [, b] = await group.startPair(setup);
@@ -152,6 +166,8 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
     await group.failOverTo(c);
     await group.follow(a);
     expect(a.driver.divergedCopies()).toHaveLength(1);
+    // A round in which the primary's notes are missing.
+    await a.driver.maintain({ role: 'standby', peers: [] }, inTime());
     setArchive(true);
     expect(await restored(backup, c, a)).toEqual(group.written);
   });
@@ -186,6 +202,21 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
     await group.promote(b);
     await group.follow(a);
     expect(await restored(backup, b)).toEqual(group.written);
+  });
+
+  it('is replayed to its end by a restored backup that is all that is left', async () => {
+    const { settings } = archiving();
+    const setup = { settings: { ...settings, restore_command: `sleep 0.3; ${settings.restore_command}` } };
+    const [a, b] = await group.startPair(setup);
+    const c = await group.add('c', setup);
+    await run(a.tool('pg_basebackup', '-D', c.data, '-c', 'fast', '-N'));
+    await writeSegments(6);
+    const waiting = async () =>
+      readdirSync(join(a.data, 'pg_wal/archive_status')).filter((name) => name.endsWith('.ready'));
+    await until('everything is archived', waiting, (names) => names.length === 0);
+    await b.crash();
+    await group.failOverTo(c);
+    expect(await c.sql('select id from writes order by id')).toEqual(group.written);
   });
 
   it('serves a standby whose slot was dropped, instead of a new copy', async () => {

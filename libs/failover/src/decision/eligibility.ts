@@ -16,6 +16,10 @@ export function answerOf({ replication }: CandidateReport, { lastActive }: Group
     : undefined;
 }
 
+/** Whether an answer comes from a database with data, even if that data does not count, as after a restore. */
+export const hasData = (report: ReplicaReport | undefined): boolean =>
+  (report?.position ?? report?.timelineMax) !== undefined;
+
 /** The last known position of the active, or of the last one. */
 export function activePositionIn({ candidates }: GroupState, record: GroupRecord): ReportedPosition | undefined {
   const own = candidates.find(({ id }) => id === record.lastActive?.id)?.replication?.position;
@@ -124,15 +128,10 @@ function whyTooFar(candidate: Candidate, group: GroupState, record: GroupRecord)
   return lag > lagMax ? `its lag of ${lag} exceeds the maximum of ${lagMax}` : undefined;
 }
 
-/** No candidate has a position, and no absent one can have data that was promised to survive. */
+/** No candidate has data, and no absent one can have data that was promised to survive. */
 function hasNothingToLose({ candidates }: GroupState, record: GroupRecord): boolean {
   const { members, synchronousCount } = record.replication ?? NO_REPLICATION;
-  if (
-    candidates.some(
-      ({ replication }) => replication?.position !== undefined || replication?.isForeign || replication?.isStray,
-    )
-  )
-    return false;
+  if (candidates.some(({ replication }) => hasData(replication) || replication?.isForeign)) return false;
   if (members.length === 0) return true;
   const hasAnswered = (id: string): boolean => candidates.some((each) => each.id === id && answerOf(each, record));
   return synchronousCount === 0 && members.every(({ id }) => hasAnswered(id));

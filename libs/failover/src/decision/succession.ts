@@ -1,5 +1,5 @@
 import { comparePositions } from '../replication/position.js';
-import { answerOf, whyUnsafe } from './eligibility.js';
+import { answerOf, hasData, whyUnsafe } from './eligibility.js';
 import type { Candidate, GroupRecord, GroupState, SwitchRequest } from './group-state.js';
 
 /** The next active of a group in which positions decide, or why there is none yet. */
@@ -55,6 +55,7 @@ export function replicatedSuccessor(
       first((each) => each.replication !== undefined, a, b) ||
       comparePositions(b.replication?.position, a.replication?.position) ||
       first((each) => each.id === named, a, b) ||
+      first((each) => hasData(each.replication), a, b) ||
       first((each) => each.replication?.condition?.unready === undefined, a, b) ||
       first((each) => isFormer(each) && each.replication?.position === undefined, a, b) ||
       first((each) => !(hasLeft && isFormer(each)), a, b) ||

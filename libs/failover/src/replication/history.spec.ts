@@ -146,6 +146,23 @@ it('keeps newer data from a former primary that an older record has promoted, un
   expect(stage.acknowledged.length).toBeGreaterThan(count);
 });
 
+it.each([0, 1])(
+  'prefers a restored backup to an empty former primary, once an operator accepts it; count %d',
+  async (synchronousCount) => {
+    const stage = await ReplicaStage.start({ ...OPTIONS, replication: { synchronousCount } }, { a: {}, b: {} });
+    for (const id of 'ab') stage.killHost(id);
+    await stage.pass(EXPIRY_MS);
+    Object.assign(stage.node('a'), { log: [], timeline: 0 });
+    Object.assign(stage.node('b'), { log: [1], hasLostData: true });
+    for (const id of 'ab') stage.launch(id);
+    await stage.pass(1000);
+    expect(stage.primaries).toEqual([]);
+    const forced = stage.failover.failover(GROUP, { acceptDataLoss: true });
+    await stage.pass(500);
+    expect((await forced).to).toBe('b');
+  },
+);
+
 const end = (timeline: number, offset: number) => ({ timeline, offset: BigInt(offset) });
 const at = (timeline: number, offset: number) => ({ timeline, offset: String(offset) });
 const RECORD = {

@@ -24,6 +24,7 @@ export class FakeNode {
   history: Position[] = [];
   mark: TimelineMark | undefined;
   isStray = false;
+  hasLostData = false;
   /** It has stopped gracefully as a primary. */
   canResume = false;
   condition: Condition = {};
@@ -221,7 +222,9 @@ export class ReplicaStage {
     };
     const hasLineage = this.options.hasLineage === true;
     const lineage = () =>
-      hasLineage ? { history: node.history, isStray: node.isStray, canResume: node.canResume } : {};
+      hasLineage
+        ? { history: node.history, isStray: node.isStray, hasLostData: node.hasLostData, canResume: node.canResume }
+        : {};
     const withLineage: Partial<Lifecycle> = {
       origin: async () => (node.timeline === 0 ? 'empty' : node.isPrimary || node.canResume ? 'primary' : 'standby'),
       adopt: async () => (node.isPrimary && node.isUp ? { ...position(), ...lineage() } : undefined),

@@ -20,7 +20,15 @@ const KINDS = [
   ...(['switchover', 'repair', 'repair', 'repair all', 'repair all'] as const),
 ];
 
-const BY_ADMINISTRATORS = ['promote by hand', 'promote by hand', 'restart agent', 'restore'] as const;
+const BY_ADMINISTRATORS = [
+  'promote by hand',
+  'restore',
+  'restart agent',
+  'kill host',
+  'kill host',
+  'switchover',
+  'repair all',
+] as const;
 type Kind = (typeof KINDS | typeof BY_ADMINISTRATORS)[number];
 
 /** `at` counts from the primary, so that half of the faults hit it. */
@@ -60,7 +68,7 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
       ensemble.silence(node.client);
       silenced.add(id);
     }
-    if (kind === 'isolate' || kind === 'partition') node.isIsolated = true;
+    if (kind === 'isolate' || kind === 'partition' || kind === 'promote by hand') node.isIsolated = true;
     if (kind === 'freeze') ensemble.suspend(node.client);
     if (kind === 'kill process') stage.killProcess(id);
     if (kind === 'kill host') stage.killHost(id);
@@ -119,7 +127,7 @@ it.each<[string, string, StageOptions]>([
 ])(
   '%s',
   async (_name, ids, options) => {
-    const incident = incidentOf(options.hasLineage === true ? [...KINDS, ...BY_ADMINISTRATORS] : KINDS);
+    const incident = incidentOf(options.hasLineage === true ? BY_ADMINISTRATORS : KINDS);
     await fc.assert(
       fc.asyncProperty(fc.array(incident, { minLength: 6, maxLength: 10, size: 'max' }), async (incidents) => {
         expect(await storm(options, ids, incidents)).toEqual([]);

@@ -126,7 +126,8 @@ export class ArchiveKeeper {
     if (isStandby && seen.settings['archive_mode'] === 'always') this.dismissWaiting();
     const current = segmentOf(lsn, segmentBytes);
     const debts: Debt[] = [];
-    if (seen.settings['archive_mode'] === 'off' || (commands.archive === '' && commands.library === '')) {
+    // An empty command only pauses the archive.
+    if (seen.settings['archive_mode'] === 'off') {
       const histories = history.timeline;
       state.update({ archive: { ...progress, from: isStandby ? current : 0, to: current, histories } });
       this.stop();
@@ -144,7 +145,9 @@ export class ArchiveKeeper {
     state.update({ archive: progress });
     this.#debts = debts;
     if (debts.length > 0) void this.#work(commands, isStandby);
-    else rmSync(this.#data.sibling('unarchived'), { recursive: true, force: true });
+    // A standby that has not heard from its primary does not know its debts.
+    else if (!isStandby || primary?.timeline === progress.timeline)
+      rmSync(this.#data.sibling('unarchived'), { recursive: true, force: true });
     return progress;
   }
 
@@ -235,6 +238,7 @@ export class ArchiveKeeper {
     // A history file in the archive may be that of a real timeline.
     if ('text' in content && (await isThere())) return;
     if (library === '') {
+      if (archive === '') throw new Error('archive_command is empty');
       // The old primary may have archived it just before its end, and some commands refuse a file that exists.
       return pushToArchive(data, archive, name, content).catch(async (error: unknown) => {
         if (!(await isThere())) throw error;

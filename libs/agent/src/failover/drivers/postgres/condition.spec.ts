@@ -3,6 +3,7 @@ import {
   foreignSlotWarnings,
   haveFlushed,
   restartWarnings,
+  whyArchiveIsAtRisk,
   whyNotSynchronous,
   whySlotsAreMissing,
 } from './condition.js';
@@ -71,6 +72,21 @@ it.each([
 ])('takes the copy %j of a logical slot for missing: %s', (copy, isMissing) => {
   const notes = { keptSegment: 0, timelineMax: 1, logicalSlots: ['cdc'] };
   expect(whySlotsAreMissing(seen({ slots: [slot('cdc', copy)] }), notes) !== undefined).toBe(isMissing);
+});
+
+it('is not ready once the archive is further behind than a standby keeps WAL', () => {
+  const notes = (to: number) => ({
+    keptSegment: 0,
+    timelineMax: 1,
+    logicalSlots: [],
+    archive: { timeline: 1, from: 0, to, histories: 1 },
+  });
+  const look = seen({ lsn: 1050n, segmentBytes: 100 });
+  expect(whyArchiveIsAtRisk(look, notes(4), 500)).toContain('would leave a gap');
+  expect([whyArchiveIsAtRisk(look, notes(5), 500), whyArchiveIsAtRisk(look, undefined, 0)]).toEqual([
+    undefined,
+    undefined,
+  ]);
 });
 
 it('names the slots that do not survive a failover', () => {

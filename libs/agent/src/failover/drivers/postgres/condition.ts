@@ -63,6 +63,24 @@ export function whySlotsAreMissing({ settings, slots }: Observation, notes: Note
   return `it has no copy of the logical slot ${missing.join(', ')} yet; ${reason}`;
 }
 
+/** Beyond the bound of its slot, a standby lets go of WAL that only the primary still keeps for the archive. */
+export function whyArchiveIsAtRisk(
+  { lsn, segmentBytes }: Observation,
+  notes: Notes | undefined,
+  boundBytes: number,
+): string | undefined {
+  const backlogBytes = Number(lsn) - ((notes?.archive?.to ?? Infinity) + 1) * segmentBytes;
+  if (backlogBytes <= boundBytes) return undefined;
+  return `the archive is ${mebibytes(backlogBytes)} behind, more than slotSizeMaxMb or its disk lets it keep, so a failover would leave a gap; repair the archive`;
+}
+
+/** For an adopted primary that still has its own `synchronous_standby_names`. */
+export function whyOwnStandbysBlock(seen: Observation): string | undefined {
+  const names = seen.settings['synchronous_standby_names'] ?? '';
+  if (names === '' || acknowledgingSenders(seen).length > 0) return undefined;
+  return `commits are waiting, because no standby matches synchronous_standby_names '${names}'; start the agent of a standby that can be promoted`;
+}
+
 /** The settings that wait for a restart, without those that the agent overrides or does not need. */
 export function pendingRestart({ hasChecksums, pendingRestart: names }: Observation): string[] {
   return names.filter((name) => !(name in RECOVERY_TARGETS) && !(name === 'wal_log_hints' && hasChecksums));

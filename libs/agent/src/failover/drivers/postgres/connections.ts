@@ -38,6 +38,8 @@ export class Connections {
   readonly #own: PasswordFile;
   readonly #remote: PasswordFile;
   #isFileDenied = false;
+  /** What the own server's host name has led to. With it, a name server that does not answer cannot make the server look dead. */
+  ownAddress: string | undefined;
   #session: ToolSession | undefined;
 
   constructor(data: DataDirectory) {
@@ -71,7 +73,8 @@ export class Connections {
 
   conninfo({ host, port }: Address, more: LoginParameters = {}): string {
     const { connectionParameters, local, user } = this.#data.options;
-    const configured = host === local.host && port === local.port ? {} : connectionParameters;
+    const pinned = this.ownAddress === undefined || more['host'] !== undefined ? {} : { hostaddr: this.ownAddress };
+    const configured = host === local.host && port === local.port ? pinned : connectionParameters;
     const own = { host, port: String(port), user, dbname: 'postgres', connect_timeout: '10' };
     return Object.entries({ ...own, ...configured, ...more })
       .map(parameter)

@@ -50,6 +50,23 @@ export async function restartStandby({ connections, server }: Parts, signal: Abo
   await server.startStandby(signal);
 }
 
+/** Resolves when a standby without a primary has replayed all that its `restore_command` finds. */
+export async function exhaustArchive(parts: Parts, signal: AbortSignal): Promise<void> {
+  const { connections } = parts;
+  const sql = `select current_setting('restore_command') = '' or wait_event = 'RecoveryRetrieveRetryInterval', pg_is_wal_replay_paused()
+    from (select) one left join pg_stat_activity on backend_type = 'startup'`;
+  await waitFor(async () => {
+    const [isDone, isPaused] = await connections.row(sql, signal);
+    if (isPaused === 't') await unpause(parts, signal);
+    return isDone === 't';
+  }, signal);
+}
+
+async function unpause(parts: Parts, signal: AbortSignal): Promise<void> {
+  if (await needsHigherLimits(parts, signal)) await restartStandby(parts, signal);
+  else await parts.connections.ask('select pg_wal_replay_resume()', signal);
+}
+
 /** The position of a running standby without a primary, once it has replayed all that it has. Nothing may hold that up: the group has no primary. */
 export async function replayedPosition(parts: Parts, signal: AbortSignal): Promise<Position> {
   const { connections } = parts;
@@ -66,8 +83,7 @@ export async function replayedPosition(parts: Parts, signal: AbortSignal): Promi
     const steadyMs = performance.now() - last.sinceMs;
     if (isDelayed === true && parts.data.assign({ recovery_min_apply_delay: '0' })) parts.server.reload();
     if (isPaused === true) {
-      if (await needsHigherLimits(parts, signal)) await restartStandby(parts, signal);
-      else await connections.ask('select pg_wal_replay_resume()', signal);
+      await unpause(parts, signal);
     } else if (isInConflict === true && steadyMs > PATIENCE_MS.query) {
       await connections.ask(END_QUERIES, signal);
     } else if (readsArchive === true && !hasRestarted && (steadyMs > PATIENCE_MS.archive || parts.data.version < 14)) {

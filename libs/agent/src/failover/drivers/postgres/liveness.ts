@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { type Connections, isDenied } from './connections.js';
 
 const INTERVAL_MS = 2000;
@@ -6,19 +7,26 @@ const HUNG_AFTER_MS = 5000;
 /** Logs in anew from time to time: a session that stays open notices neither a postmaster that hangs nor a password that has changed. */
 export class Liveness {
   readonly #connections: Connections;
+  readonly #hasName: boolean;
   #dueAtMs = 0;
   #wasCutShort = false;
   /** Why the server turns the agent away. */
   problem: string | undefined;
 
-  constructor(connections: Connections) {
+  constructor(connections: Connections, host: string) {
+    this.#hasName = isIP(host) === 0;
     this.#connections = connections;
   }
 
   /** Waits for as long as the server does not answer. Any other failure may concern only the agent. @throws if the server takes no connections */
   async confirm(signal: AbortSignal): Promise<void> {
     if (performance.now() < this.#dueAtMs) return;
-    const logIn = (): Promise<string> => this.#connections.logIn('select', signal, { connect_timeout: '0' });
+    const logIn = async (): Promise<void> => {
+      const address = await this.#connections.logIn('select host(inet_server_addr())', signal, {
+        connect_timeout: '0',
+      });
+      if (this.#hasName && isIP(address) !== 0) this.#connections.ownAddress = address;
+    };
     this.#wasCutShort = true;
     // An administrator who terminates all sessions may hit this one.
     const error = await logIn()

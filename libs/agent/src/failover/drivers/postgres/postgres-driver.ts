@@ -17,7 +17,7 @@ import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
 import { Configurator } from './configurator.js';
-import { needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
+import { exhaustArchive, needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
 import { examine } from './examine.js';
 import { prepareStop } from './handover.js';
 import { Liveness } from './liveness.js';
@@ -65,8 +65,8 @@ export class PostgresDriver implements Driver {
     const parts = partsOf(options, context);
     const { connections, data } = parts;
     this.#parts = { ...parts, configurator: new Configurator(parts) };
-    this.#liveness = new Liveness(connections);
-    this.#rejoiner = new Rejoiner({ ...parts, detach: (signal) => this.detach(signal) });
+    this.#liveness = new Liveness(connections, options.local.host);
+    this.#rejoiner = new Rejoiner({ ...parts, detach: (signal) => this.#detach(false, signal) });
     this.emergencyStop = data.tool('pg_ctl', 'stop', '-m', 'immediate', '-D', data.path());
     this.memory = memoryInFile(data.sibling('timeline'), data.owner);
   }
@@ -189,7 +189,11 @@ export class PostgresDriver implements Driver {
     return isStandby;
   }
 
-  async detach(signal: AbortSignal): Promise<Holding | 'unknown'> {
+  detach(signal: AbortSignal): Promise<Holding | 'unknown'> {
+    return this.#detach(true, signal);
+  }
+
+  async #detach(isWithoutPrimary: boolean, signal: AbortSignal): Promise<Holding | 'unknown'> {
     const { archive, builder, configurator, data, regression, server } = this.#parts;
     this.#supervisor = undefined;
     archive.stop();
@@ -198,12 +202,16 @@ export class PostgresDriver implements Driver {
       this.#detached = { holdings: 'unknown', pid: undefined };
     } else if (this.#detached?.pid === undefined || this.#detached.pid !== server.pid) {
       this.#detached = undefined;
+      // A marker that an operator's restore has made void must not apply again once the server has started.
+      builder.finish();
       regression.look();
       const stopped = await shutdownPosition(this.#parts, signal);
       const standby = configurator.asStandby;
-      // A restored backup may need the archive to become consistent.
-      configurator.apply({ ...standby, readsArchive: data.has('backup_label') });
+      // A restored backup may be all that is left, and is then promoted with everything that the archive has.
+      const readsArchive = data.has('backup_label') || (isWithoutPrimary && regression.hasLostData);
+      configurator.apply({ ...standby, readsArchive });
       if (stopped === undefined) await this.#startStandby(signal);
+      if (stopped === undefined && readsArchive) await exhaustArchive(this.#parts, signal);
       configurator.apply(standby);
       const holding = await this.#holdingAt(stopped ?? (await replayedPosition(this.#parts, signal)), signal);
       regression.look(holding.offset);

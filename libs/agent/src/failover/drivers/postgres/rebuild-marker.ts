@@ -27,7 +27,7 @@ function contentOf(data: DataDirectory): Content {
 
 /** Whether an operator has put a database there since, such as a restored backup. The agent's own tools never start a server. */
 function isReplaced(data: DataDirectory, marked: Content): boolean {
-  if (!data.has('global', 'pg_control')) return false;
+  if (!data.hasData || !data.has('global', 'pg_control')) return false;
   const { identity, label } = contentOf(data);
   if (label !== '') return label !== marked.label && !OWN_LABEL.test(label);
   return identity !== marked.identity && data.has('postmaster.opts');

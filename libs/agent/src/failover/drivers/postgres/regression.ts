@@ -26,6 +26,17 @@ export class Regression {
     const { state } = this.#data;
     if (this.#data.has('backup_label') || (lsn !== undefined && lsn < BigInt(state.current.reachedLsn ?? 0)))
       state.update({ hasLostData: true });
+    else this.#forgetIfCaughtUp(lsn);
+  }
+
+  /** For a member whose host has lost the agent's files: nothing says how far it had come. */
+  suspectIfUnrecorded(): void {
+    const { state } = this.#data;
+    if ((state.current.reachedLsn ?? state.current.timelineMax) === undefined) state.update({ hasLostData: true });
+  }
+
+  #forgetIfCaughtUp(lsn: bigint | undefined): void {
+    if (this.hasLostData && lsn !== undefined && this.#targetLsn !== undefined && lsn >= this.#targetLsn) this.forget();
   }
 
   aimAt(primaryLsn: bigint): void {
@@ -39,7 +50,7 @@ export class Regression {
 
   /** Records how far a running server has come. */
   note({ isStandby, lsn, redoLsn }: Observation): void {
-    if (this.hasLostData && this.#targetLsn !== undefined && lsn >= this.#targetLsn) this.forget();
+    this.#forgetIfCaughtUp(lsn);
     if (this.hasLostData || performance.now() - this.#recordedAtMs < RECORD_INTERVAL_MS) return;
     this.#recordedAtMs = performance.now();
     // A primary's flushed location may lie inside a record, which a recovery would not reach.

@@ -25,12 +25,15 @@ export interface Joining {
 const RECEIVER_QUERY = `
   select (select received_tli from pg_stat_wal_receiver where status = 'streaming'), pg_last_wal_replay_lsn()`;
 
+/** A standby that receives nothing rejoins every 10 s. A short outage of the archive must not cost a new copy. */
+const ARCHIVE_ROUNDS_MAX = 6;
 const DENIED = 'denied';
 
 export class Rejoiner {
   readonly #parts: RejoinParts;
   /** Where the last attempt to catch up from the archive began. */
   #archiveTriedAt: bigint | undefined;
+  #idleRounds = 0;
 
   constructor(parts: RejoinParts) {
     this.#parts = parts;
@@ -50,8 +53,9 @@ export class Rejoiner {
       throw new Error(
         `${data.path()} belongs to another database system than ${active.id}; move it away to get a copy`,
       );
-    if (builder.isIntact) regression.look(isStreaming && received !== DENIED ? parseLsn(replayed) : undefined);
     regression.aimAt(source.offset);
+    if (builder.isIntact && active.isKnown && !isStreaming) regression.suspectIfUnrecorded();
+    if (builder.isIntact) regression.look(isStreaming && received !== DENIED ? parseLsn(replayed) : undefined);
     const joining = (readsArchive: boolean): Joining => ({
       timeline: source.timeline,
       slot: source.slot,
@@ -76,6 +80,16 @@ export class Rejoiner {
     const { marker } = builder;
     if (marker?.stage === 'recovering' && marker.timeline === source.timeline)
       return joining(marker.readsArchive === true);
+    // Only an operator's backup has `readsArchive`. It ends before the failover, so the next primary continues it too.
+    if (
+      marker?.stage === 'recovering' &&
+      marker.readsArchive !== undefined &&
+      source.ends.some(({ timeline }) => timeline === marker.timeline)
+    ) {
+      adoptHistory(data, source.timeline, source.historyText);
+      builder.mark({ ...marker, timeline: source.timeline, readsArchive: true });
+      return joining(true);
+    }
     return joining(await this.#reconcile(active, source, contact, signal));
   }
 
@@ -146,6 +160,7 @@ export class Rejoiner {
       throw new Error(
         `${data.path()} is a backup from timeline ${timeline}, which ${active.id} does not continue; restore another, or empty it`,
       );
+    data.state.update({ hasPrimarySlots: undefined, isStray: undefined });
     adoptHistory(data, source.timeline, source.historyText);
     builder.mark({ stage: 'recovering', timeline: source.timeline, readsArchive: offset < source.oldestLsn });
   }
@@ -153,7 +168,8 @@ export class Rejoiner {
   /** The archive is tried for as long as that helps, unless it has a later timeline that recovery would follow. */
   async #mayTryArchive(offset: bigint, source: Source, signal: AbortSignal): Promise<boolean> {
     const { connections, data, server } = this.#parts;
-    const isStuck = this.#archiveTriedAt === offset;
+    this.#idleRounds = this.#archiveTriedAt === offset ? this.#idleRounds + 1 : 0;
+    const isStuck = this.#idleRounds >= ARCHIVE_ROUNDS_MAX;
     this.#archiveTriedAt = isStuck ? undefined : offset;
     if (isStuck) return false;
     await server.startStandby(signal);

@@ -119,7 +119,8 @@ export function assignmentsFor(intent: Intent, { port, present, settings, versio
     wal_log_hints: 'on',
     primary_conninfo: upstream?.conninfo ?? '',
     primary_slot_name: upstream?.slot ?? '',
-    wal_retrieve_retry_interval: `${RETRIEVE_INTERVAL_MS}ms`,
+    // Recovery shows that the archive has no more by waiting, and waits only if this is longer than a look at the archive takes.
+    wal_retrieve_retry_interval: readsArchive === true && upstream === undefined ? '5min' : `${RETRIEVE_INTERVAL_MS}ms`,
     ...(standbys && { synchronous_standby_names: synchronousNames(standbys) }),
     ...suspended('archive_command', role !== 'primary'),
     ...(version >= 15 && suspended('archive_library', role !== 'primary')),

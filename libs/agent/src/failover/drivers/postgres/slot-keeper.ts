@@ -27,7 +27,7 @@ export class SlotKeeper {
   }
 
   /** A slot may keep no more WAL than the disk still has room for. */
-  #boundOf(freeBytes: number): number {
+  boundOf(freeBytes: number): number {
     return Math.min(this.#options.slotBytesMax, freeBytes);
   }
 
@@ -51,7 +51,7 @@ export class SlotKeeper {
       const bytes = keptBytesOf(slot, seen.lsn);
       if (idleMs >= this.#options.slotRetentionMs)
         await this.drop(slot, 'its standby has not connected within slotRetentionMs', signal);
-      else if (bytes > this.#boundOf(freeBytes))
+      else if (bytes > this.boundOf(freeBytes))
         await this.drop(slot, 'it keeps more WAL than slotSizeMaxMb or the disk allows', signal);
       else keptBytes = Math.max(keptBytes, bytes);
     }
@@ -78,10 +78,7 @@ export class SlotKeeper {
       await this.drop(slot, 'the server has removed its WAL', signal);
     } else {
       const current = segmentOf(lsn, segmentBytes);
-      const target = Math.min(
-        current,
-        Math.max(segment, current - Math.floor(this.#boundOf(freeBytes) / segmentBytes)),
-      );
+      const target = Math.min(current, Math.max(segment, current - Math.floor(this.boundOf(freeBytes) / segmentBytes)));
       const location = BigInt(target) * BigInt(segmentBytes);
       if (location > lsn - BigInt(keptBytesOf(slot, lsn)))
         await this.#connections.ask(

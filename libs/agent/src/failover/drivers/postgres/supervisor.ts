@@ -137,10 +137,11 @@ export class Supervisor {
       judge.whyDiskIsFull(freeBytes, seen),
       progress &&
         seen.archiveFailure &&
-        `archive_command fails for ${seen.archiveFailure}; every member keeps the WAL until it succeeds`,
+        `archive_command fails for ${seen.archiveFailure}; the members keep the WAL meanwhile, the standbys up to slotSizeMaxMb`,
       this.#laterInArchive &&
         `the archive has timeline ${this.#laterInArchive}, which is not the group's; restores require recovery_target_timeline = ${this.#timeline} until the next switchover`,
       hasSlot ? undefined : NO_SLOT_LEFT,
+      standbys === undefined ? judge.whyOwnStandbysBlock(seen) : undefined,
       ...peerProblems,
       ...judge.configurationErrors(configuration),
       ...judge.asynchronousWarnings(configuration, context.synchronousCount),
@@ -201,12 +202,13 @@ export class Supervisor {
       ...judge.configurationErrors(configuration),
       ...peerProblems,
       judge.whySlotsAreMissing(seen, notes),
+      judge.whyArchiveIsAtRisk(seen, notes, this.#slots.boundOf(freeBytes)),
       this.#parts.regression.hasLostData ? 'it was restored from an older copy, and has not caught up yet' : undefined,
     ].filter((reason) => reason !== undefined);
     const warnings = [
       seen.isPaused && 'its replay is paused; a failover resumes it',
       notes?.archive !== undefined &&
-        progress === undefined &&
+        (progress === undefined || commands.archive + commands.library === '') &&
         'it would not archive WAL as a primary; set archive_mode and archive_command as on the primary',
       !hasSlot && NO_SLOT_LEFT,
       intent.upstream?.slot === '' && 'it replicates without a slot; raise max_replication_slots on the primary',
