@@ -10,7 +10,7 @@ export type { Active, GroupStatus, ReplicationStatus } from './group/group-statu
 export type { HealthCheck } from './health/health-monitor.js';
 export { commandProbe, grpcProbe, httpProbe, type Probe, tcpProbe } from '@corral/probes';
 export type { CandidateOptions, FencingPolicy, GroupLocation } from './options.js';
-export type { Lineage, TimelineMark } from './replication/history.js';
+export type { Lineage, TimelineMark } from './replication/lineage.js';
 export type {
   Condition,
   Duty,

@@ -1,28 +1,7 @@
 /** Whether a copy of the data belongs to the group's history. Timeline numbers alone cannot tell: anyone who promotes a standby takes the next one. */
+import type { Lineage, TimelineMark } from './lineage.js';
 import { comparePositions, type Position, reported, type ReportedPosition } from './position.js';
 import type { ReplicationRecord } from './replica-state.js';
-
-/** A timeline, and the promotion that began it. Two promotions can share a number if the group's record was restored, but never an id. */
-export interface TimelineMark {
-  readonly timeline: number;
-  readonly id: string;
-}
-
-/** Where a copy of the data comes from, as far as the database can tell. */
-export interface Lineage {
-  /** The same for all copies of one database. */
-  readonly system?: string;
-  /** Where each earlier timeline of this copy ended, the oldest first. */
-  readonly history?: readonly Position[];
-  /** The highest timeline that exists anywhere, as far as this database knows. */
-  readonly timelineMax?: number;
-  /** Something other than the life cycle has promoted it since it last followed a primary. */
-  readonly isStray?: boolean;
-  /** Its data was replaced by an older copy, so it may have acknowledged writes that it lacks. */
-  readonly hasLostData?: boolean;
-  /** It is a primary that stopped cleanly, and could continue on its timeline. */
-  readonly canResume?: boolean;
-}
 
 /** How many timelines a record remembers. */
 export const TIMELINES_MAX = 100;

@@ -1,4 +1,4 @@
-import type { Lineage, TimelineMark } from './history.js';
+import type { Lineage, TimelineMark } from './lineage.js';
 import type { Position } from './position.js';
 
 /** The active that a standby replicates from. */

@@ -6,8 +6,8 @@ import { FailoverGroup } from '../candidate/failover-group.js';
 import { Failover } from '../failover.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { CandidateOptions } from '../options.js';
-import type { TimelineMark } from './history.js';
 import type { Condition, Failsafe, Lifecycle, ReplicationOptions, Standbys } from './lifecycle.js';
+import type { TimelineMark } from './lineage.js';
 import type { Position } from './position.js';
 
 export const GROUP = 'orders-db';

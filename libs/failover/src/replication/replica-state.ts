@@ -1,5 +1,5 @@
-import type { TimelineMark } from './history.js';
 import type { Condition } from './lifecycle.js';
+import type { TimelineMark } from './lineage.js';
 import type { ReportedPosition } from './position.js';
 
 /** `standby`: it receives data from the active. `joining`: it does not yet. `detached`: it waits for the next active. */
