@@ -205,7 +205,8 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
   });
 
   it('is replayed to its end by a restored backup that is all that is left', async () => {
-    const { settings } = archiving();
+    // With prefetching, recovery would read this small archive to its end before it is consistent.
+    const { settings } = archiving({ recovery_prefetch: 'off' });
     const setup = { settings: { ...settings, restore_command: `sleep 0.3; ${settings.restore_command}` } };
     const [a, b] = await group.startPair(setup);
     const c = await group.add('c', setup);
