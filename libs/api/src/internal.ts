@@ -1,0 +1,2 @@
+/** For Corral's own packages: it may change in any release. */
+export type {};
