@@ -1,23 +1,26 @@
 /** What the HTTP API answers, as types: the console reads it. */
-export type { ChangeList, ChangeView } from './features/admin/changes/dto/change-response.dto.js';
-export type { ContenderInfo, HoldersState } from './features/coordination/dto/holders-response.dto.js';
-export type { RolloutList } from './features/config/dto/status-response.dto.js';
-export type { Subscriber, SubscriberList } from './features/config/dto/subscriber-response.dto.js';
-export type { EnsembleSeries, EnsembleView, MemberView } from './features/admin/members/dto/members-response.dto.js';
 export type {
   CheckResult,
   CheckResults,
-  InstanceEvents,
+  ContenderInfo,
+  HoldersState,
+  OwnerChanges,
+  OwnerView,
+  RolloutList,
   ServiceSummaries,
   ServiceSummary,
-} from './features/registry/dto/summary-response.dto.js';
+  Subscriber,
+  SubscriberList,
+} from '@corral/api';
+export type { ChangeList, ChangeView } from './features/admin/changes/dto/change-response.dto.js';
+export type { EnsembleSeries, EnsembleView, MemberView } from './features/admin/members/dto/members-response.dto.js';
+export type { InstanceEvents } from './features/registry/dto/summary-response.dto.js';
 export type { InstanceState } from './features/registry/history/instance-state.js';
 export type { InstanceEvent } from './features/registry/history/service-history.js';
 export type { Grant, Role } from './core/security/access.js';
 export type { Me } from './features/admin/admin.service.js';
 export type { SessionPage, SessionView } from './features/admin/sessions/dto/session-response.dto.js';
 export type { WatcherList } from './features/admin/sessions/dto/watchers-response.dto.js';
-export type { OwnerChanges, OwnerView } from './features/sharding/dto/owners-response.dto.js';
 export type {
   ChildPage,
   ChildView,

@@ -1,3 +1,4 @@
+import type { EffectiveDocument } from '@corral/api';
 import type { ReleaseResult } from '@corral/live-config';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
@@ -6,7 +7,6 @@ import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import type { FeedTarget } from './config-feeds.js';
 import type { TargetInput } from './dto/config.input.js';
 import type * as proto from './dto/config.proto-types.js';
-import type { EffectiveDocument } from './effective-document.js';
 
 /** For whom a message asks. */
 export function feedTargetOf({ namespace, application, profiles, instance, labels }: TargetInput): FeedTarget {

@@ -1,3 +1,12 @@
+import type {
+  ApplicationList,
+  NamespaceList,
+  ReleaseList,
+  RolloutList,
+  SpringStates,
+  SpringTakeover,
+  SubscriberList,
+} from '@corral/api';
 import {
   type AcknowledgementReport,
   type ConfigSnapshot,
@@ -19,19 +28,14 @@ import { authorizeReader } from '../../core/security/authorize.js';
 import { ConfigFeed, eventOf } from './config-feed.js';
 import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
 import { AcknowledgementDto } from './dto/acknowledgement.dto.js';
-import type { ApplicationList, NamespaceList } from './dto/namespace-response.dto.js';
 import { PreflightDto } from './dto/preflight.dto.js';
 import { CheckReleaseDto, PublishDto } from './dto/publish.dto.js';
 import { ApplicationsQuery, DiffQuery, HistoryQuery } from './dto/queries.dto.js';
-import type { ReleaseList } from './dto/release-response.dto.js';
 import { RemovalQuery } from './dto/removal.dto.js';
 import { RollbackDto } from './dto/rollback.dto.js';
 import { AbortDto, PromoteDto } from './dto/rollout.dto.js';
 import { SchemaDto } from './dto/schema.dto.js';
 import { SpringImportDto } from './dto/spring-import.dto.js';
-import type { SpringStates, SpringTakeover } from './dto/spring-response.dto.js';
-import type { RolloutList } from './dto/status-response.dto.js';
-import type { SubscriberList } from './dto/subscriber-response.dto.js';
 import { WaitDto } from './dto/wait.dto.js';
 import { FallbackFeed } from './fallback-feed.js';
 import { acknowledgementOf, instanceOf, POLLER_LINGER_MS } from './hosted-watch.js';

@@ -1,3 +1,4 @@
+import type { DocumentList } from '@corral/api';
 import type { Scope } from '@corral/live-config';
 import type { StoredDocument } from '@corral/live-config/internal';
 import { Controller, Get, Param, Query, Res } from '@nestjs/common';
@@ -8,7 +9,7 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { DocumentsService, type Stored } from './documents.service.js';
-import { type DocumentList, documentList, storedDocument } from './dto/document-response.dto.js';
+import { documentList, storedDocument } from './dto/document-response.dto.js';
 import { DocumentQuery, ReleaseQuery } from './dto/queries.dto.js';
 import { ScopeParam } from './scope.decorator.js';
 

@@ -1,3 +1,4 @@
+import type { DocumentList } from '@corral/api';
 import { NotReadOnlyError } from '@corral/client';
 import { linkSignals } from '@corral/client/internal';
 import { ConfigStore, NotFoundError, type Scope } from '@corral/live-config';
@@ -10,7 +11,6 @@ import type { Call } from '../../core/operations/call.js';
 import { Operation } from '../../core/operations/operation.decorator.js';
 import type { Subject } from '../../core/security/access.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import type { DocumentList } from './dto/document-response.dto.js';
 import { DocumentQuery, ReleaseQuery } from './dto/queries.dto.js';
 
 const READER = { role: 'reader', on: ({ namespace }: Scope): Subject => ({ kind: 'namespace', namespace }) } as const;

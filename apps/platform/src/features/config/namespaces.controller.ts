@@ -1,3 +1,4 @@
+import type { ApplicationList, NamespaceList, RolloutList } from '@corral/api';
 import { Controller, Get, Param, Query, Req } from '@nestjs/common';
 import { NamePipe } from '../../core/input/name.pipes.js';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
@@ -5,14 +6,9 @@ import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { ConfigService } from './config.service.js';
-import {
-  type ApplicationList,
-  applicationList,
-  type NamespaceList,
-  namespaceList,
-} from './dto/namespace-response.dto.js';
+import { applicationList, namespaceList } from './dto/namespace-response.dto.js';
 import { ApplicationsQuery } from './dto/queries.dto.js';
-import { type RolloutList, rolloutList } from './dto/status-response.dto.js';
+import { rolloutList } from './dto/status-response.dto.js';
 
 const NAMESPACE = new NamePipe('namespace');
 

@@ -1,3 +1,4 @@
+import type { ApprovalList } from '@corral/api';
 import type { Approval, ApprovalDetails, NamespacePolicy } from '@corral/live-config';
 import { Body, Controller, Get, HttpCode, Param, Post, Put, Req } from '@nestjs/common';
 import { NamePipe } from '../../core/input/name.pipes.js';
@@ -5,13 +6,7 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import {
-  approval,
-  approvalDetails,
-  type ApprovalList,
-  approvalList,
-  namespacePolicy,
-} from './dto/policy-response.dto.js';
+import { approval, approvalDetails, approvalList, namespacePolicy } from './dto/policy-response.dto.js';
 import { PolicyDto, RejectDto } from './dto/policy.dto.js';
 import { PolicyService } from './policy.service.js';
 

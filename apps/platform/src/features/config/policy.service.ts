@@ -1,3 +1,4 @@
+import type { ApprovalList } from '@corral/api';
 import { type Approval, type ApprovalDetails, ConfigStore, type NamespacePolicy } from '@corral/live-config';
 import type { JournalAct } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
@@ -7,7 +8,6 @@ import type { Call } from '../../core/operations/call.js';
 import { Operation } from '../../core/operations/operation.decorator.js';
 import type { Subject } from '../../core/security/access.js';
 import { ConfigFeeds } from './config-feeds.js';
-import type { ApprovalList } from './dto/policy-response.dto.js';
 import { PolicyDto, RejectDto } from './dto/policy.dto.js';
 import { onBehalfOf } from './release-request.js';
 

@@ -1,3 +1,4 @@
+import type { ReleaseList } from '@corral/api';
 import type { AcknowledgementReport, PreflightReport, ReleaseInfo, ReleaseResult, Scope } from '@corral/live-config';
 import type { ReleaseDiff } from '@corral/live-config/internal';
 import { Body, Controller, Get, HttpCode, Param, Post, Query, Req } from '@nestjs/common';
@@ -12,13 +13,7 @@ import { releaseDiff } from './dto/document-response.dto.js';
 import { PreflightDto, preflightReport } from './dto/preflight.dto.js';
 import { CheckReleaseDto, PublishDto } from './dto/publish.dto.js';
 import { DiffQuery, HistoryQuery } from './dto/queries.dto.js';
-import {
-  acknowledgementReport,
-  releaseInfo,
-  type ReleaseList,
-  releaseList,
-  releaseResult,
-} from './dto/release-response.dto.js';
+import { acknowledgementReport, releaseInfo, releaseList, releaseResult } from './dto/release-response.dto.js';
 import { RollbackDto } from './dto/rollback.dto.js';
 import { ScopeParam } from './scope.decorator.js';
 

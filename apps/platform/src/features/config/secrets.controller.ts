@@ -1,3 +1,4 @@
+import type { RevealedValue } from '@corral/api';
 import type { Scope } from '@corral/live-config';
 import type { StoredDocument } from '@corral/live-config/internal';
 import { Body, Controller, HttpCode, Param, Post, Req } from '@nestjs/common';
@@ -8,7 +9,7 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { storedDocument } from './dto/document-response.dto.js';
-import { RevealDocumentDto, type RevealedValue, revealedValue, RevealValueDto } from './dto/reveal.dto.js';
+import { RevealDocumentDto, revealedValue, RevealValueDto } from './dto/reveal.dto.js';
 import { ScopeParam, targetOfScope } from './scope.decorator.js';
 import { SecretsService } from './secrets.service.js';
 

@@ -1,3 +1,4 @@
+import type { RevealedValue } from '@corral/api';
 import { ConfigStore, type Scope } from '@corral/live-config';
 import { documentId, type StoredDocument, valueAt } from '@corral/live-config/internal';
 import type { JournalAct } from '@corral/recipes/internal';
@@ -9,7 +10,7 @@ import type { Call } from '../../core/operations/call.js';
 import { Operation } from '../../core/operations/operation.decorator.js';
 import type { Subject } from '../../core/security/access.js';
 import { authorizeReader } from '../../core/security/authorize.js';
-import type { RevealDocumentDto, RevealedValue, RevealValueDto } from './dto/reveal.dto.js';
+import type { RevealDocumentDto, RevealValueDto } from './dto/reveal.dto.js';
 
 const itsNamespace = ({ namespace }: Scope): Subject => ({ kind: 'namespace', namespace });
 

@@ -1,3 +1,4 @@
+import type { SpringState, SpringStates, SpringTakeover } from '@corral/api';
 import { ConfigStore, type Scope } from '@corral/live-config';
 import { SpringImport, SpringView, type SpringWriteResult } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
@@ -9,7 +10,6 @@ import type { Caller } from '../../core/security/access.js';
 import { authorOf } from '../../core/security/author.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import type { SpringImportDto } from './dto/spring-import.dto.js';
-import type { SpringState, SpringStates, SpringTakeover } from './dto/spring-response.dto.js';
 import { onBehalfOf } from './release-request.js';
 
 /** All applications of a namespace are looked at or taken over in this time. */

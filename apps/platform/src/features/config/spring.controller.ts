@@ -1,3 +1,4 @@
+import type { SpringStates, SpringTakeover } from '@corral/api';
 import { Body, Controller, Get, HttpCode, Param, Post, Req } from '@nestjs/common';
 import { NamePipe } from '../../core/input/name.pipes.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
@@ -6,7 +7,7 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ConfigService } from './config.service.js';
 import { SpringImportDto } from './dto/spring-import.dto.js';
-import { type SpringStates, springStates, type SpringTakeover, springTakeover } from './dto/spring-response.dto.js';
+import { springStates, springTakeover } from './dto/spring-response.dto.js';
 
 const NAMESPACE = new NamePipe('namespace');
 

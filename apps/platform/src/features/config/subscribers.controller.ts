@@ -1,3 +1,4 @@
+import type { SubscriberList } from '@corral/api';
 import type { Scope } from '@corral/live-config';
 import { Body, Controller, Get, HttpCode, Param, Post, Req } from '@nestjs/common';
 import { NamePipe } from '../../core/input/name.pipes.js';
@@ -8,7 +9,7 @@ import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { ConfigService } from './config.service.js';
 import { AcknowledgementDto } from './dto/acknowledgement.dto.js';
-import { type SubscriberList, subscriberList } from './dto/subscriber-response.dto.js';
+import { subscriberList } from './dto/subscriber-response.dto.js';
 import { ScopeParam, targetOfScope } from './scope.decorator.js';
 
 /** The subscribers of an application, and acknowledgements over HTTP. */

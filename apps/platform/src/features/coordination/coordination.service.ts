@@ -1,3 +1,4 @@
+import type { HeldLease, NameList } from '@corral/api';
 import { CallTimeoutError } from '@corral/client';
 import { type Grant, Semaphore } from '@corral/recipes';
 import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/recipes/internal';
@@ -8,8 +9,6 @@ import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.j
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
 import { mayDo, ownerOf, type Subject } from '../../core/security/access.js';
 import type { AcquireDto } from './dto/acquire.dto.js';
-import type { NameList } from './dto/holders-response.dto.js';
-import type { HeldLease } from './dto/lease-response.dto.js';
 import { heldLeaseOf } from './held-lease.js';
 import { contestFor, type Holdable, type HoldingKind, SEMAPHORES } from './holdable.js';
 import { HoldersFeeds } from './holders-feeds.js';

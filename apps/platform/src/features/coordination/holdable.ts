@@ -1,7 +1,7 @@
 /** What callers can hold. Everything is where the libraries and the command look for it too. */
+import type { ContenderInfo, HoldersState } from '@corral/api';
 import type { CallOptions, Client } from '@corral/client';
 import { Election, type Grant, Mutex, Semaphore } from '@corral/recipes';
-import type { ContenderInfo, HoldersState } from './dto/holders-response.dto.js';
 
 /** Locks, semaphores or elections. */
 export interface HoldingKind {

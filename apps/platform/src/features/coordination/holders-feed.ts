@@ -1,8 +1,8 @@
+import type { ContenderInfo, HoldersState } from '@corral/api';
 import type { Client } from '@corral/client';
 import { childPath } from '@corral/model';
 import { contenderNames, readContender } from '@corral/recipes/internal';
 import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';
-import type { ContenderInfo, HoldersState } from './dto/holders-response.dto.js';
 import type { Holdable } from './holdable.js';
 
 /** Who holds something and who waits for it. */

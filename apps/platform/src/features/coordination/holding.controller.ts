@@ -1,3 +1,4 @@
+import type { HeldLease, NameList } from '@corral/api';
 import { Delete, Get, HttpCode, Injectable, Param, Put, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
 import { NamePipe } from '../../core/input/name.pipes.js';
@@ -10,8 +11,8 @@ import {
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
-import { holdersEvents, holdersState, type NameList, nameList } from './dto/holders-response.dto.js';
-import { type HeldLease, heldLease } from './dto/lease-response.dto.js';
+import { holdersEvents, holdersState, nameList } from './dto/holders-response.dto.js';
+import { heldLease } from './dto/lease-response.dto.js';
 import { Holdable, type HoldingKind } from './holdable.js';
 
 export const NAME = new NamePipe('name');

@@ -1,3 +1,4 @@
+import type { HeldLease } from '@corral/api';
 import { Body, Controller, HttpCode, Param, Post, Put, Req } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
@@ -5,7 +6,7 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
 import { AcquirePermitDto, PermitsDto } from './dto/acquire.dto.js';
-import { type HeldLease, heldLease } from './dto/lease-response.dto.js';
+import { heldLease } from './dto/lease-response.dto.js';
 import { SEMAPHORES } from './holdable.js';
 import { HoldingController, NAME } from './holding.controller.js';
 

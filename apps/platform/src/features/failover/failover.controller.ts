@@ -1,3 +1,4 @@
+import type { GroupList } from '@corral/api';
 import type { Transition } from '@corral/failover';
 import { Body, Controller, Get, HttpCode, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
@@ -10,7 +11,7 @@ import {
   RespondsWithState,
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { failoverEvents, failoverGroup, type GroupList, groupList, transition } from './dto/group-response.dto.js';
+import { failoverEvents, failoverGroup, groupList, transition } from './dto/group-response.dto.js';
 import { SwitchoverDto } from './dto/switchover.dto.js';
 import { FailoverService } from './failover.service.js';
 

@@ -1,3 +1,4 @@
+import type { GroupList } from '@corral/api';
 import { CallTimeoutError } from '@corral/client';
 import { Failover, type Transition } from '@corral/failover';
 import { Injectable } from '@nestjs/common';
@@ -7,7 +8,6 @@ import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.j
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
 import { mayDo, type Subject } from '../../core/security/access.js';
 import { authorOf } from '../../core/security/author.js';
-import type { GroupList } from './dto/group-response.dto.js';
 import { SwitchoverDto } from './dto/switchover.dto.js';
 import { GroupFeeds } from './group-feeds.js';
 

@@ -1,9 +1,10 @@
+import type { HeartbeatsReport } from '@corral/api';
 import { Body, Controller, HttpCode, Post, Req } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { type HeartbeatsReport, heartbeatsReport } from './dto/heartbeats-response.dto.js';
+import { heartbeatsReport } from './dto/heartbeats-response.dto.js';
 import { HeartbeatsDto } from './dto/heartbeats.dto.js';
 import { RegistryService } from './registry.service.js';
 

@@ -1,3 +1,4 @@
+import type { GoneInstance, HeartbeatsReport } from '@corral/api';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
 import { type GrantOptions, LeaseKeeper, type RegistrationRef } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
@@ -5,7 +6,6 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import { type Caller, mayDo } from '../../core/security/access.js';
-import type { GoneInstance, HeartbeatsReport } from './dto/heartbeats-response.dto.js';
 import type { DrainDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { RegistryFeeds } from './registry-feeds.js';
 

@@ -1,7 +1,7 @@
+import type { InstanceList } from '@corral/api';
 import { unpooled } from '@corral/client/internal';
 import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
 import { takesWork } from '@corral/registry/internal';
-import type { InstanceList } from './dto/service-response.dto.js';
 import type { ServiceState } from './service-feed.js';
 
 /** Which instances are asked for. */

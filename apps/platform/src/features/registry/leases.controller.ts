@@ -1,3 +1,4 @@
+import type { LeaseView } from '@corral/api';
 import type { Lease } from '@corral/registry';
 import type { RegistrationRef } from '@corral/registry/internal';
 import { Body, Controller, Delete, HttpCode, Param, Patch, Post, Put, Req, Res } from '@nestjs/common';
@@ -7,7 +8,7 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { sendJson } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { DrainDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
-import { type LeaseView, leaseView } from './dto/service-response.dto.js';
+import { leaseView } from './dto/service-response.dto.js';
 import { ApiRegistration, Registration, registrationOf } from './registration.decorator.js';
 import { ServicePipe } from './registry-name.pipes.js';
 import { RegistryService } from './registry.service.js';

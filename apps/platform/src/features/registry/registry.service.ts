@@ -1,3 +1,4 @@
+import type { CheckResults, HeartbeatsReport, ServiceList } from '@corral/api';
 import { Journal, type JournalAct } from '@corral/recipes/internal';
 import { type InstanceSpec, type Lease, Registry, type ServiceInstance } from '@corral/registry';
 import { changeAvailability, readServices, type RegistrationRef } from '@corral/registry/internal';
@@ -8,11 +9,9 @@ import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.j
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
 import { mayDo, ownerOf, type Subject } from '../../core/security/access.js';
 import { catchUp, isAhead } from './catch-up.js';
-import type { HeartbeatsReport } from './dto/heartbeats-response.dto.js';
 import { DrainDto, OperatorChangeDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { RegisterInput } from './dto/registry.input.js';
-import type { ServiceList } from './dto/service-response.dto.js';
-import type { CheckResults, InstanceEvents } from './dto/summary-response.dto.js';
+import type { InstanceEvents } from './dto/summary-response.dto.js';
 import { HeldRegistration } from './held-registration.js';
 import { HealthRecords } from './history/health-records.js';
 import { ServiceHistories } from './history/service-histories.js';

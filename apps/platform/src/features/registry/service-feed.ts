@@ -1,6 +1,6 @@
+import type { InstanceChanges, InstanceList } from '@corral/api';
 import type { ServiceInstance, ServiceUpdate } from '@corral/registry';
 import { DeltaFeed } from '../../core/feeds/delta-feed.js';
-import type { InstanceChanges, InstanceList } from './dto/service-response.dto.js';
 
 /** Instances that are gone whose leases are remembered. */
 const GONE_MAX = 1000;

@@ -1,9 +1,10 @@
+import type { ServiceList } from '@corral/api';
 import { Controller, Get, Res } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { type ServiceList, serviceList } from './dto/service-response.dto.js';
+import { serviceList } from './dto/service-response.dto.js';
 import { RegistryService } from './registry.service.js';
 
 /** Which services there are. */

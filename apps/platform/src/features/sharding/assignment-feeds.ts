@@ -1,10 +1,10 @@
+import type { AssignedShard } from '@corral/api';
 import type { GrantLease } from '@corral/recipes/internal';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
-import type { AssignedShard } from './dto/worker-response.dto.js';
 import { whileLeased } from './while-leased.js';
 
 type Assignment = { readonly shards: readonly AssignedShard[] };

@@ -1,9 +1,9 @@
+import type { PlanView } from '@corral/api';
 import { CallTimeoutError, type Client, InvalidOptionError, isConnected } from '@corral/client';
 import { type ChangeRequest, type GroupStatus, type Plan, PlanOutdatedError, ShardGroup } from '@corral/sharding';
 import { invalidField, ProblemError } from '../../core/errors/problem.js';
 import type { ApplyDto, ChangeGroupDto, MoveDto } from './dto/change-group.dto.js';
 import type { CreateGroupDto } from './dto/create-group.dto.js';
-import type { PlanView } from './dto/group-response.dto.js';
 
 const MOVE_MS_DEFAULT = 10_000;
 

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
+import type { KeyOwner, OwnerView, ShardOwnersView } from '@corral/api';
 import type { Client } from '@corral/client';
 import { keyIndex, ShardMap, type ShardOwner, type ShardSpace } from '@corral/sharding';
 import { decodeDefinition, isSameKeys, keysIn, Layout, shardsOf } from '@corral/sharding/internal';
 import { ProblemError } from '../../core/errors/problem.js';
 import { DeltaFeed } from '../../core/feeds/delta-feed.js';
 import type { DrivenFeed } from '../../core/feeds/refreshed-feeds.js';
-import type { KeyOwner, OwnerView, ShardOwnersView } from './dto/owners-response.dto.js';
 
 /** Hand-offs of many workers at once are told as one change. */
 const COALESCE_MS = 20;

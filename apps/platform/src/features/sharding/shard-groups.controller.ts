@@ -1,3 +1,4 @@
+import type { CreatedGroup, PlanView, ShardGroupList } from '@corral/api';
 import type { GroupStatus } from '@corral/sharding';
 import { Body, Controller, Delete, Get, HttpCode, Param, Post, Put, Req, StreamableFile } from '@nestjs/common';
 import { NamePipe } from '../../core/input/name.pipes.js';
@@ -7,15 +8,7 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApplyDto, ChangeGroupDto, MoveDto } from './dto/change-group.dto.js';
 import { CreateGroupDto } from './dto/create-group.dto.js';
-import {
-  type CreatedGroup,
-  createdGroup,
-  type PlanView,
-  type ShardGroupList,
-  shardGroupList,
-  shardGroupStatus,
-  shardPlan,
-} from './dto/group-response.dto.js';
+import { createdGroup, shardGroupList, shardGroupStatus, shardPlan } from './dto/group-response.dto.js';
 import { ShardingService } from './sharding.service.js';
 
 const GROUP = new NamePipe('group');

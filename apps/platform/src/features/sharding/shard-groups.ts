@@ -1,10 +1,10 @@
+import type { PlanView } from '@corral/api';
 import type { GroupStatus } from '@corral/sharding';
 import { decodeDefinition, deleteGroup, Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { ApplyDto, ChangeGroupDto, MoveDto } from './dto/change-group.dto.js';
 import type { CreateGroupDto } from './dto/create-group.dto.js';
-import type { PlanView } from './dto/group-response.dto.js';
 import { GroupOperations } from './group-operations.js';
 import { GroupThreads, isLarge } from './group-threads.js';
 

@@ -1,3 +1,4 @@
+import type { KeyOwner } from '@corral/api';
 import { Controller, Get, Param, Query, Req, Res } from '@nestjs/common';
 import { FastPath } from '../../core/input/fast-path.js';
 import { TextField } from '../../core/input/fields.js';
@@ -12,7 +13,7 @@ import {
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { KEY_LENGTH_MAX } from './dto/limits.js';
-import { type KeyOwner, keyOwner, ownerEvents, ownerMap } from './dto/owners-response.dto.js';
+import { keyOwner, ownerEvents, ownerMap } from './dto/owners-response.dto.js';
 import { ShardingService } from './sharding.service.js';
 
 const GROUP = new NamePipe('group');

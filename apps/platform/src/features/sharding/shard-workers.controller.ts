@@ -1,3 +1,4 @@
+import type { WorkerLease } from '@corral/api';
 import { Body, Controller, Delete, Get, HttpCode, Param, Post, Put, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
 import { NamePipe } from '../../core/input/name.pipes.js';
@@ -5,7 +6,7 @@ import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../core/openapi/
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith, RespondsWithEvents } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { assignmentEvents, type WorkerLease, workerLease } from './dto/worker-response.dto.js';
+import { assignmentEvents, workerLease } from './dto/worker-response.dto.js';
 import { JoinDto, ReportDto } from './dto/worker.dto.js';
 import type { AssignmentWait } from './shard-workers.js';
 import { ShardingService } from './sharding.service.js';

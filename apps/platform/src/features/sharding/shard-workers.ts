@@ -1,3 +1,4 @@
+import type { WorkerLease } from '@corral/api';
 import { CallTimeoutError } from '@corral/client';
 import { type GrantLease, LeaseEndedError } from '@corral/recipes/internal';
 import { LeasedWorkers } from '@corral/sharding/internal';
@@ -6,7 +7,6 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ProblemError } from '../../core/errors/problem.js';
 import { heldLeaseOf } from '../coordination/held-lease.js';
 import { type AssignmentFeed, AssignmentFeeds } from './assignment-feeds.js';
-import type { WorkerLease } from './dto/worker-response.dto.js';
 import { type HeldShardDto, type JoinDto, partsOf, type ReportFieldsDto, shardKeysOf } from './dto/worker.dto.js';
 import { ShardControllers } from './shard-controllers.js';
 import { whileLeased } from './while-leased.js';

@@ -1,3 +1,4 @@
+import type { CreatedGroup, KeyOwner, PlanView, ShardGroupList, WorkerLease } from '@corral/api';
 import type { JournalAct } from '@corral/recipes/internal';
 import type { GroupStatus } from '@corral/sharding';
 import { Injectable } from '@nestjs/common';
@@ -9,9 +10,6 @@ import { AssignmentFeeds } from './assignment-feeds.js';
 import { changeInWords } from './change-in-words.js';
 import { ApplyDto, ChangeGroupDto, MoveDto } from './dto/change-group.dto.js';
 import { CreateGroupDto } from './dto/create-group.dto.js';
-import type { CreatedGroup, PlanView, ShardGroupList } from './dto/group-response.dto.js';
-import type { KeyOwner } from './dto/owners-response.dto.js';
-import type { WorkerLease } from './dto/worker-response.dto.js';
 import { JoinDto } from './dto/worker.dto.js';
 import { OwnersFeeds } from './owners-feeds.js';
 import { ShardGroups } from './shard-groups.js';

@@ -1,6 +1,6 @@
+import type { EffectiveDocument } from '@corral/api';
 import { loadTrafficCheck, type TrafficCheck } from '@corral/live-config/internal';
 import { securityOf } from '@corral/mesh';
-import type { EffectiveDocument } from '../../features/config/effective-document.js';
 import { MeshRelease } from './mesh-release.js';
 
 /** Releases kept at hand: a few for each namespace while a release goes through its stages. */

@@ -1,3 +1,4 @@
+import type { DocumentList, EffectiveDocument } from '@corral/api';
 import type { ConfigTree, ConfigValue, DocumentFormat } from '@corral/live-config';
 import type {
   DocumentDiff,
@@ -19,12 +20,6 @@ import {
   text,
 } from '../../../core/openapi/schema.js';
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
-import type { EffectiveDocument } from '../effective-document.js';
-
-/** The documents of a release. */
-export interface DocumentList {
-  readonly documents: readonly DocumentInfo[];
-}
 
 /** Which document it is: the same beginning for every view of one. */
 export const documentKey = {

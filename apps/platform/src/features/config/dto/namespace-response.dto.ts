@@ -1,14 +1,5 @@
+import type { ApplicationList, NamespaceList } from '@corral/api';
 import { list, record, text } from '../../../core/openapi/schema.js';
-
-/** Which namespaces there are. */
-export interface NamespaceList {
-  readonly namespaces: readonly string[];
-}
-
-/** Which applications there are. */
-export interface ApplicationList {
-  readonly applications: readonly string[];
-}
 
 export const namespaceList = record<NamespaceList>('NamespaceList', 'Namespaces', {
   namespaces: list('Their names', text('A namespace', { example: 'shop' })),

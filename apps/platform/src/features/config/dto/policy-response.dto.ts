@@ -1,3 +1,4 @@
+import type { ApprovalList } from '@corral/api';
 import type { Approval, ApprovalDetails, NamespacePolicy, RolloutSpec } from '@corral/live-config';
 import {
   choice,
@@ -15,10 +16,6 @@ import {
 import { documentDiff } from './document-response.dto.js';
 import { documentChange } from './release-response.dto.js';
 import { scope, stage } from './status-response.dto.js';
-
-export interface ApprovalList {
-  readonly approvals: readonly Approval[];
-}
 
 export const namespacePolicy = record<NamespacePolicy>('NamespacePolicy', 'The rules for all releases of a namespace', {
   strategies: map('Rollouts by name', part<RolloutSpec>('A rollout', { stages: list('One after the other', stage) })),

@@ -1,3 +1,4 @@
+import type { ReleaseList } from '@corral/api';
 import type { AcknowledgementReport, ReleaseInfo, ReleaseResult } from '@corral/live-config';
 import type { DocumentChangeInfo } from '@corral/live-config/internal';
 import {
@@ -13,11 +14,6 @@ import {
   timeMs,
 } from '../../../core/openapi/schema.js';
 import { documentInfo, documentKey } from './document-response.dto.js';
-
-/** A part of the history. */
-export interface ReleaseList {
-  readonly releases: readonly ReleaseInfo[];
-}
 
 export const documentChange = record<DocumentChangeInfo>('DocumentChange', 'What a release did to a document', {
   ...documentKey,

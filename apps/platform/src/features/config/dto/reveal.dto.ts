@@ -1,3 +1,4 @@
+import type { RevealedValue } from '@corral/api';
 import type { ConfigValue } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
 import { IntegerField, NameField, NamesField, TextField } from '../../../core/input/fields.js';
@@ -27,10 +28,6 @@ export class RevealDocumentDto {
     max: 1_000_000_000,
   })
   readonly release?: number;
-}
-
-export interface RevealedValue {
-  readonly value: ConfigValue;
 }
 
 export const revealedValue = record<RevealedValue>('RevealedValue', 'A decrypted value', {

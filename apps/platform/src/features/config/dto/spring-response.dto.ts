@@ -1,36 +1,5 @@
+import type { SpringState, SpringStates, SpringTaken, SpringTakeover } from '@corral/api';
 import { choice, whole, list, map, optional, record, text } from '../../../core/openapi/schema.js';
-
-/** How one application stands in Spring's layout. */
-export interface SpringState {
-  readonly application: string;
-  readonly release: number;
-  readonly contexts: readonly string[];
-  /** Znodes that differ from the release still. */
-  readonly pending: number;
-  readonly skipped: Readonly<Record<string, string>>;
-  readonly refused: Readonly<Record<string, string>>;
-}
-
-/** How all applications of a namespace stand in Spring's layout. */
-export interface SpringStates {
-  readonly root: string;
-  readonly applications: readonly SpringState[];
-}
-
-/** What became of one application's contexts. */
-export interface SpringTaken {
-  readonly application: string;
-  readonly contexts: readonly string[];
-  readonly outcome: 'imported' | 'unchanged' | 'failed';
-  readonly release?: number | undefined;
-  readonly reason?: string | undefined;
-}
-
-/** What an import did. */
-export interface SpringTakeover {
-  readonly applications: readonly SpringTaken[];
-  readonly skipped: Readonly<Record<string, string>>;
-}
 
 const application = text("The application, or _defaults for the namespace's own documents", { example: 'pricing' });
 

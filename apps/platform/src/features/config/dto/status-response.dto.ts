@@ -1,3 +1,4 @@
+import type { RolloutList } from '@corral/api';
 import type { Scope, ScopeStatus } from '@corral/live-config';
 import type { Removal, RolloutOutcome, RolloutState, StageSelector, StageSpec } from '@corral/live-config/internal';
 import {
@@ -15,11 +16,6 @@ import {
   text,
   timeMs,
 } from '../../../core/openapi/schema.js';
-
-/** Gradual releases on their way. */
-export interface RolloutList {
-  readonly rollouts: readonly ScopeStatus[];
-}
 
 const labelValue = text('A value', { example: 'eu' });
 

@@ -1,16 +1,6 @@
+import type { Subscriber, SubscriberList } from '@corral/api';
 import type { SubscriberInfo } from '@corral/live-config/internal';
 import { whole, flag, list, map, optional, part, record, text } from '../../../core/openapi/schema.js';
-
-/** A live subscriber, and whether it is behind. */
-export interface Subscriber extends SubscriberInfo {
-  readonly lags: boolean;
-}
-
-/** Who runs with an application's configuration. */
-export interface SubscriberList {
-  readonly release: number;
-  readonly subscribers: readonly Subscriber[];
-}
 
 const release = whole("The application's release", { example: 12 });
 const defaultsRelease = whole("The release of the namespace's defaults", { example: 3 });

@@ -1,24 +1,6 @@
+import type { ContenderInfo, HoldersState, NameList } from '@corral/api';
 import { list, part, record, type Schema, text, whole } from '../../../core/openapi/schema.js';
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
-
-/** A process that holds something, or waits for it. */
-export interface ContenderInfo {
-  readonly id: string;
-  readonly token: number;
-}
-
-/** Who holds something, and who waits for it. */
-export interface HoldersState {
-  readonly name: string;
-  readonly revision: string;
-  readonly holders: readonly ContenderInfo[];
-  readonly waiting: readonly ContenderInfo[];
-}
-
-/** Names. */
-export interface NameList {
-  readonly names: readonly string[];
-}
 
 const contender: Schema<ContenderInfo> = part<ContenderInfo>('A process', {
   id: text('How it calls itself', { example: 'report-job at host-7' }),

@@ -1,14 +1,6 @@
+import type { HeldLease } from '@corral/api';
 import type { Fence } from '@corral/client';
 import { type Fields, part, record, text, timeMs, whole } from '../../../core/openapi/schema.js';
-
-/** A lease as its holder sees it. */
-export interface HeldLease {
-  readonly leaseId: string;
-  readonly ttlMs: number;
-  readonly heartbeatEveryMs: number;
-  readonly expiresAtMs: number;
-  readonly fence: Fence;
-}
 
 /** Its fields, for answers that say more. */
 export const leaseFields: Fields<HeldLease> = {

@@ -1,8 +1,8 @@
+import type { GroupList, GroupView } from '@corral/api';
 import type {
   Active,
   Candidate,
   Condition,
-  GroupStatus,
   Pause,
   Readiness,
   ReplicaState,
@@ -24,16 +24,6 @@ import {
   whole,
 } from '../../../core/openapi/schema.js';
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
-
-/** A failover group as callers see it. */
-export interface GroupView extends Omit<GroupStatus, 'stale'> {
-  readonly revision: string;
-}
-
-/** Which groups there are. */
-export interface GroupList {
-  readonly groups: readonly string[];
-}
 
 const candidateId = (description: string): Schema<string> => text(description, { example: 'db-1' });
 const address = optional(text('Where clients reach it', { example: '10.0.0.1:5432' }));

@@ -1,17 +1,5 @@
+import type { GoneInstance, HeartbeatsReport } from '@corral/api';
 import { list, part, record, text, whole } from '../../../core/openapi/schema.js';
-
-/** An instance whose lease was not renewed. */
-export interface GoneInstance {
-  readonly service: string;
-  readonly id: string;
-  readonly reason: string;
-}
-
-/** What became of many heartbeats. */
-export interface HeartbeatsReport {
-  readonly renewed: number;
-  readonly gone: readonly GoneInstance[];
-}
 
 export const heartbeatsReport = record<HeartbeatsReport>('HeartbeatsReport', 'The result of a batch heartbeat', {
   renewed: whole('How many leases have their full time again', { example: 100 }),

@@ -1,47 +1,7 @@
-import type { ServiceInstance } from '@corral/registry';
+import type { InstanceChanges, InstanceList, LeaseView, ServiceList } from '@corral/api';
 import { deprecated, whole, flag, list, part, record, text } from '../../../core/openapi/schema.js';
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
 import { instance } from './instance-response.dto.js';
-
-/** Which services there are. */
-export interface ServiceList {
-  readonly services: readonly string[];
-}
-
-/** What is known of a service. */
-export interface InstanceList {
-  readonly service: string;
-  readonly revision: string;
-  /** Whether many instances vanished at once and are kept until the matter is clear. */
-  readonly preserved: boolean;
-  /** @deprecated The same as `preserved`. */
-  readonly guarded: boolean;
-  readonly instances: readonly ServiceInstance[];
-}
-
-/** What is different from the revision before. */
-export interface InstanceChanges {
-  readonly service: string;
-  readonly revision: string;
-  readonly preserved: boolean;
-  /** @deprecated The same as `preserved`. */
-  readonly guarded: boolean;
-  readonly added: readonly ServiceInstance[];
-  readonly updated: readonly ServiceInstance[];
-  /** The ids. */
-  readonly removed: readonly string[];
-}
-
-/** A lease as its holder sees it. */
-export interface LeaseView {
-  readonly instance: ServiceInstance;
-  readonly lease: {
-    readonly leaseId: string;
-    readonly ttlMs: number;
-    /** A third of it leaves room for two that are lost. */
-    readonly heartbeatEveryMs: number;
-  };
-}
 
 export const serviceList = record<ServiceList>('ServiceList', 'Services', {
   services: list('Their names', text('A service', { example: 'pricing' })),

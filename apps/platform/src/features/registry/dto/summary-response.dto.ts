@@ -1,44 +1,11 @@
+import type { CheckResult, CheckResults, ServiceSummaries, ServiceSummary } from '@corral/api';
 import { choice, list, optional, part, record, text, timeMs, whole } from '../../../core/openapi/schema.js';
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
 import type { InstanceEvent } from '../history/service-history.js';
 
-/** A service in figures. */
-export interface ServiceSummary {
-  readonly service: string;
-  /** When an instance last came, changed or went. */
-  readonly changedAtMs: number;
-  readonly instances: number;
-  readonly up: number;
-  readonly failing: number;
-  readonly draining: number;
-  readonly down: number;
-  readonly guarded: number;
-  readonly zones: readonly string[];
-  readonly versions: readonly string[];
-}
-
-/** All services in figures. */
-export interface ServiceSummaries {
-  readonly revision: string;
-  readonly services: readonly ServiceSummary[];
-}
-
 /** How the instances of a service came, changed and went. */
 export interface InstanceEvents {
   readonly events: readonly InstanceEvent[];
-}
-
-/** The last result of an instance's checks. */
-export interface CheckResult {
-  readonly id: string;
-  readonly health: 'passing' | 'failing' | 'unknown';
-  readonly reason?: string;
-  readonly atMs: number;
-}
-
-/** The last results of the checks of a service. */
-export interface CheckResults {
-  readonly checks: readonly CheckResult[];
 }
 
 export const serviceSummaries = record<ServiceSummaries>('ServiceSummaries', 'Instance counts for all services', {

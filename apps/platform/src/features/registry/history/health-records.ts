@@ -1,8 +1,8 @@
+import type { CheckResult } from '@corral/api';
 import { Registry } from '@corral/registry';
 import { healthRecordIn } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { CheckResult } from '../dto/summary-response.dto.js';
 import { RegistryFeeds } from '../registry-feeds.js';
 
 const RESULTS_MAX = 1_000;

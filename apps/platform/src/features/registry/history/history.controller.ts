@@ -1,3 +1,4 @@
+import type { CheckResults } from '@corral/api';
 import { Controller, Get, Param, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../../core/input/long-poll.query.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../../core/openapi/api.decorators.js';
@@ -9,7 +10,6 @@ import {
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
 import {
-  type CheckResults,
   checkResults,
   type InstanceEvents,
   instanceEvents,

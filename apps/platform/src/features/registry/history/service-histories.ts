@@ -1,3 +1,4 @@
+import type { ServiceSummary } from '@corral/api';
 import { HostClock } from '@corral/client/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { AllServices } from '@corral/registry/internal';
@@ -5,7 +6,6 @@ import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShut
 import type { Logger } from 'pino';
 import { LOG } from '../../../core/core.tokens.js';
 import { libraryLogger } from '../../../core/logging/log.js';
-import type { ServiceSummary } from '../dto/summary-response.dto.js';
 import { stateOf } from './instance-state.js';
 import { type InstanceEvent, ServiceHistory } from './service-history.js';
 

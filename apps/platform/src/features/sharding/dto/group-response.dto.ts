@@ -1,3 +1,4 @@
+import type { CreatedGroup, PlanView, ShardGroupList } from '@corral/api';
 import type {
   GroupDefinition,
   GroupStatus,
@@ -31,19 +32,6 @@ import {
   timeMs,
   whole,
 } from '../../../core/openapi/schema.js';
-
-/** Which groups there are. */
-export interface ShardGroupList {
-  readonly groups: readonly string[];
-}
-
-/** Whether a request has created a group. */
-export interface CreatedGroup {
-  readonly created: boolean;
-}
-
-/** What a change does. */
-export type PlanView = Omit<Plan, 'assignment'>;
 
 export const shardName = text('The shard', { example: '7' });
 export const workerId = text('The worker', { example: 'worker-2' });

@@ -1,36 +1,7 @@
-import type { ShardKeys, ShardOwner, ShardSpace } from '@corral/sharding';
+import type { KeyOwner, OwnerChanges, OwnerMap, OwnerView, ShardOwnersView } from '@corral/api';
 import { list, optional, part, record, text, whole } from '../../../core/openapi/schema.js';
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
 import { roleName, shardKeys, shardName, shardSpace, workerId } from './group-response.dto.js';
-
-/** The owners of one shard. */
-export interface ShardOwnersView {
-  readonly shard: string;
-  readonly owners: readonly OwnerView[];
-}
-
-/** Who has a shard. */
-export interface OwnerView extends Pick<ShardOwner, 'instance' | 'role' | 'epoch'> {
-  /** If the shard has others now. */
-  readonly keys?: ShardKeys;
-}
-
-/** Some shards of a group. */
-export interface OwnerChanges {
-  readonly group: string;
-  readonly revision: string;
-  readonly shards: readonly ShardOwnersView[];
-}
-
-/** All shards of a group. */
-export interface OwnerMap extends OwnerChanges {
-  readonly keys: ShardSpace;
-}
-
-/** The shard of a key. */
-export interface KeyOwner extends ShardOwnersView {
-  readonly key: string;
-}
 
 const owners = list(
   'The workers that have the shard, the most wanted role first; none while it is on its way. While a group is divided anew, `keys` are those that a worker still has',

@@ -1,26 +1,8 @@
-import type { ShardKeys } from '@corral/sharding';
+import type { AssignedShard, WorkerAssignment, WorkerLease } from '@corral/api';
 import { list, part, record, text, whole } from '../../../core/openapi/schema.js';
 import type { EventKind } from '../../../transport/http/openapi/response.decorators.js';
-import type { HeldLease } from '../../coordination/dto/lease-response.dto.js';
 import { leaseFields } from '../../coordination/dto/lease-response.dto.js';
 import { roleName, shardKeys, shardName } from './group-response.dto.js';
-
-/** A shard that a worker is to have. */
-export interface AssignedShard {
-  readonly shard: string;
-  readonly role: string;
-  readonly epoch: number;
-  readonly keys: ShardKeys;
-}
-
-/** What a worker is to have. */
-export interface WorkerAssignment {
-  readonly revision: string;
-  readonly shards: readonly AssignedShard[];
-}
-
-/** The same, and how long it may. */
-export interface WorkerLease extends HeldLease, WorkerAssignment {}
 
 const shards = list(
   'All shards that the worker is to have. One with another epoch than before ends first, and begins anew',

@@ -1,0 +1,88 @@
+import type { ServiceInstance } from '@corral/registry';
+
+/** An instance whose lease was not renewed. */
+export interface GoneInstance {
+  readonly service: string;
+  readonly id: string;
+  readonly reason: string;
+}
+
+/** What became of many heartbeats. */
+export interface HeartbeatsReport {
+  readonly renewed: number;
+  readonly gone: readonly GoneInstance[];
+}
+
+/** Which services there are. */
+export interface ServiceList {
+  readonly services: readonly string[];
+}
+
+/** What is known of a service. */
+export interface InstanceList {
+  readonly service: string;
+  readonly revision: string;
+  /** Whether many instances vanished at once and are kept until the matter is clear. */
+  readonly preserved: boolean;
+  /** @deprecated The same as `preserved`. */
+  readonly guarded: boolean;
+  readonly instances: readonly ServiceInstance[];
+}
+
+/** What is different from the revision before. */
+export interface InstanceChanges {
+  readonly service: string;
+  readonly revision: string;
+  readonly preserved: boolean;
+  /** @deprecated The same as `preserved`. */
+  readonly guarded: boolean;
+  readonly added: readonly ServiceInstance[];
+  readonly updated: readonly ServiceInstance[];
+  /** The ids. */
+  readonly removed: readonly string[];
+}
+
+/** A lease as its holder sees it. */
+export interface LeaseView {
+  readonly instance: ServiceInstance;
+  readonly lease: {
+    readonly leaseId: string;
+    readonly ttlMs: number;
+    /** A third of it leaves room for two that are lost. */
+    readonly heartbeatEveryMs: number;
+  };
+}
+
+/** A service in figures. */
+export interface ServiceSummary {
+  readonly service: string;
+  /** When an instance last came, changed or went. */
+  readonly changedAtMs: number;
+  readonly instances: number;
+  readonly up: number;
+  readonly failing: number;
+  readonly draining: number;
+  readonly down: number;
+  readonly guarded: number;
+  readonly zones: readonly string[];
+  readonly versions: readonly string[];
+}
+
+/** All services in figures. */
+export interface ServiceSummaries {
+  readonly revision: string;
+  readonly services: readonly ServiceSummary[];
+}
+
+/** The last result of an instance's checks. */
+export interface CheckResult {
+  readonly id: string;
+  readonly health: 'passing' | 'failing' | 'unknown';
+  readonly reason?: string;
+  readonly atMs: number;
+}
+
+/** The last results of the checks of a service. */
+export interface CheckResults {
+  readonly checks: readonly CheckResult[];
+}
