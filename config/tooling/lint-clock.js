@@ -18,7 +18,7 @@ const adapters = [
   'libs/agent/src/failover/tools/*.ts',
   'libs/agent/src/failover/watchdog*.ts',
   'libs/agent/src/process/*.ts',
-  'libs/platform-client/src/system-timers.ts',
+  'libs/platform-client/src/{system-timers,token-from-file}.ts',
 ];
 
 /** Parts of the command line that run once, on real disks, terminals and servers. */

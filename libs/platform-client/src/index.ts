@@ -9,3 +9,4 @@ export {
 export type { PlatformClientOptions } from './options.js';
 export { PlatformClient, type RequestOptions } from './platform-client.js';
 export type { PlatformTimers } from './timers.js';
+export { tokenFromFile } from './token-from-file.js';

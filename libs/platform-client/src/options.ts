@@ -6,7 +6,8 @@ import type { PlatformTimers } from './timers.js';
 export interface PlatformClientOptions {
   /** Platforms of one ensemble, such as `https://corral-1:8181`. They are tried in order. */
   readonly urls: readonly string[];
-  readonly token?: string | undefined;
+  /** A function is called for every request and every reconnection of a stream; see `tokenFromFile`. */
+  readonly token?: string | (() => string) | undefined;
   /** A private CA, and a client certificate if the platforms require one. */
   readonly tls?: Pick<SecureContextOptions, 'ca' | 'cert' | 'key'> | undefined;
   /** Accept the last known state from a platform that cannot reach the ensemble. Default: false. */
@@ -24,11 +25,16 @@ export interface PlatformClientOptions {
   readonly createConnection?: ((target: { readonly host: string; readonly port: number }) => Duplex) | undefined;
 }
 
+export const isToken = (text: string): boolean => /^[!-~]+$/.test(text);
+
+export function checkToken(text: string): string {
+  if (isToken(text)) return text;
+  throw new InvalidPlatformOptionError('token', 'must be one word of printable ASCII characters');
+}
+
 /** Returns the URLs without a trailing slash. Invalid values are not quoted: they may hold a secret. */
 export function checkOptions({ token, urls }: PlatformClientOptions): string[] {
-  if (token !== undefined && !/^[!-~]+$/.test(token)) {
-    throw new InvalidPlatformOptionError('token', 'must be one word of printable ASCII characters');
-  }
+  if (typeof token === 'string') checkToken(token);
   if (urls.length === 0) throw new InvalidPlatformOptionError('urls', 'must name a platform');
   return urls.map((text) => {
     const url = URL.canParse(text) ? new URL(text) : undefined;

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
 import type { EventOf, Method, PathWith, RequestInput, ResponseOf, Schemas } from './api-types.js';
 import { PlatformProblemError, PlatformUnreachableError, UnknownOutcomeError } from './errors.js';
-import { checkOptions, type PlatformClientOptions } from './options.js';
+import { checkOptions, checkToken, type PlatformClientOptions } from './options.js';
 import { requestTarget, type TargetInput } from './request-target.js';
 import { SYSTEM_TIMERS } from './system-timers.js';
 import { type PlatformTimers, sleep } from './timers.js';
@@ -74,7 +74,7 @@ export class PlatformClient {
     const exchange: Exchange = {
       method: method.toUpperCase(),
       target: requestTarget(path, input as TargetInput),
-      headers: { ...this.#credentials(), ...(body !== undefined && { 'content-type': 'application/json' }) },
+      headers: body === undefined ? {} : { 'content-type': 'application/json' },
       body: body === undefined ? undefined : JSON.stringify(body),
       isIdempotent: idempotent,
       timeoutMs: input.timeoutMs ?? ANSWER_MS + waitMs,
@@ -99,7 +99,7 @@ export class PlatformClient {
     const { signal } = input;
     const target = requestTarget(path, input as TargetInput);
     const fixed = { method: 'GET', target, body: undefined, isIdempotent: true, timeoutMs: STREAM_SILENCE_MS, signal };
-    const headers = this.#credentials();
+    const headers: Record<string, string> = {};
     try {
       for (;;) {
         const stream = await this.#atAnyPlatform({ ...fixed, headers }, async (response) => {
@@ -123,9 +123,9 @@ export class PlatformClient {
     this.#transport.close();
   }
 
-  #credentials(): Record<string, string> {
+  #token(): string | undefined {
     const { token } = this.#options;
-    return token === undefined ? {} : { authorization: `Bearer ${token}` };
+    return typeof token === 'function' ? checkToken(token()) : token;
   }
 
   async #atAnyPlatform<T>(exchange: Exchange, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
@@ -134,8 +134,15 @@ export class PlatformClient {
     for (;;) {
       const failures: { url: string; cause: Error }[] = [];
       for (const url of [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)]) {
+        const token = this.#token();
         try {
-          const response = await this.#send(url, exchange);
+          const response = await this.#send(url, exchange, token).catch((error: unknown) => {
+            // A rejected request has not run, so a write may be repeated too.
+            const isRejected = error instanceof PlatformProblemError && error.kind === 'unauthenticated';
+            const current = isRejected ? this.#token() : token;
+            if (current === token) throw error;
+            return this.#send(url, exchange, current);
+          });
           const result = await read(response);
           this.#preferred = this.#urls.indexOf(url);
           if (response.headers['x-corral-rebalance'] !== undefined) this.#moveFrom(this.#preferred);
@@ -169,8 +176,9 @@ export class PlatformClient {
   }
 
   /** Resolves with a successful response whose body has not been read. */
-  async #send(url: string, exchange: Exchange): Promise<IncomingMessage> {
-    const response = await this.#transport.send(url, exchange);
+  async #send(url: string, exchange: Exchange, token: string | undefined): Promise<IncomingMessage> {
+    const credentials = token !== undefined && { authorization: `Bearer ${token}` };
+    const response = await this.#transport.send(url, { ...exchange, headers: { ...exchange.headers, ...credentials } });
     const { headers, statusCode = 0 } = response;
     const { acceptStale = false } = this.#options;
     const isStale = headers['x-corral-stale'] !== undefined;

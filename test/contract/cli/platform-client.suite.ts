@@ -8,12 +8,18 @@ const INSTANCES = '/v1/registry/services/{service}/instances';
 export function platformClientSuite(stage: CliStage): void {
   let client: PlatformClient;
   let service: string;
+  /** The client takes the first for each attempt, and keeps the last. */
+  let tokens: string[];
 
   beforeEach(() => {
     const host = stage.newHost();
     service = stage.newName();
+    tokens = ['secret-of-ada'];
     client = new PlatformClient({
-      ...{ urls: stage.platforms.map(({ url }) => url), token: 'secret-of-ada' },
+      ...{
+        urls: stage.platforms.map(({ url }) => url),
+        token: () => (tokens.length > 1 ? tokens.shift()! : tokens[0]!),
+      },
       ...{ timers: host.clock, random: host.random },
       createConnection: ({ host: address, port }) => stage.cluster.network.connect(host, { address, port }),
     });
@@ -38,6 +44,23 @@ export function platformClientSuite(stage: CliStage): void {
     await timed(read);
     stage.platforms[0]!.freeze();
     expect([await timed(read), await timed(read)]).toEqual([[20_000], [0]]);
+  });
+
+  it('repeats a rejected write once, if the token has been replaced', async () => {
+    tokens = ['revoked', 'secret-of-ada'];
+    expect(await timed(write)).toEqual([0]);
+    tokens = ['revoked', 'revoked-too', 'secret-of-ada'];
+    expect(await timed(write)).toEqual([0, expect.objectContaining({ kind: 'unauthenticated' })]);
+  });
+
+  it('resumes a stream with the current token', async () => {
+    const events = client.events('/v1/registry/services/{service}/watch', { path: { service } });
+    await stage.result(events.next());
+    tokens = ['revoked'];
+    stage.cluster.network.silence(stage.platforms[0]!.host);
+    const failure = events.next().catch((error: unknown) => error);
+    await stage.pass(70_000);
+    expect(await stage.result(failure)).toMatchObject({ kind: 'unauthenticated' });
   });
 
   it('does not repeat a write whose answer is missing', async () => {

@@ -4,9 +4,9 @@ import {
   PlatformError,
   PlatformProblemError,
   PlatformUnreachableError,
+  tokenFromFile,
 } from '@corral/platform-client';
 import { CommandFailedError, UsageError } from '../command.js';
-import { readTextFile } from '../config-import/read-text-file.js';
 import { tlsOf } from '../ensemble/connect-options.js';
 import { hostOf } from '../host/system-host.js';
 import type { PlatformOptions } from './platform-options.js';
@@ -51,11 +51,14 @@ export async function withPlatform<T>(
   }
 }
 
-export function tokenOf({ tokenFile }: PlatformOptions): string | undefined {
+/** The token of a file is a function, which follows a replaced file. */
+export function tokenOf({ tokenFile }: PlatformOptions): string | (() => string) | undefined {
   if (tokenFile === undefined) return process.env['CORRAL_TOKEN']?.trim() || undefined;
   try {
-    return readTextFile(tokenFile).trim();
-  } catch {
+    return tokenFromFile(tokenFile);
+  } catch (error) {
+    const { option, reason } = error as InvalidPlatformOptionError;
+    if (option === 'token') throw new UsageError(`${OPTION_NAMES[option]} ${reason}`);
     // The name is left out, in case it is the token.
     throw new CommandFailedError('failed to read the file of --token-file; it must be a text file with the token');
   }

@@ -52,6 +52,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
   // The program is checked where Envoy calls it. One without a port only makes calls, and is not registered.
   const settings = runOptionsOf(inbound ? flags : unregistered, command, { ...place, address: LOOPBACK });
   const instanceId = settings.instance?.id ?? flags.id ?? `${place.hostname}-${place.pid}`;
+  const token = tokenOf(flags);
   const bootstrap: BootstrapSettings = {
     ...{ service, zone, inbound, hasIdentity: true },
     id: `${service.slice(0, 24)}-${instanceId}`.replaceAll(/[^\w.-]/g, '-').slice(0, ID_LENGTH_MAX),
@@ -60,7 +61,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
     listen: ipPort('--mesh-listen', flags.meshListen ?? `${LOOPBACK}:15001`),
     admin: flags.meshAdmin === undefined ? undefined : ipPort('--mesh-admin', flags.meshAdmin),
     upstreams: flags.upstream?.map(upstreamOf),
-    token: tokenOf(flags),
+    token: typeof token === 'function' ? token() : token,
     caFile: undefined,
   };
   checkBootstrap(bootstrap);
