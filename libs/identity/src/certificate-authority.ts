@@ -39,9 +39,12 @@ export interface IssuedCertificate extends TrustBundle {
 }
 
 export interface AuthorityStatus {
+  /** The SHA-256 fingerprint of its certificate. */
   readonly id: string;
   readonly subject: string;
+  /** False if an operator imported it. */
   readonly isBuiltIn: boolean;
+  /** `pending`: trusted, and signs later. `retiring`: trusted until its certificates have expired. */
   readonly state: 'pending' | 'signing' | 'retiring';
   readonly expiresAtMs: number;
   readonly signsFromMs: number;

@@ -10,6 +10,7 @@ import { limits } from './limits.js';
 /** What is released as one: an application of a namespace. Without an application: the defaults that all of them inherit. */
 export interface Scope {
   readonly namespace: string;
+  /** Absent for the namespace's defaults. */
   readonly application?: string | undefined;
 }
 

@@ -468,257 +468,6 @@ export interface components {
       readonly encoding?: 'utf8' | 'base64';
       readonly version: number;
     };
-    readonly HeartbeatsReport: {
-      readonly renewed: number;
-      readonly gone: readonly { readonly service: string; readonly id: string; readonly reason: string }[];
-    };
-    readonly ServiceSummaries: {
-      readonly revision: string;
-      readonly services: readonly {
-        readonly service: string;
-        readonly changedAtMs: number;
-        readonly instances: number;
-        readonly up: number;
-        readonly failing: number;
-        readonly draining: number;
-        readonly down: number;
-        readonly guarded: number;
-        readonly zones: readonly string[];
-        readonly versions: readonly string[];
-      }[];
-    };
-    readonly InstanceEvents: {
-      readonly events: readonly {
-        readonly atMs: number;
-        readonly id: string;
-        readonly state: 'up' | 'failing' | 'draining' | 'down' | 'guarded' | 'gone';
-      }[];
-    };
-    readonly CheckResults: {
-      readonly checks: readonly {
-        readonly id: string;
-        readonly health: 'passing' | 'failing' | 'unknown';
-        readonly reason?: string;
-        readonly atMs: number;
-      }[];
-    };
-    readonly HttpCheck: {
-      readonly kind: 'http';
-      readonly path?: string;
-      readonly statuses?: readonly number[];
-      readonly port?: number;
-      readonly tls?: boolean;
-      readonly intervalMs?: number;
-      readonly timeoutMs?: number;
-      readonly rise?: number;
-      readonly fall?: number;
-    };
-    readonly TcpCheck: {
-      readonly kind: 'tcp';
-      readonly port?: number;
-      readonly intervalMs?: number;
-      readonly timeoutMs?: number;
-      readonly rise?: number;
-      readonly fall?: number;
-    };
-    readonly GrpcCheck: {
-      readonly kind: 'grpc';
-      readonly serviceName?: string;
-      readonly port?: number;
-      readonly tls?: boolean;
-      readonly intervalMs?: number;
-      readonly timeoutMs?: number;
-      readonly rise?: number;
-      readonly fall?: number;
-    };
-    readonly UriTemplate: { readonly parts: readonly { readonly value: string; readonly variable: boolean }[] };
-    readonly InstanceLease: { readonly leaseId: string; readonly ttlMs: number };
-    readonly Instance: {
-      readonly service: string;
-      readonly id: string;
-      readonly address: string;
-      readonly port?: number;
-      readonly sslPort?: number;
-      readonly metadata: { readonly [key: string]: string };
-      readonly tags?: readonly string[];
-      readonly zone?: string;
-      readonly weight: number;
-      readonly version?: string;
-      readonly status: 'UP' | 'DOWN' | 'DRAINING';
-      readonly health: 'passing' | 'failing' | 'unknown';
-      readonly check?:
-        components['schemas']['HttpCheck'] | components['schemas']['TcpCheck'] | components['schemas']['GrpcCheck'];
-      readonly registeredAtMs: number;
-      readonly serviceType: 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTIAL';
-      readonly uriSpec?: components['schemas']['UriTemplate'];
-      readonly lease?: components['schemas']['InstanceLease'];
-      readonly preserved?: true;
-      readonly guarded?: true;
-    };
-    readonly ServiceList: { readonly services: readonly string[] };
-    readonly InstanceList: {
-      readonly service: string;
-      readonly revision: string;
-      readonly preserved: boolean;
-      readonly guarded: boolean;
-      readonly instances: readonly components['schemas']['Instance'][];
-    };
-    readonly InstanceChanges: {
-      readonly service: string;
-      readonly revision: string;
-      readonly preserved: boolean;
-      readonly guarded: boolean;
-      readonly added: readonly components['schemas']['Instance'][];
-      readonly updated: readonly components['schemas']['Instance'][];
-      readonly removed: readonly string[];
-    };
-    readonly LeasedInstance: {
-      readonly instance: components['schemas']['Instance'];
-      readonly lease: { readonly leaseId: string; readonly ttlMs: number; readonly heartbeatEveryMs: number };
-    };
-    readonly PreflightReport: {
-      readonly summary: string;
-      readonly accepted: readonly { readonly application: string; readonly instanceId: string }[];
-      readonly rejected: readonly {
-        readonly application: string;
-        readonly instanceId: string;
-        readonly error: string;
-      }[];
-      readonly unknown: readonly {
-        readonly application: string;
-        readonly instanceId: string;
-        readonly reason: string;
-      }[];
-    };
-    readonly DocumentInfo: {
-      readonly profile?: string;
-      readonly name: string;
-      readonly format: 'json' | 'yaml' | 'properties' | 'text';
-      readonly hash: string;
-      readonly sizeBytes: number;
-      readonly encrypted: boolean;
-    };
-    readonly DocumentList: { readonly documents: readonly components['schemas']['DocumentInfo'][] };
-    readonly Document: {
-      readonly profile?: string;
-      readonly name: string;
-      readonly format: 'json' | 'yaml' | 'properties' | 'text';
-      readonly hash: string;
-      readonly sizeBytes: number;
-      readonly encrypted: boolean;
-      readonly content: string;
-    };
-    readonly EffectiveConfiguration: {
-      readonly revision: string;
-      readonly release: number;
-      readonly defaultsRelease: number;
-      readonly values: { readonly [key: string]: unknown };
-      readonly documents: readonly {
-        readonly name: string;
-        readonly format: 'json' | 'yaml' | 'properties' | 'text';
-        readonly content: string;
-        readonly value: unknown;
-      }[];
-    };
-    readonly ValueChange: {
-      readonly path: string;
-      readonly kind: 'added' | 'changed' | 'removed';
-      readonly before?: unknown;
-      readonly after?: unknown;
-    };
-    readonly DocumentDiff: {
-      readonly profile?: string;
-      readonly name: string;
-      readonly kind: 'added' | 'changed' | 'removed';
-      readonly values: readonly components['schemas']['ValueChange'][];
-      readonly text: string;
-    };
-    readonly ReleaseDiff: {
-      readonly from: number;
-      readonly to: number;
-      readonly documents: readonly components['schemas']['DocumentDiff'][];
-    };
-    readonly RolloutStage: {
-      readonly name?: string;
-      readonly select:
-        { readonly labels: { readonly [key: string]: string | readonly string[] } } | { readonly percent: number };
-      readonly requestedPercent?: number;
-      readonly soakMs: number;
-      readonly gate?: string;
-      readonly gateTimeoutMs?: number;
-      readonly promote?: 'auto' | 'manual';
-    };
-    readonly Rollout: {
-      readonly release: number;
-      readonly base: number;
-      readonly stages: readonly components['schemas']['RolloutStage'][];
-      readonly stage: number;
-      readonly status: 'soaking' | 'awaiting-promotion';
-      readonly hasSelected?: boolean;
-      readonly stageStartedAtMs: number;
-      readonly startedAtMs: number;
-    };
-    readonly RolloutOutcome: {
-      readonly release: number;
-      readonly base: number;
-      readonly outcome: 'completed' | 'aborted' | 'rolled-back';
-      readonly stage: number;
-      readonly reason: string;
-      readonly atMs: number;
-    };
-    readonly ScopeStatus: {
-      readonly scope: { readonly namespace: string; readonly application?: string };
-      readonly release: number;
-      readonly lastRelease: number;
-      readonly rollout?: components['schemas']['Rollout'];
-      readonly lastRollout?: components['schemas']['RolloutOutcome'];
-      readonly removal?: {
-        readonly release: number;
-        readonly author: string;
-        readonly comment: string;
-        readonly atMs: number;
-      };
-    };
-    readonly RolloutList: { readonly rollouts: readonly components['schemas']['ScopeStatus'][] };
-    readonly ScopePlan: {
-      readonly scope: { readonly namespace: string; readonly application?: string };
-      readonly release: number;
-      readonly step: number;
-      readonly documents: readonly components['schemas']['DocumentDiff'][];
-      readonly schemas: readonly { readonly name: string; readonly kind: 'added' | 'changed' | 'removed' }[];
-      readonly unmanaged: readonly string[];
-      readonly outsideEdits: readonly { readonly release: number; readonly author: string; readonly comment: string }[];
-      readonly instances: readonly string[];
-      readonly rollingOut?: number;
-      readonly errors: readonly string[];
-    };
-    readonly NamespacePlan: {
-      readonly hash: string;
-      readonly scopes: readonly components['schemas']['ScopePlan'][];
-      readonly unchanged: number;
-    };
-    readonly DocumentChange: {
-      readonly profile?: string;
-      readonly name: string;
-      readonly kind: 'added' | 'changed' | 'removed';
-    };
-    readonly Release: {
-      readonly release: number;
-      readonly parent: number;
-      readonly author: string;
-      readonly comment: string;
-      readonly createdAtMs: number;
-      readonly rollbackOf?: number;
-      readonly withdrawn?: string;
-      readonly staged?: true;
-      readonly source?: { readonly plan: string; readonly commit?: string };
-      readonly approvedBy?: string;
-      readonly emergency?: true;
-      readonly changes: readonly components['schemas']['DocumentChange'][];
-      readonly documents: readonly components['schemas']['DocumentInfo'][];
-      readonly schemas: readonly string[];
-    };
-    readonly ReleaseList: { readonly releases: readonly components['schemas']['Release'][] };
     readonly AcknowledgementReport: {
       readonly summary: string;
       readonly release: number;
@@ -731,24 +480,24 @@ export interface components {
       readonly laggingCount: number;
       readonly failedCount: number;
     };
-    readonly ReleaseResult: {
-      readonly release: components['schemas']['Release'];
-      readonly acknowledgement?: components['schemas']['AcknowledgementReport'];
-    };
-    readonly NamespaceList: { readonly namespaces: readonly string[] };
     readonly ApplicationList: { readonly applications: readonly string[] };
-    readonly NamespacePolicy: {
-      readonly strategies: {
-        readonly [key: string]: { readonly stages: readonly components['schemas']['RolloutStage'][] };
-      };
-      readonly requiredStrategy?: string;
-      readonly requireApproval: boolean;
+    readonly ApplicationSummaries: {
+      readonly applications: readonly {
+        readonly namespace: string;
+        readonly application: string;
+        readonly last?: {
+          readonly release: number;
+          readonly author: string;
+          readonly comment: string;
+          readonly createdAtMs: number;
+        };
+      }[];
     };
     readonly Approval: {
       readonly id: string;
       readonly scope: { readonly namespace: string; readonly application?: string };
       readonly kind: 'release' | 'removal';
-      readonly status: 'pending' | 'outdated' | 'approved' | 'rejected';
+      readonly status: 'approved' | 'outdated' | 'pending' | 'rejected';
       readonly base: number;
       readonly author: string;
       readonly comment: string;
@@ -766,7 +515,7 @@ export interface components {
       readonly id: string;
       readonly scope: { readonly namespace: string; readonly application?: string };
       readonly kind: 'release' | 'removal';
-      readonly status: 'pending' | 'outdated' | 'approved' | 'rejected';
+      readonly status: 'approved' | 'outdated' | 'pending' | 'rejected';
       readonly base: number;
       readonly author: string;
       readonly comment: string;
@@ -783,57 +532,111 @@ export interface components {
       readonly schemaDiffs: readonly components['schemas']['DocumentDiff'][];
     };
     readonly ApprovalList: { readonly approvals: readonly components['schemas']['Approval'][] };
-    readonly RevealedValue: { readonly value: unknown };
-    readonly SpringState: {
-      readonly application: string;
-      readonly release: number;
-      readonly contexts: readonly string[];
-      readonly pending: number;
-      readonly skipped: { readonly [key: string]: string };
-      readonly refused: { readonly [key: string]: string };
+    readonly AuthorityStatus: {
+      readonly id: string;
+      readonly subject: string;
+      readonly isBuiltIn: boolean;
+      readonly state: 'pending' | 'signing' | 'retiring';
+      readonly expiresAtMs: number;
+      readonly signsFromMs: number;
+      readonly trustedUntilMs?: number;
     };
-    readonly SpringStates: {
-      readonly root: string;
-      readonly applications: readonly components['schemas']['SpringState'][];
+    readonly ChangeList: {
+      readonly changes: readonly {
+        readonly atMs: number;
+        readonly kind: 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
+        readonly name: string;
+        readonly text: string;
+        readonly by?: string;
+      }[];
     };
-    readonly SpringTaken: {
-      readonly application: string;
-      readonly contexts: readonly string[];
-      readonly outcome: 'imported' | 'unchanged' | 'failed';
-      readonly release?: number;
-      readonly reason?: string;
+    readonly CheckResults: {
+      readonly checks: readonly {
+        readonly id: string;
+        readonly health: 'passing' | 'failing' | 'unknown';
+        readonly reason?: string;
+        readonly atMs: number;
+      }[];
     };
-    readonly SpringTakeover: {
-      readonly applications: readonly components['schemas']['SpringTaken'][];
-      readonly skipped: { readonly [key: string]: string };
+    readonly ChildPage: {
+      readonly total: number;
+      readonly children: readonly {
+        readonly name: string;
+        readonly childCount: number;
+        readonly sizeBytes: number;
+        readonly isEphemeral: boolean;
+      }[];
     };
-    readonly Subscriber: {
-      readonly instanceId: string;
-      readonly profiles: readonly string[];
-      readonly labels: { readonly [key: string]: string };
+    readonly CreatedShardGroup: { readonly created: boolean };
+    readonly DescendantCount: { readonly descendants: number };
+    readonly Document: {
+      readonly profile?: string;
+      readonly name: string;
+      readonly format: 'json' | 'yaml' | 'properties' | 'text';
+      readonly content: string;
+      readonly hash: string;
+      readonly sizeBytes: number;
+      readonly encrypted: boolean;
+    };
+    readonly DocumentChange: {
+      readonly profile?: string;
+      readonly name: string;
+      readonly kind: 'added' | 'changed' | 'removed';
+    };
+    readonly DocumentDiff: {
+      readonly profile?: string;
+      readonly name: string;
+      readonly kind: 'added' | 'changed' | 'removed';
+      readonly values: readonly components['schemas']['ValueChange'][];
+      readonly text: string;
+    };
+    readonly DocumentInfo: {
+      readonly profile?: string;
+      readonly name: string;
+      readonly format: 'json' | 'yaml' | 'properties' | 'text';
+      readonly hash: string;
+      readonly sizeBytes: number;
+      readonly encrypted: boolean;
+    };
+    readonly DocumentList: { readonly documents: readonly components['schemas']['DocumentInfo'][] };
+    readonly EffectiveConfiguration: {
+      readonly revision: string;
       readonly release: number;
       readonly defaultsRelease: number;
-      readonly failed?: { readonly release: number; readonly defaultsRelease: number; readonly error: string };
-      readonly owner?: string;
-      readonly lags: boolean;
+      readonly values: { readonly [key: string]: unknown };
+      readonly documents: readonly {
+        readonly name: string;
+        readonly format: 'json' | 'yaml' | 'properties' | 'text';
+        readonly content: string;
+        readonly value: unknown;
+      }[];
     };
-    readonly SubscriberList: {
-      readonly release: number;
-      readonly subscribers: readonly components['schemas']['Subscriber'][];
+    readonly Ensemble: {
+      readonly revision: string;
+      readonly members: readonly {
+        readonly id?: number;
+        readonly address: string;
+        readonly state:
+          'leader' | 'follower' | 'observer' | 'standalone' | 'read-only' | 'looking' | 'unreachable' | 'unknown';
+        readonly problem?: string;
+        readonly lag?: number;
+        readonly zxid?: string;
+        readonly connections?: number;
+        readonly outstandingRequests?: number;
+        readonly znodes?: number;
+        readonly version?: string;
+      }[];
     };
-    readonly FailoverTransition: {
-      readonly from?: string;
-      readonly to: string;
-      readonly cause:
-        'first-start' | 'restart' | 'crash' | 'unhealthy' | 'shutdown' | 'switchover' | 'failover' | 'fail-back';
-      readonly askedBy?: string;
-      readonly oldActive?: 'stopped' | 'fenced' | 'unfenced';
-      readonly beganAtMs: number;
-      readonly activeAtMs: number;
+    readonly EnsembleSeries: {
+      readonly intervalMs: number;
+      readonly points: readonly {
+        readonly atMs: number;
+        readonly requestsPerSecond?: number;
+        readonly latencyMs?: number;
+      }[];
     };
     readonly FailoverGroup: {
       readonly group: string;
-      readonly revision: string;
       readonly active?: {
         readonly id: string;
         readonly address?: string;
@@ -876,6 +679,7 @@ export interface components {
         readonly lag?: number;
         readonly ineligible?: string;
       }[];
+      readonly transitions: readonly components['schemas']['FailoverTransition'][];
       readonly paused?: { readonly askedBy: string; readonly sinceMs: number };
       readonly replication?: {
         readonly timeline: number;
@@ -890,59 +694,32 @@ export interface components {
         readonly notSynchronous?: string;
         readonly warnings: readonly string[];
       };
-      readonly transitions: readonly components['schemas']['FailoverTransition'][];
+      readonly revision: string;
     };
     readonly FailoverGroupList: { readonly groups: readonly string[] };
-    readonly ChangeList: {
-      readonly changes: readonly {
-        readonly atMs: number;
-        readonly kind: 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
-        readonly name: string;
-        readonly text: string;
-        readonly by?: string;
-      }[];
+    readonly FailoverTransition: {
+      readonly from?: string;
+      readonly to: string;
+      readonly cause:
+        'first-start' | 'restart' | 'crash' | 'unhealthy' | 'shutdown' | 'switchover' | 'failover' | 'fail-back';
+      readonly askedBy?: string;
+      readonly oldActive?: 'stopped' | 'fenced' | 'unfenced';
+      readonly beganAtMs: number;
+      readonly activeAtMs: number;
     };
-    readonly Liveness: { readonly status: 'live' };
-    readonly Readiness: {
-      readonly status: 'ready';
-      readonly ensemble: 'connecting' | 'connected' | 'suspended' | 'reconnected' | 'lost' | 'read-only' | 'closed';
+    readonly GrpcCheck: {
+      readonly intervalMs?: number;
+      readonly timeoutMs?: number;
+      readonly rise?: number;
+      readonly fall?: number;
+      readonly kind: 'grpc';
+      readonly port?: number;
+      readonly tls?: boolean;
+      readonly serviceName?: string;
     };
-    readonly Me: {
-      readonly name: string;
-      readonly isAuthenticated: boolean;
-      readonly isAdminOfEverything: boolean;
-      readonly grants: readonly {
-        readonly role: 'viewer' | 'reader' | 'writer' | 'admin';
-        readonly namespace?: string;
-        readonly services?: string;
-        readonly locks?: string;
-        readonly failover?: string;
-        readonly sharding?: string;
-      }[];
-    };
-    readonly Ensemble: {
-      readonly revision: string;
-      readonly members: readonly {
-        readonly id?: number;
-        readonly address: string;
-        readonly state:
-          'leader' | 'follower' | 'observer' | 'standalone' | 'read-only' | 'looking' | 'unreachable' | 'unknown';
-        readonly problem?: string;
-        readonly lag?: number;
-        readonly zxid?: string;
-        readonly connections?: number;
-        readonly outstandingRequests?: number;
-        readonly znodes?: number;
-        readonly version?: string;
-      }[];
-    };
-    readonly EnsembleSeries: {
-      readonly intervalMs: number;
-      readonly points: readonly {
-        readonly atMs: number;
-        readonly requestsPerSecond?: number;
-        readonly latencyMs?: number;
-      }[];
+    readonly HeartbeatsReport: {
+      readonly renewed: number;
+      readonly gone: readonly { readonly service: string; readonly id: string; readonly reason: string }[];
     };
     readonly HeldLease: {
       readonly leaseId: string;
@@ -957,7 +734,314 @@ export interface components {
       readonly holders: readonly { readonly id: string; readonly token: number }[];
       readonly waiting: readonly { readonly id: string; readonly token: number }[];
     };
+    readonly HttpCheck: {
+      readonly intervalMs?: number;
+      readonly timeoutMs?: number;
+      readonly rise?: number;
+      readonly fall?: number;
+      readonly kind: 'http';
+      readonly path?: string;
+      readonly port?: number;
+      readonly tls?: boolean;
+      readonly statuses?: readonly number[];
+    };
+    readonly IdentityStatus: {
+      readonly enabled: boolean;
+      readonly trustDomain: string;
+      readonly certificateLifetimeMs: number;
+      readonly authorities: readonly components['schemas']['AuthorityStatus'][];
+      readonly problem?: string;
+    };
+    readonly Instance: {
+      readonly service: string;
+      readonly id: string;
+      readonly address: string;
+      readonly port?: number;
+      readonly sslPort?: number;
+      readonly metadata: { readonly [key: string]: string };
+      readonly tags?: readonly string[];
+      readonly zone?: string;
+      readonly weight: number;
+      readonly version?: string;
+      readonly status: 'UP' | 'DOWN' | 'DRAINING';
+      readonly check?:
+        components['schemas']['HttpCheck'] | components['schemas']['TcpCheck'] | components['schemas']['GrpcCheck'];
+      readonly uriSpec?: components['schemas']['UriTemplate'];
+      readonly health: 'passing' | 'failing' | 'unknown';
+      readonly registeredAtMs: number;
+      readonly serviceType: 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTIAL';
+      readonly lease?: components['schemas']['InstanceLease'];
+      readonly preserved?: true;
+      readonly guarded?: true;
+    };
+    readonly InstanceChanges: {
+      readonly service: string;
+      readonly revision: string;
+      readonly preserved: boolean;
+      readonly guarded: boolean;
+      readonly added: readonly components['schemas']['Instance'][];
+      readonly updated: readonly components['schemas']['Instance'][];
+      readonly removed: readonly string[];
+    };
+    readonly InstanceEvents: {
+      readonly events: readonly {
+        readonly atMs: number;
+        readonly id: string;
+        readonly state: 'up' | 'failing' | 'draining' | 'down' | 'guarded' | 'gone';
+      }[];
+    };
+    readonly InstanceLease: { readonly leaseId: string; readonly ttlMs: number };
+    readonly InstanceList: {
+      readonly service: string;
+      readonly revision: string;
+      readonly preserved: boolean;
+      readonly guarded: boolean;
+      readonly instances: readonly components['schemas']['Instance'][];
+    };
+    readonly IssuedCertificate: {
+      readonly bundle: string;
+      readonly issuerId: string;
+      readonly spiffeId: string;
+      readonly certificate: string;
+      readonly issuedAtMs: number;
+      readonly expiresAtMs: number;
+    };
+    readonly LeasedInstance: {
+      readonly instance: components['schemas']['Instance'];
+      readonly lease: { readonly leaseId: string; readonly ttlMs: number; readonly heartbeatEveryMs: number };
+    };
+    readonly Liveness: { readonly status: 'live' };
+    readonly Me: {
+      readonly name: string;
+      readonly isAuthenticated: boolean;
+      readonly isAdminOfEverything: boolean;
+      readonly grants: readonly {
+        readonly role: 'viewer' | 'reader' | 'writer' | 'admin';
+        readonly namespace?: string;
+        readonly services?: string;
+        readonly locks?: string;
+        readonly failover?: string;
+        readonly sharding?: string;
+      }[];
+    };
+    readonly MeshAccessRule: {
+      readonly from?: readonly string[];
+      readonly plaintext?: boolean;
+      readonly methods?: readonly string[];
+      readonly paths?: readonly string[];
+    };
+    readonly MeshProxy: {
+      readonly id: string;
+      readonly service: string;
+      readonly kind?: 'envoy' | 'grpc';
+      readonly hasIdentity: boolean;
+      readonly release: number;
+      readonly rejection?: { readonly release: number; readonly error: string };
+      readonly certificateExpiresAtMs?: number;
+      readonly certificateError?: string;
+    };
+    readonly MeshServicePolicy: {
+      readonly service: string;
+      readonly mtls: 'permissive' | 'strict';
+      readonly audit: boolean;
+      readonly allow?: readonly components['schemas']['MeshAccessRule'][];
+      readonly deny: readonly components['schemas']['MeshAccessRule'][];
+    };
+    readonly MeshStatus: {
+      readonly release: number;
+      readonly rolloutRelease?: number;
+      readonly error?: string;
+      readonly trustDomain?: string;
+      readonly defaults: {
+        readonly mtls: 'permissive' | 'strict';
+        readonly audit: boolean;
+        readonly defaultDeny: boolean;
+      };
+      readonly policies: readonly components['schemas']['MeshServicePolicy'][];
+      readonly proxies: readonly components['schemas']['MeshProxy'][];
+    };
     readonly NameList: { readonly names: readonly string[] };
+    readonly NamespaceList: { readonly namespaces: readonly string[] };
+    readonly NamespacePlan: {
+      readonly hash: string;
+      readonly scopes: readonly components['schemas']['ScopePlan'][];
+      readonly unchanged: number;
+    };
+    readonly NamespacePolicy: {
+      readonly strategies: {
+        readonly [key: string]: { readonly stages: readonly components['schemas']['RolloutStage'][] };
+      };
+      readonly requiredStrategy?: string;
+      readonly requireApproval: boolean;
+    };
+    readonly PreflightReport: {
+      readonly summary: string;
+      readonly accepted: readonly { readonly application: string; readonly instanceId: string }[];
+      readonly rejected: readonly {
+        readonly error: string;
+        readonly application: string;
+        readonly instanceId: string;
+      }[];
+      readonly unknown: readonly {
+        readonly reason: string;
+        readonly application: string;
+        readonly instanceId: string;
+      }[];
+    };
+    readonly ProblemList: {
+      readonly problems: readonly {
+        readonly kind: 'application' | 'failover-group' | 'shard-group';
+        readonly name: string;
+        readonly text: string;
+        readonly isCritical: boolean;
+      }[];
+    };
+    readonly PrometheusTargetGroup: {
+      readonly targets: readonly string[];
+      readonly labels: { readonly [key: string]: string };
+    };
+    readonly Readiness: {
+      readonly status: 'ready';
+      readonly ensemble: 'connecting' | 'connected' | 'suspended' | 'reconnected' | 'lost' | 'read-only' | 'closed';
+    };
+    readonly Release: {
+      readonly source?: { readonly plan: string; readonly commit?: string };
+      readonly approvedBy?: string;
+      readonly emergency?: true;
+      readonly release: number;
+      readonly parent: number;
+      readonly author: string;
+      readonly comment: string;
+      readonly createdAtMs: number;
+      readonly rollbackOf?: number;
+      readonly staged?: true;
+      readonly withdrawn?: string;
+      readonly changes: readonly components['schemas']['DocumentChange'][];
+      readonly documents: readonly components['schemas']['DocumentInfo'][];
+      readonly schemas: readonly string[];
+    };
+    readonly ReleaseDiff: {
+      readonly from: number;
+      readonly to: number;
+      readonly documents: readonly components['schemas']['DocumentDiff'][];
+    };
+    readonly ReleaseList: { readonly releases: readonly components['schemas']['Release'][] };
+    readonly ReleaseResult: {
+      readonly release: components['schemas']['Release'];
+      readonly acknowledgement?: components['schemas']['AcknowledgementReport'];
+    };
+    readonly RevealedValue: { readonly value: unknown };
+    readonly Rollout: {
+      readonly release: number;
+      readonly base: number;
+      readonly stages: readonly components['schemas']['RolloutStage'][];
+      readonly stage: number;
+      readonly status: 'soaking' | 'awaiting-promotion';
+      readonly hasSelected?: boolean;
+      readonly stageStartedAtMs: number;
+      readonly startedAtMs: number;
+    };
+    readonly RolloutList: { readonly rollouts: readonly components['schemas']['ScopeStatus'][] };
+    readonly RolloutOutcome: {
+      readonly release: number;
+      readonly base: number;
+      readonly outcome: 'completed' | 'aborted' | 'rolled-back';
+      readonly stage: number;
+      readonly reason: string;
+      readonly atMs: number;
+    };
+    readonly RolloutStage: {
+      readonly name?: string;
+      readonly select:
+        { readonly labels: { readonly [key: string]: string | readonly string[] } } | { readonly percent: number };
+      readonly requestedPercent?: number;
+      readonly soakMs: number;
+      readonly gate?: string;
+      readonly gateTimeoutMs?: number;
+      readonly promote?: 'auto' | 'manual';
+    };
+    readonly ScopePlan: {
+      readonly scope: { readonly namespace: string; readonly application?: string };
+      readonly release: number;
+      readonly step: number;
+      readonly documents: readonly components['schemas']['DocumentDiff'][];
+      readonly schemas: readonly { readonly name: string; readonly kind: 'added' | 'changed' | 'removed' }[];
+      readonly unmanaged: readonly string[];
+      readonly outsideEdits: readonly { readonly release: number; readonly author: string; readonly comment: string }[];
+      readonly instances: readonly string[];
+      readonly rollingOut?: number;
+      readonly errors: readonly string[];
+    };
+    readonly ScopeStatus: {
+      readonly scope: { readonly namespace: string; readonly application?: string };
+      readonly release: number;
+      readonly lastRelease: number;
+      readonly rollout?: components['schemas']['Rollout'];
+      readonly lastRollout?: components['schemas']['RolloutOutcome'];
+      readonly removal?: {
+        readonly release: number;
+        readonly author: string;
+        readonly comment: string;
+        readonly atMs: number;
+      };
+    };
+    readonly SearchMatches: {
+      readonly matches: readonly {
+        readonly kind: 'application' | 'instance';
+        readonly name: string;
+        readonly id?: string;
+        readonly address?: string;
+      }[];
+    };
+    readonly ServiceList: { readonly services: readonly string[] };
+    readonly ServiceSummaries: {
+      readonly revision: string;
+      readonly services: readonly {
+        readonly service: string;
+        readonly changedAtMs: number;
+        readonly instances: number;
+        readonly up: number;
+        readonly failing: number;
+        readonly draining: number;
+        readonly down: number;
+        readonly guarded: number;
+        readonly zones: readonly string[];
+        readonly versions: readonly string[];
+      }[];
+    };
+    readonly SessionPage: {
+      readonly total: number;
+      readonly sessions: readonly {
+        readonly id: string;
+        readonly timeoutMs: number;
+        readonly ephemeralCount: number;
+        readonly ephemerals: readonly string[];
+        readonly connection?: {
+          readonly member: string;
+          readonly address: string;
+          readonly connectedAtMs: number;
+          readonly requestCount: number;
+          readonly outstandingRequests: number;
+          readonly latencyMsAvg: number;
+          readonly latencyMsMax: number;
+          readonly identities?: readonly string[];
+          readonly watchCount?: number;
+        };
+      }[];
+      readonly silent: readonly { readonly address: string; readonly problem: string }[];
+    };
+    readonly ShardAssignment: {
+      readonly revision: string;
+      readonly shards: readonly {
+        readonly shard: string;
+        readonly role: string;
+        readonly epoch: number;
+        readonly keys:
+          | { readonly kind: 'hashed'; readonly count: number }
+          | { readonly kind: 'named' }
+          | { readonly kind: 'range'; readonly from: string; readonly to?: string };
+      }[];
+    };
     readonly ShardGroup: {
       readonly group: string;
       readonly definition: {
@@ -974,7 +1058,12 @@ export interface components {
               readonly nextNumber: number;
             };
         readonly replicas: number;
-        readonly stateModel: ('OnlineOffline' | 'LeaderStandby' | 'MasterSlave') | Record<string, never>;
+        readonly stateModel:
+          | ('OnlineOffline' | 'LeaderStandby' | 'MasterSlave')
+          | {
+              readonly roles: readonly { readonly name: string; readonly limit?: number | 'replicas' }[];
+              readonly transitions: readonly (readonly unknown[])[];
+            };
         readonly strategy: 'even' | 'rendezvous' | 'bounded-hash';
         readonly tags: readonly string[];
         readonly needs: { readonly [key: string]: number };
@@ -1006,29 +1095,36 @@ export interface components {
       }[];
       readonly maintenance?: { readonly lostWorkers: readonly string[] };
     };
-    readonly ShardPlan: {
-      readonly hash: string;
-      readonly moves: readonly {
-        readonly shard: string;
-        readonly from?: { readonly worker: string; readonly role: string };
-        readonly to?: { readonly worker: string; readonly role: string };
-      }[];
-      readonly loads: readonly {
-        readonly worker: string;
-        readonly before: number;
-        readonly after: number;
-        readonly share: number;
-      }[];
-      readonly shortages: readonly {
-        readonly shard: string;
-        readonly missing: number;
-        readonly reason: 'workers' | 'capacity';
-      }[];
-      readonly maintenance?: { readonly lostWorkers: readonly string[] };
-      readonly expiresAtMs?: number;
-    };
     readonly ShardGroupList: { readonly groups: readonly string[] };
-    readonly CreatedShardGroup: { readonly created: boolean };
+    readonly ShardOfKey: {
+      readonly shard: string;
+      readonly owners: readonly {
+        readonly instance: string;
+        readonly role: string;
+        readonly epoch: number;
+        readonly keys?:
+          | { readonly kind: 'hashed'; readonly count: number }
+          | { readonly kind: 'named' }
+          | { readonly kind: 'range'; readonly from: string; readonly to?: string };
+      }[];
+      readonly key: string;
+    };
+    readonly ShardOwnerChanges: {
+      readonly group: string;
+      readonly revision: string;
+      readonly shards: readonly {
+        readonly shard: string;
+        readonly owners: readonly {
+          readonly instance: string;
+          readonly role: string;
+          readonly epoch: number;
+          readonly keys?:
+            | { readonly kind: 'hashed'; readonly count: number }
+            | { readonly kind: 'named' }
+            | { readonly kind: 'range'; readonly from: string; readonly to?: string };
+        }[];
+      }[];
+    };
     readonly ShardOwners: {
       readonly group: string;
       readonly revision: string;
@@ -1057,121 +1153,111 @@ export interface components {
             readonly nextNumber: number;
           };
     };
-    readonly ShardOwnerChanges: {
-      readonly group: string;
+    readonly ShardPlan: {
+      readonly hash: string;
+      readonly moves: readonly {
+        readonly shard: string;
+        readonly from?: { readonly worker: string; readonly role: string };
+        readonly to?: { readonly worker: string; readonly role: string };
+      }[];
+      readonly loads: readonly {
+        readonly worker: string;
+        readonly before: number;
+        readonly after: number;
+        readonly share: number;
+      }[];
+      readonly shortages: readonly {
+        readonly shard: string;
+        readonly missing: number;
+        readonly reason: 'workers' | 'capacity';
+      }[];
+      readonly maintenance?: { readonly lostWorkers: readonly string[] };
+      readonly expiresAtMs?: number;
+    };
+    readonly ShardWorkerLease: {
       readonly revision: string;
       readonly shards: readonly {
         readonly shard: string;
-        readonly owners: readonly {
-          readonly instance: string;
-          readonly role: string;
-          readonly epoch: number;
-          readonly keys?:
-            | { readonly kind: 'hashed'; readonly count: number }
-            | { readonly kind: 'named' }
-            | { readonly kind: 'range'; readonly from: string; readonly to?: string };
-        }[];
-      }[];
-    };
-    readonly ShardOfKey: {
-      readonly key: string;
-      readonly shard: string;
-      readonly owners: readonly {
-        readonly instance: string;
         readonly role: string;
         readonly epoch: number;
-        readonly keys?:
+        readonly keys:
           | { readonly kind: 'hashed'; readonly count: number }
           | { readonly kind: 'named' }
           | { readonly kind: 'range'; readonly from: string; readonly to?: string };
       }[];
-    };
-    readonly ShardWorkerLease: {
       readonly leaseId: string;
       readonly ttlMs: number;
       readonly heartbeatEveryMs: number;
       readonly expiresAtMs: number;
       readonly fence: { readonly token: number; readonly path: string };
-      readonly revision: string;
-      readonly shards: readonly {
-        readonly shard: string;
-        readonly role: string;
-        readonly epoch: number;
-        readonly keys:
-          | { readonly kind: 'hashed'; readonly count: number }
-          | { readonly kind: 'named' }
-          | { readonly kind: 'range'; readonly from: string; readonly to?: string };
-      }[];
     };
-    readonly ShardAssignment: {
-      readonly revision: string;
-      readonly shards: readonly {
-        readonly shard: string;
-        readonly role: string;
-        readonly epoch: number;
-        readonly keys:
-          | { readonly kind: 'hashed'; readonly count: number }
-          | { readonly kind: 'named' }
-          | { readonly kind: 'range'; readonly from: string; readonly to?: string };
-      }[];
+    readonly SpringState: {
+      readonly application: string;
+      readonly release: number;
+      readonly contexts: readonly string[];
+      readonly pending: number;
+      readonly skipped: { readonly [key: string]: string };
+      readonly refused: { readonly [key: string]: string };
     };
-    readonly ProblemList: {
-      readonly problems: readonly {
-        readonly kind: 'application' | 'failover-group' | 'shard-group';
-        readonly name: string;
-        readonly text: string;
-        readonly isCritical: boolean;
-      }[];
+    readonly SpringStates: {
+      readonly root: string;
+      readonly applications: readonly components['schemas']['SpringState'][];
     };
-    readonly ApplicationSummaries: {
-      readonly applications: readonly {
-        readonly namespace: string;
-        readonly application: string;
-        readonly last?: {
-          readonly release: number;
-          readonly author: string;
-          readonly comment: string;
-          readonly createdAtMs: number;
-        };
-      }[];
+    readonly SpringTaken: {
+      readonly application: string;
+      readonly contexts: readonly string[];
+      readonly outcome: 'imported' | 'unchanged' | 'failed';
+      readonly release?: number;
+      readonly reason?: string;
     };
-    readonly SearchMatches: {
-      readonly matches: readonly {
-        readonly kind: 'application' | 'instance';
-        readonly name: string;
-        readonly id?: string;
-        readonly address?: string;
-      }[];
+    readonly SpringTakeover: {
+      readonly applications: readonly components['schemas']['SpringTaken'][];
+      readonly skipped: { readonly [key: string]: string };
     };
-    readonly SessionPage: {
-      readonly total: number;
-      readonly sessions: readonly {
-        readonly id: string;
-        readonly timeoutMs: number;
-        readonly ephemeralCount: number;
-        readonly ephemerals: readonly string[];
-        readonly connection?: {
-          readonly member: string;
-          readonly address: string;
-          readonly connectedAtMs: number;
-          readonly requestCount: number;
-          readonly outstandingRequests: number;
-          readonly latencyMsAvg: number;
-          readonly latencyMsMax: number;
-          readonly identities?: readonly string[];
-          readonly watchCount?: number;
-        };
-      }[];
-      readonly silent: readonly { readonly address: string; readonly problem: string }[];
+    readonly StopAnswer: {
+      readonly mayStop: boolean;
+      readonly isKnown: boolean;
+      readonly reasons: readonly string[];
+      readonly reservedUntilMs?: number;
+    };
+    readonly Subscriber: {
+      readonly instanceId: string;
+      readonly profiles: readonly string[];
+      readonly labels: { readonly [key: string]: string };
+      readonly release: number;
+      readonly defaultsRelease: number;
+      readonly failed?: { readonly release: number; readonly defaultsRelease: number; readonly error: string };
+      readonly owner?: string;
+      readonly lags: boolean;
+    };
+    readonly SubscriberList: {
+      readonly release: number;
+      readonly subscribers: readonly components['schemas']['Subscriber'][];
+    };
+    readonly TcpCheck: {
+      readonly intervalMs?: number;
+      readonly timeoutMs?: number;
+      readonly rise?: number;
+      readonly fall?: number;
+      readonly kind: 'tcp';
+      readonly port?: number;
+    };
+    readonly TrustBundle: { readonly bundle: string; readonly issuerId: string };
+    readonly UriTemplate: { readonly parts: readonly { readonly value: string; readonly variable: boolean }[] };
+    readonly ValueChange: {
+      readonly path: string;
+      readonly kind: 'added' | 'changed' | 'removed';
+      readonly before?: unknown;
+      readonly after?: unknown;
     };
     readonly WatcherList: {
       readonly total: number;
       readonly sessions: readonly string[];
       readonly silent: readonly { readonly address: string; readonly problem: string }[];
     };
+    readonly WrittenZnode: { readonly path: string; readonly version: number };
     readonly Znode: {
       readonly path: string;
-      readonly revision: string;
       readonly stat?: {
         readonly version: number;
         readonly childrenVersion: number;
@@ -1188,88 +1274,7 @@ export interface components {
       readonly encoding?: 'utf8' | 'base64';
       readonly data?: string;
       readonly acl?: readonly string[];
-    };
-    readonly ChildPage: {
-      readonly total: number;
-      readonly children: readonly {
-        readonly name: string;
-        readonly childCount: number;
-        readonly sizeBytes: number;
-        readonly isEphemeral: boolean;
-      }[];
-    };
-    readonly WrittenZnode: { readonly path: string; readonly version: number };
-    readonly DescendantCount: { readonly descendants: number };
-    readonly AuthorityStatus: {
-      readonly id: string;
-      readonly subject: string;
-      readonly isBuiltIn: boolean;
-      readonly state: 'pending' | 'signing' | 'retiring';
-      readonly expiresAtMs: number;
-      readonly signsFromMs: number;
-      readonly trustedUntilMs?: number;
-    };
-    readonly IdentityStatus: {
-      readonly enabled: boolean;
-      readonly trustDomain: string;
-      readonly certificateLifetimeMs: number;
-      readonly authorities: readonly components['schemas']['AuthorityStatus'][];
-      readonly problem?: string;
-    };
-    readonly TrustBundle: { readonly bundle: string; readonly issuerId: string };
-    readonly IssuedCertificate: {
-      readonly spiffeId: string;
-      readonly certificate: string;
-      readonly issuedAtMs: number;
-      readonly expiresAtMs: number;
-      readonly bundle: string;
-      readonly issuerId: string;
-    };
-    readonly StopAnswer: {
-      readonly mayStop: boolean;
-      readonly isKnown: boolean;
-      readonly reasons: readonly string[];
-      readonly reservedUntilMs?: number;
-    };
-    readonly PrometheusTargetGroup: {
-      readonly targets: readonly string[];
-      readonly labels: { readonly [key: string]: string };
-    };
-    readonly MeshAccessRule: {
-      readonly from?: readonly string[];
-      readonly plaintext?: boolean;
-      readonly methods?: readonly string[];
-      readonly paths?: readonly string[];
-    };
-    readonly MeshServicePolicy: {
-      readonly service: string;
-      readonly mtls: 'permissive' | 'strict';
-      readonly audit: boolean;
-      readonly allow?: readonly components['schemas']['MeshAccessRule'][];
-      readonly deny: readonly components['schemas']['MeshAccessRule'][];
-    };
-    readonly MeshProxy: {
-      readonly id: string;
-      readonly service: string;
-      readonly kind?: 'envoy' | 'grpc';
-      readonly hasIdentity: boolean;
-      readonly release: number;
-      readonly rejection?: { readonly release: number; readonly error: string };
-      readonly certificateExpiresAtMs?: number;
-      readonly certificateError?: string;
-    };
-    readonly MeshStatus: {
-      readonly release: number;
-      readonly rolloutRelease?: number;
-      readonly error?: string;
-      readonly trustDomain?: string;
-      readonly defaults: {
-        readonly mtls: 'permissive' | 'strict';
-        readonly audit: boolean;
-        readonly defaultDeny: boolean;
-      };
-      readonly policies: readonly components['schemas']['MeshServicePolicy'][];
-      readonly proxies: readonly components['schemas']['MeshProxy'][];
+      readonly revision: string;
     };
     readonly Problem: {
       readonly type:

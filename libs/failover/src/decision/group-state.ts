@@ -4,7 +4,7 @@ import type { ReplicaReport, ReplicaState, ReplicationRecord } from '../replicat
 /** A process that can be active. */
 export interface Candidate {
   readonly id: string;
-  /** The healthy candidate with the highest priority is preferred. */
+  /** The healthy candidate with the highest priority is preferred. @fractional */
   readonly priority: number;
   /** Where clients reach it, if it says so. */
   readonly address?: string;
@@ -18,7 +18,7 @@ export interface Candidate {
   readonly changedAtMs: number;
   /** The role and position of its database, if it has a life cycle. */
   readonly replication?: ReplicaState;
-  /** How far it is behind the active, in units of the offset. Only in a status. */
+  /** How far it is behind the active, in units of the offset. Only in a status. @fractional */
   readonly lag?: number;
   /** Why its data rules out a promotion now. Only in a status. */
   readonly ineligible?: string;
@@ -80,6 +80,7 @@ export interface Handover {
 export interface Transition {
   readonly from?: string;
   readonly to: string;
+  /** `restart`: the last active is active again. `crash`: its session ended or its action failed. `failover`: an operator forced it. */
   readonly cause: TransitionCause;
   /** The operator, for a switchover or a failover. */
   readonly askedBy?: string;

@@ -71,7 +71,7 @@ export interface Condition {
   readonly acknowledgingCount?: number;
   /** For a primary: why acknowledged writes may be on fewer standbys than `setStandbys` asked for. */
   readonly notSynchronous?: string;
-  /** For a primary: a short text for the `maintain` of its standbys. */
+  /** For a primary: a short text for the `maintain` of its standbys. Responses omit it. @hidden */
   readonly notes?: string;
   /** The highest timeline that exists anywhere, as far as this database knows. The group issues only higher ones. */
   readonly timelineMax?: number;

@@ -31,8 +31,10 @@ export interface ReplicaState {
   readonly timelineMax?: number;
   /** Absent until its database has been examined in this role, and in reports of earlier releases. */
   readonly condition?: Condition;
+  /** Whether its acknowledgements count for synchronous commits. */
   readonly acknowledges: boolean;
   readonly neverPromote?: boolean;
+  /** It is not promoted with a greater lag. */
   readonly lagMax?: number;
   readonly failsafeAddress?: string;
 }

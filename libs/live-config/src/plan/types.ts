@@ -25,6 +25,7 @@ export interface PlanRequest {
 export type PlanOptions = Pick<CallOptions, 'signal'>;
 
 export interface SchemaChange {
+  /** A document, or `*` for the merged tree. */
   readonly name: string;
   readonly kind: DocumentDiff['kind'];
 }

@@ -30,6 +30,7 @@ export interface Decision {
 
 /** A change that waits for approval, or has waited. */
 export interface Approval {
+  /** Identifies the proposal and its exact content. */
   readonly id: string;
   readonly scope: Scope;
   readonly kind: 'release' | 'removal';

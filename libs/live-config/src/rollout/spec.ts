@@ -4,19 +4,23 @@ import { checkName } from '../names.js';
 
 /** Who belongs to a stage: instances by their labels (any of the listed values), or a percentage of all. */
 export type StageSelector =
-  { readonly labels: Readonly<Record<string, string | readonly string[]>> } | { readonly percent: number };
+  | { readonly labels: Readonly<Record<string, string | readonly string[]>> }
+  | {
+      /** Above 0, at most 100. @fractional */
+      readonly percent: number;
+    };
 
 /** One step of a gradual release. Stages add up: who was in an earlier one stays in. */
 export interface StageSpec {
   readonly name?: string | undefined;
   readonly select: StageSelector;
-  /** Set by Corral if it has raised `select.percent` so that the stage selects a subscriber: the percentage that was asked for. */
+  /** Set by Corral if it has raised `select.percent` so that the stage selects a subscriber: the percentage that was asked for. @fractional */
   readonly requestedPercent?: number | undefined;
-  /** How long the stage is watched before it may be left. */
+  /** How long the stage is watched before it may be left. @fractional */
   readonly soakMs: number;
   /** The name of the gate that must pass; absent: soaking is enough. A gate that fails at any time rolls the release back. */
   readonly gate?: string | undefined;
-  /** How long after soaking an undecided gate is waited for before it counts as failed. 10 minutes by default. */
+  /** How long after soaking an undecided gate is waited for before it counts as failed. 10 minutes by default. @fractional */
   readonly gateTimeoutMs?: number | undefined;
   /** `manual`: soaked and passed, it waits for `promote`. `auto` by default. */
   readonly promote?: 'auto' | 'manual' | undefined;

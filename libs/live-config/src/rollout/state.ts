@@ -25,6 +25,7 @@ export interface RolloutState {
 export interface RolloutOutcome {
   readonly release: number;
   readonly base: number;
+  /** `aborted`: by an operator. `rolled-back`: a gate failed. After either, no instance has the release. */
   readonly outcome: 'completed' | 'aborted' | 'rolled-back';
   /** The stage it got to, from 0. */
   readonly stage: number;

@@ -37,6 +37,7 @@ export interface PreflightReport {
   readonly summary: string;
   readonly accepted: readonly PreflightInstance[];
   readonly rejected: readonly (PreflightInstance & { readonly error: string })[];
+  /** Instances that did not or cannot answer. */
   readonly unknown: readonly (PreflightInstance & { readonly reason: string })[];
 }
 

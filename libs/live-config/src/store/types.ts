@@ -139,8 +139,10 @@ export interface AcknowledgementReport {
 /** One document of a release, without its content. */
 export interface DocumentInfo extends DocumentKey {
   readonly format: DocumentFormat;
+  /** SHA-256 of the stored content, in hex. */
   readonly hash: string;
   readonly sizeBytes: number;
+  /** Whether the whole document is one encrypted token. */
   readonly encrypted: boolean;
 }
 

@@ -26,6 +26,7 @@ export interface HttpCheckSpec extends CheckTiming {
   /** The instance's `port` by default; its `sslPort` with `tls`. */
   readonly port?: number;
   readonly tls?: boolean;
+  /** Status codes that count as success besides 2xx. */
   readonly statuses?: readonly number[];
 }
 
@@ -38,6 +39,7 @@ export interface TcpCheckSpec extends CheckTiming {
 /** The call `grpc.health.v1.Health/Check`, which must answer SERVING. */
 export interface GrpcCheckSpec extends CheckTiming {
   readonly kind: 'grpc';
+  /** Default: the instance's port. */
   readonly port?: number;
   readonly tls?: boolean;
   /** Whose health to ask for; the whole server's by default. */
@@ -82,6 +84,7 @@ export interface InstanceSpec {
 /** The lease that keeps an instance which has no session of its own. */
 export interface InstanceLease {
   readonly leaseId: string;
+  /** How long the instance stays after its last heartbeat. */
   readonly ttlMs: number;
 }
 
@@ -89,6 +92,7 @@ export interface InstanceLease {
 export interface ServiceInstance extends InstanceSpec {
   readonly id: string;
   readonly metadata: Readonly<Record<string, string>>;
+  /** @fractional @minimum 0 */
   readonly weight: number;
   readonly status: InstanceStatus;
   readonly health: InstanceHealth;

@@ -26,15 +26,15 @@ export interface GroupDefinition {
   readonly strategy: Strategy;
   /** Only workers with all of these tags have shards. */
   readonly tags: readonly string[];
-  /** What a replica takes of the capacities of its worker. */
+  /** What a replica takes of the capacities of its worker. @fractional */
   readonly needs: Amounts;
-  /** The same, for shards that need something else. By shard. */
+  /** The same, for shards that need something else. By shard. @fractional */
   readonly shardNeeds: Readonly<Record<string, Amounts>>;
-  /** The part of its share by which the load of a worker may differ from it before shards move. One shard more or less is always allowed. */
+  /** The part of its share by which the load of a worker may differ from it before shards move. One shard more or less is always allowed. @fractional */
   readonly loadTolerance: number;
   /** How long a worker that is away keeps its shards. */
   readonly patienceMs: number;
-  /** The part of all workers that may vanish at once. When more do, the group is in maintenance: nothing moves until enough are back. */
+  /** The part of all workers that may vanish at once. When more do, the group is in maintenance: nothing moves until enough are back. @fractional */
   readonly lostWorkersMax: number;
   readonly handoffs: HandoffLimits;
 }

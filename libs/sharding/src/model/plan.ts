@@ -23,9 +23,11 @@ export interface Move {
 /** The load of a worker, in units of an average shard. */
 export interface LoadChange {
   readonly worker: string;
+  /** @fractional */
   readonly before: number;
+  /** @fractional */
   readonly after: number;
-  /** What it would have if the load were divided by weight alone. */
+  /** What it would have if the load were divided by weight alone. @fractional */
   readonly share: number;
 }
 

@@ -12,10 +12,10 @@ export interface Worker {
   readonly id: string;
   /** What fails together: a rack, a data centre. */
   readonly zone?: string;
-  /** A worker of weight 2 has twice the load of one of weight 1. 1 by default; 0 takes no shards. */
+  /** A worker of weight 2 has twice the load of one of weight 1. 1 by default; 0 takes no shards. @fractional */
   readonly weight?: number;
   readonly tags?: readonly string[];
-  /** What it has for its shards. A dimension that is not named has no limit. */
+  /** What it has for its shards. A dimension that is not named has no limit. @fractional */
   readonly capacities?: Amounts;
   /** The load of its shards as it measured it, in any unit that all workers use. A shard without a figure counts as an average one. */
   readonly shardLoads?: Readonly<Record<string, number>>;

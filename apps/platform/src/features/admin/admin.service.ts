@@ -12,6 +12,7 @@ import type { Readiness } from './health/health-response.dto.js';
 /** The caller and its roles. */
 export interface Me {
   readonly name: string;
+  /** False if authentication is off; every caller may then do everything. */
   readonly isAuthenticated: boolean;
   /** May look at and change znodes and sessions. */
   readonly isAdminOfEverything: boolean;

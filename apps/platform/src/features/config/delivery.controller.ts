@@ -7,8 +7,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { DeliveryService } from './delivery.service.js';
 import { EmergencyRollbackDto, PlanDto } from './dto/delivery.dto.js';
-import { namespacePlan } from './dto/plan-response.dto.js';
-import { releaseResult } from './dto/release-response.dto.js';
 import { ScopeParam } from './scope.decorator.js';
 
 @ApiTags('config')
@@ -20,7 +18,7 @@ export class DeliveryController {
   @HttpCode(200)
   @Serves(DeliveryService, 'plan')
   @ApiOperation({ summary: 'Compare a namespace with a desired state, and validate that state; nothing is written' })
-  @RespondsWith(200, namespacePlan, 'The plan, with the errors of each scope')
+  @RespondsWith(200, 'NamespacePlan', 'The plan, with the errors of each scope')
   plan(
     @Param('namespace', new NamePipe('namespace')) namespace: string,
     @Body() input: PlanDto,
@@ -34,7 +32,7 @@ export class DeliveryController {
   @ApiParam({ name: 'namespace', schema: { type: 'string' }, example: 'shop' })
   @ApiParam({ name: 'application', schema: { type: 'string' }, example: 'pricing' })
   @ApiOperation({ summary: 'Roll back at once, without the approval or strategy that the namespace requires' })
-  @RespondsWith(201, releaseResult, 'The new release')
+  @RespondsWith(201, 'ReleaseResult', 'The new release')
   emergencyRollback(
     @ScopeParam() scope: Scope,
     @Param('release', new NumberPipe('release')) release: number,

@@ -9,7 +9,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { DocumentsService, type Stored } from './documents.service.js';
-import { documentList, storedDocument } from './dto/document-response.dto.js';
 import { DocumentQuery, ReleaseQuery } from './dto/queries.dto.js';
 import { ScopeParam } from './scope.decorator.js';
 
@@ -22,7 +21,7 @@ export class DocumentsController {
   @Get()
   @Serves(DocumentsService, 'documents')
   @ApiOperation({ summary: 'List the documents of a release' })
-  @RespondsWith(200, documentList, 'The documents of all profiles')
+  @RespondsWith(200, 'DocumentList', 'The documents of all profiles')
   async list(
     @ScopeParam() scope: Scope,
     @Query() query: ReleaseQuery,
@@ -34,7 +33,7 @@ export class DocumentsController {
   @Get(':name')
   @Serves(DocumentsService, 'document')
   @ApiOperation({ summary: 'Get a document; encrypted values stay encrypted' })
-  @RespondsWith(200, storedDocument, 'The document')
+  @RespondsWith(200, 'Document', 'The document')
   async read(
     @ScopeParam() scope: Scope,
     @Param('name', new NamePipe('name')) name: string,

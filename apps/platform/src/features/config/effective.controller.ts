@@ -7,7 +7,6 @@ import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import type { FeedTarget } from './config-feeds.js';
 import { ConfigService } from './config.service.js';
-import { configEvents, effective } from './dto/document-response.dto.js';
 import { EffectiveQuery } from './dto/queries.dto.js';
 import { checkSubscriber, resumeFrom } from './hosted-watch.js';
 import { ScopeParam, targetOfScope } from './scope.decorator.js';
@@ -21,7 +20,7 @@ export class EffectiveController {
   @Get('effective')
   @Serves(ConfigService, 'effective')
   @ApiOperation({ summary: 'Get the effective configuration; with index, long-poll for a change' })
-  @RespondsWithState(effective, 'Merged values and documents')
+  @RespondsWithState('EffectiveConfiguration', 'Merged values and documents')
   async effective(
     @ScopeParam() scope: Scope,
     @Query() query: EffectiveQuery,
@@ -35,7 +34,10 @@ export class EffectiveController {
   @Get('watch')
   @Serves(ConfigService, 'watch')
   @ApiOperation({ summary: 'Server-sent events: the configuration now (event: config), then every new one' })
-  @RespondsWithEvents(configEvents, 'The configuration, and every new one for as long as the stream is open')
+  @RespondsWithEvents(
+    { config: 'EffectiveConfiguration' },
+    'The configuration, and every new one for as long as the stream is open',
+  )
   watch(@ScopeParam() scope: Scope, @Query() query: EffectiveQuery, @Res() { call }: HttpReply): Promise<void> {
     const { acknowledge = false, index } = query;
     // A caller without room for its stream does not become a subscriber either.

@@ -6,9 +6,7 @@ import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { ConfigService } from './config.service.js';
-import { applicationList, namespaceList } from './dto/namespace-response.dto.js';
 import { ApplicationsQuery } from './dto/queries.dto.js';
-import { rolloutList } from './dto/status-response.dto.js';
 
 const NAMESPACE = new NamePipe('namespace');
 
@@ -21,7 +19,7 @@ export class NamespacesController {
   @Get('namespaces')
   @Serves(ConfigService, 'namespaces')
   @ApiOperation({ summary: 'List namespaces' })
-  @RespondsWith(200, namespaceList, 'Names')
+  @RespondsWith(200, 'NamespaceList', 'Names')
   namespaces(@Req() { call }: HttpRequest): Promise<NamespaceList> {
     return this.config.namespaces(call);
   }
@@ -29,7 +27,7 @@ export class NamespacesController {
   @Get('namespaces/:namespace/applications')
   @Serves(ConfigService, 'applications')
   @ApiOperation({ summary: 'List the applications of a namespace' })
-  @RespondsWith(200, applicationList, 'Names')
+  @RespondsWith(200, 'ApplicationList', 'Names')
   applications(
     @Param('namespace', NAMESPACE) namespace: string,
     @Query() query: ApplicationsQuery,
@@ -41,7 +39,7 @@ export class NamespacesController {
   @Get('rollouts')
   @Serves(ConfigService, 'rollouts')
   @ApiOperation({ summary: 'List rollouts in progress' })
-  @RespondsWith(200, rolloutList, 'The status of each rollout')
+  @RespondsWith(200, 'RolloutList', 'The status of each rollout')
   rollouts(@Req() { call }: HttpRequest): Promise<RolloutList> {
     return this.config.rollouts(call);
   }

@@ -6,7 +6,6 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { approval, approvalDetails, approvalList, namespacePolicy } from './dto/policy-response.dto.js';
 import { PolicyDto, RejectDto } from './dto/policy.dto.js';
 import { PolicyService } from './policy.service.js';
 
@@ -21,7 +20,7 @@ export class PolicyController {
   @Get('policy')
   @Serves(PolicyService, 'policy')
   @ApiOperation({ summary: 'Get the rollout strategies and requirements of a namespace' })
-  @RespondsWith(200, namespacePolicy, 'The policy')
+  @RespondsWith(200, 'NamespacePolicy', 'The policy')
   read(@Param('namespace', NAMESPACE) namespace: string, @Req() { call }: HttpRequest): Promise<NamespacePolicy> {
     return this.policies.policy(call, namespace);
   }
@@ -29,7 +28,7 @@ export class PolicyController {
   @Put('policy')
   @Serves(PolicyService, 'setPolicy')
   @ApiOperation({ summary: 'Replace the policy of a namespace' })
-  @RespondsWith(200, namespacePolicy, 'The policy')
+  @RespondsWith(200, 'NamespacePolicy', 'The policy')
   write(
     @Param('namespace', NAMESPACE) namespace: string,
     @Body() input: PolicyDto,
@@ -41,7 +40,7 @@ export class PolicyController {
   @Get('approvals')
   @Serves(PolicyService, 'approvals')
   @ApiOperation({ summary: 'List pending and recently decided changes' })
-  @RespondsWith(200, approvalList, 'Newest first')
+  @RespondsWith(200, 'ApprovalList', 'Newest first')
   list(@Param('namespace', NAMESPACE) namespace: string, @Req() { call }: HttpRequest): Promise<ApprovalList> {
     return this.policies.approvals(call, namespace);
   }
@@ -49,7 +48,7 @@ export class PolicyController {
   @Get('approvals/:id')
   @Serves(PolicyService, 'approval')
   @ApiOperation({ summary: 'Get a proposed change with its diff' })
-  @RespondsWith(200, approvalDetails, 'The change')
+  @RespondsWith(200, 'ApprovalDetails', 'The change')
   one(
     @Param('namespace', NAMESPACE) namespace: string,
     @Param('id', ID) id: string,
@@ -62,7 +61,7 @@ export class PolicyController {
   @HttpCode(200)
   @Serves(PolicyService, 'approve')
   @ApiOperation({ summary: 'Approve and release a change; 403 for its proposer, 409 if it is outdated' })
-  @RespondsWith(200, approval, 'The decision, with the release')
+  @RespondsWith(200, 'Approval', 'The decision, with the release')
   approve(
     @Param('namespace', NAMESPACE) namespace: string,
     @Param('id', ID) id: string,
@@ -75,7 +74,7 @@ export class PolicyController {
   @HttpCode(200)
   @Serves(PolicyService, 'reject')
   @ApiOperation({ summary: 'Reject or withdraw a change' })
-  @RespondsWith(200, approval, 'The decision')
+  @RespondsWith(200, 'Approval', 'The decision')
   reject(
     @Param('namespace', NAMESPACE) namespace: string,
     @Param('id', ID) id: string,

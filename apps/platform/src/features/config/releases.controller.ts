@@ -9,11 +9,9 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { ConfigService } from './config.service.js';
-import { releaseDiff } from './dto/document-response.dto.js';
-import { PreflightDto, preflightReport } from './dto/preflight.dto.js';
+import { PreflightDto } from './dto/preflight.dto.js';
 import { CheckReleaseDto, PublishDto } from './dto/publish.dto.js';
 import { DiffQuery, HistoryQuery } from './dto/queries.dto.js';
-import { acknowledgementReport, releaseInfo, releaseList, releaseResult } from './dto/release-response.dto.js';
 import { RollbackDto } from './dto/rollback.dto.js';
 import { ScopeParam } from './scope.decorator.js';
 
@@ -28,7 +26,7 @@ export class ReleasesController {
   @ApiOperation({
     summary: 'Publish a release atomically; with wait, respond when subscribers have applied it',
   })
-  @RespondsWith(201, releaseResult, 'The release, and with wait its acknowledgements')
+  @RespondsWith(201, 'ReleaseResult', 'The release, and with wait its acknowledgements')
   publish(@ScopeParam() scope: Scope, @Body() input: PublishDto, @Req() { call }: HttpRequest): Promise<ReleaseResult> {
     return this.config.publish(call, scope, input);
   }
@@ -37,7 +35,7 @@ export class ReleasesController {
   @HttpCode(200)
   @Serves(ConfigService, 'check')
   @ApiOperation({ summary: 'Validate a release without publishing it; 422 lists the violations' })
-  @RespondsWith(200, releaseInfo, 'The release as it would be')
+  @RespondsWith(200, 'Release', 'The release as it would be')
   check(
     @ScopeParam() scope: Scope,
     @Body() input: CheckReleaseDto,
@@ -50,7 +48,7 @@ export class ReleasesController {
   @HttpCode(200)
   @Serves(ConfigService, 'preflight')
   @ApiOperation({ summary: 'Validate a release, and ask running instances whether they would accept it' })
-  @RespondsWith(200, preflightReport, 'The answers; no instance has applied anything')
+  @RespondsWith(200, 'PreflightReport', 'The answers; no instance has applied anything')
   preflight(
     @ScopeParam() scope: Scope,
     @Body() input: PreflightDto,
@@ -62,7 +60,7 @@ export class ReleasesController {
   @Get('releases')
   @Serves(ConfigService, 'history')
   @ApiOperation({ summary: 'List releases, newest first' })
-  @RespondsWith(200, releaseList, 'Releases without contents')
+  @RespondsWith(200, 'ReleaseList', 'Releases without contents')
   history(
     @ScopeParam() scope: Scope,
     @Query() query: HistoryQuery,
@@ -74,7 +72,7 @@ export class ReleasesController {
   @Get('releases/:release')
   @Serves(ConfigService, 'release')
   @ApiOperation({ summary: 'Get a release' })
-  @RespondsWith(200, releaseInfo, 'The release')
+  @RespondsWith(200, 'Release', 'The release')
   release(
     @ScopeParam() scope: Scope,
     @Param('release', new NumberPipe('release')) release: number,
@@ -86,7 +84,7 @@ export class ReleasesController {
   @Get('releases/:release/acknowledgement')
   @Serves(ConfigService, 'acknowledgement')
   @ApiOperation({ summary: 'Get the acknowledgements of a release' })
-  @RespondsWith(200, acknowledgementReport, 'Counts and names')
+  @RespondsWith(200, 'AcknowledgementReport', 'Counts and names')
   acknowledgement(
     @ScopeParam() scope: Scope,
     @Param('release', new NumberPipe('release')) release: number,
@@ -99,7 +97,7 @@ export class ReleasesController {
   @HttpCode(201)
   @Serves(ConfigService, 'rollback')
   @ApiOperation({ summary: 'Roll back to an earlier release; schemas are kept by default' })
-  @RespondsWith(201, releaseResult, 'The new release')
+  @RespondsWith(201, 'ReleaseResult', 'The new release')
   rollback(
     @ScopeParam() scope: Scope,
     @Param('release', new NumberPipe('release')) release: number,
@@ -112,7 +110,7 @@ export class ReleasesController {
   @Get('diff')
   @Serves(ConfigService, 'diff')
   @ApiOperation({ summary: 'Compare two releases' })
-  @RespondsWith(200, releaseDiff, 'By document')
+  @RespondsWith(200, 'ReleaseDiff', 'By document')
   diff(@ScopeParam() scope: Scope, @Query() query: DiffQuery, @Req() { call }: HttpRequest): Promise<ReleaseDiff> {
     return this.config.diff(call, scope, query);
   }

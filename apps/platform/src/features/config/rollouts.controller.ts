@@ -8,7 +8,6 @@ import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { ConfigService } from './config.service.js';
 import { RemovalQuery } from './dto/removal.dto.js';
 import { AbortDto, PromoteDto } from './dto/rollout.dto.js';
-import { scopeStatus } from './dto/status-response.dto.js';
 import { ScopeParam } from './scope.decorator.js';
 
 /** The status of a scope, its removal, and the promotion or end of a gradual release. */
@@ -20,7 +19,7 @@ export class RolloutsController {
   @Get('status')
   @Serves(ConfigService, 'status')
   @ApiOperation({ summary: 'Get the current release and rollout status' })
-  @RespondsWith(200, scopeStatus, 'The status of the scope')
+  @RespondsWith(200, 'ScopeStatus', 'The status of the scope')
   status(@ScopeParam() scope: Scope, @Req() { call }: HttpRequest): Promise<ScopeStatus> {
     return this.config.status(call, scope);
   }
@@ -30,7 +29,7 @@ export class RolloutsController {
   @ApiOperation({
     summary: 'Remove the configuration. Rejected while it has live subscribers; can be rolled back for 30 days',
   })
-  @RespondsWith(200, scopeStatus, 'The new status of the scope')
+  @RespondsWith(200, 'ScopeStatus', 'The new status of the scope')
   remove(@ScopeParam() scope: Scope, @Query() query: RemovalQuery, @Req() { call }: HttpRequest): Promise<ScopeStatus> {
     return this.config.remove(call, scope, query);
   }
@@ -39,7 +38,7 @@ export class RolloutsController {
   @HttpCode(200)
   @Serves(ConfigService, 'promote')
   @ApiOperation({ summary: 'Promote the rollout to its next stage, or complete it' })
-  @RespondsWith(200, scopeStatus, 'The new status of the scope')
+  @RespondsWith(200, 'ScopeStatus', 'The new status of the scope')
   promote(@ScopeParam() scope: Scope, @Body() input: PromoteDto, @Req() { call }: HttpRequest): Promise<ScopeStatus> {
     return this.config.promote(call, scope, input);
   }
@@ -48,7 +47,7 @@ export class RolloutsController {
   @HttpCode(200)
   @Serves(ConfigService, 'abort')
   @ApiOperation({ summary: 'Abort the rollout and return to the previous release' })
-  @RespondsWith(200, scopeStatus, 'The new status of the scope')
+  @RespondsWith(200, 'ScopeStatus', 'The new status of the scope')
   abort(@ScopeParam() scope: Scope, @Body() input: AbortDto, @Req() { call }: HttpRequest): Promise<ScopeStatus> {
     return this.config.abort(call, scope, input);
   }

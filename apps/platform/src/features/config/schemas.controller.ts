@@ -1,14 +1,12 @@
 import type { ReleaseResult, Scope } from '@corral/live-config';
 import { Body, Controller, Delete, Get, Param, Put, Req } from '@nestjs/common';
 import { NamePipe } from '../../core/input/name.pipes.js';
-import { ApiOperation, ApiParam } from '../../core/openapi/api.decorators.js';
-import { anything } from '../../core/openapi/schema.js';
+import { ApiOkResponse, ApiOperation, ApiParam } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { ConfigService } from './config.service.js';
-import { releaseResult } from './dto/release-response.dto.js';
 import { SchemaDto } from './dto/schema.dto.js';
 import { ScopeParam } from './scope.decorator.js';
 
@@ -22,9 +20,7 @@ class SchemaNamePipe extends NamePipe {
 }
 
 /** A boolean is a schema, too. */
-const JSON_SCHEMA = anything<unknown>('JSON Schema', {
-  oneOf: [{ type: 'object', additionalProperties: true }, { type: 'boolean' }],
-});
+const JSON_SCHEMA = { oneOf: [{ type: 'object', additionalProperties: true }, { type: 'boolean' }] };
 
 const SCHEMA_NAME = new SchemaNamePipe('name');
 
@@ -38,7 +34,7 @@ export class SchemasController {
   @Get()
   @Serves(ConfigService, 'schema')
   @ApiOperation({ summary: 'A schema' })
-  @RespondsWith(200, JSON_SCHEMA, 'JSON Schema')
+  @ApiOkResponse({ description: 'JSON Schema', schema: JSON_SCHEMA })
   read(
     @ScopeParam() scope: Scope,
     @Param('name', SCHEMA_NAME) name: string,
@@ -50,7 +46,7 @@ export class SchemasController {
   @Put()
   @Serves(ConfigService, 'setSchema')
   @ApiOperation({ summary: 'Set a schema' })
-  @RespondsWith(200, releaseResult, 'The release that has it')
+  @RespondsWith(200, 'ReleaseResult', 'The release that has it')
   write(
     @ScopeParam() scope: Scope,
     @Param('name', SCHEMA_NAME) name: string,
@@ -63,7 +59,7 @@ export class SchemasController {
   @Delete()
   @Serves(ConfigService, 'setSchema')
   @ApiOperation({ summary: 'Remove a schema' })
-  @RespondsWith(200, releaseResult, 'The release without it')
+  @RespondsWith(200, 'ReleaseResult', 'The release without it')
   remove(
     @ScopeParam() scope: Scope,
     @Param('name', SCHEMA_NAME) name: string,

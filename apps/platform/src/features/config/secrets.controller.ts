@@ -8,8 +8,7 @@ import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
-import { storedDocument } from './dto/document-response.dto.js';
-import { RevealDocumentDto, revealedValue, RevealValueDto } from './dto/reveal.dto.js';
+import { RevealDocumentDto, RevealValueDto } from './dto/reveal.dto.js';
 import { ScopeParam, targetOfScope } from './scope.decorator.js';
 import { SecretsService } from './secrets.service.js';
 
@@ -22,7 +21,7 @@ export class SecretsController {
   @HttpCode(200)
   @Serves(SecretsService, 'revealValue')
   @ApiOperation({ summary: 'Decrypt one value of the effective configuration; audited' })
-  @RespondsWith(200, revealedValue, 'The value')
+  @RespondsWith(200, 'RevealedValue', 'The value')
   value(
     @ScopeParam() scope: Scope,
     @Body() input: RevealValueDto,
@@ -35,11 +34,7 @@ export class SecretsController {
   @HttpCode(200)
   @Serves(SecretsService, 'revealDocument')
   @ApiOperation({ summary: 'Decrypt a document for editing or copying; audited' })
-  @RespondsWith(
-    200,
-    storedDocument,
-    'The document in the clear, with {encrypt} before each value that is stored encrypted',
-  )
+  @RespondsWith(200, 'Document', 'The document in the clear, with {encrypt} before each value that is stored encrypted')
   document(
     @ScopeParam() scope: Scope,
     @Param('name', new NamePipe('name')) name: string,

@@ -7,7 +7,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ConfigService } from './config.service.js';
 import { SpringImportDto } from './dto/spring-import.dto.js';
-import { springStates, springTakeover } from './dto/spring-response.dto.js';
 
 const NAMESPACE = new NamePipe('namespace');
 
@@ -23,7 +22,7 @@ export class SpringController {
   @ApiOperation({ summary: 'Get the status of the Spring Cloud Zookeeper mirror' })
   @RespondsWith(
     200,
-    springStates,
+    'SpringStates',
     'By application: the release, its znodes, how many differ still, what was left out or refused and why',
   )
   state(@Param('namespace', NAMESPACE) namespace: string, @Req() { call }: HttpRequest): Promise<SpringStates> {
@@ -34,7 +33,7 @@ export class SpringController {
   @HttpCode(200)
   @Serves(ConfigService, 'importSpring')
   @ApiOperation({ summary: 'Import Spring Cloud Zookeeper data, with one release per application' })
-  @RespondsWith(200, springTakeover, 'By application: imported, unchanged or failed; and what was passed over')
+  @RespondsWith(200, 'SpringTakeover', 'By application: imported, unchanged or failed; and what was passed over')
   take(
     @Param('namespace', NAMESPACE) namespace: string,
     @Body() input: SpringImportDto,

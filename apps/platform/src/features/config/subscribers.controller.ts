@@ -9,7 +9,6 @@ import { Serves } from '../../transport/serves.decorator.js';
 import { ApiScope, SCOPE_PATH } from './api-scope.decorator.js';
 import { ConfigService } from './config.service.js';
 import { AcknowledgementDto } from './dto/acknowledgement.dto.js';
-import { subscriberList } from './dto/subscriber-response.dto.js';
 import { ScopeParam, targetOfScope } from './scope.decorator.js';
 
 /** The subscribers of an application, and acknowledgements over HTTP. */
@@ -21,7 +20,7 @@ export class SubscribersController {
   @Get()
   @Serves(ConfigService, 'subscribers')
   @ApiOperation({ summary: 'List live subscribers and their releases' })
-  @RespondsWith(200, subscriberList, 'Subscribers')
+  @RespondsWith(200, 'SubscriberList', 'Subscribers')
   list(@ScopeParam() scope: Scope, @Req() { call }: HttpRequest): Promise<SubscriberList> {
     return this.config.subscribers(call, scope);
   }

@@ -6,7 +6,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
 import { AcquireDto } from './dto/acquire.dto.js';
-import { heldLease } from './dto/lease-response.dto.js';
 import { ELECTIONS } from './holdable.js';
 import { HoldingController, NAME } from './holding.controller.js';
 
@@ -19,7 +18,7 @@ export class ElectionsController extends HoldingController {
   @Post(':name/leases')
   @Serves(CoordinationService, 'acquire')
   @ApiOperation({ summary: 'Campaign for leadership with a lease; with waitMs, wait for it' })
-  @RespondsWith(201, heldLease, 'The caller leads')
+  @RespondsWith(201, 'HeldLease', 'The caller leads')
   campaign(
     @Param('name', NAME) name: string,
     @Body() input: AcquireDto,

@@ -11,8 +11,6 @@ import {
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
-import { holdersEvents, holdersState, nameList } from './dto/holders-response.dto.js';
-import { heldLease } from './dto/lease-response.dto.js';
 import { Holdable, type HoldingKind } from './holdable.js';
 
 export const NAME = new NamePipe('name');
@@ -28,7 +26,7 @@ export abstract class HoldingController {
   @Get()
   @Serves(CoordinationService, 'list')
   @ApiOperation({ summary: 'List those in use' })
-  @RespondsWith(200, nameList, 'Names')
+  @RespondsWith(200, 'NameList', 'Names')
   list(@Req() { call }: HttpRequest): Promise<NameList> {
     return this.coordination.list(call, this.kind);
   }
@@ -36,7 +34,7 @@ export abstract class HoldingController {
   @Get(':name')
   @Serves(CoordinationService, 'holders')
   @ApiOperation({ summary: 'Get holders and waiters; with index, long-poll for a change' })
-  @RespondsWithState(holdersState, 'Holders')
+  @RespondsWithState('HoldersState', 'Holders')
   async state(
     @Param('name', NAME) name: string,
     @Query() query: LongPollQuery,
@@ -48,7 +46,7 @@ export abstract class HoldingController {
   @Get(':name/watch')
   @Serves(CoordinationService, 'watch')
   @ApiOperation({ summary: 'Server-sent events: who holds it and who waits, now and after every change' })
-  @RespondsWithEvents(holdersEvents, 'The state, and each change while the stream is open')
+  @RespondsWithEvents({ full: 'HoldersState' }, 'The state, and each change while the stream is open')
   watch(
     @Param('name', NAME) name: string,
     @Query() { index }: LongPollQuery,
@@ -60,7 +58,7 @@ export abstract class HoldingController {
   @Put(':name/leases/:leaseId/heartbeat')
   @Serves(CoordinationService, 'renew')
   @ApiOperation({ summary: 'Renew the lease; on 404, stop the work' })
-  @RespondsWith(200, heldLease, 'The caller still holds it')
+  @RespondsWith(200, 'HeldLease', 'The caller still holds it')
   renew(
     @Param('name', NAME) name: string,
     @Param('leaseId', LEASE) leaseId: string,

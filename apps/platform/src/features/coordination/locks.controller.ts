@@ -6,7 +6,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
 import { AcquireDto } from './dto/acquire.dto.js';
-import { heldLease } from './dto/lease-response.dto.js';
 import { LOCKS } from './holdable.js';
 import { HoldingController, NAME } from './holding.controller.js';
 
@@ -19,7 +18,7 @@ export class LocksController extends HoldingController {
   @Post(':name/leases')
   @Serves(CoordinationService, 'acquire')
   @ApiOperation({ summary: 'Acquire the lock with a lease; with waitMs, wait for it' })
-  @RespondsWith(201, heldLease, 'The caller holds the lock')
+  @RespondsWith(201, 'HeldLease', 'The caller holds the lock')
   acquire(
     @Param('name', NAME) name: string,
     @Body() input: AcquireDto,

@@ -6,7 +6,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
 import { AcquirePermitDto, PermitsDto } from './dto/acquire.dto.js';
-import { heldLease } from './dto/lease-response.dto.js';
 import { SEMAPHORES } from './holdable.js';
 import { HoldingController, NAME } from './holding.controller.js';
 
@@ -19,7 +18,7 @@ export class SemaphoresController extends HoldingController {
   @Post(':name/leases')
   @Serves(CoordinationService, 'acquire')
   @ApiOperation({ summary: 'Acquire a permit with a lease; with waitMs, wait for one' })
-  @RespondsWith(201, heldLease, 'The caller holds a permit')
+  @RespondsWith(201, 'HeldLease', 'The caller holds a permit')
   acquire(
     @Param('name', NAME) name: string,
     @Body() input: AcquirePermitDto,

@@ -11,7 +11,6 @@ import {
   RespondsWithState,
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { failoverEvents, failoverGroup, groupList, transition } from './dto/group-response.dto.js';
 import { SwitchoverDto } from './dto/switchover.dto.js';
 import { FailoverService } from './failover.service.js';
 
@@ -26,7 +25,7 @@ export class FailoverController {
   @Get()
   @Serves(FailoverService, 'list')
   @ApiOperation({ summary: 'List failover groups' })
-  @RespondsWith(200, groupList, 'Names')
+  @RespondsWith(200, 'FailoverGroupList', 'Names')
   list(@Req() { call }: HttpRequest): Promise<GroupList> {
     return this.failover.list(call);
   }
@@ -36,7 +35,7 @@ export class FailoverController {
   @ApiOperation({
     summary: 'The active, the candidates and the last transitions; with index, a long poll for the next change',
   })
-  @RespondsWithState(failoverGroup, 'The group')
+  @RespondsWithState('FailoverGroup', 'The group')
   async status(
     @Param('group', GROUP) group: string,
     @Query() query: LongPollQuery,
@@ -48,7 +47,7 @@ export class FailoverController {
   @Get(':group/watch')
   @Serves(FailoverService, 'watch')
   @ApiOperation({ summary: 'Server-sent events: the group now, and after every change' })
-  @RespondsWithEvents(failoverEvents, 'The group, and each change while the stream is open')
+  @RespondsWithEvents({ full: 'FailoverGroup' }, 'The group, and each change while the stream is open')
   watch(
     @Param('group', GROUP) group: string,
     @Query() { index }: LongPollQuery,
@@ -61,7 +60,7 @@ export class FailoverController {
   @HttpCode(200)
   @Serves(FailoverService, 'switchover')
   @ApiOperation({ summary: 'Switch over to a healthy standby, and wait until it is active' })
-  @RespondsWith(200, transition, 'What has changed')
+  @RespondsWith(200, 'FailoverTransition', 'What has changed')
   switchover(
     @Param('group', GROUP) group: string,
     @Body() input: SwitchoverDto,
@@ -74,7 +73,7 @@ export class FailoverController {
   @HttpCode(200)
   @Serves(FailoverService, 'switchover')
   @ApiOperation({ summary: 'Force a failover: without an active, to an unhealthy standby, or during quarantine' })
-  @RespondsWith(200, transition, 'What has changed')
+  @RespondsWith(200, 'FailoverTransition', 'What has changed')
   force(
     @Param('group', GROUP) group: string,
     @Body() input: SwitchoverDto,

@@ -4,7 +4,7 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { type IdentityStatus, identityStatus, issuedCertificate, trustBundle } from './dto/identity-response.dto.js';
+import type { IdentityStatus } from './dto/identity-response.dto.js';
 import { RotateDto, SigningRequestDto } from './dto/identity.dto.js';
 import { IdentityService } from './identity.service.js';
 
@@ -16,7 +16,7 @@ export class IdentityController {
   @Get()
   @Serves(IdentityService, 'status')
   @ApiOperation({ summary: "Get the state of the mesh's certificate authority" })
-  @RespondsWith(200, identityStatus, 'The state')
+  @RespondsWith(200, 'IdentityStatus', 'The state')
   status(@Req() { call }: HttpRequest): Promise<IdentityStatus> {
     return this.identity.status(call);
   }
@@ -24,7 +24,7 @@ export class IdentityController {
   @Get('bundle')
   @Serves(IdentityService, 'trustBundle')
   @ApiOperation({ summary: 'Get the trusted roots' })
-  @RespondsWith(200, trustBundle, 'The roots')
+  @RespondsWith(200, 'TrustBundle', 'The roots')
   bundle(@Req() { call }: HttpRequest): Promise<TrustBundle> {
     return this.identity.trustBundle(call);
   }
@@ -32,7 +32,7 @@ export class IdentityController {
   @Post('services/:service/certificates')
   @Serves(IdentityService, 'issue')
   @ApiOperation({ summary: 'Issue a SPIFFE certificate for a service' })
-  @RespondsWith(201, issuedCertificate, 'The certificate')
+  @RespondsWith(201, 'IssuedCertificate', 'The certificate')
   issue(
     @Param('service') service: string,
     @Body() input: SigningRequestDto,
@@ -45,7 +45,7 @@ export class IdentityController {
   @HttpCode(200)
   @Serves(IdentityService, 'rotate')
   @ApiOperation({ summary: "Rotate to a new built-in root, or to an operator's intermediate" })
-  @RespondsWith(200, identityStatus, 'The state, with the schedule of the rotation')
+  @RespondsWith(200, 'IdentityStatus', 'The state, with the schedule of the rotation')
   rotate(@Body() input: RotateDto, @Req() { call }: HttpRequest): Promise<IdentityStatus> {
     return this.identity.rotate(call, input);
   }

@@ -4,7 +4,6 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { heartbeatsReport } from './dto/heartbeats-response.dto.js';
 import { HeartbeatsDto } from './dto/heartbeats.dto.js';
 import { RegistryService } from './registry.service.js';
 
@@ -20,7 +19,7 @@ export class HeartbeatsController {
   @ApiOperation({
     summary: 'Renew many leases; the response lists those that have expired',
   })
-  @RespondsWith(200, heartbeatsReport, 'How many were renewed, and which instances must register again')
+  @RespondsWith(200, 'HeartbeatsReport', 'How many were renewed, and which instances must register again')
   renew(@Body() { heartbeats }: HeartbeatsDto, @Req() { call }: HttpRequest): Promise<HeartbeatsReport> {
     return this.registry.heartbeats(call, heartbeats);
   }

@@ -10,10 +10,8 @@ import {
 import { answerOf, sendState } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { filterOfQuery } from './dto/filter-fields.js';
-import { instance } from './dto/instance-response.dto.js';
 import { InstancesQuery, ServiceWatchQuery } from './dto/instances.query.js';
 import { OperatorChangeDto } from './dto/register.dto.js';
-import { instanceList, serviceEvents } from './dto/service-response.dto.js';
 import { filteredListBytes, isFiltered } from './instance-list.js';
 import { InstancePipe, ServicePipe } from './registry-name.pipes.js';
 import { RegistryService } from './registry.service.js';
@@ -28,7 +26,7 @@ export class InstancesController {
   @Get('instances')
   @Serves(RegistryService, 'instances')
   @ApiOperation({ summary: 'List the instances of a service; with index, long-poll for a change' })
-  @RespondsWithState(instanceList, 'Instances')
+  @RespondsWithState('InstanceList', 'Instances')
   async list(
     @Param('service', ServicePipe) service: string,
     @Query() query: InstancesQuery,
@@ -51,7 +49,7 @@ export class InstancesController {
   @Get('instances/:id')
   @Serves(RegistryService, 'instance')
   @ApiOperation({ summary: 'Get an instance' })
-  @RespondsWithState(instance, 'The instance')
+  @RespondsWithState('Instance', 'The instance')
   async one(
     @Param('service', ServicePipe) service: string,
     @Param('id', InstancePipe) id: string,
@@ -66,7 +64,7 @@ export class InstancesController {
   @ApiOperation({
     summary: 'Override the status or weight of an instance until it registers again',
   })
-  @RespondsWith(200, instance, 'The instance as consumers see it')
+  @RespondsWith(200, 'Instance', 'The instance as consumers see it')
   change(
     @Param('service', ServicePipe) service: string,
     @Param('id', InstancePipe) id: string,
@@ -79,7 +77,10 @@ export class InstancesController {
   @Get('watch')
   @Serves(RegistryService, 'watch')
   @ApiOperation({ summary: 'Server-sent events: all instances (event: full), then every change (event: delta)' })
-  @RespondsWithEvents(serviceEvents, 'All instances, then every change for as long as the stream is open')
+  @RespondsWithEvents(
+    { full: 'InstanceList', delta: 'InstanceChanges' },
+    'All instances, then every change for as long as the stream is open',
+  )
   watch(
     @Param('service', ServicePipe) service: string,
     @Query() query: ServiceWatchQuery,

@@ -8,7 +8,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { sendJson } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { DrainDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
-import { leaseView } from './dto/service-response.dto.js';
 import { ApiRegistration, Registration, registrationOf } from './registration.decorator.js';
 import { ServicePipe } from './registry-name.pipes.js';
 import { RegistryService } from './registry.service.js';
@@ -23,7 +22,7 @@ export class LeasesController {
   @Post()
   @Serves(RegistryService, 'register')
   @ApiOperation({ summary: 'Register an instance with a lease' })
-  @RespondsWith(201, leaseView, 'The instance and its lease')
+  @RespondsWith(201, 'LeasedInstance', 'The instance and its lease')
   async register(
     @Param('service', ServicePipe) service: string,
     @Body() input: RegisterDto,
@@ -36,7 +35,7 @@ export class LeasesController {
   @Serves(RegistryService, 'heartbeat')
   @ApiRegistration()
   @ApiOperation({ summary: 'Renew the lease; on 404, register again' })
-  @RespondsWith(200, leaseView, 'The instance and its lease')
+  @RespondsWith(200, 'LeasedInstance', 'The instance and its lease')
   heartbeat(@Req() request: HttpRequest, @Res() reply: HttpReply): LeaseView | Promise<LeaseView> {
     // Not `@Registration()`: Nest would pass it through the pipes, which takes several promises.
     const lease = this.registry.heartbeat(request.call, registrationOf(request));
@@ -48,7 +47,7 @@ export class LeasesController {
   @Serves(RegistryService, 'update')
   @ApiRegistration()
   @ApiOperation({ summary: 'Change an instance in place: status, weight, metadata, …' })
-  @RespondsWith(200, leaseView, 'The instance and its lease')
+  @RespondsWith(200, 'LeasedInstance', 'The instance and its lease')
   async update(
     @Registration() registration: RegistrationRef,
     @Body() patch: UpdateInstanceDto,
@@ -62,7 +61,7 @@ export class LeasesController {
   @Serves(RegistryService, 'drain')
   @ApiRegistration()
   @ApiOperation({ summary: 'Drain an instance and deregister it after the grace period' })
-  @RespondsWith(200, leaseView, 'The instance and its lease')
+  @RespondsWith(200, 'LeasedInstance', 'The instance and its lease')
   async drain(
     @Registration() registration: RegistrationRef,
     @Body() input: DrainDto,

@@ -4,7 +4,6 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { serviceList } from './dto/service-response.dto.js';
 import { RegistryService } from './registry.service.js';
 
 /** Which services there are. */
@@ -16,7 +15,7 @@ export class ServicesController {
   @Get()
   @Serves(RegistryService, 'services')
   @ApiOperation({ summary: 'List services' })
-  @RespondsWith(200, serviceList, 'Names')
+  @RespondsWith(200, 'ServiceList', 'Names')
   async list(@Res({ passthrough: true }) reply: HttpReply): Promise<ServiceList> {
     const { isStale, services } = await this.registry.services(reply.call);
     if (isStale) void reply.header('X-Corral-Stale', 'true');

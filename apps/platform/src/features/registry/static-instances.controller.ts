@@ -4,7 +4,6 @@ import { ApiNoContentResponse, ApiOperation, ApiParam, ApiTags } from '../../cor
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { instance } from './dto/instance-response.dto.js';
 import { StaticInstanceDto } from './dto/register.dto.js';
 import { InstancePipe, ServicePipe } from './registry-name.pipes.js';
 import { RegistryService } from './registry.service.js';
@@ -20,7 +19,7 @@ export class StaticInstancesController {
   @Put()
   @Serves(RegistryService, 'registerStatic')
   @ApiOperation({ summary: 'Register or replace an instance that stays until it is removed' })
-  @RespondsWith(200, instance, 'The instance')
+  @RespondsWith(200, 'Instance', 'The instance')
   register(
     @Param('service', ServicePipe) service: string,
     @Param('id', InstancePipe) id: string,

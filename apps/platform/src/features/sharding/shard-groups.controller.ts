@@ -8,7 +8,6 @@ import { RespondsWith } from '../../transport/http/openapi/response.decorators.j
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApplyDto, ChangeGroupDto, MoveDto } from './dto/change-group.dto.js';
 import { CreateGroupDto } from './dto/create-group.dto.js';
-import { createdGroup, shardGroupList, shardGroupStatus, shardPlan } from './dto/group-response.dto.js';
 import { ShardingService } from './sharding.service.js';
 
 const GROUP = new NamePipe('group');
@@ -22,7 +21,7 @@ export class ShardGroupsController {
   @Get()
   @Serves(ShardingService, 'list')
   @ApiOperation({ summary: 'List shard groups' })
-  @RespondsWith(200, shardGroupList, 'Names')
+  @RespondsWith(200, 'ShardGroupList', 'Names')
   list(@Req() { call }: HttpRequest): Promise<ShardGroupList> {
     return this.sharding.list(call);
   }
@@ -30,7 +29,7 @@ export class ShardGroupsController {
   @Get(':group')
   @Serves(ShardingService, 'status')
   @ApiOperation({ summary: 'The definition, the workers with their problems, and the shards that are not served' })
-  @RespondsWith(200, shardGroupStatus, 'The group')
+  @RespondsWith(200, 'ShardGroup', 'The group')
   status(@Param('group', GROUP) group: string, @Req() { call }: HttpRequest): Promise<GroupStatus> {
     return this.sharding.status(call, group).then(asJson);
   }
@@ -38,7 +37,7 @@ export class ShardGroupsController {
   @Put(':group')
   @Serves(ShardingService, 'create')
   @ApiOperation({ summary: 'Create a group; an existing group is unchanged' })
-  @RespondsWith(200, createdGroup, 'The group exists')
+  @RespondsWith(200, 'CreatedShardGroup', 'The group exists')
   create(
     @Param('group', GROUP) group: string,
     @Body() input: CreateGroupDto,
@@ -60,7 +59,7 @@ export class ShardGroupsController {
   @HttpCode(200)
   @Serves(ShardingService, 'plan')
   @ApiOperation({ summary: 'Preview a change: its moves and the resulting loads' })
-  @RespondsWith(200, shardPlan, 'The plan')
+  @RespondsWith(200, 'ShardPlan', 'The plan')
   plan(
     @Param('group', GROUP) group: string,
     @Body() change: ChangeGroupDto,
@@ -75,7 +74,7 @@ export class ShardGroupsController {
   @ApiOperation({
     summary: 'Apply a change; with a hash, only if the plan is still current',
   })
-  @RespondsWith(200, shardPlan, 'What it does. Shards move from now on, a few at a time')
+  @RespondsWith(200, 'ShardPlan', 'What it does. Shards move from now on, a few at a time')
   apply(
     @Param('group', GROUP) group: string,
     @Body() change: ApplyDto,

@@ -13,7 +13,6 @@ import {
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { KEY_LENGTH_MAX } from './dto/limits.js';
-import { keyOwner, ownerEvents, ownerMap } from './dto/owners-response.dto.js';
 import { ShardingService } from './sharding.service.js';
 
 const GROUP = new NamePipe('group');
@@ -34,7 +33,7 @@ export class ShardOwnersController {
   @Get('owners')
   @Serves(ShardingService, 'owners')
   @ApiOperation({ summary: 'The owners of all shards; with index, a long poll for the next change' })
-  @RespondsWithState(ownerMap, 'The owners')
+  @RespondsWithState('ShardOwners', 'The owners')
   async owners(
     @Param('group', GROUP) group: string,
     @Query() query: LongPollQuery,
@@ -46,7 +45,10 @@ export class ShardOwnersController {
   @Get('owners/watch')
   @Serves(ShardingService, 'watchOwners')
   @ApiOperation({ summary: 'Server-sent events: all owners, then every change' })
-  @RespondsWithEvents(ownerEvents, 'The owners, then changes for as long as the stream is open')
+  @RespondsWithEvents(
+    { full: 'ShardOwners', delta: 'ShardOwnerChanges' },
+    'The owners, then changes for as long as the stream is open',
+  )
   watch(
     @Param('group', GROUP) group: string,
     @Query() { index }: LongPollQuery,
@@ -58,7 +60,7 @@ export class ShardOwnersController {
   @Get('owner')
   @Serves(ShardingService, 'findOwner')
   @ApiOperation({ summary: 'Get the shard and owner of a key' })
-  @RespondsWith(200, keyOwner, 'The shard')
+  @RespondsWith(200, 'ShardOfKey', 'The shard')
   owner(
     @Param('group', GROUP) group: string,
     @Query() { key }: KeyQuery,

@@ -6,7 +6,6 @@ import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../core/openapi/
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith, RespondsWithEvents } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { assignmentEvents, workerLease } from './dto/worker-response.dto.js';
 import { JoinDto, ReportDto } from './dto/worker.dto.js';
 import type { AssignmentWait } from './shard-workers.js';
 import { ShardingService } from './sharding.service.js';
@@ -26,7 +25,7 @@ export class ShardWorkersController {
   @Post()
   @Serves(ShardingService, 'join')
   @ApiOperation({ summary: 'Join the group as a worker' })
-  @RespondsWith(201, workerLease, 'The caller is a worker; shards come with the answers to its reports')
+  @RespondsWith(201, 'ShardWorkerLease', 'The caller is a worker; shards come with the answers to its reports')
   join(
     @Param('group', GROUP) group: string,
     @Body() input: JoinDto,
@@ -40,7 +39,7 @@ export class ShardWorkersController {
   @ApiOperation({
     summary: 'Report held shards and get the assignment; on 404, stop all shards',
   })
-  @RespondsWith(200, workerLease, 'The lease is renewed')
+  @RespondsWith(200, 'ShardWorkerLease', 'The lease is renewed')
   report(
     @Param('group', GROUP) group: string,
     @Param('leaseId', LEASE) leaseId: string,
@@ -57,7 +56,7 @@ export class ShardWorkersController {
   @ApiOperation({
     summary: 'Server-sent events: what the worker is to have, now and after every change. Reports go on',
   })
-  @RespondsWithEvents(assignmentEvents, 'The assignment, and each change while the stream is open')
+  @RespondsWithEvents({ full: 'ShardAssignment' }, 'The assignment, and each change while the stream is open')
   watch(
     @Param('group', GROUP) group: string,
     @Param('leaseId', LEASE) leaseId: string,

@@ -2,20 +2,12 @@ import { Controller, HttpCode, Param, Post, Query, Req } from '@nestjs/common';
 import { DurationField } from '../../core/input/fields.js';
 import { NamePipe } from '../../core/input/name.pipes.js';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
-import { flag, list, optional, record, text, timeMs } from '../../core/openapi/schema.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { InstancePipe, ServicePipe } from '../registry/registry-name.pipes.js';
 import type { StopAnswer } from './may-stop.js';
 import { StopsService } from './stops.service.js';
-
-const stopAnswer = record<StopAnswer>('StopAnswer', 'An instance may stop', {
-  mayStop: flag('Always true; a refusal is a problem document'),
-  isKnown: flag('Whether a service, a failover group or a group of shards has the id'),
-  reasons: list('Empty', text('Why not')),
-  reservedUntilMs: optional(timeMs('Until when other instances do not count on this one')),
-});
 
 class MayStopQuery {
   @DurationField({
@@ -37,7 +29,7 @@ export class StopsController {
   @HttpCode(200)
   @Serves(StopsService, 'mayInstanceStop')
   @ApiOperation({ summary: 'Request approval to stop an instance' })
-  @RespondsWith(200, stopAnswer, 'It may stop')
+  @RespondsWith(200, 'StopAnswer', 'It may stop')
   askForInstance(
     @Param('service', ServicePipe) service: string,
     @Param('id', InstancePipe) id: string,
@@ -52,7 +44,7 @@ export class StopsController {
   @Serves(StopsService, 'mayWorkerStop')
   @ApiTags('sharding')
   @ApiOperation({ summary: 'Request approval to stop a shard worker' })
-  @RespondsWith(200, stopAnswer, 'It may stop')
+  @RespondsWith(200, 'StopAnswer', 'It may stop')
   askForWorker(
     @Param('group', new NamePipe('group')) group: string,
     @Param('id', new NamePipe('id')) id: string,

@@ -3,6 +3,7 @@ import type { ServiceInstance } from '@corral/registry';
 /** One element of the response that Prometheus expects from an `http_sd_configs` URL. */
 export interface TargetGroup {
   readonly targets: readonly string[];
+  /** For relabeling, named `__meta_corral_*`. */
   readonly labels: Readonly<Record<string, string>>;
 }
 

@@ -4,7 +4,7 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { type MeshStatus, meshStatus } from './mesh-status.dto.js';
+import type { MeshStatus } from './mesh-status.dto.js';
 import { MeshStatusService } from './mesh-status.service.js';
 
 @ApiTags('mesh')
@@ -15,7 +15,7 @@ export class MeshStatusController {
   @Get(':namespace')
   @Serves(MeshStatusService, 'status')
   @ApiOperation({ summary: 'List the connected proxies and the authorization rules in force' })
-  @RespondsWith(200, meshStatus, 'Proxies and rules')
+  @RespondsWith(200, 'MeshStatus', 'Proxies and rules')
   status(
     @Param('namespace', new NamePipe('namespace')) namespace: string,
     @Req() { call }: HttpRequest,

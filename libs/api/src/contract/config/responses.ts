@@ -5,13 +5,18 @@ import type { DocumentInfo, SubscriberInfo } from '@corral/live-config/internal'
 export interface EffectiveDocument {
   /** Says which release of the application and of the namespace's defaults this is. */
   readonly revision: string;
+  /** The application's release; 0 before the first. */
   readonly release: number;
+  /** The release of the namespace's defaults; 0 before the first. */
   readonly defaultsRelease: number;
+  /** All documents merged. */
   readonly values: ConfigTree;
   readonly documents: readonly {
     readonly name: string;
     readonly format: DocumentFormat;
+    /** The text of the level with the highest precedence. */
     readonly content: string;
+    /** All levels merged; for the format `text`, the text. */
     readonly value: ConfigValue;
   }[];
 }
@@ -42,12 +47,15 @@ export interface ReleaseList {
 
 /** How one application stands in Spring's layout. */
 export interface SpringState {
+  /** `_defaults` for the namespace's defaults. */
   readonly application: string;
   readonly release: number;
   readonly contexts: readonly string[];
   /** Znodes that differ from the release still. */
   readonly pending: number;
+  /** Properties that the layout cannot hold, and why. */
   readonly skipped: Readonly<Record<string, string>>;
+  /** Contexts that would lose data, and what they would lose. */
   readonly refused: Readonly<Record<string, string>>;
 }
 
@@ -69,6 +77,7 @@ export interface SpringTaken {
 /** What an import did. */
 export interface SpringTakeover {
   readonly applications: readonly SpringTaken[];
+  /** Contexts that were not imported, and why. */
   readonly skipped: Readonly<Record<string, string>>;
 }
 
@@ -79,6 +88,7 @@ export interface RolloutList {
 
 /** A live subscriber, and whether it is behind. */
 export interface Subscriber extends SubscriberInfo {
+  /** Whether it has neither the current release nor the one that is being rolled out. */
   readonly lags: boolean;
 }
 

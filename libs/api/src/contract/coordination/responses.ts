@@ -3,6 +3,7 @@ import type { Fence } from '@corral/client';
 /** A process that holds something, or waits for it. */
 export interface ContenderInfo {
   readonly id: string;
+  /** Its fencing token, once it holds. */
   readonly token: number;
 }
 
@@ -10,7 +11,9 @@ export interface ContenderInfo {
 export interface HoldersState {
   readonly name: string;
   readonly revision: string;
+  /** The holder of a lock, the leader of an election, or the holders of a semaphore's permits. */
   readonly holders: readonly ContenderInfo[];
+  /** In queue order. */
   readonly waiting: readonly ContenderInfo[];
 }
 
@@ -21,9 +24,13 @@ export interface NameList {
 
 /** A lease as its holder sees it. */
 export interface HeldLease {
+  /** Required to renew and release the lease; only the holder sees it. */
   readonly leaseId: string;
+  /** How long it is held without a heartbeat. Count from when the request was sent. */
   readonly ttlMs: number;
+  /** The recommended interval; it tolerates two lost heartbeats. */
   readonly heartbeatEveryMs: number;
+  /** By the platform's clock, so only for display. */
   readonly expiresAtMs: number;
   readonly fence: Fence;
 }

@@ -2,6 +2,7 @@ import type { GroupStatus } from '@corral/failover';
 
 /** A failover group as callers see it. */
 export interface GroupView extends Omit<GroupStatus, 'stale'> {
+  /** Valid on every platform. */
   readonly revision: string;
 }
 

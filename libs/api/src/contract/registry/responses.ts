@@ -10,6 +10,7 @@ export interface GoneInstance {
 /** What became of many heartbeats. */
 export interface HeartbeatsReport {
   readonly renewed: number;
+  /** Instances whose lease has ended; register them again. */
   readonly gone: readonly GoneInstance[];
 }
 
@@ -63,6 +64,7 @@ export interface ServiceSummary {
   readonly failing: number;
   readonly draining: number;
   readonly down: number;
+  /** Instances kept by self-preservation. */
   readonly guarded: number;
   readonly zones: readonly string[];
   readonly versions: readonly string[];
@@ -71,6 +73,7 @@ export interface ServiceSummary {
 /** All services in figures. */
 export interface ServiceSummaries {
   readonly revision: string;
+  /** Those that the caller may read. A service without instances is listed for an hour. */
   readonly services: readonly ServiceSummary[];
 }
 
@@ -79,10 +82,12 @@ export interface CheckResult {
   readonly id: string;
   readonly health: 'passing' | 'failing' | 'unknown';
   readonly reason?: string;
+  /** When this result first occurred. */
   readonly atMs: number;
 }
 
 /** The last results of the checks of a service. */
 export interface CheckResults {
+  /** Only instances that have a check; at most 1000, failing ones first. */
   readonly checks: readonly CheckResult[];
 }

@@ -8,6 +8,7 @@ export interface ShardGroupList {
 
 /** Whether a request has created a group. */
 export interface CreatedGroup {
+  /** False if the group existed; it is then unchanged. */
   readonly created: boolean;
 }
 
@@ -17,6 +18,7 @@ export type PlanView = Omit<Plan, 'assignment'>;
 /** The owners of one shard. */
 export interface ShardOwnersView {
   readonly shard: string;
+  /** The most wanted role first; empty during a handoff. */
   readonly owners: readonly OwnerView[];
 }
 
@@ -47,13 +49,16 @@ export interface KeyOwner extends ShardOwnersView {
 export interface AssignedShard {
   readonly shard: string;
   readonly role: string;
+  /** The fencing token; it grows from owner to owner. */
   readonly epoch: number;
   readonly keys: ShardKeys;
 }
 
 /** What a worker is to have. */
 export interface WorkerAssignment {
+  /** Identifies this assignment; the next report sends it back. */
   readonly revision: string;
+  /** All shards that the worker should have. A shard whose epoch changed is stopped and started again. */
   readonly shards: readonly AssignedShard[];
 }
 

@@ -4,7 +4,7 @@ import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
 import { ChangesService } from './changes.service.js';
-import { type ChangeList, changeList } from './dto/change-response.dto.js';
+import type { ChangeList } from './dto/change-response.dto.js';
 import { ChangesQuery } from './dto/changes.query.js';
 
 /** What changed last. */
@@ -16,7 +16,7 @@ export class ChangesController {
   @Get()
   @Serves(ChangesService, 'list')
   @ApiOperation({ summary: 'List recent changes: releases, registrations, failovers and administration' })
-  @RespondsWith(200, changeList, 'Changes')
+  @RespondsWith(200, 'ChangeList', 'Changes')
   list(@Query() query: ChangesQuery, @Req() { call }: HttpRequest): Promise<ChangeList> {
     return this.changes.list(call, query);
   }

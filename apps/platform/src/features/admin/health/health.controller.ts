@@ -3,7 +3,7 @@ import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { OpenToAll } from '../../../transport/serves.decorator.js';
 import { AdminService } from '../admin.service.js';
-import { type Liveness, liveness, type Readiness, readiness } from './health-response.dto.js';
+import type { Liveness, Readiness } from './health-response.dto.js';
 
 /** Liveness for supervisors, readiness for load balancers. */
 @ApiTags('operation')
@@ -14,7 +14,7 @@ export class HealthController {
   @Get('live')
   @OpenToAll()
   @ApiOperation({ summary: 'Liveness check' })
-  @RespondsWith(200, liveness, 'The process is alive')
+  @RespondsWith(200, 'Liveness', 'The process is alive')
   live(): Liveness {
     return { status: 'live' };
   }
@@ -22,7 +22,7 @@ export class HealthController {
   @Get('ready')
   @OpenToAll()
   @ApiOperation({ summary: 'Readiness check: the ensemble is reachable and the platform is not shutting down' })
-  @RespondsWith(200, readiness, 'The platform is ready')
+  @RespondsWith(200, 'Readiness', 'The platform is ready')
   ready(): Promise<Readiness> {
     return this.admin.readiness();
   }

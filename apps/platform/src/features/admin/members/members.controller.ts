@@ -8,7 +8,7 @@ import {
   RespondsWithState,
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import { ensembleEvents, type EnsembleSeries, ensembleSeries, ensembleView } from './dto/members-response.dto.js';
+import type { EnsembleSeries } from './dto/members-response.dto.js';
 import { MembersService } from './members.service.js';
 
 /** The members of the ensemble, whichever server they run. */
@@ -20,7 +20,7 @@ export class MembersController {
   @Get()
   @Serves(MembersService, 'state')
   @ApiOperation({ summary: 'Get the status of the members; with index, long-poll for a change' })
-  @RespondsWithState(ensembleView, 'The ensemble')
+  @RespondsWithState('Ensemble', 'The ensemble')
   async state(@Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     call.send(await this.members.state(call, call.longPoll(query)));
   }
@@ -28,7 +28,7 @@ export class MembersController {
   @Get('watch')
   @Serves(MembersService, 'watch')
   @ApiOperation({ summary: 'Server-sent events: the members now, and whenever a figure changes' })
-  @RespondsWithEvents(ensembleEvents, 'The ensemble, and each change while the stream is open')
+  @RespondsWithEvents({ full: 'Ensemble' }, 'The ensemble, and each change while the stream is open')
   watch(@Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.members.watch(call, call.events(index));
   }
@@ -36,7 +36,7 @@ export class MembersController {
   @Get('series')
   @Serves(MembersService, 'series')
   @ApiOperation({ summary: 'Requests per second and latency of the last 15 minutes' })
-  @RespondsWith(200, ensembleSeries, 'Points for plots')
+  @RespondsWith(200, 'EnsembleSeries', 'Points for plots')
   series(@Req() { call }: HttpRequest): Promise<EnsembleSeries> {
     return this.members.series(call);
   }

@@ -3,14 +3,7 @@ import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import {
-  type ApplicationSummaries,
-  applicationSummaries,
-  type ProblemList,
-  problemList,
-  type SearchMatches,
-  searchMatches,
-} from './dto/overview-response.dto.js';
+import type { ApplicationSummaries, ProblemList, SearchMatches } from './dto/overview-response.dto.js';
 import { SearchQuery } from './dto/search.query.js';
 import { OverviewService } from './overview.service.js';
 
@@ -22,7 +15,7 @@ export class OverviewController {
   @Get('problems')
   @Serves(OverviewService, 'problems')
   @ApiOperation({ summary: 'List rejected releases, unserved shards and failover groups that need attention' })
-  @RespondsWith(200, problemList, 'Problems')
+  @RespondsWith(200, 'ProblemList', 'Problems')
   problems(@Req() { call }: HttpRequest): Promise<ProblemList> {
     return this.overview.problems(call);
   }
@@ -30,7 +23,7 @@ export class OverviewController {
   @Get('applications')
   @Serves(OverviewService, 'applications')
   @ApiOperation({ summary: 'List the applications of all namespaces with their releases' })
-  @RespondsWith(200, applicationSummaries, 'Applications')
+  @RespondsWith(200, 'ApplicationSummaries', 'Applications')
   applications(@Req() { call }: HttpRequest): Promise<ApplicationSummaries> {
     return this.overview.applications(call);
   }
@@ -38,7 +31,7 @@ export class OverviewController {
   @Get('search')
   @Serves(OverviewService, 'search')
   @ApiOperation({ summary: 'Find applications by name, and instances by id or address' })
-  @RespondsWith(200, searchMatches, 'Matches')
+  @RespondsWith(200, 'SearchMatches', 'Matches')
   search(@Query() query: SearchQuery, @Req() { call }: HttpRequest): Promise<SearchMatches> {
     return this.overview.search(call, query);
   }

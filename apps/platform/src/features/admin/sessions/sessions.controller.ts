@@ -4,7 +4,7 @@ import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../../core/opena
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import { type SessionPage, sessionPage } from './dto/session-response.dto.js';
+import type { SessionPage } from './dto/session-response.dto.js';
 import { SESSION_ID, SESSION_ID_RULE, SessionsQuery } from './dto/sessions.query.js';
 import { SessionService } from './session.service.js';
 
@@ -17,7 +17,7 @@ export class SessionsController {
   @Get()
   @Serves(SessionService, 'page')
   @ApiOperation({ summary: 'List client sessions' })
-  @RespondsWith(200, sessionPage, 'A page')
+  @RespondsWith(200, 'SessionPage', 'A page')
   list(@Query() query: SessionsQuery, @Req() { call }: HttpRequest): Promise<SessionPage> {
     return this.sessions.page(call, query);
   }

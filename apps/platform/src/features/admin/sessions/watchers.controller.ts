@@ -4,7 +4,7 @@ import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
 import { PathQuery } from '../znodes/dto/znode.dto.js';
-import { type WatcherList, watcherList } from './dto/watchers-response.dto.js';
+import type { WatcherList } from './dto/watchers-response.dto.js';
 import { WatcherService } from './watcher.service.js';
 
 /** Who watches a znode. */
@@ -16,7 +16,7 @@ export class WatchersController {
   @Get()
   @Serves(WatcherService, 'watchersOf')
   @ApiOperation({ summary: 'List the sessions that watch a znode' })
-  @RespondsWith(200, watcherList, 'Their sessions')
+  @RespondsWith(200, 'WatcherList', 'Their sessions')
   list(@Query() { path }: PathQuery, @Req() { call }: HttpRequest): Promise<WatcherList> {
     return this.watchers.watchersOf(call, path);
   }

@@ -7,16 +7,7 @@ import {
   RespondsWithState,
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import {
-  type ChildPage,
-  childPage,
-  type DescendantCount,
-  descendantCount,
-  type WrittenZnode,
-  writtenZnode,
-  znodeEvents,
-  znodeView,
-} from './dto/znode-response.dto.js';
+import type { ChildPage, DescendantCount, WrittenZnode } from './dto/znode-response.dto.js';
 import { ChildrenQuery, CreateZnodeDto, DeleteQuery, PathQuery, SetZnodeDto } from './dto/znode.dto.js';
 import { ZnodeService } from './znode.service.js';
 
@@ -29,7 +20,7 @@ export class ZnodesController {
   @Get()
   @Serves(ZnodeService, 'read')
   @ApiOperation({ summary: 'A znode: its data, its stat and its ACL' })
-  @RespondsWithState(znodeView, 'The znode')
+  @RespondsWithState('Znode', 'The znode')
   async read(@Query() { path }: PathQuery, @Res() { call }: HttpReply): Promise<void> {
     call.send(await this.znodes.read(call, path));
   }
@@ -37,7 +28,7 @@ export class ZnodesController {
   @Get('watch')
   @Serves(ZnodeService, 'watch')
   @ApiOperation({ summary: 'Server-sent events: the znode now, and after every change of its data or its children' })
-  @RespondsWithEvents(znodeEvents, 'The znode, and each change while the stream is open')
+  @RespondsWithEvents({ full: 'Znode' }, 'The znode, and each change while the stream is open')
   watch(@Query() { path }: PathQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.znodes.watch(call, path, call.events());
   }
@@ -45,7 +36,7 @@ export class ZnodesController {
   @Get('children')
   @Serves(ZnodeService, 'children')
   @ApiOperation({ summary: 'The children of a znode, page by page; none when there is no such znode' })
-  @RespondsWith(200, childPage, 'A page')
+  @RespondsWith(200, 'ChildPage', 'A page')
   children(@Query() query: ChildrenQuery, @Req() { call }: HttpRequest): Promise<ChildPage> {
     return this.znodes.children(call, query);
   }
@@ -53,7 +44,7 @@ export class ZnodesController {
   @Get('count')
   @Serves(ZnodeService, 'count')
   @ApiOperation({ summary: 'Count the descendants of a znode' })
-  @RespondsWith(200, descendantCount, 'The count')
+  @RespondsWith(200, 'DescendantCount', 'The count')
   count(@Query() { path }: PathQuery, @Req() { call }: HttpRequest): Promise<DescendantCount> {
     return this.znodes.count(call, path);
   }
@@ -61,7 +52,7 @@ export class ZnodesController {
   @Post()
   @Serves(ZnodeService, 'create')
   @ApiOperation({ summary: 'Create a znode' })
-  @RespondsWith(201, writtenZnode, 'The znode was created')
+  @RespondsWith(201, 'WrittenZnode', 'The znode was created')
   create(@Body() input: CreateZnodeDto, @Req() { call }: HttpRequest): Promise<WrittenZnode> {
     return this.znodes.create(call, input);
   }
@@ -69,7 +60,7 @@ export class ZnodesController {
   @Put('data')
   @Serves(ZnodeService, 'set')
   @ApiOperation({ summary: 'Set the data of a znode if its version matches' })
-  @RespondsWith(200, writtenZnode, 'The data was written')
+  @RespondsWith(200, 'WrittenZnode', 'The data was written')
   set(@Body() input: SetZnodeDto, @Req() { call }: HttpRequest): Promise<WrittenZnode> {
     return this.znodes.set(call, input);
   }

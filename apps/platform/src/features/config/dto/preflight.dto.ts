@@ -1,7 +1,5 @@
-import type { PreflightInstance, PreflightReport } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
 import { IntegerField, PartsField } from '../../../core/input/fields.js';
-import { list, part, record, text } from '../../../core/openapi/schema.js';
 import { ChangeDto, CheckReleaseDto } from './publish.dto.js';
 
 export class PreflightDto extends CheckReleaseDto {
@@ -16,31 +14,3 @@ export class PreflightDto extends CheckReleaseDto {
   })
   readonly defaults?: ChangeDto[];
 }
-
-const instance = {
-  application: text('Its application', { example: 'pricing' }),
-  instanceId: text('The instance', { example: 'pricing-2' }),
-};
-
-export const preflightReport = record<PreflightReport>(
-  'PreflightReport',
-  'What running instances would make of a release',
-  {
-    summary: text('The same in words', { example: '3 of 3 instances would accept it' }),
-    accepted: list('Their validators accept it', part<PreflightInstance>('An instance', instance)),
-    rejected: list(
-      'They would reject it',
-      part<PreflightReport['rejected'][number]>('A rejection', {
-        ...instance,
-        error: text('Reason', { example: 'discount.percent: must be at most 50' }),
-      }),
-    ),
-    unknown: list(
-      'They did not or cannot answer',
-      part<PreflightReport['unknown'][number]>('An instance without an answer', {
-        ...instance,
-        reason: text('Why', { example: 'did not answer' }),
-      }),
-    ),
-  },
-);

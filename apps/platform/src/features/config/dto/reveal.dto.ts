@@ -1,8 +1,5 @@
-import type { RevealedValue } from '@corral/api';
-import type { ConfigValue } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
 import { IntegerField, NameField, NamesField, TextField } from '../../../core/input/fields.js';
-import { anything, record } from '../../../core/openapi/schema.js';
 
 export class RevealValueDto {
   @TextField({
@@ -29,7 +26,3 @@ export class RevealDocumentDto {
   })
   readonly release?: number;
 }
-
-export const revealedValue = record<RevealedValue>('RevealedValue', 'A decrypted value', {
-  value: anything<ConfigValue>('Any JSON'),
-});

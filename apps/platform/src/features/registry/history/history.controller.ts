@@ -9,13 +9,7 @@ import {
   RespondsWithState,
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import {
-  checkResults,
-  type InstanceEvents,
-  instanceEvents,
-  serviceSummaries,
-  summaryEvents,
-} from '../dto/summary-response.dto.js';
+import type { InstanceEvents } from '../dto/summary-response.dto.js';
 import { ServicePipe } from '../registry-name.pipes.js';
 import { RegistryService } from '../registry.service.js';
 
@@ -32,7 +26,7 @@ export class HistoryController {
   @ApiOperation({
     summary: 'Get instance counts for all services; with index, long-poll for a change',
   })
-  @RespondsWithState(serviceSummaries, 'The services')
+  @RespondsWithState('ServiceSummaries', 'The services')
   async summary(@Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     call.send(await this.registry.summary(call, call.longPoll(query)));
   }
@@ -40,7 +34,7 @@ export class HistoryController {
   @Get('summary/watch')
   @Serves(RegistryService, 'watchSummary')
   @ApiOperation({ summary: 'Watch instance counts (server-sent events)' })
-  @RespondsWithEvents(summaryEvents, 'All services, again after every change')
+  @RespondsWithEvents({ full: 'ServiceSummaries' }, 'All services, again after every change')
   watch(@Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.registry.watchSummary(call, call.events(index));
   }
@@ -49,7 +43,7 @@ export class HistoryController {
   @SERVICE
   @Serves(RegistryService, 'events')
   @ApiOperation({ summary: 'Get the instance history of a service, as seen by this platform' })
-  @RespondsWith(200, instanceEvents, 'The events')
+  @RespondsWith(200, 'InstanceEvents', 'The events')
   events(@Param('service', ServicePipe) service: string, @Req() { call }: HttpRequest): Promise<InstanceEvents> {
     return this.registry.events(call, service);
   }
@@ -58,7 +52,7 @@ export class HistoryController {
   @SERVICE
   @Serves(RegistryService, 'checks')
   @ApiOperation({ summary: 'Get the latest health check results of a service' })
-  @RespondsWith(200, checkResults, 'The results')
+  @RespondsWith(200, 'CheckResults', 'The results')
   checks(@Param('service', ServicePipe) service: string, @Req() { call }: HttpRequest): Promise<CheckResults> {
     return this.registry.checks(call, service);
   }

@@ -6,11 +6,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { problemOf } from '../../../core/errors/problem-of.js';
 import { notRouted, PROBLEMS } from '../../../core/errors/problem.js';
 import { applyApiDecorators } from '../../../core/openapi/api.decorators.js';
-import { namedSchemas } from '../../../core/openapi/schema.js';
 import { PLATFORM_VERSION } from '../../../core/version.js';
 import { requestIdOf } from '../../request-id.js';
 import { type HttpRequest, pathOf } from '../exchange.js';
 import { sendProblem } from '../send-problem.js';
+import { NAMED_SCHEMAS } from './response-schemas.generated.js';
 
 /** Answers a request for the document or the page. */
 export type Pages = (request: IncomingMessage, response: ServerResponse) => void;
@@ -69,7 +69,7 @@ function withProblems(document: swagger.OpenAPIObject): swagger.OpenAPIObject {
   }
   document.components = {
     ...document.components,
-    schemas: { ...document.components?.schemas, ...namedSchemas(), Problem: problemSchema() },
+    schemas: { ...document.components?.schemas, ...NAMED_SCHEMAS, Problem: problemSchema() },
   };
   return document;
 }

@@ -1,35 +1,29 @@
+import type { NameList } from '@corral/api';
 import { describe, expect, it } from '@jest/globals';
-import { whole, part, text } from '../../../core/openapi/schema.js';
+import '../../../response-types.js';
 import { RespondsWith } from './response.decorators.js';
 
-interface Named {
-  readonly name: string;
-}
-
-const named = part<Named>('Something with a name', { name: text('How it is called') });
-const other = part<{ readonly name: string; readonly count: number }>('More', { name: text(''), count: whole('') });
-
 class Handlers {
-  @RespondsWith(200, named, 'At once')
-  now(): Named {
-    return { name: 'a' };
+  @RespondsWith(200, 'NameList', 'At once')
+  now(): NameList {
+    return { names: ['a'] };
   }
 
-  @RespondsWith(200, named, 'Later')
-  later(_input: string): Promise<Named> {
-    return Promise.resolve({ name: 'a' });
+  @RespondsWith(200, 'NameList', 'Later')
+  later(_input: string): Promise<NameList> {
+    return Promise.resolve({ names: ['a'] });
   }
 
   // @ts-expect-error -- the document promises more than there is
-  @RespondsWith(200, other, 'Too much')
-  tooMuch(): Promise<Named> {
+  @RespondsWith(200, 'HoldersState', 'Too much')
+  tooMuch(): Promise<NameList> {
     return this.later('');
   }
 
   // @ts-expect-error -- there is more than the document says
-  @RespondsWith(200, named, 'Too little')
-  tooLittle(): Promise<{ name: string; count: number }> {
-    return Promise.resolve({ name: 'a', count: 1 });
+  @RespondsWith(200, 'NameList', 'Too little')
+  tooLittle(): Promise<{ names: readonly string[]; count: number }> {
+    return Promise.resolve({ names: ['a'], count: 1 });
   }
 }
 

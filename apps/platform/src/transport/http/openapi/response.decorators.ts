@@ -1,7 +1,16 @@
 /** Decorators that say in the OpenAPI document what a handler answers when all is well. */
 import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiOkResponse, ApiResponse } from '../../../core/openapi/api.decorators.js';
-import type { AnySchema, JsonSchema, Schema } from '../../../core/openapi/schema.js';
+
+/** The type of each named schema. The members are in `response-types.ts`. */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- it is augmented
+export interface ResponseTypes {}
+
+export type SchemaName = keyof ResponseTypes;
+
+export function schemaRef(name: SchemaName): { $ref: string } {
+  return { $ref: `#/components/schemas/${name}` };
+}
 
 /** A handler by what it returns. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- only with `any` is what it returns all that is compared
@@ -15,15 +24,19 @@ interface ResponseDecorator<T> {
 }
 
 /** The handler returns what the schema describes. */
-export function RespondsWith<T>(status: 200 | 201, schema: Schema<T>, description: string): ResponseDecorator<T> {
-  return ApiResponse({ status, description, schema: schema.json });
+export function RespondsWith<Name extends SchemaName>(
+  status: 200 | 201,
+  name: Name,
+  description: string,
+): ResponseDecorator<ResponseTypes[Name]> {
+  return ApiResponse({ status, description, schema: schemaRef(name) });
 }
 
 /** The handler answers by `sendState`. */
-export function RespondsWithState(schema: AnySchema, description: string): MethodDecorator {
+export function RespondsWithState(name: SchemaName, description: string): MethodDecorator {
   return ApiOkResponse({
     description,
-    schema: schema.json,
+    schema: schemaRef(name),
     headers: {
       'X-Corral-Index': { description: 'The revision, for `index` of a long poll', schema: { type: 'string' } },
       'X-Corral-Stale': {
@@ -34,15 +47,8 @@ export function RespondsWithState(schema: AnySchema, description: string): Metho
   });
 }
 
-/** One kind of event of a stream: its name, and what its data is. */
-export interface EventKind {
-  readonly event: string;
-  readonly description: string;
-  readonly data: AnySchema;
-}
-
-/** The handler answers by `sendEvents`. */
-export function RespondsWithEvents(kinds: readonly EventKind[], description: string): MethodDecorator {
+/** The handler answers by `sendEvents`. `events` has the schema of the data of each kind of event. */
+export function RespondsWithEvents(events: Readonly<Record<string, SchemaName>>, description: string): MethodDecorator {
   return applyDecorators(
     ApiHeader({
       name: 'Last-Event-ID',
@@ -52,20 +58,20 @@ export function RespondsWithEvents(kinds: readonly EventKind[], description: str
     }),
     ApiOkResponse({
       description,
-      content: { 'text/event-stream': { schema: { oneOf: kinds.map(eventOf) } } },
+      content: { 'text/event-stream': { schema: { oneOf: Object.entries(events).map(eventOf) } } },
     }),
   );
 }
 
-function eventOf({ event, description, data }: EventKind): JsonSchema {
+function eventOf([event, data]: [string, SchemaName]): object {
   return {
     type: 'object',
-    description: `${description}. The fields of one server-sent event; \`data\` is JSON`,
+    description: 'The fields of one server-sent event; `data` is JSON',
     required: ['id', 'event', 'data'],
     properties: {
       id: { type: 'string', description: 'The revision, for Last-Event-ID' },
       event: { type: 'string', enum: [event] },
-      data: data.json,
+      data: schemaRef(data),
     },
   };
 }

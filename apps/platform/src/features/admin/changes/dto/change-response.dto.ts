@@ -1,5 +1,3 @@
-import { choice, list, optional, part, record, text, timeMs } from '../../../../core/openapi/schema.js';
-
 /** What a change is about. */
 export type ChangedKind = 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
 
@@ -7,6 +5,7 @@ export type ChangedKind = 'application' | 'service' | 'failover-group' | 'shard-
 export interface ChangeView {
   readonly atMs: number;
   readonly kind: ChangedKind;
+  /** `namespace/application` for an application, the path for a znode. */
   readonly name: string;
   readonly text: string;
   readonly by?: string;
@@ -16,23 +15,3 @@ export interface ChangeView {
 export interface ChangeList {
   readonly changes: readonly ChangeView[];
 }
-
-export const changeList = record<ChangeList>('ChangeList', 'Recent changes', {
-  changes: list(
-    'Newest first',
-    part<ChangeView>('A change', {
-      atMs: timeMs('When'),
-      kind: choice('What it is about', {
-        application: 'its configuration; the name is namespace/application',
-        service: '',
-        'failover-group': '',
-        'shard-group': '',
-        znode: 'the name is its path',
-        session: '',
-      }),
-      name: text('Which one', { example: 'shop/pricing' }),
-      text: text('What happened', { example: 'release 12: Autumn sale' }),
-      by: optional(text('Who did it, as far as is known', { example: 'ada' })),
-    }),
-  ),
-});

@@ -1,0 +1,105 @@
+/** Writes the response schemas of the OpenAPI document from the TypeScript types. With `--check`, fails if they are outdated. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import generator from 'ts-json-schema-generator';
+import ts from 'typescript';
+
+const PLATFORM = join(import.meta.dirname, '../../apps/platform/src');
+const NAMES_FILE = join(PLATFORM, 'response-types.ts');
+const FILE = join(PLATFORM, 'transport/http/openapi/response-schemas.generated.ts');
+const HEAD = '// Generated from the types of the responses by "npm run client-types". Do not edit.\n\n';
+
+/** The recursive types of JSON values, which generated clients should decode as any value. */
+const ANY_JSON = new Set(['ConfigValue']);
+const TIMESTAMP = /(?:^at|^since|At|Since|Until|From)Ms$/;
+
+// This configuration resolves packages to their sources, so nothing has to be built first.
+const { options } = ts.getParsedCommandLineOfConfigFile(join(import.meta.dirname, 'tsconfig.lint.json'), {}, ts.sys);
+const program = ts.createProgram([NAMES_FILE], options);
+const config = { ...generator.DEFAULT_CONFIG, expose: 'none', topRef: false, extraTags: ['fractional'] };
+
+const parser = generator.createParser(program, config, (parsers) =>
+  parsers.addNodeParser({
+    supportsNode: (node) => ts.isTypeAliasDeclaration(node) && ANY_JSON.has(node.name.text),
+    createType: () => new generator.AnyType(),
+  }),
+);
+const parse = (node) => parser.createType(node, new generator.Context());
+
+/** The members of the first interface with this name in a file. */
+function membersOf(file, name) {
+  const find = (node) =>
+    ts.isInterfaceDeclaration(node) && node.name.text === name ? node : ts.forEachChild(node, find);
+  return find(program.getSourceFile(file)).members;
+}
+
+const named = membersOf(NAMES_FILE, 'ResponseTypes').map(({ name, type }) => [name.text, parse(type)]);
+const nameById = new Map(named.map(([name, type]) => [generator.derefType(type).getId(), name]));
+if (nameById.size !== named.length) throw new Error(`${NAMES_FILE} gives one type two names; remove one of them`);
+
+// Named types are marked and stay inline at first, because the formatter cannot extend a reference.
+const formatter = generator.createFormatter(config, (formatters, child) => {
+  const objects = new generator.ObjectTypeFormatter(child);
+  formatters.addTypeFormatter({
+    supportsType: (type) => nameById.has(type.getId()),
+    getDefinition: (type) => ({ ...objects.getDefinition(type), schemaName: nameById.get(type.getId()) }),
+    getChildren: () => [],
+  });
+});
+
+/** Converts JSON Schema to the dialect of OpenAPI 3.0. Objects stay open, so that later releases can add fields. */
+function toOpenApi(definition, field = '') {
+  const {
+    schemaName,
+    fractional,
+    const: constant,
+    anyOf,
+    properties,
+    items,
+    additionalProperties,
+    ...schema
+  } = definition;
+  if (schemaName !== undefined) return { $ref: `#/components/schemas/${schemaName}` };
+  const inner = (part) => toOpenApi({ fractional, ...part });
+  if (Array.isArray(schema.type)) {
+    const { type, ...rest } = schema;
+    return { ...rest, oneOf: type.map((kind) => inner({ type: kind })) };
+  }
+  if (schema.type === 'number' && !fractional) Object.assign(schema, { type: 'integer', minimum: schema.minimum ?? 0 });
+  if (constant !== undefined) schema.enum = [constant];
+  const choices = anyOf?.map(inner);
+  if (choices?.every((choice) => choice.type === 'string' && choice.enum !== undefined)) {
+    Object.assign(schema, { type: 'string', enum: choices.flatMap((choice) => choice.enum) });
+  } else if (choices !== undefined) schema.oneOf = choices;
+  if (items !== undefined) schema.items = inner(items);
+  if (properties !== undefined) {
+    schema.properties = Object.fromEntries(
+      Object.entries(properties).map(([name, property]) => [name, toOpenApi(property, name)]),
+    );
+  } else if (schema.type === 'object') {
+    schema.additionalProperties = additionalProperties ? inner(additionalProperties) : true;
+  }
+  const notes = [
+    schema.description,
+    typeof schema.deprecated === 'string' && schema.deprecated,
+    TIMESTAMP.test(field) && 'Unix time in milliseconds.',
+  ].filter(Boolean);
+  if (notes.length > 0) schema.description = notes.join(' ').replaceAll(/\{@link +(\S+?) *\}/g, '`$1`');
+  if (schema.deprecated) schema.deprecated = true;
+  return schema;
+}
+
+/** An exported object with one line for each schema. */
+function table(comment, name, entries) {
+  const lines = entries.map(([key, schema]) => `  ${JSON.stringify(key)}: ${JSON.stringify(schema)},\n`);
+  return `/** ${comment} */\nexport const ${name}: Readonly<Record<string, object>> = {\n${lines.join('')}};\n`;
+}
+
+const schemas = named.map(([name, type]) => [
+  name,
+  toOpenApi({ ...formatter.getDefinition(type), schemaName: undefined }),
+]);
+const text = HEAD + table('The schemas that have a name in the document.', 'NAMED_SCHEMAS', schemas);
+if (!process.argv.includes('--check')) writeFileSync(FILE, text);
+else if (readFileSync(FILE, 'utf8') !== text) throw new Error(`${FILE} is outdated; run: npm run client-types`);
