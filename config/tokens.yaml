@@ -1,5 +1,5 @@
 # Who may do what at a platform: platform.auth.tokenFile names this file, and it is read again when it changes.
-# `corral token NAME --role ROLE --namespace NAMESPACE --services PREFIX` makes an entry, and prints its token once.
+# `corral token create NAME --role ROLE --namespace NAMESPACE --services PREFIX` makes an entry, and prints its token once.
 #
 # role: reader looks; writer also registers, publishes and holds locks; admin also changes schemas.
 # namespace: a namespace of the configuration, or "*". services, locks, failover, sharding: the beginning of names, or "*".
@@ -10,7 +10,7 @@ tokens:
     grants:
       - { role: writer, namespace: shop, services: shop-, locks: shop- }
       - { role: reader, namespace: '*', services: '*' }
-  # Who has a certificate needs no token: its subject, as `corral token NAME --certificate FILE` prints it.
+  # Who has a certificate needs no token: its subject, as `corral token create NAME --certificate FILE` prints it.
   - name: billing
     x509: CN=billing,O=Shop
     grants:

@@ -24,7 +24,8 @@ const adapters = [
 /** Parts of the command line that run once, on real disks, terminals and servers. */
 const oneShotCommands = [
   'apps/cli/src/{backup,doctor,production,recovery}/**',
-  'apps/cli/src/commands/servers/{doctor,health,token,tokens}.ts',
+  'apps/cli/src/commands/monitoring/{doctor,health}.ts',
+  'apps/cli/src/commands/security/{create-token,token}.ts',
   'apps/cli/src/commands/tools/bench.ts',
   'apps/cli/src/completion/ensemble-names.ts',
   'apps/cli/src/output/progress.ts',

@@ -126,7 +126,7 @@ describe('corral', () => {
 
   it.each([
     ['sevre', "unknown command 'sevre'; did you mean serve?"],
-    ['platform --conect a:1', "unknown option '--conect'; did you mean --connect?"],
+    ['platform --sever a:1', "unknown option '--sever'; did you mean --server?"],
     ['get', "missing required argument 'path'; write: corral get <path>"],
     ['get / -s a:b:c', '--server: "a:b:c" is not a host such as 10.0.0.1:2181'],
     ['set /a', "missing required argument 'data'; write: corral set <path> <data>"],

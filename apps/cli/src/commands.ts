@@ -2,25 +2,7 @@ import type { CommandEntry, CommandTable, DefineCommand } from './command-line/c
 
 type Row = readonly [name: string, summary: string, load: () => Promise<DefineCommand>];
 
-const ZNODES: readonly Row[] = [
-  ['ls', "list a znode's children", async () => (await import('./commands/znodes/ls.js')).ls],
-  ['get', 'print the data of a znode', async () => (await import('./commands/znodes/get.js')).get],
-  ['set', 'change the data of a znode', async () => (await import('./commands/znodes/set.js')).set],
-  ['create', 'create a znode', async () => (await import('./commands/znodes/create.js')).create],
-  ['delete', 'delete a znode', async () => (await import('./commands/znodes/delete.js')).deleteCommand],
-  [
-    'stat',
-    'print the versions, times and sizes of a znode',
-    async () => (await import('./commands/znodes/stat.js')).stat,
-  ],
-  ['acl', 'show and change permissions', async () => (await import('./commands/acl/acl.js')).acl],
-  ['watch', 'print a znode and its changes', async () => (await import('./commands/znodes/watch.js')).watch],
-  ['tree', 'print a subtree', async () => (await import('./commands/znodes/tree.js')).tree],
-  ['du', 'show the size of subtrees', async () => (await import('./commands/znodes/du.js')).du],
-];
-
 const MODULES: readonly Row[] = [
-  ['run', 'run, register and configure any process', async () => (await import('./commands/run/run.js')).runCommand],
   [
     'service',
     'list, register and drain service instances',
@@ -33,6 +15,7 @@ const MODULES: readonly Row[] = [
     async () => (await import('./commands/failover/failover.js')).failover,
   ],
   ['shard', 'manage shard groups', async () => (await import('./commands/shard/shard.js')).shard],
+  ['run', 'run, register and configure any process', async () => (await import('./commands/run/run.js')).runCommand],
   ['mesh', 'connect Envoy and gRPC to the registry', async () => (await import('./commands/mesh/mesh.js')).mesh],
   ['may-stop', 'ask if an instance may stop', async () => (await import('./commands/may-stop.js')).mayStopCommand],
 ];
@@ -55,53 +38,86 @@ const SERVERS: readonly Row[] = [
     'run a platform on a remote ensemble',
     async () => (await import('./commands/servers/platform.js')).platform,
   ],
-  ['status', 'show the members of an ensemble', async () => (await import('./commands/servers/status.js')).status],
-  [
-    'top',
-    'show the busiest paths and largest child lists',
-    async () => (await import('./commands/servers/top.js')).top,
-  ],
-  [
-    'session',
-    'list and close the sessions of clients',
-    async () => (await import('./commands/servers/session.js')).session,
-  ],
-  [
-    'health',
-    'check if servers and platforms are ready',
-    async () => (await import('./commands/servers/health.js')).health,
-  ],
-  [
-    'doctor',
-    'check for security and reliability problems',
-    async () => (await import('./commands/servers/doctor.js')).doctor,
-  ],
-  ['init', 'generate a secure cluster configuration', async () => (await import('./commands/servers/init.js')).init],
-  [
-    'certificate',
-    'issue a certificate from the cluster CA',
-    async () => (await import('./commands/servers/certificate.js')).certificate,
-  ],
-  ['token', 'generate a platform token', async () => (await import('./commands/servers/token.js')).token],
-  ['tokens', 'list and revoke platform tokens', async () => (await import('./commands/servers/tokens.js')).tokens],
-  ['backup', 'back up a running ensemble', async () => (await import('./commands/servers/backup.js')).backup],
-  ['restore', 'restore a backup', async () => (await import('./commands/servers/restore.js')).restore],
-  [
-    'recover',
-    'recover from permanent quorum loss',
-    async () => (await import('./commands/servers/recover.js')).recover,
-  ],
   [
     'members',
     'show and change the members of an ensemble',
     async () => (await import('./commands/members/members.js')).members,
   ],
-  ['inspect', 'print the log or the tree on disk', async () => (await import('./commands/servers/inspect.js')).inspect],
+];
+
+const MONITORING: readonly Row[] = [
+  ['status', 'show the members of an ensemble', async () => (await import('./commands/monitoring/status.js')).status],
+  [
+    'health',
+    'check if servers and platforms are ready',
+    async () => (await import('./commands/monitoring/health.js')).health,
+  ],
+  [
+    'doctor',
+    'check for security and reliability problems',
+    async () => (await import('./commands/monitoring/doctor.js')).doctor,
+  ],
+  [
+    'top',
+    'show the busiest paths and largest child lists',
+    async () => (await import('./commands/monitoring/top.js')).top,
+  ],
+  [
+    'session',
+    'list and close the sessions of clients',
+    async () => (await import('./commands/monitoring/session.js')).session,
+  ],
+];
+
+const SECURITY: readonly Row[] = [
+  ['init', 'generate a secure cluster configuration', async () => (await import('./commands/security/init.js')).init],
+  [
+    'token',
+    'create, list and revoke platform tokens',
+    async () => (await import('./commands/security/token.js')).token,
+  ],
+  [
+    'certificate',
+    'issue a certificate from the cluster CA',
+    async () => (await import('./commands/security/certificate.js')).certificate,
+  ],
+];
+
+const STORED_DATA: readonly Row[] = [
+  ['backup', 'back up a running ensemble', async () => (await import('./commands/stored-data/backup.js')).backup],
+  ['restore', 'restore a backup', async () => (await import('./commands/stored-data/restore.js')).restore],
+  [
+    'recover',
+    'recover from permanent quorum loss',
+    async () => (await import('./commands/stored-data/recover.js')).recover,
+  ],
+  [
+    'inspect',
+    'print the log or the tree on disk',
+    async () => (await import('./commands/stored-data/inspect.js')).inspect,
+  ],
   [
     'export',
     'write a data directory for ZooKeeper',
-    async () => (await import('./commands/servers/export.js')).exportCommand,
+    async () => (await import('./commands/stored-data/export.js')).exportCommand,
   ],
+];
+
+const ZNODES: readonly Row[] = [
+  ['ls', "list a znode's children", async () => (await import('./commands/znodes/ls.js')).ls],
+  ['get', 'print the data of a znode', async () => (await import('./commands/znodes/get.js')).get],
+  ['set', 'change the data of a znode', async () => (await import('./commands/znodes/set.js')).set],
+  ['create', 'create a znode', async () => (await import('./commands/znodes/create.js')).create],
+  ['delete', 'delete a znode', async () => (await import('./commands/znodes/delete.js')).deleteCommand],
+  [
+    'stat',
+    'print the versions, times and sizes of a znode',
+    async () => (await import('./commands/znodes/stat.js')).stat,
+  ],
+  ['acl', 'show and change permissions', async () => (await import('./commands/acl/acl.js')).acl],
+  ['watch', 'print a znode and its changes', async () => (await import('./commands/znodes/watch.js')).watch],
+  ['tree', 'print a subtree', async () => (await import('./commands/znodes/tree.js')).tree],
+  ['du', 'show the size of subtrees', async () => (await import('./commands/znodes/du.js')).du],
 ];
 
 const TOOLS: readonly Row[] = [
@@ -112,27 +128,33 @@ const TOOLS: readonly Row[] = [
     async () => (await import('./commands/tools/complete.js')).completion,
   ],
   ['bench', 'benchmark an ensemble', async () => (await import('./commands/tools/bench.js')).bench],
-  ['version', 'print the version', async () => (await import('./commands/servers/version.js')).version],
+  ['version', 'print the version', async () => (await import('./commands/tools/version.js')).version],
 ];
 
-const HEADINGS: Readonly<Record<string, readonly Row[]>> = {
-  'Znodes:': ZNODES,
-  'Services and configuration:': MODULES,
-  'Coordination:': COORDINATION,
-  'Servers:': SERVERS,
-  'Tools:': TOOLS,
-};
-
-/** The commands of `corral`. To add one, write a folder or a file below `commands/`, and a row here. */
-export const commands: CommandTable = new Map([
-  ...Object.entries(HEADINGS).flatMap(([heading, rows]) =>
-    rows.map(([name, summary, load]): [string, CommandEntry] => [name, { heading, summary, load }]),
-  ),
+const HIDDEN: readonly Row[] = [
   [
     'complete',
-    {
-      summary: 'answer the scripts of corral completion',
-      load: async () => (await import('./commands/tools/complete.js')).complete,
-    },
+    'answer the scripts of corral completion',
+    async () => (await import('./commands/tools/complete.js')).complete,
   ],
-]);
+  ['tokens', 'the former name of corral token', async () => (await import('./commands/security/token.js')).token],
+];
+
+const HEADINGS: readonly (readonly [heading: string | undefined, rows: readonly Row[]])[] = [
+  ['Services, configuration, failover and shards:', MODULES],
+  ['Coordination:', COORDINATION],
+  ['Servers:', SERVERS],
+  ['Monitoring:', MONITORING],
+  ['Security:', SECURITY],
+  ['Backups and stored data:', STORED_DATA],
+  ['Znodes:', ZNODES],
+  ['Tools:', TOOLS],
+  [undefined, HIDDEN],
+];
+
+/** The commands of `corral`. To add one, write a folder or a file below `commands/`, and a row here. */
+export const commands: CommandTable = new Map(
+  HEADINGS.flatMap(([heading, rows]) =>
+    rows.map(([name, summary, load]): [string, CommandEntry] => [name, { heading, summary, load }]),
+  ),
+);

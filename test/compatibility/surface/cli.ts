@@ -21,8 +21,15 @@ export async function readCli(root: string): Promise<Surface> {
       ...registeredArguments.map((_argument, index) => `(${index + 1})`),
     ]);
     for (const { long, argChoices = [] } of options) surface.add(`${name} ${long}`, argChoices);
-    for (const command of commands) visit(`${name} ${command.name()}`, command);
+    for (const command of commands) {
+      for (const each of [command.name(), ...command.aliases()]) visit(`${name} ${each}`, command);
+    }
   };
   visit('corral', program);
+  // `corral token NAME` is defined only for a command line of that form.
+  const former = Object.assign(cli.programOf(line), { args: ['token', 'ann', '--namespace', 'shop'] });
+  const token = former.commands.find((command) => command.name() === 'token')!;
+  await cli.load(line, token);
+  visit('corral token', token);
   return surface;
 }

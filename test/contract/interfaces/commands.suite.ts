@@ -30,7 +30,7 @@ export function commandsSuite(stage: InterfaceStage): void {
       await expect(text(`config get ${scope} other`)).rejects.toThrow(`there is no document other in ${scope}`);
       await text(`config rollback ${scope} 1`);
       expect(await json(`config history ${scope}`)).toMatchObject([{ release: 4, rollbackOf: 1 }, {}, {}, {}]);
-      await text(`config remove ${scope}`);
+      await text(`config delete ${scope} --all`);
       expect(await text('config list')).toMatch(new RegExp(`${scope} +0 +removed`));
     });
 

@@ -30,7 +30,7 @@ export function shardCommandSuite(stage: CliStage): void {
     expect(await corral(command)).toEqual([0, '']);
     await untilCounts(8, 0);
     expect(await corral(`owner ${name} customer-4711`)).toEqual([0, 'w1\n']);
-    expect(await corral(`undrain ${name} w2`)).toEqual([0, '']);
+    expect(await corral(`enable ${name} w2`)).toEqual([0, '']);
     await untilCounts(4, 4);
 
     expect(await corral(`drain ${name} w9`)).toEqual([1, expect.stringContaining('such as w1, w2, not w9')]);

@@ -36,8 +36,8 @@ export class Commands {
   /** The help of every command, as a user finds it from `corral --help` on. */
   async helps(path: readonly string[] = []): Promise<CommandHelp[]> {
     const { output: text } = await this.run([...path, '--help']);
-    const [, commands = ''] = /^(?:Commands|Znodes):\n([^]*)/m.exec(text) ?? [];
-    const names = Array.from(commands.matchAll(/^ {2}([a-z-]+) /gm), ([, name = '']) => name);
+    const [, commands = ''] = /^(?:Commands|Services, .*):\n([^]*)/m.exec(text) ?? [];
+    const names = Array.from(commands.matchAll(/^ {2}([a-z][a-z-]*) /gm), ([, name = '']) => name);
     if (names.length === 0) {
       const [, examples = ''] = /^Examples:\n((?: {2}.*\n)*)/m.exec(text) ?? [];
       return [{ name: path.join(' '), text, examples: examples.split('\n').flatMap((line) => line.trim() || []) }];

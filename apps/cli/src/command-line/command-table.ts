@@ -15,8 +15,8 @@ export interface CommandLine {
 
 /** A command, or a group of them, as the list of all commands shows it. */
 export interface CommandEntry {
-  /** The heading under which it is listed. Without one, it is for programs. */
-  readonly heading?: string;
+  /** The heading under which it is listed. Without one, it is hidden. */
+  readonly heading?: string | undefined;
   readonly summary: string;
   /** Loads the code when the command is used, so that none slows the others down. */
   readonly load: () => Promise<DefineCommand>;

@@ -1,23 +1,36 @@
 import { type Command, type CommandUnknownOpts, Help, type Option } from '@commander-js/extra-typings';
 import { CONNECTION_HEADING } from '../ensemble/connection-options.js';
+import { durationText } from './parsers.js';
 
 /** How help is laid out, where it differs from commander's way. */
 export const helpStyle: Partial<Help> = {
   commandDescription: (command) => paragraphs(command.description() || sentence(command.summary())),
   optionDescription: describeOption,
+  commandUsage: (command) => new Help().commandUsage(command).replace(`|${command.alias()}`, ''),
   subcommandTerm: (command) => command.name(),
   groupItems: withConnectionLast,
+  formatHelp: withCommandsFirst,
 };
+
+function withCommandsFirst(command: CommandUnknownOpts, helper: Help): string {
+  const text = new Help().formatHelp(command, helper);
+  if (command.commands.length === 0) return text;
+  const blocks = text.trimEnd().split('\n\n');
+  const isOptions = (block: string): boolean => /^.*:\n {2}-/.test(block);
+  return `${[...blocks.filter((block) => !isOptions(block)), ...blocks.filter(isOptions)].join('\n\n')}\n`;
+}
 
 /** Source lines are joined, and the help wraps them again. */
 const paragraphs = (text: string): string => text.replace(/(?<!\n)\n(?!\n)/g, ' ');
 
 const sentence = (summary: string): string => `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`;
 
-function describeOption({ argChoices = [], defaultValue, description }: Option): string {
+function describeOption({ argChoices = [], defaultValue, description, flags }: Option): string {
   const choices = argChoices.every((choice) => description.includes(choice)) ? [] : [argChoices.join(', ')];
-  const hasDefault = defaultValue !== undefined && !description.includes(String(defaultValue));
-  const notes = [...choices, ...(hasDefault ? [`default ${String(defaultValue)}`] : [])];
+  const isDuration = typeof defaultValue === 'number' && flags.includes('duration');
+  const byDefault = isDuration ? durationText(defaultValue) : String(defaultValue);
+  const hasDefault = defaultValue !== undefined && !description.includes(byDefault);
+  const notes = [...choices, ...(hasDefault ? [`default ${byDefault}`] : [])];
   return notes.length === 0 ? description : `${description} (${notes.join('; ')})`;
 }
 

@@ -9,7 +9,7 @@ const WITHOUT_OUTPUT = {
     ...['set', 'delete', 'acl set', 'queue put', 'session close'],
     ...['failover confirm', 'failover pause', 'failover resume'],
     ...['config promote', 'config abort'],
-    ...['create', 'apply', 'undrain', 'move', 'pin', 'unpin', 'pause', 'resume', 'split', 'merge'].map(
+    ...['create', 'apply', 'enable', 'move', 'pin', 'unpin', 'pause', 'resume', 'split', 'merge'].map(
       (name) => `shard ${name}`,
     ),
   ],

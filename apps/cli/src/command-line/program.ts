@@ -10,7 +10,7 @@ const COLUMNS = 80;
 /** The whole command line. The code of a command is loaded when it is used. */
 export function programOf(line: CommandLine): CommandUnknownOpts {
   const program = viaPlatform(new Command('corral'))
-    .description('Run and manage Corral and Apache ZooKeeper ensembles.')
+    .description('Manage services, configuration, failover and shards, and the servers of Corral.')
     .usage('COMMAND [options]')
     .enablePositionalOptions()
     .exitOverride()
@@ -19,6 +19,7 @@ export function programOf(line: CommandLine): CommandUnknownOpts {
     .configureOutput({ outputError: () => undefined, getOutHelpWidth: () => COLUMNS, getErrHelpWidth: () => COLUMNS })
     .configureHelp(helpStyle)
     .addHelpText('after', '\n"corral COMMAND --help" shows help and examples for a command.')
+    .addHelpText('after', 'A duration is 500ms, 30s, 5m, 2h or 7d; a bare number is milliseconds.')
     .hook('preSubcommand', (_program, command) => load(line, command))
     .hook('preAction', passConnection)
     .hook('preAction', (_program, command) => passHost(line, command))

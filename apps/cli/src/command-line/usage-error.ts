@@ -1,4 +1,5 @@
 import type { CommanderError, CommandUnknownOpts } from '@commander-js/extra-typings';
+import { isNamed } from './former-spellings.js';
 
 /** How commander says that the parser of an argument has rejected it, with the reason of the parser. */
 const INVALID_ARGUMENT = /^command-argument value '(.*)' is invalid for argument '(.*)'\. (.*)\.$/s;
@@ -17,7 +18,11 @@ export function usageErrorInWords(program: CommandUnknownOpts, { code, message }
     return `too many arguments; ${right}${takesText ? '; put quotes around text with spaces' : ''}`;
   }
   if (code === 'commander.unknownCommand' && command.parent !== null) {
-    return `${problem}; the commands are ${command.commands.map((each) => each.name()).join(', ')}`;
+    const names = command
+      .createHelp()
+      .visibleCommands(command)
+      .map((each) => each.name());
+    return `${problem}; the commands are ${names.join(', ')}`;
   }
   const [, value, argument, hint] = INVALID_ARGUMENT.exec(problem) ?? [];
   if (hint !== undefined) return `${argument}: "${value}" is invalid; ${hint[0]?.toLowerCase()}${hint.slice(1)}`;
@@ -26,7 +31,7 @@ export function usageErrorInWords(program: CommandUnknownOpts, { code, message }
 
 /** The innermost command that the command line names. */
 function usedCommand(program: CommandUnknownOpts): CommandUnknownOpts {
-  const next = program.commands.find((command) => command.name() === program.args[0]);
+  const next = program.commands.find((command) => isNamed(command, program.args[0]));
   return next === undefined ? program : usedCommand(next);
 }
 

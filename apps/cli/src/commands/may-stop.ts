@@ -2,7 +2,7 @@ import { mayStop, type StopAnswer } from '@corral/platform/internal';
 import { Exit } from '../command.js';
 import type { DefineCommand } from '../command-line/command-table.js';
 import { notes } from '../command-line/help-text.js';
-import { wholeNumber } from '../command-line/parsers.js';
+import { durationMs } from '../command-line/parsers.js';
 import { connected } from '../ensemble/connection-options.js';
 import { withClient } from '../ensemble/with-client.js';
 import { hostOf } from '../host/system-host.js';
@@ -22,13 +22,13 @@ export const mayStopCommand: DefineCommand = (command) =>
   connected(command)
     .description(DESCRIPTION)
     .argument('<instance>', 'its id in services, failover groups and groups of shards')
-    .option('--wait <ms>', 'retry every second for this long', wholeNumber, 0)
-    .option('--reserve <ms>', 'how long to reserve the approval; 0 only checks', wholeNumber, RESERVE_MS)
+    .option('--wait <duration>', 'retry every second for this long', durationMs, 0)
+    .option('--reserve <duration>', 'how long to reserve the approval; 0 only checks', durationMs, RESERVE_MS)
     .addOption(outputOption())
     .addHelpText(
       'after',
       notes({
-        examples: ['corral may-stop "$HOSTNAME" --wait 25000', 'corral may-stop pricing-1 --reserve 0'],
+        examples: ['corral may-stop "$HOSTNAME" --wait 25s', 'corral may-stop pricing-1 --reserve 0'],
         exitCodes: { 0: 'yes', 1: 'no, with the reasons' },
       }),
     )

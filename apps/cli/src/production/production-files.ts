@@ -158,7 +158,7 @@ platform:
 }
 
 function tokensYaml(token: string): string {
-  return `# Who may do what at the platforms. "corral token NAME" makes further entries.
+  return `# Who may do what at the platforms. "corral token create NAME" makes further entries.
 tokens:
   - name: operator
     sha256: ${hashToken(token).toString('hex')}

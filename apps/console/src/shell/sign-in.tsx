@@ -26,7 +26,7 @@ export function SignIn({ problem }: { readonly problem: Problem }): React.JSX.El
             {provider !== undefined && <SingleSignOn issuer={provider.issuer} />}
             <PasswordInput
               label="Token"
-              description="An operator makes one with: corral token NAME --role reader --namespace '*' --services '*'"
+              description="An operator makes one with: corral token create NAME --role reader --namespace '*' --services '*'"
               error={wasRefused ? problem.message : undefined}
               value={text}
               onChange={(event) => setText(event.currentTarget.value)}

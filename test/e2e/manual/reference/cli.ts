@@ -6,6 +6,7 @@ const INTRODUCTION = `\`corral COMMAND --help\` shows the same information, with
 
 - Most commands that print a result accept \`--output table|json|yaml\` (\`-o\`).
 - The exit status is 0 for success, 1 for failure or a negative answer, and 2 for an invalid command line. Exceptions are listed with their command.
+- A duration is \`500ms\`, \`30s\`, \`5m\`, \`2h\` or \`7d\`. A bare number is milliseconds, except for \`--expires-in\`, which requires a unit.
 - Pass credentials in a file or in the environment, never as an argument.`;
 
 const COMMON_OPTION = /--help|--output/;

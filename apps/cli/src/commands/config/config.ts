@@ -2,6 +2,7 @@ import type { DefineCommand } from '../../command-line/command-table.js';
 import { defineCopy } from './as-code/copy.js';
 import { defineExplain } from './as-code/explain.js';
 import { definePlanAndApply } from './as-code/plan-and-apply.js';
+import { defineDelete } from './delete.js';
 import { defineEdit } from './edit.js';
 import { defineExport } from './export.js';
 import { defineImport } from './import.js';
@@ -19,6 +20,7 @@ export const config: DefineCommand = (group) => {
   defineSet(group);
   defineEdit(group);
   definePublish(group);
+  defineDelete(group);
   definePlanAndApply(group);
   defineCopy(group);
   defineSchema(group);

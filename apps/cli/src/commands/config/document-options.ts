@@ -2,7 +2,7 @@ import { type Command, Option, type OptionValues } from '@commander-js/extra-typ
 import type { DocumentKey, ReleaseRequest, ReleaseResult, RolloutSpec } from '@corral/live-config';
 import { checkStrategy, parseContent } from '@corral/live-config/internal';
 import { Exit } from '../../command.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs } from '../../command-line/parsers.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
@@ -10,8 +10,8 @@ import { awaitRelease, waitingOf } from './await-release.js';
 import { type StoreOptions, withStore } from './with-store.js';
 
 /** A command about the configuration of a scope. */
-export const ofScope = (parent: Command, name: string, summary: string) =>
-  viaPlatform(parent.command(name))
+export const ofScope = (parent: Command, name: string, summary: string, { hidden = false } = {}) =>
+  viaPlatform(parent.command(name, { hidden }))
     .summary(summary)
     .argument('<scope>', 'namespace/application, or a namespace for its defaults');
 
@@ -33,8 +33,8 @@ export interface ReleaseOptions extends OutputOptions {
 }
 
 export const waitOption = () =>
-  new Option('--wait [ms]', 'wait for the rollout, and until 95 % of the subscribers have applied it').argParser(
-    wholeNumber,
+  new Option('--wait [duration]', 'wait for the rollout, and until 95 % of the subscribers have applied it').argParser(
+    durationMs,
   );
 
 /** A policy or a rollout, from YAML or JSON. @throws ParseError */

@@ -37,17 +37,6 @@ export function definePublish(parent: Command): void {
       });
       await printRelease({ ...options, wait }, scope, result);
     });
-  releasing(ofScope(parent, 'delete', 'delete a document'))
-    .argument('<document>', 'its name')
-    .option('--profile <name>', 'the document of a profile')
-    .addHelpText('after', notes({ examples: ['corral config delete shop/web logging'] }))
-    .action(async (scope, name, { comment, profile, wait, ...options }) => {
-      const changes = [{ ...keyOf(name, profile), delete: true as const }];
-      const result = await withStore(options, (store) =>
-        store.publish({ scope, changes, comment, ...rolloutOf(options) }, { wait: waitOf({ wait }) }),
-      );
-      await printRelease({ ...options, wait }, scope, result);
-    });
 }
 
 /** A file whose name tells no format is plain text, which has no values. @throws CommandFailedError if it would replace values */

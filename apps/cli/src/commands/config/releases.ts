@@ -66,17 +66,6 @@ export function defineReleases(parent: Command): void {
       );
     });
   defineRollout(parent);
-  ofScope(parent, 'remove', 'remove all documents of an application')
-    .description('Remove the configuration of an application. It can be rolled back for 30 days.')
-    .option('--force', 'even if it has live subscribers')
-    .addOption(outputOption())
-    .addHelpText('after', notes({ examples: ['corral config remove shop/web'] }))
-    .action(async (scope, { force, ...options }) => {
-      const status = await withStore(options, (store) => store.remove(scope, { force }));
-      await show(options, status, () => [
-        `removed ${scope}; to bring it back: corral config rollback ${scope} ${status.removal?.release ?? 0}`,
-      ]);
-    });
 }
 
 const marksOf = ({ approvedBy, emergency, source, withdrawn }: Partial<ReleaseInfo>): string[] =>

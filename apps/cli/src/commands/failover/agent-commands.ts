@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs, wholeNumber } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { outputOption } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
@@ -8,11 +8,13 @@ import { viaPlatform } from '../../platform/platform-options.js';
 const HOLD_MS = 30_000;
 const CONNECTIONS_MAX = 10_000;
 
-function positive(text: string): number {
-  const value = wholeNumber(text);
-  if (value < 1 || value > 0x7fff_ffff) throw new InvalidArgumentError('It must be from 1 to 2147483647.');
-  return value;
-}
+const positive =
+  (parse: (text: string) => number) =>
+  (text: string): number => {
+    const value = parse(text);
+    if (value < 1 || value > 0x7fff_ffff) throw new InvalidArgumentError('It must be from 1 to 2147483647.');
+    return value;
+  };
 
 const driverOption = new Option('--driver <name>', 'the kind of database')
   .choices(['postgres', 'redis', 'command'] as const)
@@ -56,8 +58,8 @@ export function defineAgentCommands(group: Command): void {
     )
     .argument('<group>', 'a failover group')
     .requiredOption('--listen <address>', 'where clients connect, as HOST:PORT')
-    .option('--hold <ms>', 'how long a new connection waits for an active', positive, HOLD_MS)
-    .option('--max-connections <count>', 'further connections are refused', positive, CONNECTIONS_MAX)
+    .option('--hold <duration>', 'how long a new connection waits for an active', positive(durationMs), HOLD_MS)
+    .option('--max-connections <count>', 'further connections are refused', positive(wholeNumber), CONNECTIONS_MAX)
     .addHelpText('after', notes({ examples: ['corral failover proxy orders-db --listen 127.0.0.1:6432'] }))
     .action(async (name, options) => (await import('./run-agent.js')).runProxy(name, options));
 }

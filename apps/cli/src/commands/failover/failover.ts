@@ -2,7 +2,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { CommandFailedError, Exit, UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs } from '../../command-line/parsers.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { defineAgentCommands } from './agent-commands.js';
@@ -83,7 +83,7 @@ function defineSwitch(group: Command): void {
     .option('--to <id>', 'the candidate that takes over; the best standby by default')
     .option('--force', 'switch even without an active, or to an unhealthy standby')
     .option('--accept-data-loss', 'with --force: promote a candidate that may lack acknowledged writes')
-    .option('--timeout <ms>', 'maximum time to wait', wholeNumber, SWITCH_TIMEOUT_MS)
+    .option('--timeout <duration>', 'maximum time to wait', durationMs, SWITCH_TIMEOUT_MS)
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral failover switch orders-db --to db-2'] }))
     .action(async (name, { acceptDataLoss, force = false, timeout: timeoutMs, to, ...options }) => {

@@ -2,7 +2,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { constants } from 'node:os';
 import { CommandFailedError, Exit, ExitCode } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs } from '../../command-line/parsers.js';
 import { type Hold, runWhileHeld } from '../../grants/run-while-held.js';
 import type { CommandHost } from '../../host/command-host.js';
 import { hostOf } from '../../host/system-host.js';
@@ -34,7 +34,7 @@ export const runOf = (group: Command, { example, what }: { readonly example: str
     .usage('[options] NAME -- COMMAND')
     .argument('<name>', 'what to hold; or the path of a znode that begins with /')
     .argument('<command...>', 'what to run, with its arguments')
-    .option('--timeout <ms>', 'maximum time to wait', wholeNumber)
+    .option('--timeout <duration>', 'maximum time to wait', durationMs)
     .addHelpText('after', notes({ examples: [example], exitCodes: EXIT_CODES }));
 
 /** Waits for the grant, runs the command, and ends with its exit code. */

@@ -16,10 +16,11 @@ export function defineChanges(parent: Command): void {
     .argument('<servers...>', 'as in a zoo.cfg, with the client port')
     .addHelpText('after', notes({ examples: [`corral members add "${NEW_MEMBER}"`] }))
     .action((servers, options) => make('add', servers, options));
-  change(parent, 'remove', 'remove members, the leader too')
+  change(parent, 'delete', 'remove members from the ensemble, the leader too')
+    .alias('remove')
     .argument('<ids...>', 'their numbers')
-    .addHelpText('after', notes({ examples: ['corral members remove 1 2'] }))
-    .action((ids, options) => make('remove', ids, options));
+    .addHelpText('after', notes({ examples: ['corral members delete 1 2'] }))
+    .action((ids, options) => make('delete', ids, options));
   change(parent, 'promote', 'promote observers to voters')
     .argument('<ids...>', 'their numbers')
     .addHelpText('after', notes({ examples: ['corral members promote 4'] }))

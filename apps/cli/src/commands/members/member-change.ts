@@ -9,9 +9,9 @@ export interface MemberChange {
   readonly after: readonly EnsembleServer[];
 }
 
-/** `add`, `remove` and `promote`, each with its arguments. */
+/** `add`, `delete` and `promote`, each with its arguments. */
 export const CHANGES: Readonly<
-  Record<'add' | 'remove' | 'promote', (current: EnsembleServers, args: readonly string[]) => MemberChange>
+  Record<'add' | 'delete' | 'promote', (current: EnsembleServers, args: readonly string[]) => MemberChange>
 > = {
   add: (current, lines) => {
     const needsClientPort = current.members.some(({ client }) => client !== undefined);
@@ -20,7 +20,7 @@ export const CHANGES: Readonly<
       lines.map((line) => parseLine(line, needsClientPort)),
     );
   },
-  remove: ({ members }, ids) => {
+  delete: ({ members }, ids) => {
     for (const id of ids) memberOf(members, id);
     return { joining: [], leaving: ids, after: members.filter(({ id }) => !ids.includes(String(id))) };
   },

@@ -3,6 +3,7 @@ import { BadArgumentsError } from '@corral/client';
 import { formatServer } from '@corral/model';
 import { CommandFailedError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
+import { withFormerChoice } from '../../command-line/former-spellings.js';
 import { notes } from '../../command-line/help-text.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -12,7 +13,7 @@ import { CHANGES } from './member-change.js';
 import { planLines } from './plan-lines.js';
 import { withEnsemble } from './with-ensemble.js';
 
-/** `corral members list|plan|add|remove|promote|lead` */
+/** `corral members list|plan|add|delete|promote|lead` */
 export const members: DefineCommand = (group) => {
   connected(group.command('list'))
     .summary('list the members')
@@ -30,10 +31,16 @@ export const members: DefineCommand = (group) => {
   connected(group.command('plan'))
     .summary('show what a change does to the quorum')
     .description('Show what a change does to the quorum. Nothing is changed.')
-    .addArgument(new Argument('<change>', 'what to do').choices(['add', 'remove', 'promote'] as const))
+    .addArgument(
+      withFormerChoice(
+        new Argument('<change>', 'what to do').choices(['add', 'delete', 'promote'] as const),
+        'remove',
+        'delete',
+      ),
+    )
     .argument('<members...>', 'as for that command')
     .addOption(outputOption())
-    .addHelpText('after', notes({ examples: ['corral members plan remove 1 2'] }))
+    .addHelpText('after', notes({ examples: ['corral members plan delete 1 2'] }))
     .action(async (change, args, options) => {
       const ensemble = await withEnsemble(options, (found) => found);
       const { after } = CHANGES[change](ensemble, args);

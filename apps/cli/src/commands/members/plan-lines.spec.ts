@@ -14,11 +14,11 @@ it('shows what a change does to the quorum', () => {
     /quorum +2 of 3 +3 of 5\nmay fail +1 +2\nnote: start 5, 6 first/,
   );
   expect(planOf('promote', '4')).toContain('4 voting members survive no more failures than 3');
-  expect(planOf('remove', '1', '2', '4')).toContain('the loss of any voting member stops all writes');
+  expect(planOf('delete', '1', '2', '4')).toContain('the loss of any voting member stops all writes');
 });
 
 it('names members that do not fit', () => {
-  expect(() => planOf('remove', '9')).toThrow('there is no member 9; there are 1, 2, 3, 4');
+  expect(() => planOf('delete', '9')).toThrow('there is no member 9; there are 1, 2, 3, 4');
   expect(() => planOf('promote', '1')).toThrow('member 1 votes already');
   expect(() => planOf('add', '5=h5:1:2')).toThrow('with a client port');
 });

@@ -2,7 +2,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { PriorityQueue } from '@corral/recipes';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs, wholeNumber } from '../../command-line/parsers.js';
 import { CommandFailedError, ExitCode } from '../../command.js';
 import { CallTimeoutError } from '@corral/client';
 import { dataOf } from '../../data-of.js';
@@ -59,12 +59,12 @@ export const queue: DefineCommand = (group) => {
 function defineTake(group: Command): void {
   ofQueue(group, 'take', 'take a message and print it')
     .description('Wait for a message, print it, and remove it from the queue.')
-    .option('--timeout <ms>', 'maximum time to wait', wholeNumber)
+    .option('--timeout <duration>', 'maximum time to wait', durationMs)
     .addOption(outputOption())
     .addHelpText(
       'after',
       notes({
-        examples: ['corral queue take mails --timeout 1000'],
+        examples: ['corral queue take mails --timeout 1s'],
         exitCodes: { [ExitCode.waitTimeout]: 'timed out waiting' },
       }),
     )

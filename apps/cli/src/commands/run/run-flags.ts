@@ -1,5 +1,5 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { listed, wholeNumber } from '../../command-line/parsers.js';
+import { durationMs, listed, wholeNumber } from '../../command-line/parsers.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 
 const repeated = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
@@ -12,7 +12,7 @@ export const withFlags = (command: Command) =>
     .option('--id <id>', 'instance and subscriber id; HOST-PORT by default')
     .option('--once', 'deliver the configuration once; do not subscribe')
     .option('--local-copy <dir>', 'keep what a start during an outage needs')
-    .option('--wait <ms>', 'how long a start waits for Corral; 30000', wholeNumber)
+    .option('--wait <duration>', 'how long a start waits for Corral; 30s', durationMs)
     .option('--region <name>', 'register in this region, and prefer its instances')
     .optionsGroup('Registration:')
     .option('--service <name>', 'register as an instance of this service')
@@ -26,11 +26,11 @@ export const withFlags = (command: Command) =>
     .optionsGroup('Health and shutdown:')
     .option('--check <check>', '/PATH, URL, grpc, none; tcp if there is a --port')
     .option('--check-command <command>', 'healthy if it exits with 0')
-    .option('--check-interval <ms>', 'time between checks; 2000', wholeNumber)
-    .option('--check-timeout <ms>', 'time limit of one check; 5000', wholeNumber)
-    .option('--drain <ms>', 'time as DRAINING before a stop; 5000', wholeNumber)
+    .option('--check-interval <duration>', 'time between checks; 2s', durationMs)
+    .option('--check-timeout <duration>', 'time limit of one check; 5s', durationMs)
+    .option('--drain <duration>', 'time as DRAINING before a stop; 5s', durationMs)
     .option('--stop-signal <signal>', 'by default, the signal received, or SIGTERM')
-    .option('--stop-timeout <ms>', 'time from that signal to SIGKILL; 30000', wholeNumber)
+    .option('--stop-timeout <duration>', 'time from that signal to SIGKILL; 30s', durationMs)
     .optionsGroup('Mesh:')
     .option('--mesh', 'run Envoy beside COMMAND, with the identity of --service')
     .option('--envoy <path>', 'the Envoy program; envoy [CORRAL_ENVOY]')
@@ -56,8 +56,8 @@ export const withFlags = (command: Command) =>
     .option('--file-mode <octal>', 'permissions of the files; 600')
     .option('--validate <command>', 'must accept the new file, {}; repeatable', repeated)
     .option('--reload <how>', 'restart (default), a signal, a URL to POST to, a command, or none')
-    .option('--min-healthy <ms>', 'time healthy before a release is acknowledged; 1000', wholeNumber)
-    .option('--health-timeout <ms>', 'time to become healthy; 60000 after a start, 10000 after a reload', wholeNumber)
+    .option('--min-healthy <duration>', 'time healthy before a release is acknowledged; 1s', durationMs)
+    .option('--health-timeout <duration>', 'time to become healthy; 60s after a start, 10s after a reload', durationMs)
     .option('--error-pattern <regex>', 'output that means that a reload has failed; \\[emerg\\]');
 
 export type RunFlags = ReturnType<ReturnType<typeof withFlags>['opts']>;

@@ -1,6 +1,6 @@
-import { Option } from '@commander-js/extra-typings';
 import { CommandFailedError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
+import { addFormerFlag } from '../../command-line/former-spellings.js';
 import { notes } from '../../command-line/help-text.js';
 import { openAudit } from '../../open-audit.js';
 
@@ -10,16 +10,14 @@ CORRAL_PLATFORM_HTTP_PORT is platform.http.port.
 
 SIGTERM and SIGINT shut it down gracefully; a second signal exits immediately.`;
 
-/** `corral platform [FILE] --connect HOST:PORT,...` */
-export const platform: DefineCommand = (command) =>
+/** `corral platform [FILE] --server HOST:PORT,...` */
+export const platform: DefineCommand = (command) => {
   command
     .description(DESCRIPTION)
     .argument('[file]', 'a corral.yaml; its platform section is used')
-    .option('--connect <hosts>', 'the ensemble; overrides file and environment, 127.0.0.1:2181 by default')
-    // What all other commands call it.
-    .addOption(new Option('-s, --server <hosts>').hideHelp())
-    .addHelpText('after', notes({ examples: ['corral platform --connect 127.0.0.1:2181'] }))
-    .action(async (file, { server, connect = server }) => {
+    .option('-s, --server <hosts>', 'the ensemble; overrides file and environment, 127.0.0.1:2181 by default')
+    .addHelpText('after', notes({ examples: ['corral platform --server 127.0.0.1:2181'] }))
+    .action(async (file, { server: connect }) => {
       const { PlatformStartError, servePlatform } = await import('@corral/platform');
       try {
         await servePlatform({ file, connect, environment: process.env, openAudit });
@@ -28,3 +26,5 @@ export const platform: DefineCommand = (command) =>
         throw new CommandFailedError(error.message, { cause: error });
       }
     });
+  addFormerFlag(command, '--connect', '--server');
+};

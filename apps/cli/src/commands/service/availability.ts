@@ -19,6 +19,7 @@ const STATES = [
 export function defineAvailability(group: Command): void {
   for (const [name, status, summary, effect] of STATES) {
     viaPlatform(group.command(name))
+      .aliases(name === 'enable' ? ['undrain'] : [])
       .summary(summary)
       .description(`${effect} ${UNTIL}`)
       .argument('<service>', 'its name')

@@ -2,7 +2,7 @@ import type { Command } from '@commander-js/extra-typings';
 import type { ServiceInstance } from '@corral/registry';
 import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs, wholeNumber } from '../../command-line/parsers.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -30,7 +30,7 @@ export function defineRegister(group: Command): void {
     .option('--weight <n>', 'relative share of the load; 1 by default', wholeNumber)
     .option('--check-path <path>', 'healthy if GET on this path succeeds')
     .option('--check-tcp', 'healthy if it accepts connections')
-    .option('--check-interval <ms>', "time between checks; by default the platform's setting", wholeNumber)
+    .option('--check-interval <duration>', "time between checks; by default the platform's setting", durationMs)
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral service register pricing 127.0.0.1:8080 --id pricing-3'] }))
     .action(async (service, place, options) => {

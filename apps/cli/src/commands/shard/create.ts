@@ -1,14 +1,15 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type Amounts, type GroupOptions, STATE_MODELS, type StateModelName } from '@corral/sharding';
 import { CommandFailedError, UsageError } from '../../command.js';
+import { addFormerFlag } from '../../command-line/former-spellings.js';
 import { notes } from '../../command-line/help-text.js';
-import { listed, wholeNumber } from '../../command-line/parsers.js';
+import { durationMs, listed, wholeNumber } from '../../command-line/parsers.js';
 import { divisionOf, ofGroup, withGroup } from './with-group.js';
 
 const DESCRIPTION = `Create a group of hashed shards, named shards or, with --split-at, key ranges.`;
 
 export function defineCreate(parent: Command): void {
-  ofGroup(parent, 'create', 'create a group')
+  const create = ofGroup(parent, 'create', 'create a group')
     .description(DESCRIPTION)
     .argument('[shards]', 'a count, or comma-separated names')
     .option('--split-at <keys>', 'the first key of each range but the lowest', listed)
@@ -21,7 +22,7 @@ export function defineCreate(parent: Command): void {
         Object.keys(STATE_MODELS) as StateModelName[],
       ),
     )
-    .option('--tags <tags>', 'only workers with all of these tags have shards', listed)
+    .option('--tag <tag>', 'only workers with all of these tags have shards; repeatable', listed)
     .option('--needs <amounts>', 'resources per replica, such as memoryMb=512,cpu=2', amounts)
     .option(
       '--shard-needs <amounts>',
@@ -29,7 +30,7 @@ export function defineCreate(parent: Command): void {
       shardAmounts,
     )
     .option('--load-tolerance <part>', 'how far loads may differ before shards move; 0.1 by default', Number)
-    .option('--patience <ms>', 'how long a lost worker keeps its shards; 0 by default', wholeNumber)
+    .option('--patience <duration>', 'how long a lost worker keeps its shards; 0 by default', durationMs)
     .option('--lost-workers-max <part>', 'pause moves if a larger share is lost at once; 0.5 by default', Number)
     .option('--handoffs <n>', 'maximum concurrent moves; 100 by default', wholeNumber)
     .option('--handoffs-per-worker <n>', 'maximum concurrent moves per worker; 10 by default', wholeNumber)
@@ -37,7 +38,7 @@ export function defineCreate(parent: Command): void {
       'after',
       notes({
         examples: [
-          'corral shard create mailboxes 64 --replicas 2 --patience 30000',
+          'corral shard create mailboxes 64 --replicas 2 --patience 30s',
           'corral shard create regions eu,us,asia --strategy rendezvous',
           'corral shard create names --split-at g,n --needs memoryMb=512',
         ],
@@ -47,7 +48,7 @@ export function defineCreate(parent: Command): void {
       if ((division === undefined) === (splitAt === undefined)) {
         throw new UsageError('say how many shards, such as 64, or name them, or give --split-at');
       }
-      const { loadTolerance, lostWorkersMax, needs, replicas, shardNeeds, stateModel, strategy, tags } = options;
+      const { loadTolerance, lostWorkersMax, needs, replicas, shardNeeds, stateModel, strategy, tag: tags } = options;
       const definition = withoutAbsent({
         shards: splitAt === undefined ? divisionOf(division!) : { splitAt },
         ...{ loadTolerance, lostWorkersMax, needs, replicas, shardNeeds, stateModel, strategy, tags },
@@ -59,6 +60,7 @@ export function defineCreate(parent: Command): void {
         division === undefined ? '' : `; to change its shards: corral shard plan ${name} --shards ${division}`;
       throw new CommandFailedError(`group ${name} exists${advice}`);
     });
+  addFormerFlag(create, '--tags', '--tag');
 }
 
 const withoutAbsent = (options: object): object =>

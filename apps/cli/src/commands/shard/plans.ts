@@ -25,7 +25,7 @@ export function definePlans(parent: Command): void {
     .addHelpText('after', notes({ examples: ['corral shard apply indexer HASH --without w2'] }))
     .action((name, hash, options) => withGroup(options, name, (group) => group.apply(hash, requestOf(options))));
   ofGroup(parent, 'drain', 'move the shards of a worker to others')
-    .description('Move the shards of a worker to others. It gets none until it is undrained.')
+    .description('Move the shards of a worker to others. It gets none until it is enabled.')
     .argument('<worker>', 'its id')
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral shard drain indexer w2'] }))
@@ -39,9 +39,10 @@ export function definePlans(parent: Command): void {
         `drains ${worker}: ${new Set(moves.map(({ shard }) => shard)).size} shards move`,
       ]);
     });
-  ofGroup(parent, 'undrain', 'let a drained worker have shards again')
+  ofGroup(parent, 'enable', 'let a drained worker have shards again')
+    .alias('undrain')
     .argument('<worker>', 'its id')
-    .addHelpText('after', notes({ examples: ['corral shard undrain indexer w2'] }))
+    .addHelpText('after', notes({ examples: ['corral shard enable indexer w2'] }))
     .action((name, worker, options) =>
       withGroup(options, name, (group) => group.change({ with: worker }, `undrained worker ${worker}`)),
     );

@@ -2,7 +2,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { InvalidOptionError } from '@corral/client';
 import { PlanOutdatedError, UnknownGroupError } from '@corral/sharding';
 import { CommandFailedError } from '../../command.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs } from '../../command-line/parsers.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
 import { isProblem } from '../../platform/problems.js';
 import { withEither } from '../../platform/with-either.js';
@@ -16,7 +16,7 @@ export const ofGroup = (parent: Command, name: string, summary: string) =>
   viaPlatform(parent.command(name))
     .summary(summary)
     .argument('<group>', 'a shard group')
-    .option('--timeout <ms>', 'maximum time to wait', wholeNumber, TIMEOUT_MS);
+    .option('--timeout <duration>', 'maximum time to wait', durationMs, TIMEOUT_MS);
 
 /** Runs with the group. Its errors are complete for an operator. */
 export async function withGroup<T>(

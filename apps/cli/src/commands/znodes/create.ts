@@ -2,7 +2,7 @@ import type { CreateMode } from '@corral/client';
 import { UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs } from '../../command-line/parsers.js';
 import { dataOf } from '../../data-of.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';
@@ -17,7 +17,7 @@ export const create: DefineCommand = (command) =>
     .option('-p, --parents', 'create missing parents too')
     .option('--sequential', 'append a sequence number to the name')
     .option('--container', 'delete it automatically after its last child')
-    .option('--ttl <ms>', 'delete it automatically this long after its last change', wholeNumber)
+    .option('--ttl <duration>', 'delete it automatically this long after its last change', durationMs)
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -25,7 +25,7 @@ export const create: DefineCommand = (command) =>
         examples: [
           'corral create /shop/price 10 --parents',
           'corral create /jobs/job- --sequential --parents',
-          'corral create /offers "until midnight" --ttl 3600000',
+          'corral create /offers "until midnight" --ttl 1h',
         ],
       }),
     )

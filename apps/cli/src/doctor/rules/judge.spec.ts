@@ -53,7 +53,7 @@ describe('a port', () => {
     [
       'of a platform without tokens, on loopback',
       { ...OPEN, kind: 'http', isExposed: false },
-      ['warning: zk1:2281 (platform, HTTP): platform.auth.tokenFile; "corral token NAME" makes its lines'],
+      ['warning: zk1:2281 (platform, HTTP): platform.auth.tokenFile; "corral token create NAME" makes its lines'],
     ],
     [
       'of a platform with tokens, but without TLS',

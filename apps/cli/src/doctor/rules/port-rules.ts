@@ -48,7 +48,11 @@ export function judgePorts({ ports, settingsFile: file }: Facts): Finding[] {
     if (isOpen && !isClientPort) {
       const who = port.isExposed ? 'Other machines' : 'All programs on this machine';
       const why = `${who} can register services and publish configuration without a token.`;
-      add(port.isExposed ? 'problem' : 'warning', why, 'platform.auth.tokenFile; "corral token NAME" makes its lines');
+      add(
+        port.isExposed ? 'problem' : 'warning',
+        why,
+        'platform.auth.tokenFile; "corral token create NAME" makes its lines',
+      );
     }
     return findings;
   });

@@ -58,6 +58,6 @@ export function judgeTokens({ adminTokens }: Facts): Finding[] {
     severity: 'warning',
     where: `${file} ("${name}")`,
     why: 'The token has the role admin on "*": one stolen token is enough to change everything.',
-    fix: `corral token ${JSON.stringify(name)} --role ROLE, with the namespace and prefixes that it needs`,
+    fix: `corral token create ${JSON.stringify(name)} --role ROLE, with the namespace and prefixes that it needs`,
   }));
 }

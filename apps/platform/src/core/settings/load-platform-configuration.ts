@@ -40,7 +40,7 @@ export async function loadPlatformConfiguration(sources: ConfigurationSources): 
   const { webhooks, problems: webhookProblems } = readWebhooks(file.webhooks, sources.file ?? 'defaults');
   const written: WrittenValue[] = [...file.values, ...environment.values];
   if (sources.connect !== undefined) {
-    written.push({ property: 'connect', value: sources.connect, key: '--connect', place: 'command line' });
+    written.push({ property: 'connect', value: sources.connect, key: '--server', place: 'command line' });
   }
   const candidate = new PlatformSettings();
   for (const { property, value } of written) Object.assign(candidate, { [property]: value });
@@ -90,7 +90,7 @@ function openToStrangers(candidate: PlatformSettings, written: readonly WrittenV
       ...placeOf(property, written),
       sentence:
         `${JSON.stringify(address)} is open to the network without authentication; allowed: a loopback ` +
-        'address, or platform.auth.tokenFile (CORRAL_PLATFORM_AUTH_TOKEN_FILE) beside it, for which `corral token` makes lines',
+        'address, or platform.auth.tokenFile (CORRAL_PLATFORM_AUTH_TOKEN_FILE) beside it, for which `corral token create` makes lines',
     }));
 }
 

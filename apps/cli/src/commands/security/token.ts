@@ -7,16 +7,19 @@ import { notes } from '../../command-line/help-text.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
+import { defineCreate } from './create-token.js';
 
-/** `corral tokens list|revoke`. `corral token` takes any name, so these cannot be its subcommands. */
-export const tokens: DefineCommand = (group) => {
+/** `corral token create|list|revoke` */
+export const token: DefineCommand = (group) => {
+  if (isFormerCreate(group.parent?.args ?? [])) return void defineCreate(group);
+  defineCreate(group.command('create').summary('generate a token, and print its entry'));
   group
     .command('list')
     .summary('list the entries of a token file')
     .description("List the entries of a platform's token file, with their expiry and grants.")
     .argument('<file>', 'the token file')
     .addOption(outputOption())
-    .addHelpText('after', notes({ examples: ['corral tokens list tokens.yaml'] }))
+    .addHelpText('after', notes({ examples: ['corral token list tokens.yaml'] }))
     .action(async (file, options) => {
       const rows = entriesOf(file, readTextFile(file)).map(({ name, expiresAtMs, grants }) => ({
         name,
@@ -51,15 +54,15 @@ export const tokens: DefineCommand = (group) => {
     .argument('<file>', 'the token file')
     .argument('<name>', 'the name of the entry')
     .addOption(outputOption())
-    .addHelpText('after', notes({ examples: ['corral tokens revoke tokens.yaml ann'] }))
+    .addHelpText('after', notes({ examples: ['corral token revoke tokens.yaml ann'] }))
     .action(async (file, name, options) => {
       const text = readTextFile(file);
       const index = entriesOf(file, text).findIndex((entry) => entry.name === name);
       if (index === -1)
-        throw new CommandFailedError(`${file} has no token named ${JSON.stringify(name)}; see corral tokens list`);
+        throw new CommandFailedError(`${file} has no token named ${JSON.stringify(name)}; see corral token list`);
       const document = parseDocument(text);
       document.deleteIn(['tokens', index]);
-      // Without entries the list would be written as `[]`, to which `corral token >> FILE` cannot append.
+      // Without entries the list would be written as `[]`, to which `corral token create >> FILE` cannot append.
       const changed = document.toString({ lineWidth: 0 }).replace(/^tokens:\s+\[\]$/m, 'tokens:');
       entriesOf(file, changed);
       // In place: a new file could get an owner that the platform cannot read, and the token would stay valid.
@@ -68,6 +71,15 @@ export const tokens: DefineCommand = (group) => {
       await show(options, { file, removed: name }, () => [`removed ${JSON.stringify(name)} from ${file}`]);
     });
 };
+
+/** Earlier releases had `corral token NAME` with any name, even `list`. It has a grant and one operand; every flag takes a value. */
+function isFormerCreate([command, ...words]: readonly string[]): boolean {
+  const operands = words.filter(
+    (word, index) => !word.startsWith('-') && !/^(?:-o|--[\w-]+)$/.test(words[index - 1] ?? ''),
+  );
+  const hasGrant = words.some((word) => /^--(?:namespace|services|locks|failover|sharding)\b/.test(word));
+  return command === 'token' && hasGrant && operands.length <= 1;
+}
 
 function entriesOf(file: string, text: string): ReturnType<typeof parseTokenFile> {
   try {

@@ -21,22 +21,33 @@ async function corral(...args: string[]) {
   return { code, out: out!, err };
 }
 const add = async (...args: string[]) =>
-  appendFileSync(file, (await corral('token', ...args, '--namespace', 'shop')).out);
-const list = async () => (await corral('tokens', 'list', file)).out;
+  appendFileSync(file, (await corral('token', 'create', ...args, '--namespace', 'shop')).out);
+const list = async () => (await corral('token', 'list', file)).out;
 
 it('tokens are added with an expiry, listed and revoked, down to the last one', async () => {
   writeFileSync(file, '# Of the shop.\ntokens:\n');
   await add('ann');
   await add('ci', '--expires-in', '2d');
   expect(await list()).toMatch(/ann +never +reader on namespace=shop\nci +\d{4}-/);
-  expect(await corral('tokens', 'revoke', file, 'bob')).toMatchObject({
+  expect(await corral('token', 'revoke', file, 'bob')).toMatchObject({
     code: 1,
     err: expect.stringContaining('no token named "bob"'),
   });
-  await corral('tokens', 'revoke', file, 'ann');
+  await corral('token', 'revoke', file, 'ann');
   expect(await list()).toMatch(/grants\nci [^\n]*\n$/i);
-  await corral('tokens', 'revoke', file, 'ci');
+  await corral('token', 'revoke', file, 'ci');
   await add('eve');
   expect(await list()).toMatch(/grants\neve [^\n]*\n$/i);
   expect(readFileSync(file, 'utf8')).toMatch(/^# Of the shop/);
+});
+
+it('the spellings of earlier releases work, even for a token with the name of a subcommand', async () => {
+  writeFileSync(file, 'tokens:\n');
+  for (const args of [['ann'], ['list'], ['--role', 'writer', 'create']]) {
+    appendFileSync(file, (await corral('token', ...args, '--namespace', 'shop')).out);
+  }
+  await corral('tokens', 'revoke', file, 'ann');
+  expect((await corral('tokens', 'list', file)).out).toMatch(
+    /grants\nlist +never +reader .*\ncreate +never +writer .*\n$/i,
+  );
 });

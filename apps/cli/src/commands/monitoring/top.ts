@@ -1,7 +1,7 @@
 import { UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
+import { durationMs, wholeNumber } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -22,7 +22,7 @@ export const top: DefineCommand = (command) =>
   connected(command)
     .description(DESCRIPTION)
     .option('--once', 'print the tables once, as without a terminal')
-    .option('--interval <ms>', 'refresh interval', wholeNumber, 2000)
+    .option('--interval <duration>', 'refresh interval', durationMs, 2000)
     .option('--rows <n>', 'rows of each table; 10 by default, or what fits the terminal', wholeNumber)
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral top', 'corral top --once --output json'] }))

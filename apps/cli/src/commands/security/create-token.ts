@@ -1,19 +1,21 @@
-import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { subjectOf } from '@corral/net';
 import { hashToken, makeToken } from '@corral/platform/internal';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { CommandFailedError, UsageError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
+import { durationMs } from '../../command-line/parsers.js';
 import { outputOption, show } from '../../output/output-option.js';
 
 const DESCRIPTION = `Print an entry for the token file of a platform, and to standard error the token
 itself, which is not stored. The file begins with a line "tokens:". Platforms reload
 it when it changes.`;
 
-/** `corral token NAME` */
-export const token: DefineCommand = (command) =>
+const LIFETIME_MS_MAX = 99_999 * 86_400_000;
+
+/** `corral token create NAME` */
+export const defineCreate = (command: Command): unknown =>
   command
     .description(DESCRIPTION)
     .argument('<name>', 'who uses the token; the audit log has it')
@@ -25,10 +27,10 @@ export const token: DefineCommand = (command) =>
     .option('--locks <prefix>', 'allowed locks, semaphores and elections, by prefix')
     .option('--failover <prefix>', 'allowed failover groups, by prefix')
     .option('--sharding <prefix>', 'allowed shard groups, by prefix')
-    .option('--expires-in <time>', 'lifetime, such as 12h or 30d; by default unlimited', lifetimeMs)
+    .option('--expires-in <duration>', 'lifetime, such as 12h or 30d; by default unlimited', lifetimeMs)
     .option('--certificate <file>', 'the client has this certificate instead of a token')
     .addOption(outputOption())
-    .addHelpText('after', notes({ examples: ['corral token ann --role writer --services shop-'] }))
+    .addHelpText('after', notes({ examples: ['corral token create ann --role writer --services shop-'] }))
     .action(async (name, { certificate, expiresIn, output, role, ...on }) => {
       if (Object.keys(on).length === 0) {
         const parts = '--namespace, --services, --locks, --failover or --sharding';
@@ -48,13 +50,11 @@ export const token: DefineCommand = (command) =>
       if (output === 'table' && sha256 !== undefined) console.error(secret);
     });
 
-const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
-
+/** A bare number is rejected: `--expires-in 30` would be 30 ms. */
 function lifetimeMs(text: string): number {
-  const [, count, unit = ''] = /^([1-9]\d{0,4})([mhd])$/.exec(text) ?? [];
-  if (count === undefined)
-    throw new InvalidArgumentError('It must be minutes, hours or days, such as 90m, 12h or 30d.');
-  return Number(count) * UNIT_MS[unit]!;
+  const ms = durationMs(text);
+  if (/\D$/.test(text) && ms > 0 && ms <= LIFETIME_MS_MAX) return ms;
+  throw new InvalidArgumentError('It must have a unit, such as 90m, 12h or 30d, and be from 1ms to 99999d.');
 }
 
 function subjectIn(file: string): string {

@@ -1,0 +1,110 @@
+import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { commands } from '../commands.js';
+import { load, programOf } from './program.js';
+
+const line = { commands, run: async () => 0 };
+const program = programOf(line);
+
+beforeAll(async () => {
+  for (const command of program.commands) await load(line, command);
+}, 120_000);
+
+const commandAt = (path: string): CommandUnknownOpts =>
+  path
+    .split(' ')
+    .reduce(
+      (parent, name) => parent.commands.find((each) => [each.name(), ...each.aliases()].includes(name))!,
+      program,
+    );
+
+const optionsOf = (command: CommandUnknownOpts, path: string): [string, Option][] => [
+  ...command.options.map((option): [string, Option] => [`${path} ${option.flags}`, option]),
+  ...command.commands.flatMap((child) => optionsOf(child, `${path} ${child.name()}`)),
+];
+
+function parsed(option: Option, text: string): unknown {
+  try {
+    return option.parseArg?.(text, undefined);
+  } catch {
+    return 'rejected';
+  }
+}
+
+describe('durations', () => {
+  /** Every other number is a duration, so that a new flag has to choose. */
+  const OTHER_NUMBER = /<(?:n|count|port|bytes|part|zxid)>$/;
+  const TIME = /--[\w-]*(?:timeout|interval|wait|ttl|delay|period|expir|lifetime|-ms\b)\S* |[<[](?:ms|seconds|time)\b/;
+  const durations = (): [string, Option][] =>
+    optionsOf(program, 'corral').filter(
+      ([, option]) =>
+        /duration/.test(option.flags) ||
+        TIME.test(option.flags) ||
+        (typeof parsed(option, '1') === 'number' && !OTHER_NUMBER.test(option.flags)),
+    );
+
+  it('take a unit in every command', () => {
+    expect(durations().length).toBeGreaterThan(40);
+    for (const [name, option] of durations()) {
+      expect(name).toMatch(/duration[>\]]$/);
+      const values = ['500ms', '30s', '1.5s', '5m', '2h', '7d', '-1s', '5 s', '5w', '0.5ms', ''].map((text) =>
+        parsed(option, text),
+      );
+      expect([name, ...values]).toEqual([
+        name,
+        500,
+        30_000,
+        1500,
+        300_000,
+        7_200_000,
+        604_800_000,
+        ...Array(5).fill('rejected'),
+      ]);
+    }
+  });
+
+  it('are milliseconds without a unit, except for the lifetime of a token', () => {
+    const others = durations().filter(([, option]) => parsed(option, '250') !== 250);
+    expect(others.map(([name, option]) => [name, parsed(option, '250')])).toEqual([
+      ['corral token create --expires-in <duration>', 'rejected'],
+      ['corral tokens create --expires-in <duration>', 'rejected'],
+    ]);
+  });
+});
+
+describe('former spellings', () => {
+  it.each([
+    ['shard undrain', 'shard enable'],
+    ['service undrain', 'service enable'],
+    ['members remove', 'members delete'],
+  ])('%s is %s', (former, current) => {
+    expect(commandAt(former)).toBe(commandAt(current));
+  });
+
+  it.each([
+    ['platform', '--connect', 'zk1:2181', { server: 'zk1:2181' }],
+    ['shard create', '--tags', 'a,b', { tag: ['a', 'b'] }],
+  ])('%s takes %s', (path, flag, value, options) => {
+    commandAt(path).parseOptions([flag, value]);
+    expect(commandAt(path).opts()).toMatchObject(options);
+  });
+
+  it('members plan takes remove', () => {
+    expect(commandAt('members plan').registeredArguments[0]!.parseArg!('remove', undefined)).toBe('delete');
+  });
+
+  it('are in no help', () => {
+    const helpsOf = (command: CommandUnknownOpts): string[] => [
+      command.helpInformation(),
+      ...command.createHelp().visibleCommands(command).flatMap(helpsOf),
+    ];
+    expect(helpsOf(program).join('\n')).not.toMatch(/(?:^ {2}|\|)(?:tokens|remove|undrain|--connect|--tags) /m);
+  });
+});
+
+it('the help leads with the modules, and has znodes late', () => {
+  const help = program.helpInformation();
+  const names = Array.from(help.matchAll(/^ {2}(\S+) /gm), ([, name]) => name);
+  expect(names.slice(0, 4)).toEqual(['service', 'config', 'failover', 'shard']);
+  expect(names.indexOf('ls')).toBeGreaterThan(names.indexOf('restore'));
+});
