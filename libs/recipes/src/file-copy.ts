@@ -1,8 +1,9 @@
-import { mkdir, open, readFile, rename } from 'node:fs/promises';
+import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /** Only the owner may read it: a configuration may hold secrets. */
 const FILE_MODE = 0o600;
+const DIRECTORY_MODE = 0o700;
 
 /** Keeps a local copy in a file. After a crash at any moment the file holds the old copy or the new one. */
 export class FileCopy {
@@ -22,10 +23,12 @@ export class FileCopy {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    await mkdir(dirname(this.name), { recursive: true });
+    await mkdir(dirname(this.name), { recursive: true, mode: DIRECTORY_MODE });
     // The process id keeps two programs that share a folder by mistake from writing into one file.
     const fresh = `${this.name}.${process.pid}.new`;
-    const file = await open(fresh, 'w', FILE_MODE);
+    // Exclusive: a file or a link that someone else put there would expose the content.
+    await rm(fresh, { force: true });
+    const file = await open(fresh, 'wx', FILE_MODE);
     try {
       await file.writeFile(bytes);
       await file.sync();

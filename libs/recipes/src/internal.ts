@@ -8,4 +8,5 @@ export { clockedSignal } from './grant/clocked-signal.js';
 export { CONFIRMATIONS_PER_INTERVAL } from './grant/session-guard.js';
 export { GrantLeases, type GrantLeasesOptions, type HolderData } from './leases/grant-leases.js';
 export { type GrantLease, LeaseEndedError, type LeaseTerms, TooManyLeasesError } from './leases/lease.js';
+export { LocalCopy } from './local-copy.js';
 export { Journal, type JournalAct, type JournalEntry } from './shared-value/journal.js';

@@ -46,7 +46,7 @@ describe('the files of a local copy', () => {
     const file = join(directory, readdirSync(directory)[0]!);
     writeFileSync(file, damage(readFileSync(file, 'utf8')));
     expect(await copiesIn().read('web')).toBeUndefined();
-    expect(logged).toEqual(['invalid local copy of instances, ignored']);
+    expect(logged).toEqual(['failed to read local copy of the instances']);
   });
 
   it('cost one warning when they cannot be written', async () => {
@@ -54,7 +54,7 @@ describe('the files of a local copy', () => {
     const copies = copiesIn(join(directory, 'file', 'below'));
     copies.save('web', [instanceOf('a')]);
     await copies.close();
-    expect(logged).toEqual(['failed to write the local copy of instances']);
+    expect(logged).toEqual(['failed to save local copy of the instances']);
   });
 });
 

@@ -2,11 +2,8 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { Timers } from '@corral/client';
 import { decodeRecord, encodeRecord, type Logger } from '@corral/primitives';
-import { FileCopy } from '@corral/recipes/internal';
+import { FileCopy, LocalCopy } from '@corral/recipes/internal';
 import type { ServiceInstance } from '../instance/instance.js';
-
-/** A service whose instances change all the time is written once in this time. */
-const WRITE_INTERVAL_MS = 1000;
 
 export interface CopyParts {
   readonly logger: Logger;
@@ -15,23 +12,18 @@ export interface CopyParts {
   readonly root?: string;
 }
 
-/** The writes of one service. At most one of `timer` and `writing` is set. */
-interface Writes {
-  /** What is to be written next. */
-  wanted?: (() => readonly ServiceInstance[]) | undefined;
-  timer?: unknown;
-  writing?: Promise<void> | undefined;
-  nextAtMs: number;
-  /** The checksum of what this process wrote last. */
-  saved?: string;
-  isFailing: boolean;
+interface Saved {
+  readonly service: string;
+  readonly savedAt: string;
+  readonly sha256: string;
+  readonly instances: readonly ServiceInstance[];
 }
 
-/** The last known instances of services, one file for each. Failures are logged, never thrown: a service works without its copy. */
+/** The last known instances of services, one file for each. */
 export class InstanceCopies {
   readonly #directory: string;
   readonly #parts: CopyParts;
-  readonly #writes = new Map<string, Writes>();
+  readonly #copies = new Map<string, LocalCopy<Saved>>();
   #isClosed = false;
 
   constructor(directory: string, parts: CopyParts) {
@@ -41,81 +33,45 @@ export class InstanceCopies {
 
   /** `undefined` if the file is missing or damaged. */
   async read(service: string): Promise<readonly ServiceInstance[] | undefined> {
-    const file = this.#fileOf(service);
-    try {
-      const bytes = await file.read();
-      if (bytes === undefined) return undefined;
-      const { instances, savedAt, sha256 } = decodeRecord(Buffer.from(bytes).toString('utf8')) ?? {};
-      if (!Array.isArray(instances) || sha256 !== this.#checksum(service, instances)) {
-        throw new Error('its checksum does not match');
-      }
-      this.#parts.logger('warn', 'read instances from the local copy', { service, savedAt: String(savedAt) });
-      return instances as ServiceInstance[];
-    } catch (error) {
-      this.#parts.logger('warn', 'invalid local copy of instances, ignored', { file: file.name, cause: String(error) });
-      return undefined;
-    }
+    const saved = await this.#copyOf(service).read();
+    if (saved) this.#parts.logger('warn', 'read instances from the local copy', { service, savedAt: saved.savedAt });
+    return saved?.instances;
   }
 
-  /** Writes in the background. A function is called only when its turn comes, so that a change costs no copy of a large list. */
-  save(service: string, instances: readonly ServiceInstance[] | (() => readonly ServiceInstance[])): void {
+  /** Writes in the background. A function is called only when its turn comes. */
+  save(service: string, wanted: readonly ServiceInstance[] | (() => readonly ServiceInstance[])): void {
     if (this.#isClosed) return;
-    const writes = this.#writes.get(service) ?? { nextAtMs: -Infinity, isFailing: false };
-    this.#writes.set(service, writes);
-    writes.wanted = typeof instances === 'function' ? instances : () => instances;
-    if (writes.timer === undefined && writes.writing === undefined) this.#next(service, writes);
+    this.#copyOf(service).save(() => {
+      const instances = typeof wanted === 'function' ? wanted() : wanted;
+      return { service, savedAt: new Date().toISOString(), sha256: this.#checksum(service, instances), instances };
+    });
   }
 
   /** Resolves when all that was saved is on disk. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const [service, writes] of this.#writes) {
-      if (writes.writing === undefined) this.#next(service, writes);
-      while (writes.writing !== undefined) await writes.writing;
-    }
+    for (const copy of this.#copies.values()) await copy.flush();
   }
 
-  #next(service: string, writes: Writes): void {
-    const { timers } = this.#parts;
-    timers.clearTimeout(writes.timer);
-    writes.timer = undefined;
-    const { wanted } = writes;
-    if (wanted === undefined) return;
-    const waitMs = writes.nextAtMs - timers.nowMs();
-    if (waitMs > 0 && !this.#isClosed) {
-      writes.timer = timers.setTimeout(() => this.#next(service, writes), Math.ceil(waitMs));
-      return;
-    }
-    writes.wanted = undefined;
-    writes.nextAtMs = timers.nowMs() + WRITE_INTERVAL_MS;
-    writes.writing = this.#write(service, wanted(), writes).then(() => {
-      writes.writing = undefined;
-      this.#next(service, writes);
-    });
-  }
-
-  async #write(service: string, instances: readonly ServiceInstance[], writes: Writes): Promise<void> {
-    const sha256 = this.#checksum(service, instances);
-    if (sha256 === writes.saved) return;
-    const file = this.#fileOf(service);
-    try {
-      await file.write(Buffer.from(encodeRecord({ service, savedAt: new Date().toISOString(), sha256, instances })));
-      writes.saved = sha256;
-      writes.isFailing = false;
-    } catch (error) {
-      const level = writes.isFailing ? 'debug' : 'warn';
-      writes.isFailing = true;
-      this.#parts.logger(level, 'failed to write the local copy of instances', {
-        file: file.name,
-        cause: String(error),
-      });
-    }
-  }
-
-  /** Names may be too long for a file, hold any character, or differ only in case. */
-  #fileOf(service: string): FileCopy {
+  #copyOf(service: string): LocalCopy<Saved> {
+    const known = this.#copies.get(service);
+    if (known !== undefined) return known;
+    // Names may be too long for a file, hold any character, or differ only in case.
     const readable = service.replaceAll(/[^\w-]/g, '_').slice(0, 64);
-    return new FileCopy(join(this.#directory, `${readable}.${this.#checksum(service, []).slice(0, 12)}.json`));
+    const copy = new LocalCopy<Saved>({
+      ...this.#parts,
+      store: new FileCopy(join(this.#directory, `${readable}.${this.#checksum(service, []).slice(0, 12)}.json`)),
+      subject: 'the instances',
+      encode: encodeRecord,
+      decode: (bytes) => {
+        const saved = decodeRecord<Saved>(bytes.toString('utf8'));
+        if (Array.isArray(saved?.instances) && saved.sha256 === this.#checksum(service, saved.instances)) return saved;
+        throw new Error('its checksum does not match');
+      },
+      fingerprint: ({ sha256 }) => sha256,
+    });
+    this.#copies.set(service, copy);
+    return copy;
   }
 
   #checksum(service: string, instances: readonly unknown[]): string {

@@ -1,0 +1,90 @@
+import type { Timers } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import type { FileCopy } from './file-copy.js';
+
+export interface LocalCopyParts<T> {
+  readonly store: Pick<FileCopy, 'name' | 'read' | 'write'>;
+  /** What is copied, for the log. */
+  readonly subject: string;
+  readonly encode: (value: T) => Uint8Array | string;
+  /** @throws Error saying why the bytes are not usable */
+  readonly decode: (bytes: Buffer) => T;
+  /** A value with the fingerprint of the one that was written last is not written again. */
+  readonly fingerprint?: (value: T) => string;
+  /** With them, a value that changes all the time is written once a second. */
+  readonly timers?: Timers;
+  readonly logger: Logger;
+}
+
+const WRITE_INTERVAL_MS = 1000;
+
+/** The last known state of something, for a start during an outage. Failures are logged, never thrown: a process works without its copy. */
+export class LocalCopy<T> {
+  readonly #parts: LocalCopyParts<T>;
+  #wanted: (() => T) | undefined;
+  /** At most one of `#timer` and `#writing` is set. */
+  #timer: unknown;
+  #writing: Promise<void> | undefined;
+  #nextAtMs = -Infinity;
+  #fingerprint: string | undefined;
+  #isFailing = false;
+
+  constructor(parts: LocalCopyParts<T>) {
+    this.#parts = parts;
+  }
+
+  /** `undefined` if it is missing or damaged. */
+  async read(): Promise<T | undefined> {
+    const { decode, logger, store, subject } = this.#parts;
+    try {
+      const bytes = await store.read();
+      return bytes && decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
+    } catch (error) {
+      logger('warn', `failed to read local copy of ${subject}`, { copy: store.name, error: String(error) });
+      return undefined;
+    }
+  }
+
+  /** Writes in the background. The function is called only when its turn comes, so that a change costs no copy of a large list. */
+  save(value: () => T): void {
+    this.#wanted = value;
+    if (this.#timer !== undefined || this.#writing !== undefined) return;
+    const { timers } = this.#parts;
+    const waitMs = this.#nextAtMs - (timers?.nowMs() ?? 0);
+    if (waitMs > 0) this.#timer = timers?.setTimeout(() => this.#start(), Math.ceil(waitMs));
+    else this.#start();
+  }
+
+  /** Resolves when what was saved last is on disk. */
+  async flush(): Promise<void> {
+    while (this.#writing !== undefined || this.#wanted !== undefined) await (this.#writing ?? this.#start());
+  }
+
+  #start(): void {
+    const { timers } = this.#parts;
+    const wanted = this.#wanted!;
+    timers?.clearTimeout(this.#timer);
+    this.#timer = this.#wanted = undefined;
+    if (timers !== undefined) this.#nextAtMs = timers.nowMs() + WRITE_INTERVAL_MS;
+    this.#writing = this.#write(wanted()).then(() => {
+      this.#writing = undefined;
+      if (this.#wanted !== undefined) this.save(this.#wanted);
+    });
+  }
+
+  async #write(value: T): Promise<void> {
+    const { encode, logger, store, subject } = this.#parts;
+    const fingerprint = this.#parts.fingerprint?.(value);
+    if (fingerprint !== undefined && fingerprint === this.#fingerprint) return;
+    try {
+      const bytes = encode(value);
+      await store.write(typeof bytes === 'string' ? Buffer.from(bytes) : bytes);
+      this.#fingerprint = fingerprint;
+      this.#isFailing = false;
+    } catch (error) {
+      const level = this.#isFailing ? 'debug' : 'warn';
+      this.#isFailing = true;
+      logger(level, `failed to save local copy of ${subject}`, { copy: store.name, error: String(error) });
+    }
+  }
+}
