@@ -1,5 +1,1 @@
-export type * from './contract/config/responses.js';
-export type * from './contract/coordination/responses.js';
-export type * from './contract/failover/responses.js';
-export type * from './contract/registry/responses.js';
-export type * from './contract/sharding/responses.js';
+export type * from './contract/config/subscription.js';

@@ -1,2 +1,3 @@
 /** For Corral's own packages: it may change in any release. */
-export type {};
+export { subscribeDirect } from './direct/subscription.js';
+export { subscribeRemote } from './remote/subscription.js';

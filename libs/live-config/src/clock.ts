@@ -1,5 +1,5 @@
 import { type Client, systemTimers, type Timers } from '@corral/client';
-import { checkClient, pause as pauseOn } from '@corral/client/internal';
+import { checkClient, type HostClock, pause as pauseOn } from '@corral/client/internal';
 
 /** Time as this package needs it. A test may hand in its own. */
 export interface Clock {
@@ -42,7 +42,10 @@ export const systemClock: Clock = {
 
 /** The clock of the host that a client runs on: this machine's, unless the client is simulated. */
 export function clockOf(client: Pick<Client, 'lifetime'>): Clock {
-  const { clock } = checkClient(client).lifetime.host;
+  return clockOn(checkClient(client).lifetime.host.clock);
+}
+
+export function clockOn(clock: HostClock): Clock {
   return {
     nowMs: clock.wallClockMs,
     after: (ms, callback) => {

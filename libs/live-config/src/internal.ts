@@ -1,5 +1,5 @@
 /** For Corral's own packages: it may change in any release. */
-export type { Clock } from './clock.js';
+export { type Clock, clockOn, pause } from './clock.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
 export { DOCUMENT_FORMATS, type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
@@ -36,8 +36,21 @@ export { levelsOf } from './store/levels.js';
 export { checkWait } from './store/subscribers.js';
 export type { DocumentChangeInfo, DocumentInfo, Removal, SubscriberInfo } from './store/types.js';
 export { ConfigSubscription } from './subscription/config-subscription.js';
-export { SUBSCRIBE_OPTIONS } from './subscription/subscription-settings.js';
-export type { SnapshotSource } from './subscription/types.js';
+export { maskSecrets, withoutEncrypted } from './subscription/conceal.js';
+export { copyIn } from './subscription/copy-directory.js';
+export { effectiveSnapshot, type EffectiveState } from './subscription/effective-snapshot.js';
+export { EnsembleSource } from './subscription/ensemble-source.js';
+export { errorText } from './subscription/listeners.js';
+export type { Choice, ReleaseSource, Subscriber } from './subscription/release-source.js';
+export { type Origin, snapshotOf, type SubscriberState } from './subscription/snapshot.js';
+export { SubscriptionMachine } from './subscription/subscription-machine.js';
+export {
+  hostOf,
+  SUBSCRIBE_OPTIONS,
+  type SubscriptionSettings,
+  subscriptionSettings,
+} from './subscription/subscription-settings.js';
+export { isSame, type ReleaseNumbers, type SnapshotSource } from './subscription/types.js';
 export {
   loadTrafficCheck,
   TRAFFIC_APPLICATION,
@@ -48,4 +61,4 @@ export { type CompiledSchema, compileSchema } from './validation/json-schema.js'
 export { mergeTrees } from './values/merge.js';
 export { valueAt } from './values/look-up.js';
 export { isTree } from './values/tree.js';
-export type { Ack } from './layout/ack.js';
+export { type Ack, cutError } from './layout/ack.js';

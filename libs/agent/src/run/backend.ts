@@ -1,37 +1,7 @@
 /** What a run needs from Corral, whether it talks to the ensemble or to platforms. */
-import type { ConfigTree, ConfigValue } from '@corral/live-config';
+import type { ConfigSubscribeOptions, ConfigSubscriptionHandle } from '@corral/api';
+import type { Scope } from '@corral/live-config';
 import type { InstanceSpec, InstanceStatus, ServiceInstance } from '@corral/registry';
-import type { ConfigSpec } from './options.js';
-
-export interface Release {
-  /** `12.3`: the release of the application, and that of its namespace's defaults. */
-  readonly revision: string;
-  readonly values: ConfigTree;
-  /** By name; a text document is a string. */
-  readonly documents: Readonly<Record<string, ConfigValue>>;
-}
-
-/** Both methods reject a release by throwing. */
-export interface ReleaseTarget {
-  /** Has no effect on the process. */
-  validate(release: Release): Promise<void>;
-  /** `superseded` aborts when another release is wanted. Throwing its reason gives up without a rejection. */
-  apply(release: Release, superseded: AbortSignal): Promise<void>;
-}
-
-export interface ConfigRequest extends ConfigSpec {
-  /** Takes the stable release, and does not count as a subscriber. */
-  readonly once: boolean;
-  readonly localCopy: string | undefined;
-}
-
-export interface ConfigFollower {
-  /** Resolves when a release is applied. Rejects if none is acceptable. */
-  readonly started: Promise<unknown>;
-  /** If the release in force is still being rolled out, rejects it after all and applies the one before. */
-  rejectCandidate(error: string): Promise<void>;
-  close(): Promise<void>;
-}
 
 /** One registration. Calls do not overlap. */
 export interface InstanceWriter {
@@ -53,7 +23,7 @@ export interface ActiveCandidate {
 }
 
 export interface Backend {
-  followConfig(request: ConfigRequest, target: ReleaseTarget): Promise<ConfigFollower>;
+  subscribe(scope: Scope, options: ConfigSubscribeOptions): Promise<ConfigSubscriptionHandle>;
   /** All instances, now and after each change. It may throw during an outage. */
   instances(service: string, signal: AbortSignal): AsyncIterable<readonly ListedInstance[]>;
   active(group: string, signal: AbortSignal): AsyncIterable<ActiveCandidate | undefined>;

@@ -1,6 +1,6 @@
 import { Backoff } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
-import type { Release, ReleaseTarget } from './backend.js';
+import type { Release, ReleaseTarget } from './release.js';
 import { messageOf } from './errors.js';
 import type { RunOptions } from './options.js';
 import type { Output, Outputs } from './output/outputs.js';

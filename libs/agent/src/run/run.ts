@@ -1,17 +1,19 @@
+import type { ConfigSubscriptionHandle } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import { constants } from 'node:os';
 import type { StartedProcess } from '../process/processes.js';
 import { isKeyboardSignal } from '../process/signals.js';
 import type { ProcessExit } from '../process/supervised-process.js';
-import type { Backend, ConfigFollower, Release } from './backend.js';
+import type { Backend } from './backend.js';
 import { Delivery } from './delivery.js';
 import { messageOf, RunFailedError } from './errors.js';
-import type { Companion, RunOptions } from './options.js';
+import type { Companion, ConfigSpec, RunOptions } from './options.js';
 import { Discovery } from './output/discovery.js';
 import { Outputs } from './output/outputs.js';
 import { failureOf, Presence } from './presence.js';
 import { Program } from './program.js';
 import { Registrar } from './registrar.js';
+import { deliverTo, type Release } from './release.js';
 import { staggerByLock } from './stagger.js';
 import { pause, within } from './waiting.js';
 
@@ -32,7 +34,7 @@ export class Run {
   #discovery: Discovery | undefined;
   #program: Program | undefined;
   #delivery: Delivery | undefined;
-  #follower: ConfigFollower | undefined;
+  #subscription: ConfigSubscriptionHandle | undefined;
   #stopSignal: NodeJS.Signals | undefined;
   #failure: RunFailedError | undefined;
   #isStarted = false;
@@ -89,8 +91,8 @@ export class Run {
     if (signal.aborted) return;
     await this.#startCompanions();
     if (signal.aborted) return;
-    this.#follower = config && (await this.#backend.followConfig({ ...config, once, localCopy }, delivery));
-    const started = this.#follower?.started ?? delivery.apply(NO_RELEASE, new AbortController().signal);
+    this.#subscription = config && (await this.#subscribe(config, delivery));
+    const started = this.#subscription?.started() ?? delivery.apply(NO_RELEASE, new AbortController().signal);
     this.#isStarted = await within(this.#clock, config ? timing.waitMs : Infinity, started, signal);
     if (!this.#isStarted && !delivery.hasBegun && !signal.aborted) {
       const cause = this.#backend.outage ?? 'the servers did not answer';
@@ -100,8 +102,20 @@ export class Run {
     }
     this.#isStarted ||= await within(this.#clock, Infinity, started, signal);
     if (!once) return;
-    await this.#follower?.close();
-    this.#discovery?.close();
+    await this.#subscription?.close();
+    await this.#discovery?.close();
+  }
+
+  #subscribe(
+    { application, namespace, ...subscriber }: ConfigSpec,
+    delivery: Delivery,
+  ): Promise<ConfigSubscriptionHandle> {
+    const { localCopy: directory, logger, once: stableOnly } = this.#options;
+    const localCopy = directory === undefined ? undefined : { directory };
+    return this.#backend.subscribe(
+      { namespace, application },
+      { ...subscriber, ...deliverTo(delivery, logger), localCopy, logger, stableOnly },
+    );
   }
 
   async #assemble(): Promise<Delivery> {
@@ -174,9 +188,9 @@ export class Run {
 
   /** A release that is still being rolled out is blamed for a failure, even after its acknowledgement. */
   async #blameCandidate(reason: string): Promise<void> {
-    if (this.#follower === undefined || this.#options.once || this.#stopping.signal.aborted) return;
+    if (this.#subscription === undefined || this.#options.once || this.#stopping.signal.aborted) return;
     const error = await this.#delivery?.explain(reason);
-    if (error !== undefined) await this.#follower.rejectCandidate(error);
+    if (error !== undefined) await this.#subscription.rejectCandidate(error);
   }
 
   #onExit({ code, description, hasStarted }: ProcessExit): void {
@@ -199,15 +213,15 @@ export class Run {
 
   async #shutDown(): Promise<ProcessExit | undefined> {
     // First, so that a change that is cut short is not reported as a rejection.
-    const unsubscribed = this.#follower?.close() ?? Promise.resolve();
+    const unsubscribed = this.#subscription?.close() ?? Promise.resolve();
     await this.#program?.drain(this.#drained.signal);
     this.#drained.abort();
-    this.#discovery?.close();
+    const saved = this.#discovery?.close();
     await this.#delivery?.idle();
     const exit = await this.#program?.stop(this.#stopSignal);
     await this.#registrar?.close();
     await Promise.all(this.#companions.map((each) => each.stop('SIGTERM', this.#options.timing.stopTimeoutMs)));
-    await within(this.#clock, CLOSE_MS_MAX, unsubscribed);
+    await within(this.#clock, CLOSE_MS_MAX, Promise.all([unsubscribed, saved]));
     return exit;
   }
 }

@@ -7,10 +7,10 @@ import { ackName } from '../layout/paths.js';
 import type { ProfiledScope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { Listeners } from '../subscription/listeners.js';
-import { isSame, type Objection, Peers, type ReleaseNumbers } from '../subscription/peers.js';
+import { type Objection, Peers } from '../subscription/peers.js';
 import { ReleaseChooser } from '../subscription/release-chooser.js';
 import { releasesFor } from '../subscription/release-loader.js';
-import type { ConfigSnapshot } from '../subscription/types.js';
+import { type ConfigSnapshot, isSame, type ReleaseNumbers } from '../subscription/types.js';
 
 export type HostedInstance = InstanceIdentity & ProfiledScope;
 

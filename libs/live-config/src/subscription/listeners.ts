@@ -5,13 +5,18 @@ import type { ConfigSnapshot, SnapshotHandler, SnapshotValidator } from './types
 /** How long one validator or handler may take before the release counts as failed with it. */
 const CALLBACK_MS_MAX = 30_000;
 
+type Conceal = (text: string, snapshot: ConfigSnapshot) => string | Promise<string>;
+
 /** The validators and handlers of a subscription, and how they are called. */
 export class Listeners {
   readonly #validators: Set<SnapshotValidator>;
   readonly #handlers = new Set<SnapshotHandler>();
   readonly #clock: Clock;
+  readonly #conceal: Conceal;
 
-  constructor(validators: readonly SnapshotValidator[], clock: Clock) {
+  /** `conceal` removes secrets from what a validator says. */
+  constructor(validators: readonly SnapshotValidator[], clock: Clock, conceal: Conceal = (text) => text) {
+    this.#conceal = conceal;
     this.#validators = new Set(validators);
     this.#clock = clock;
   }
@@ -36,9 +41,10 @@ export class Listeners {
     for (const validator of this.#validators) {
       const outcome = this.#outcome(() => validator(snapshot));
       const found = isThenable(outcome) ? await outcome : outcome;
-      if (typeof found === 'string') return found;
+      if (typeof found === 'string') return this.#conceal(found, snapshot);
       if (found !== undefined && found.length > 0) {
-        return found.map(({ path, message }) => (path === '' ? message : `${path}: ${message}`)).join('; ');
+        const issues = found.map(({ path, message }) => (path === '' ? message : `${path}: ${message}`));
+        return this.#conceal(issues.join('; '), snapshot);
       }
     }
     return undefined;

@@ -3,6 +3,7 @@ import { encryptBytes, decryptBytes } from '../encryption/encrypted-value.js';
 import { IntegrityError, KeyMissingError } from '../errors.js';
 import { sha256 } from '../layout/content.js';
 import type { ProfiledScope } from '../names.js';
+import type { EffectiveState } from './effective-snapshot.js';
 import type { SubscriberState } from './snapshot.js';
 
 /*
@@ -13,7 +14,8 @@ import type { SubscriberState } from './snapshot.js';
  *
  * Format 1 differs only in the JSON, which has namespace, application and profiles in a field `target`. It is read, and never written.
  *
- * Values that are encrypted at rest are in it as they are in the ensemble.
+ * The state is as the source gave it: values that are encrypted at rest stay so if they came from the ensemble, and a platform sends them
+ * decrypted. Either source starts from both.
  */
 
 const MAGIC = 'corral-config';
@@ -21,9 +23,11 @@ const FORMAT = '2';
 const READABLE_FORMATS: readonly (string | undefined)[] = ['1', FORMAT];
 const LINE_END = 0x0a;
 
+export type SavedState = SubscriberState | EffectiveState;
+
 /** What a copy holds, and when it was saved. */
 export interface LocalCopy {
-  readonly state: SubscriberState;
+  readonly state: SavedState;
   /** Wall clock. */
   readonly savedAtMs: number;
 }

@@ -4,13 +4,10 @@ import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { readAcks } from '../ensemble/read-acks.js';
 import type { Ack } from '../layout/ack.js';
 import { ackName, partsOfAckName } from '../layout/paths.js';
-import type { SubscriptionFailure } from './types.js';
+import { isSame, type ReleaseNumbers } from './types.js';
 
 /** Usually the first subscribers that are read run the release, so a start costs one small read however many there are. */
 const READS_MAX = 16;
-
-/** An application's release and that of its defaults. */
-export type ReleaseNumbers = Omit<SubscriptionFailure, 'error'>;
 
 /** Why a starting instance must not take a release. */
 export interface Objection {
@@ -91,9 +88,6 @@ const isFirstHand = ({ details }: Ack): boolean => details?.isDeferring !== true
 
 const isServing = ({ details, release, defaultsRelease }: Ack): boolean =>
   details?.isServing === true || release + defaultsRelease > 0;
-
-export const isSame = (one: ReleaseNumbers, other: ReleaseNumbers): boolean =>
-  one.release === other.release && one.defaultsRelease === other.defaultsRelease;
 
 /** ACLs may let a client read the releases but not the subscribers. */
 async function unlessForbidden<T>(read: Promise<T>): Promise<T | undefined> {

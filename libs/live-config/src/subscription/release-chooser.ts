@@ -4,9 +4,10 @@ import type { ScopeReader } from '../ensemble/scope-reader.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ProfiledScope } from '../names.js';
 import { earlierReleases } from './earlier-releases.js';
-import { errorText, type Listeners } from './listeners.js';
+import { errorText } from './listeners.js';
 import type { Objection, Peers } from './peers.js';
 import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
+import type { Choice as SourceChoice, Subscriber } from './release-source.js';
 import { maskedSnapshotOf, type Origin, snapshotOf, type SubscriberState, withSecretsAhead } from './snapshot.js';
 import type { ConfigSnapshot, SnapshotSource, SubscriptionFailure } from './types.js';
 
@@ -15,7 +16,7 @@ export interface ReleaseChooserInputs {
   readonly reader: ScopeReader;
   readonly scope: ProfiledScope;
   readonly keys: KeyRing | undefined;
-  readonly listeners: Listeners;
+  readonly listeners: Subscriber['listeners'];
   /** Absent: a start does not consult other instances. */
   readonly peers: Peers | undefined;
   readonly masksSecrets: boolean;
@@ -24,14 +25,7 @@ export interface ReleaseChooserInputs {
   readonly source?: SnapshotSource;
 }
 
-/** The releases to take, if any is acceptable, and what was rejected before them: the current one first. */
-export interface Choice {
-  readonly accepted:
-    { readonly releases: Releases; readonly state: SubscriberState; readonly snapshot: ConfigSnapshot } | undefined;
-  readonly rejections: readonly SubscriptionFailure[];
-  /** Set when the current releases were not tried, because other instances reject them. */
-  readonly isDeferring?: true;
-}
+type Choice = SourceChoice<Releases>;
 
 /** Decides which releases a subscriber takes: those that it can decrypt, and that its validators accept. */
 export class ReleaseChooser {
@@ -69,7 +63,7 @@ export class ReleaseChooser {
     const { running } = objection;
     const verdict = {
       rejections: [own ?? { ...wanted, error: objection.error }],
-      ...(own === undefined && crash === undefined && ({ isDeferring: true } as const)),
+      ...(own === undefined && crash === undefined && { isStillRejected: () => peers.isStillRejected(wanted) }),
     };
     if (running !== undefined) {
       const fallback = {
@@ -114,12 +108,17 @@ export class ReleaseChooser {
     }
   }
 
-  /** The snapshot of a state. @throws Error saying why it is rejected */
+  /** Decrypts and merges a state. @throws Error saying why that failed */
+  async open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot> {
+    const { scope, keys, masksSecrets } = this.#in;
+    const opened = keys === undefined ? state : await withSecretsAhead(state, scope, keys, masksSecrets);
+    return (masksSecrets ? maskedSnapshotOf : snapshotOf)(opened, scope, keys, origin);
+  }
+
+  /** The snapshot of a state, validated. @throws Error saying why it is rejected */
   async snapshot(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot> {
-    const { scope, keys, listeners } = this.#in;
-    const opened =
-      keys === undefined ? state : await withSecretsAhead(state, scope, keys, this.#in.masksSecrets === true);
-    const snapshot = (this.#in.masksSecrets ? maskedSnapshotOf : snapshotOf)(opened, scope, keys, origin);
+    const { listeners } = this.#in;
+    const snapshot = await this.open(state, origin);
     const refusal = listeners.hasValidators ? await listeners.refusal(snapshot) : undefined;
     if (refusal !== undefined) throw new Error(refusal);
     return snapshot;

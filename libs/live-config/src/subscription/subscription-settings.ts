@@ -35,25 +35,40 @@ export const SUBSCRIBE_OPTIONS: OptionNames<SubscribeOptions> = {
 const LOCAL_COPY_OPTIONS: OptionNames<LocalCopyOptions> = { store: true, afterMs: true, encrypt: true };
 
 /** Options checked, defaults filled in. */
-export interface SubscriptionSettings {
+export interface SubscriptionSettings extends SubscriptionHost {
   readonly scope: ProfiledScope;
   readonly identity: InstanceIdentity;
   readonly debounceMs: number;
   readonly ackSpreadMs: number;
   readonly acknowledge: boolean;
+  readonly logger: Logger;
+  readonly root: string | undefined;
+  readonly keys: SubscriptionOptions['keys'];
+  readonly validators: NonNullable<SubscriptionOptions['validators']>;
+  readonly apply: SubscriptionOptions['apply'];
+  readonly localCopy: LocalCopyOptions | undefined;
+  /** Whether the secrets of a release are masked in the reason for rejecting it. */
+  readonly concealsSecrets?: boolean;
+}
+
+export interface SubscriptionHost {
   readonly clock: Clock;
   readonly random: () => number;
-  readonly logger: Logger;
+}
+
+/** The host that a client runs on. */
+export function hostOf(client: ConfigClient): SubscriptionHost & { readonly newId: () => string } {
+  const { newId, random } = checkClient(client).lifetime.host;
+  return { clock: clockOf(client), newId, random };
 }
 
 /** @throws InvalidInputError | TooLargeError naming the option */
 export function subscriptionSettings(
-  client: ConfigClient,
+  { clock, newId, random }: ReturnType<typeof hostOf>,
   scope: Scope | string,
   options: SubscriptionOptions,
 ): SubscriptionSettings {
   checkOptionNames<SubscribeOptions>(options, SUBSCRIBE_OPTIONS);
-  const { newId, random } = checkClient(client).lifetime.host;
   const { localCopy, keys, debounceMs = DEBOUNCE_MS, ackSpreadMs = ACK_SPREAD_MS } = options;
   if (localCopy !== undefined) checkOptionNames(localCopy, LOCAL_COPY_OPTIONS, 'localCopy');
   if (localCopy?.encrypt === true && keys === undefined) {
@@ -68,9 +83,14 @@ export function subscriptionSettings(
     debounceMs: checkMs('debounceMs', debounceMs),
     ackSpreadMs: checkMs('ackSpreadMs', ackSpreadMs),
     acknowledge: options.acknowledge ?? true,
-    clock: options.clock ?? clockOf(client),
+    clock: options.clock ?? clock,
     random: options.random ?? random,
     logger: options.logger ?? logWarnings,
+    root: options.root,
+    keys,
+    validators: options.validators ?? [],
+    apply: options.apply,
+    localCopy,
   };
 }
 

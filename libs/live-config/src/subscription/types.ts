@@ -33,10 +33,17 @@ export type SnapshotIssues = readonly { readonly path: string; readonly message:
  */
 export type SnapshotHandler = (snapshot: ConfigSnapshot, previous: ConfigSnapshot | undefined) => void | Promise<void>;
 
-/** A release that a subscriber did not apply, and why. */
-export interface SubscriptionFailure {
+/** An application's release and that of its defaults. */
+export interface ReleaseNumbers {
   readonly release: number;
   readonly defaultsRelease: number;
+}
+
+export const isSame = (one: ReleaseNumbers, other: ReleaseNumbers): boolean =>
+  one.release === other.release && one.defaultsRelease === other.defaultsRelease;
+
+/** A release that a subscriber did not apply, and why. */
+export interface SubscriptionFailure extends ReleaseNumbers {
   readonly error: string;
 }
 
@@ -93,7 +100,7 @@ export interface SubscribeOptions extends SubscriptionOptions {
 export interface LocalCopyOptions {
   readonly store: LocalCopyStore;
   /** How long the ensemble is waited for at start before the copy is used. 3 s by default. */
-  readonly afterMs?: number;
+  readonly afterMs?: number | undefined;
   /** Encrypts the copy with the key ring's first key. Values that are encrypted at rest are so in the copy in any case. */
   readonly encrypt?: boolean;
 }

@@ -16,8 +16,11 @@ export function ensembleBackend(client: Client, keyFile: string | undefined, log
       ensembleRegistry({ client, logger, onStale, region }),
     ));
   return {
-    followConfig: async (request, target) =>
-      (await import('./ensemble-config.js')).followOnEnsemble({ client, keyFile, logger, onStale }, request, target),
+    subscribe: async (scope, options) => {
+      const { KeyRing, subscribeDirect } = await import('./ensemble-config.js');
+      const keys = keyFile === undefined ? KeyRing.fromEnvironment(process.env) : await KeyRing.fromFile(keyFile);
+      return subscribeDirect(client, scope, { ...options, keys, onStale });
+    },
     async *instances(service, signal) {
       yield* (await registry()).instances(service, signal);
     },

@@ -1,3 +1,4 @@
+import type { ConfigSubscriptionHandle } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import type { PlatformClient, Schemas } from '@corral/platform-client';
 import type { Logger } from '@corral/primitives';
@@ -6,9 +7,7 @@ import { hostname } from 'node:os';
 import type { Backend, InstanceWriter, ListedInstance } from '../backend.js';
 import type { RunHost } from '../options.js';
 import { applyUpdate } from './instance-updates.js';
-import { PlatformConfigFollower } from './platform-config.js';
 import { isProblem, isTransient } from './platform-problems.js';
-import { platformReleases } from './platform-releases.js';
 import { stalenessLog } from './staleness-log.js';
 
 const INSTANCES = '/v1/registry/services/{service}/instances';
@@ -27,11 +26,13 @@ export function platformBackend(
   host: Pick<RunHost, 'clock' | 'random'>,
   logger: Logger,
 ): Backend {
-  let follower: PlatformConfigFollower | undefined;
+  let follower: ConfigSubscriptionHandle | undefined;
   const onStale = stalenessLog(logger);
   return {
-    followConfig: async (request, target) =>
-      (follower = new PlatformConfigFollower(platformReleases(platform, request, onStale), target, host, logger)),
+    subscribe: async (scope, options) => {
+      const { subscribeRemote } = await import('./platform-subscription.js');
+      return (follower = subscribeRemote(platform, { ...host, isTransient }, scope, { ...options, onStale }));
+    },
     async *instances(service, signal) {
       const known = new Map<string, ListedInstance>();
       const events = platform.events('/v1/registry/services/{service}/watch', { path: { service }, signal, onStale });

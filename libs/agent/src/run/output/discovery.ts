@@ -1,18 +1,20 @@
+import { decodeRecord, encodeRecord } from '@corral/primitives';
+import { FileCopy, LocalCopy } from '@corral/recipes/internal';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type ActiveCandidate, type Backend, type ListedInstance, LOCAL_COPY_AFTER_MS } from '../backend.js';
 import { messageOf } from '../errors.js';
-import { JsonCopy } from '../json-copy.js';
 import type { RunOptions } from '../options.js';
 import { pause } from '../waiting.js';
 
 const RETRY_MS = 1000;
-const SAVE_AFTER_MS = 500;
 /** A release can choose the names. */
 const WATCHES_MAX = 1000;
 
 /** `services/pricing` or `groups/orders-db`. */
 export type Subject = `${'services' | 'groups'}/${string}`;
+
+type Views = Partial<Record<Subject, unknown>>;
 
 interface Watch {
   readonly end: AbortController;
@@ -27,10 +29,9 @@ export class Discovery {
   readonly #backend: Pick<Backend, 'active' | 'instances' | 'isTransient' | 'outage'>;
   readonly #options: Pick<RunOptions, 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>;
   readonly #onChange: () => void;
-  readonly #copy: JsonCopy<Record<string, unknown>> | undefined;
+  readonly #copy: LocalCopy<Views> | undefined;
   readonly #watches = new Map<Subject, Watch>();
-  #saving: unknown;
-  #saved: Promise<Record<string, unknown> | undefined> | undefined;
+  #saved: Promise<Views | undefined> | undefined;
   #isClosed = false;
 
   constructor(
@@ -38,12 +39,23 @@ export class Discovery {
     options: Pick<RunOptions, 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>,
     onChange: () => void,
   ) {
-    const { localCopy } = options;
+    const { host, localCopy, logger } = options;
     this.#backend = backend;
     this.#options = options;
     this.#onChange = onChange;
-    if (localCopy !== undefined)
-      this.#copy = new JsonCopy(join(localCopy, 'instances.json'), (all) => typeof all === 'object');
+    if (localCopy === undefined) return;
+    this.#copy = new LocalCopy<Views>({
+      store: new FileCopy(join(localCopy, 'instances.json')),
+      subject: 'the instances',
+      encode: (value) => encodeRecord({ value }),
+      decode: (bytes) => {
+        const value = decodeRecord(bytes.toString('utf8'))?.['value'];
+        if (typeof value === 'object' && value !== null) return value;
+        throw new Error('it is damaged, or from a later version of Corral');
+      },
+      timers: host.clock,
+      logger,
+    });
   }
 
   /** What a template sees of it; `undefined` before `load`. */
@@ -57,7 +69,7 @@ export class Discovery {
     const watch = this.#watches.get(subject) ?? this.#start(subject);
     const wait = (ms: number): Promise<void> => pause(this.#options.host.clock, ms, watch.answered.signal, signal);
     // Read before any answer is saved over it.
-    const saved = await (this.#saved ??= this.#copy?.read(logger));
+    const saved = await (this.#saved ??= this.#copy?.read());
     await wait(saved?.[subject] === undefined ? timing.waitMs : LOCAL_COPY_AFTER_MS);
     signal.throwIfAborted();
     if (!watch.answered.signal.aborted && saved?.[subject] !== undefined) {
@@ -73,10 +85,11 @@ export class Discovery {
     for (const subject of this.#watches.keys()) if (!used.has(subject)) this.#stop(subject);
   }
 
-  close(): void {
-    if (this.#saving !== undefined) this.#save();
+  /** Resolves when the local copy is on disk. */
+  async close(): Promise<void> {
     this.#isClosed = true;
     this.keepOnly(new Set());
+    await this.#copy?.flush();
   }
 
   #start(subject: Subject): Watch {
@@ -122,16 +135,11 @@ export class Discovery {
     delete watch.error;
     watch.answered.abort();
     if (isDeepStrictEqual(value, before)) return;
-    if (this.#copy !== undefined)
-      this.#saving ??= this.#options.host.clock.setTimeout(() => this.#save(), SAVE_AFTER_MS);
+    if (this.#copy !== undefined && !this.#isClosed) {
+      const views = Object.fromEntries([...this.#watches].map(([subject, each]) => [subject, each.value]));
+      this.#copy.save(() => views);
+    }
     if (before !== undefined) this.#onChange();
-  }
-
-  #save(): void {
-    this.#options.host.clock.clearTimeout(this.#saving);
-    this.#saving = undefined;
-    const all = Object.fromEntries([...this.#watches].map(([subject, { value }]) => [subject, value]));
-    this.#copy?.write(all, this.#options.logger);
   }
 }
 

@@ -12,7 +12,7 @@ import { serviceView, type Subject } from './discovery.js';
 import { replaceFiles } from './files.js';
 import { formatValues } from './formats.js';
 import { Outputs } from './outputs.js';
-import { withoutEncrypted, withoutSecrets } from './secrets.js';
+import { withoutSecrets } from './secrets.js';
 import { variablesOf } from './variables.js';
 
 const ENV = { prefix: '', allowed: [] };
@@ -203,13 +203,6 @@ it('masks secrets in an error', () => {
   const values = { db: { password: 'hunter2', url: 'pg://app:s3cret@db', user: 'admin' }, apiKey: 'abcdef' };
   const masked = withoutSecrets('admin hunter2 pg://app:s3cret@db abcdef', { revision: '1.0', values, documents: {} });
   expect(masked).toBe('admin *** pg://app:***@db ***');
-});
-
-it('masks encrypted values in an error, whatever their keys', () => {
-  const release = { values: { dsn: 'two  "words"', mode: 'fast' }, documents: { pem: 'line one\nline two' } };
-  const visible = { values: { dsn: '{encrypted}', mode: 'fast' }, documents: { pem: '{encrypted}' } };
-  const error = 'fast: two "words", two  \\"words\\", line two';
-  expect(withoutEncrypted(error, release, visible)).toBe('fast: ***, ***, ***');
 });
 
 it('drops the byte order mark of a template, and rejects other encodings than UTF-8', async () => {

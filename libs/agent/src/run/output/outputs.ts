@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { Processes } from '../../process/processes.js';
-import type { Release } from '../backend.js';
+import type { Release } from '../release.js';
 import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import type { Discovery, Subject } from './discovery.js';

@@ -1,0 +1,2 @@
+export { subscribeDirect } from '@corral/api/internal';
+export { KeyRing } from '@corral/live-config';

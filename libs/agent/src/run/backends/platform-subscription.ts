@@ -1,0 +1,1 @@
+export { subscribeRemote } from '@corral/api/internal';

@@ -1,0 +1,34 @@
+import type { ConfigSubscribeOptions, SubscribedConfig } from '@corral/api';
+import type { ConfigTree, ConfigValue } from '@corral/live-config';
+import type { Logger } from '@corral/primitives';
+
+export interface Release {
+  /** `12.3`: the release of the application, and that of its namespace's defaults. */
+  readonly revision: string;
+  readonly values: ConfigTree;
+  /** By name; a text document is a string. */
+  readonly documents: Readonly<Record<string, ConfigValue>>;
+}
+
+/** Both methods reject a release by throwing. */
+export interface ReleaseTarget {
+  /** Has no effect on the process. */
+  validate(release: Release): Promise<void>;
+  /** `superseded` aborts when another release is wanted. Throwing its reason gives up without a rejection. */
+  apply(release: Release, superseded: AbortSignal): Promise<void>;
+}
+
+/** The options of a subscription that hand its releases to the target. */
+export const deliverTo = (target: ReleaseTarget, logger: Logger): ConfigSubscribeOptions => ({
+  validate: (config) => target.validate(releaseOf(config)),
+  apply: (config, superseded) => {
+    if (config.source === 'local-copy') logger('warn', 'using the local copy of the configuration');
+    return target.apply(releaseOf(config), superseded);
+  },
+});
+
+const releaseOf = ({ defaultsRelease, documents, release, values }: SubscribedConfig): Release => ({
+  revision: `${release}.${defaultsRelease}`,
+  values,
+  documents: Object.fromEntries([...documents.values()].map(({ name, value }) => [name, value])),
+});

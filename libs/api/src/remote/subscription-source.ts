@@ -1,0 +1,218 @@
+import type { ConfigSnapshot, SubscriptionFailure } from '@corral/live-config';
+import {
+  type Choice,
+  cutError,
+  effectiveSnapshot,
+  type EffectiveState,
+  errorText,
+  isSame,
+  type Origin,
+  pause,
+  type ReleaseNumbers,
+  type ReleaseSource,
+  type Subscriber,
+  type SubscriberState,
+  type SubscriptionSettings,
+  withoutEncrypted,
+} from '@corral/live-config/internal';
+import type { PlatformClient } from '@corral/platform-client';
+import { isDeepStrictEqual } from 'node:util';
+
+const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
+const RETRY_MS = 1000;
+/** At each platform. A process may be down while these reads last. */
+const READ_MS_MAX = 5000;
+const MASKED = 'the platform masked a secret; use a token with the reader role';
+const LIVE: Origin = { source: 'ensemble' };
+
+export interface PlatformSourceParts {
+  readonly platform: Pick<PlatformClient, 'events' | 'request'>;
+  readonly settings: SubscriptionSettings;
+  readonly isTransient: (error: unknown) => boolean;
+  readonly onStale: ((isStale: boolean) => void) | undefined;
+}
+
+/** Follows the watch of a platform, which chooses the release for this instance and holds its record while the stream is open. */
+export class PlatformSource implements ReleaseSource<EffectiveState> {
+  wanted: EffectiveState | undefined;
+  outage: string | undefined;
+  readonly #subscriber: Subscriber;
+  readonly #parts: PlatformSourceParts;
+  readonly #path: { readonly namespace: string; readonly application: string };
+  readonly #profiles: string[] | undefined;
+  /** What the stages of a rollout select by; empty if only the stable release is wanted. */
+  readonly #identity: { readonly instance?: string; readonly labels?: string[] | undefined } = {};
+  /** What instances outside of a rollout run, if that was read since `wanted` changed. */
+  #stable: EffectiveState | undefined;
+  #isPlatformStale = false;
+  #isReportDue = false;
+  #isReporting = false;
+
+  constructor(subscriber: Subscriber, parts: PlatformSourceParts) {
+    const { acknowledge, identity, scope } = parts.settings;
+    const labels = Object.entries(identity.labels).map(([key, value]) => `${key}:${value}`);
+    this.#subscriber = subscriber;
+    this.#parts = parts;
+    this.#path = { namespace: scope.namespace, application: scope.application };
+    this.#profiles = scope.profiles.length === 0 ? undefined : [...scope.profiles];
+    if (acknowledge)
+      this.#identity = { instance: identity.instanceId, labels: labels.length === 0 ? undefined : labels };
+  }
+
+  get isStale(): boolean {
+    return this.outage !== undefined || this.#isPlatformStale;
+  }
+
+  start(): void {
+    void this.#watch();
+  }
+
+  /** By content: with another token, the same release may come with its secrets. */
+  isSame(one: EffectiveState | undefined, other: EffectiveState): boolean {
+    return isDeepStrictEqual(one, other);
+  }
+
+  numbersOf({ defaultsRelease, release }: EffectiveState): ReleaseNumbers {
+    return { release, defaultsRelease };
+  }
+
+  async choose(wanted: EffectiveState, hasNothingToKeep: boolean): Promise<Choice<EffectiveState>> {
+    const rejections: SubscriptionFailure[] = [];
+    const accepted = await this.#accepted(wanted, rejections);
+    if (accepted !== undefined || !hasNothingToKeep) return { accepted, rejections };
+    const stable = this.#stable ?? (await this.#readStable());
+    return {
+      accepted: stable && !isSame(stable, wanted) ? await this.#accepted(stable, rejections) : undefined,
+      rejections,
+    };
+  }
+
+  async isCandidate(numbers: ReleaseNumbers): Promise<boolean> {
+    const isNewerThan = ({ defaultsRelease, release }: ReleaseNumbers): boolean =>
+      numbers.release > release || numbers.defaultsRelease > defaultsRelease;
+    if (this.wanted === undefined || !isSame(this.wanted, numbers)) return false;
+    // A stable release never becomes a candidate again, but a candidate becomes stable without an event.
+    if (this.#stable !== undefined && !isNewerThan(this.#stable)) return false;
+    const stable = await this.#readStable();
+    return stable !== undefined && isNewerThan(stable);
+  }
+
+  async open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot> {
+    const { keys, scope } = this.#parts.settings;
+    return (await import('./subscription-stored.js')).snapshotOf(state, scope, keys, origin);
+  }
+
+  /** Only a platform knows which values are secrets. Without its answer, or where it shows another release by now, all are masked. */
+  async conceal(text: string, snapshot: ConfigSnapshot): Promise<string> {
+    const visible = this.isStale ? undefined : await this.#read({ ...this.#identity, secrets: 'masked' });
+    return withoutEncrypted(text, snapshot, visible && effectiveSnapshot(visible, LIVE));
+  }
+
+  report(): void {
+    this.#isReportDue = true;
+    if (this.#parts.settings.acknowledge && !this.#isReporting) void this.#keepReporting();
+  }
+
+  /** The stream ends with `Subscriber.closed`, and the platform then removes the record. */
+  async close(): Promise<void> {}
+
+  async #watch(): Promise<void> {
+    const { isTransient, platform, settings } = this.#parts;
+    const { acknowledge, clock, logger, random } = settings;
+    const signal = this.#subscriber.closed;
+    const query = { profiles: this.#profiles, ...this.#identity, ...(acknowledge && { acknowledge }) };
+    const onStale = (isStale: boolean): void => {
+      this.#isPlatformStale = isStale;
+      this.#parts.onStale?.(isStale);
+    };
+    while (!signal.aborted) {
+      try {
+        for await (const { data } of platform.events(`${APPLICATION}/watch`, {
+          path: this.#path,
+          query,
+          signal,
+          onStale,
+        })) {
+          this.#received(data as EffectiveState);
+        }
+      } catch (error) {
+        // A rejected token is no outage.
+        if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
+        if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
+        this.outage = errorText(error);
+        await pause(clock, RETRY_MS * (0.5 + random()), signal);
+      }
+    }
+  }
+
+  #received(state: EffectiveState): void {
+    this.outage = undefined;
+    // A platform repeats a release that its record does not show as applied: the record may be lost.
+    if (this.isSame(this.wanted, state)) return this.report();
+    this.wanted = state;
+    this.#stable = undefined;
+    this.#subscriber.changed();
+  }
+
+  async #accepted(
+    state: EffectiveState,
+    rejections: SubscriptionFailure[],
+  ): Promise<Choice<EffectiveState>['accepted']> {
+    const snapshot = effectiveSnapshot(state, LIVE);
+    const isMasked = JSON.stringify(state).includes('"{encrypted}"');
+    const error = isMasked ? MASKED : await this.#subscriber.listeners.refusal(snapshot);
+    if (error === undefined) return { releases: state, state, snapshot };
+    rejections.push({ ...this.numbersOf(state), error });
+    return undefined;
+  }
+
+  async #readStable(): Promise<EffectiveState | undefined> {
+    const { wanted } = this;
+    const stable = await this.#read({});
+    if (this.wanted === wanted) this.#stable = stable;
+    return stable;
+  }
+
+  /** `undefined` if no platform answers. */
+  async #read(query: { readonly secrets?: 'masked' }): Promise<EffectiveState | undefined> {
+    const input = { path: this.#path, query: { profiles: this.#profiles, ...query }, timeoutMs: READ_MS_MAX };
+    const read = this.#parts.platform.request('get', `${APPLICATION}/effective`, {
+      ...input,
+      signal: this.#subscriber.closed,
+    });
+    return (await read.catch(() => undefined)) as EffectiveState | undefined;
+  }
+
+  /** Repeats until a platform has the status. What runs is said first, because saying that clears a rejection. */
+  async #keepReporting(): Promise<void> {
+    const { clock, logger } = this.#parts.settings;
+    const signal = this.#subscriber.closed;
+    let isFailing = false;
+    this.#isReporting = true;
+    while (this.#isReportDue && !signal.aborted) {
+      this.#isReportDue = false;
+      const { failure, retracted, running } = this.#subscriber.status;
+      // A platform counts a release that runs as acknowledged.
+      const shown = retracted === undefined ? running : this.#stable;
+      const rejected = retracted ?? failure;
+      try {
+        if (shown !== undefined) await this.#acknowledge(shown);
+        if (rejected !== undefined) await this.#acknowledge(rejected, cutError(rejected.error));
+      } catch (error) {
+        if (!isFailing && !signal.aborted) logger('warn', 'failed to report the release', { error });
+        isFailing = this.#isReportDue = true;
+        await pause(clock, RETRY_MS, signal);
+      }
+    }
+    this.#isReporting = false;
+  }
+
+  async #acknowledge({ defaultsRelease, release }: ReleaseNumbers, error?: string): Promise<void> {
+    await this.#parts.platform.request('post', `${APPLICATION}/subscribers/{instance}/acknowledgement`, {
+      path: { ...this.#path, instance: this.#identity.instance! },
+      body: { revision: `${release}.${defaultsRelease}`, profiles: this.#profiles, error },
+      idempotent: true,
+      signal: this.#subscriber.closed,
+    });
+  }
+}

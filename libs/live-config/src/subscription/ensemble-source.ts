@@ -1,0 +1,252 @@
+import { isConnected } from '@corral/client';
+import { isCurrent } from '@corral/client/internal';
+import { pause } from '../clock.js';
+import { type ConfigClient, isConnectionLost } from '../ensemble/client-port.js';
+import { type CurrentZnode, ScopeReader } from '../ensemble/scope-reader.js';
+import { type AckDetails, cutError } from '../layout/ack.js';
+import { ackName } from '../layout/paths.js';
+import type { Scope } from '../names.js';
+import type { InstanceIdentity } from '../rollout/spec.js';
+import type { Removal } from '../store/types.js';
+import { AckWriter } from './ack-writer.js';
+import { CatchUp } from './catch-up.js';
+import { withoutEncrypted } from './conceal.js';
+import { DamageTracker } from './damage-tracker.js';
+import { errorText } from './listeners.js';
+import { Peers } from './peers.js';
+import { answerPreflights } from './preflight-answers.js';
+import { numbersOf, ReleaseChooser } from './release-chooser.js';
+import { type CurrentReleases, type Releases, releasesFor, sameReleases } from './release-loader.js';
+import type { Choice, ReleaseSource, Subscriber } from './release-source.js';
+import type { Origin, SubscriberState } from './snapshot.js';
+import { SoakTimers } from './soak-timers.js';
+import { chooseStale } from './stale-start.js';
+import type { SubscriptionSettings } from './subscription-settings.js';
+import type { ConfigSnapshot, ReleaseNumbers, SubscriptionView } from './types.js';
+
+const RETRY_MS_MIN = 500;
+const RETRY_MS_MAX = 30_000;
+const NO_RELEASE: ReleaseNumbers = { release: 0, defaultsRelease: 0 };
+
+type Which = keyof CurrentReleases;
+
+/** Follows the current releases in the ensemble, and reports in an ephemeral znode. */
+export class EnsembleSource implements ReleaseSource<Releases> {
+  readonly #client: ConfigClient;
+  readonly #subscriber: Subscriber;
+  readonly #settings: SubscriptionSettings;
+  readonly #view: SubscriptionView | undefined;
+  readonly #reader: ScopeReader;
+  /** The znodes of the two current releases. */
+  readonly #paths: Readonly<Record<Which, string>>;
+  readonly #chooser: ReleaseChooser;
+  readonly #catchUp: CatchUp;
+  readonly #damage: DamageTracker;
+  /** Both are absent if the subscriber does not acknowledge. */
+  readonly #acks: AckWriter | undefined;
+  readonly #soaks: SoakTimers | undefined;
+  #preflight: AckDetails['preflight'];
+  #currentReleases: Partial<CurrentReleases> = {};
+  #reportedDamage: string | undefined;
+  #stopListening: (() => void) | undefined;
+
+  constructor(client: ConfigClient, subscriber: Subscriber, settings: SubscriptionSettings, view?: SubscriptionView) {
+    const { scope, identity, ackSpreadMs: spreadMs, clock, keys, logger, random } = settings;
+    const { closed: signal, listeners } = subscriber;
+    const reader = new ScopeReader(client, settings.root);
+    const { acks, current } = reader.paths(scope);
+    const peers = view === undefined ? new Peers(client, acks, { ...scope, ...identity }, signal) : undefined;
+    const masksSecrets = view?.masksSecrets ?? false;
+    this.#client = client;
+    this.#subscriber = subscriber;
+    this.#settings = settings;
+    this.#view = view;
+    this.#reader = reader;
+    this.#paths = { defaults: reader.paths(this.#scopeOf('defaults')).current, own: current };
+    this.#damage = new DamageTracker(logger);
+    this.#catchUp = new CatchUp(clock, () => this.caughtUp());
+    this.#chooser = new ReleaseChooser({ reader, scope, keys, listeners, peers, masksSecrets, signal });
+    if (!settings.acknowledge) return;
+    const name = ackName(scope.profiles, identity.instanceId);
+    this.#acks = new AckWriter({ client, acks, name, spreadMs, clock, random, logger });
+    this.#soaks = new SoakTimers(clock, () => this.report());
+  }
+
+  get wanted(): Releases | undefined {
+    const { defaults, own } = this.#currentReleases;
+    return defaults && own && releasesFor({ defaults, own }, this.#selectable);
+  }
+
+  get isStale(): boolean {
+    return !isCurrent(this.#client.state) || this.#catchUp.isBehind || this.#damage.isLost;
+  }
+
+  get outage(): string | undefined {
+    return isConnected(this.#client.state) ? undefined : 'the ensemble is unreachable';
+  }
+
+  get damage(): string | undefined {
+    return this.#damage.message;
+  }
+
+  get removal(): Removal | undefined {
+    return this.#currentReleases.own?.removal;
+  }
+
+  /** What the stages of a rollout select by; nothing if only the stable release is wanted. */
+  get #selectable(): InstanceIdentity | undefined {
+    return this.#view?.isStableOnly === true ? undefined : this.#settings.identity;
+  }
+
+  start(): void {
+    this.#acks?.start();
+    void this.#useReadOnlyMember();
+    void this.#follow('defaults');
+    void this.#follow('own');
+    if (this.#acks !== undefined) void this.#answerPreflights();
+    this.#stopListening = this.#client.onState((state) => {
+      this.#catchUp.stateChanged(state);
+      if (state === 'closed') void this.#subscriber.close();
+    });
+  }
+
+  isSame(one: Releases | undefined, other: Releases): boolean {
+    return sameReleases(one, other);
+  }
+
+  numbersOf(releases: Releases): ReleaseNumbers {
+    return numbersOf(releases);
+  }
+
+  choose(wanted: Releases, hasNothingToKeep: boolean): Promise<Choice<Releases>> {
+    return this.#chooser.choose(this.#currentReleases as CurrentReleases, wanted, hasNothingToKeep);
+  }
+
+  isCandidate({ defaultsRelease, release }: ReleaseNumbers): boolean {
+    const { defaults, own } = this.#currentReleases;
+    return own?.rollout?.state.release === release || defaults?.rollout?.state.release === defaultsRelease;
+  }
+
+  open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot> {
+    return this.#chooser.open(state, origin);
+  }
+
+  conceal(text: string, snapshot: ConfigSnapshot): string {
+    return snapshot.masked === undefined ? text : withoutEncrypted(text, snapshot, snapshot.masked());
+  }
+
+  report(): void {
+    if (this.#acks === undefined) return;
+    this.#followSoaks();
+    const { failure, isDeferring, running } = this.#subscriber.status;
+    const { release, defaultsRelease } = running ?? NO_RELEASE;
+    const { message } = this.#damage;
+    const failed = failure ?? (message === undefined ? undefined : { release, defaultsRelease, error: message });
+    const { soaked } = this.#soaks!;
+    const details = {
+      isServing: running !== undefined,
+      isDeferring: isDeferring || undefined,
+      soaked: soaked.length === 0 ? undefined : soaked,
+      preflight: this.#preflight,
+    };
+    this.#acks.report({ release, defaultsRelease, labels: this.#settings.identity.labels, failed, details });
+  }
+
+  /** A follower that lags may not have the newest release yet. */
+  async sync(): Promise<void> {
+    await this.#reader.sync(this.#settings.scope, this.#subscriber.closed).catch(() => undefined);
+    await this.caughtUp();
+  }
+
+  /** Resolves when the releases that the client reads now are shown, or were refused. */
+  async caughtUp(): Promise<void> {
+    for (const which of ['defaults', 'own'] as const) {
+      this.#currentReleaseRead(which, await this.#reader.current(this.#scopeOf(which), this.#subscriber.closed));
+    }
+    await this.#subscriber.settled();
+  }
+
+  async close(): Promise<void> {
+    this.#stopListening?.();
+    this.#soaks?.close();
+    await this.#acks?.close();
+  }
+
+  #scopeOf(which: Which): Scope {
+    const { scope } = this.#settings;
+    return which === 'own' ? scope : { namespace: scope.namespace };
+  }
+
+  /** Follows one current release for good. The client re-arms the watch and reads again after every loss. */
+  async #follow(which: Which): Promise<void> {
+    const scope = this.#scopeOf(which);
+    const signal = this.#subscriber.closed;
+    while (!signal.aborted) {
+      try {
+        for await (const znode of this.#client.watchData(this.#paths[which], { signal })) {
+          this.#currentReleaseRead(which, await this.#reader.pointerIn(scope, znode, signal));
+        }
+        return;
+      } catch (error) {
+        if (signal.aborted || this.#client.state === 'closed') return;
+        const isLost = isConnectionLost(error);
+        if (!isLost) this.#subscriber.unreadable(error);
+        await pause(this.#settings.clock, isLost ? RETRY_MS_MIN : RETRY_MS_MAX, signal);
+      }
+    }
+  }
+
+  #currentReleaseRead(which: Which, read: CurrentZnode): void {
+    const path = this.#paths[which];
+    const current = this.#damage.check(which, path, read, this.#currentReleases[which]);
+    const { message } = this.#damage;
+    if (message !== this.#reportedDamage) this.report();
+    this.#reportedDamage = message;
+    // The ensemble has lost what this subscriber follows.
+    if (current === undefined) return this.#subscriber.unreadable();
+    this.#currentReleases = { ...this.#currentReleases, [which]: current };
+    this.#followSoaks();
+    this.#subscriber.changed();
+  }
+
+  #followSoaks(): void {
+    if (this.#soaks === undefined || this.#subscriber.closed.aborted) return;
+    const { retracted, running } = this.#subscriber.status;
+    for (const which of ['defaults', 'own'] as const) {
+      const state = this.#currentReleases[which]?.rollout?.state;
+      const isRunning = state?.release === (which === 'own' ? running?.release : running?.defaultsRelease);
+      this.#soaks.follow(which, isRunning && retracted === undefined ? state : undefined);
+    }
+  }
+
+  #answerPreflights(): Promise<void> {
+    return answerPreflights({
+      ...this.#settings,
+      client: this.#client,
+      reader: this.#reader,
+      signal: this.#subscriber.closed,
+      validate: (state) => this.#chooser.snapshot(state, { source: 'ensemble' }),
+      answer: (id, error) => {
+        this.#preflight = { id, error: error && cutError(error) };
+        // A first report would make an instance known that has not chosen its release yet.
+        if (this.#subscriber.status.hasJudged) this.report();
+      },
+    });
+  }
+
+  async #useReadOnlyMember(): Promise<void> {
+    const { keys, logger, scope } = this.#settings;
+    const { starting: signal, listeners } = this.#subscriber;
+    try {
+      const snapshot = await chooseStale(this.#client, {
+        ...{ root: this.#reader.root, scope, keys, listeners, signal },
+        masksSecrets: this.#view?.masksSecrets ?? false,
+        identity: this.#selectable,
+        consultsPeers: this.#view === undefined,
+      });
+      if (snapshot !== undefined) await this.#subscriber.offerStale(snapshot);
+    } catch (error) {
+      logger('warn', 'failed to start from a read-only member', { error: errorText(error) });
+    }
+  }
+}

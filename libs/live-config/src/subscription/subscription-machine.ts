@@ -1,0 +1,379 @@
+import { Backoff } from '@corral/primitives';
+import { LocalCopy } from '@corral/recipes/internal';
+import { pause } from '../clock.js';
+import { Applier } from './applier.js';
+import { effectiveSnapshot } from './effective-snapshot.js';
+import { errorText, Listeners } from './listeners.js';
+import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy } from './local-copy.js';
+import { startRejected } from './not-ready.js';
+import type { Choice, ReleaseSource, Subscriber, SubscriberStatus } from './release-source.js';
+import { ReloadSchedule } from './reload-schedule.js';
+import { SnapshotStream } from './snapshot-stream.js';
+import type { SubscriptionSettings } from './subscription-settings.js';
+import { type ConfigSnapshot, isSame, type ReleaseNumbers, type SubscriptionFailure } from './types.js';
+
+const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
+const LOCAL_COPY_AFTER_MS = 3000;
+/** How often an instance that skipped a release looks whether the others still reject it. */
+const DEFERRAL_CHECK_MS = 5000;
+/** Without a reason, each abort would create an exception. */
+const STARTED = 'the start is over';
+
+type Call = { readonly signal?: AbortSignal | undefined };
+
+/**
+ * The rules of a subscription, whatever its source: it validates and applies one release at a time, skips to the newest, keeps the last
+ * good one when a newer one is rejected, and starts from the local copy when the source has nothing to offer.
+ */
+export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases> = ReleaseSource<Releases>>
+  implements Subscriber, AsyncDisposable
+{
+  readonly source: Source;
+  readonly listeners: Listeners;
+  readonly stream = new SnapshotStream();
+  readonly #settings: SubscriptionSettings;
+  readonly #schedule: ReloadSchedule;
+  readonly #copy: LocalCopy<SavedCopy> | undefined;
+  readonly #applier: Applier | undefined;
+  readonly #backoff: Backoff;
+  readonly #abort = new AbortController();
+  readonly #starting = new AbortController();
+  #cancelCopyTimer: (() => void) | undefined;
+  /** The releases that it skipped at its start, because other instances reject them. */
+  #deferred: Releases | undefined;
+  /** What was last taken or refused: only something else is a reason to reload. */
+  #judged: Releases | undefined;
+  /** A candidate that the option `apply` has found to be bad, until the release before it is in force. */
+  #refused: SubscriptionFailure | undefined;
+  /** What the last reload set out to take. */
+  #judging: Releases | undefined;
+  /** What the current snapshot was made from, unless that is the local copy. */
+  #served: Releases | undefined;
+  /** Unlike `#current`, it changes only when the handlers have accepted a snapshot. */
+  #applied: ReleaseNumbers | undefined;
+  #current: ConfigSnapshot | undefined;
+  #failure: SubscriptionFailure | undefined;
+
+  constructor(settings: SubscriptionSettings, createSource: (subscriber: Subscriber) => Source) {
+    const { apply, clock, keys, localCopy, logger, scope } = settings;
+    this.#settings = settings;
+    this.#backoff = new Backoff(RETRY_LIMITS, settings.random);
+    this.#schedule = new ReloadSchedule(() => this.#inTurn(() => this.#reload()), settings.debounceMs, clock);
+    this.listeners = new Listeners(settings.validators, clock, (text, snapshot) => this.#conceal(text, snapshot));
+    this.#applier = apply && new Applier(apply);
+    if (apply !== undefined) {
+      this.listeners.addValidator((next) =>
+        this.#isRefused(next) ? [{ path: '', message: this.#refused!.error }] : [],
+      );
+    }
+    this.#copy =
+      localCopy &&
+      new LocalCopy<SavedCopy>({
+        store: localCopy.store,
+        subject: 'the configuration',
+        encode: (copy) => encodeCopy(copy, scope, localCopy.encrypt === true ? keys : undefined),
+        decode: (bytes) => decodeCopy(bytes, scope, keys, localCopy.store.name),
+        logger,
+      });
+    this.source = createSource(this);
+  }
+
+  get current(): ConfigSnapshot | undefined {
+    return this.#current;
+  }
+
+  get lastFailure(): SubscriptionFailure | undefined {
+    return this.#failure;
+  }
+
+  get isStale(): boolean {
+    return this.#current?.source !== 'ensemble' || this.source.isStale;
+  }
+
+  get outage(): string | undefined {
+    return this.source.outage;
+  }
+
+  get status(): SubscriberStatus {
+    const running = this.#applied;
+    return {
+      running,
+      failure: this.#failure,
+      retracted: running && this.#isRefused(running) ? this.#refused : undefined,
+      isDeferring: this.#deferred !== undefined,
+      hasJudged: this.#judged !== undefined,
+    };
+  }
+
+  get closed(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  get starting(): AbortSignal {
+    return this.#starting.signal;
+  }
+
+  start(): this {
+    const { clock, localCopy } = this.#settings;
+    this.#cancelCopyTimer =
+      localCopy && clock.after(localCopy.afterMs ?? LOCAL_COPY_AFTER_MS, () => void this.#useLocalCopy());
+    this.source.start();
+    return this;
+  }
+
+  started(call: Call = {}): Promise<ConfigSnapshot> {
+    return this.stream.first(call.signal, true);
+  }
+
+  snapshots(call: Call = {}): AsyncGenerator<ConfigSnapshot, void, void> {
+    return this.stream.iterate(call.signal);
+  }
+
+  async rejectCandidate(reason: string): Promise<void> {
+    const running = this.#applied;
+    const snapshot = this.#current!;
+    const mayReject = (): boolean => this.#applied === running && !this.isStale && this.#refused === undefined;
+    if (this.#applier === undefined || running === undefined || !mayReject()) return;
+    if (!(await this.source.isCandidate(running))) return;
+    const error = await this.#conceal(reason, snapshot);
+    if (!mayReject()) return;
+    this.#refused = { ...running, error };
+    this.#judged = this.#served = undefined;
+    // The stage must not end while the release before is being applied.
+    this.source.report();
+    this.#schedule.want();
+    await this.#schedule.settled();
+  }
+
+  async close(): Promise<void> {
+    this.#abort.abort();
+    this.#starting.abort(STARTED);
+    this.#schedule.close();
+    this.#cancelCopyTimer?.();
+    this.stream.close();
+    await this.source.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  changed(): void {
+    const { source } = this;
+    const { wanted } = source;
+    if (wanted === undefined || source.isSame(this.#judged, wanted)) return;
+    if (!source.isSame(this.#judging, wanted)) this.#applier?.supersede();
+    this.#schedule.want();
+  }
+
+  unreadable(cause?: unknown, numbers: ReleaseNumbers = { release: 0, defaultsRelease: 0 }): void {
+    if (cause !== undefined) this.#fail(numbers, cause);
+    if (this.#current === undefined) void this.#useLocalCopy();
+  }
+
+  denied(error: Error): void {
+    this.#cancelCopyTimer?.();
+    this.stream.fail(error);
+  }
+
+  async offerStale(snapshot: ConfigSnapshot): Promise<void> {
+    // This process may have seen a newer release at another member.
+    const state = (await this.#copy?.read())?.state;
+    const saved =
+      state && 'own' in state ? { release: state.own.release, defaultsRelease: state.defaults.release } : state;
+    if (saved && (snapshot.release < saved.release || snapshot.defaultsRelease < saved.defaultsRelease)) {
+      await this.#useLocalCopy();
+    }
+    await this.#inTurn(() => this.#startOn(snapshot));
+  }
+
+  settled(): Promise<void> {
+    return this.#schedule.settled();
+  }
+
+  async #reload(): Promise<void> {
+    const { source } = this;
+    const releases = source.wanted;
+    if (releases === undefined) return;
+    this.#judging = releases;
+    if (source.isSame(this.#judged, releases)) return;
+    if (source.isSame(this.#served, releases)) return this.#keep(releases);
+    let choice: Choice<Releases>;
+    try {
+      const hasNothingToKeep = this.#current?.source !== 'ensemble' || this.#isRefused(this.#current);
+      choice = await source.choose(releases, hasNothingToKeep);
+    } catch (error) {
+      if (this.#abort.signal.aborted) return;
+      this.unreadable(error, source.numbersOf(releases));
+      this.#schedule.retryAfter(this.#backoff.nextDelayMs());
+      return;
+    }
+    if (this.#abort.signal.aborted) return;
+    this.#backoff.reset();
+    this.#judged = releases;
+    const { accepted, isStillRejected, rejections } = choice;
+    const [rejected] = rejections;
+    this.#deferred = isStillRejected && releases;
+    if (isStillRejected) void this.#defer(releases, isStillRejected);
+    if (accepted !== undefined) {
+      if (rejected !== undefined) this.#logRejected(rejected, accepted.snapshot);
+      if (this.#applier !== undefined && !(await this.#apply(this.#applier, accepted.snapshot, rejections))) return;
+      const isTaken = await this.#take(accepted.snapshot, rejected);
+      if (this.#current === accepted.snapshot) this.#served = accepted.releases;
+      if (!isTaken || this.#copy === undefined) return;
+      this.#copy.save(() => ({ state: accepted.state, savedAtMs: this.#settings.clock.nowMs() }));
+      await this.#copy.flush();
+    } else if (rejected !== undefined) {
+      this.#fail(rejected, rejected.error);
+      if (this.#current === undefined) void this.#endStart(rejections, releases);
+    }
+  }
+
+  #isRefused(numbers: ReleaseNumbers): boolean {
+    return this.#refused !== undefined && isSame(numbers, this.#refused);
+  }
+
+  #conceal(text: string, snapshot: ConfigSnapshot): string | Promise<string> {
+    return this.#settings.concealsSecrets ? this.source.conceal(text, snapshot) : text;
+  }
+
+  #inTurn(change: () => Promise<void>): Promise<void> {
+    return this.#applier === undefined ? change() : this.#applier.inTurn(change);
+  }
+
+  /** Resolves with whether the snapshot is in effect. `rejections` are those of newer releases. */
+  async #apply(
+    applier: Applier,
+    snapshot: ConfigSnapshot,
+    rejections: readonly SubscriptionFailure[],
+  ): Promise<boolean> {
+    const judged = this.#judged!;
+    this.#cancelCopyTimer?.();
+    const outcome = await applier.apply(snapshot);
+    if (outcome.kind === 'applied') this.#refused = undefined;
+    if (outcome.kind === 'applied' || this.#abort.signal.aborted) return outcome.kind === 'applied';
+    if (outcome.kind === 'failed') {
+      const error = await this.#conceal(outcome.error, snapshot);
+      const failure = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease, error };
+      const [newest = failure] = rejections;
+      this.#fail(newest, newest.error);
+      if (this.#current !== undefined) return false;
+      if (rejections.length > 0 || !(snapshot.isCandidate || (await this.source.isCandidate(snapshot)))) {
+        void this.#endStart([...rejections, failure], judged);
+        return false;
+      }
+      // A canary that cannot start on the candidate is judged again, and so gets the stable release.
+      this.#refused = failure;
+    }
+    this.#judged = undefined;
+    this.#schedule.want();
+    return false;
+  }
+
+  /** What it rejected was withdrawn. It never left these releases, so there is no change to handle. */
+  #keep(releases: Releases): void {
+    this.#judged = releases;
+    this.#deferred = undefined;
+    this.#failure = undefined;
+    this.source.report();
+  }
+
+  /** Tries skipped releases, as an ordinary change, once an instance runs them or those that rejected them are gone. */
+  async #defer(releases: Releases, isStillRejected: () => Promise<boolean>): Promise<void> {
+    const { signal } = this.#abort;
+    const isDeferred = (): boolean => this.#deferred === releases && !signal.aborted;
+    while (isDeferred()) {
+      await pause(this.#settings.clock, DEFERRAL_CHECK_MS, signal);
+      if (!isDeferred() || (await isStillRejected().catch(() => true))) continue;
+      if (!isDeferred()) return;
+      this.#judged = undefined;
+      this.#schedule.want();
+      return;
+    }
+  }
+
+  /** No release is acceptable. The local copy may be; and a source that lags may not have the release yet that is. */
+  async #endStart(rejections: readonly SubscriptionFailure[], judged: Releases): Promise<void> {
+    await this.#useLocalCopy();
+    await this.source.sync?.().catch(() => undefined);
+    await this.settled();
+    const isOver = this.#current === undefined && this.#judged === judged;
+    if (isOver) this.stream.fail(startRejected(this.#settings.scope, rejections));
+  }
+
+  /**
+   * Shows a snapshot, calls the handlers, and reports. `rejected` is the newer release that was not taken instead. Returns false if a
+   * handler failed and the previous snapshot is in force again.
+   */
+  async #take(snapshot: ConfigSnapshot, rejected?: SubscriptionFailure): Promise<boolean> {
+    const previous = this.#current;
+    const numbers = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease };
+    this.#cancelCopyTimer?.();
+    this.#starting.abort(STARTED);
+    this.#current = snapshot;
+    // There is nothing to return to from the first snapshot, so it is served whatever the handlers say.
+    if (previous === undefined) this.#show(snapshot, rejected);
+    const error = await this.listeners.tell(snapshot, previous);
+    if (error !== undefined && previous !== undefined) {
+      this.#current = previous;
+      // Also the handler that failed: it may have done half of its work.
+      const again = await this.listeners.tell(previous, snapshot);
+      const restoring =
+        again === undefined || again === error ? '' : `; restoring release ${previous.release} failed too: ${again}`;
+      this.#fail(numbers, `a handler failed: ${error}${restoring}`);
+      return false;
+    }
+    // The source may have answered while the handlers of the local copy ran.
+    if (this.#current !== snapshot) return false;
+    if (previous !== undefined) this.#show(snapshot, rejected);
+    if (error !== undefined) this.#fail(numbers, `a handler failed: ${error}`);
+    else if (snapshot.source === 'ensemble') this.source.report();
+    return error === undefined;
+  }
+
+  #show(snapshot: ConfigSnapshot, rejected: SubscriptionFailure | undefined): void {
+    this.#applied = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease };
+    this.#failure = rejected;
+    this.stream.push(snapshot);
+  }
+
+  #fail({ release, defaultsRelease }: ReleaseNumbers, cause: unknown): void {
+    this.#failure = { release, defaultsRelease, error: errorText(cause) };
+    this.#logRejected(this.#failure, this.#current);
+    this.source.report();
+  }
+
+  #logRejected(rejected: SubscriptionFailure, running: ConfigSnapshot | undefined): void {
+    this.#settings.logger('warn', 'rejected configuration release', { ...rejected, running: running?.release });
+  }
+
+  #useLocalCopy(): Promise<void> {
+    return this.#inTurn(() => this.#takeLocalCopy());
+  }
+
+  async #takeLocalCopy(): Promise<void> {
+    const copy = await this.#copy?.read();
+    if (copy === undefined || this.#current !== undefined || this.#abort.signal.aborted) return;
+    try {
+      const { savedAtMs, state } = copy;
+      const origin = { source: 'local-copy', savedAtMs } as const;
+      const snapshot = 'own' in state ? await this.source.open(state, origin) : effectiveSnapshot(state, origin);
+      const refusal = await this.listeners.refusal(snapshot);
+      if (refusal !== undefined) throw new Error(refusal);
+      await this.#startOn(snapshot);
+    } catch (error) {
+      this.#settings.logger('warn', 'rejected local copy of the configuration', { error: errorText(error) });
+    }
+  }
+
+  /** Takes a stale snapshot as the first one, unless there is one by now. @throws Error if it cannot be applied */
+  async #startOn(snapshot: ConfigSnapshot): Promise<void> {
+    if (this.#current !== undefined || this.#abort.signal.aborted) return;
+    const outcome = this.#applier && (await this.#applier.apply(snapshot));
+    if (outcome?.kind === 'failed') throw new Error(await this.#conceal(outcome.error, snapshot));
+    if (outcome?.kind === 'superseded') return;
+    await this.#take(snapshot, this.#failure);
+    // The rejection that led here was reported as that of an instance without any release.
+    if (outcome !== undefined && this.#judged !== undefined) this.source.report();
+  }
+}
