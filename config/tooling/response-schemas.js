@@ -17,7 +17,7 @@ const TIMESTAMP = /(?:^at|^since|At|Since|Until|From)Ms$/;
 // This configuration resolves packages to their sources, so nothing has to be built first.
 const { options } = ts.getParsedCommandLineOfConfigFile(join(import.meta.dirname, 'tsconfig.lint.json'), {}, ts.sys);
 const program = ts.createProgram([NAMES_FILE], options);
-const config = { ...generator.DEFAULT_CONFIG, expose: 'none', topRef: false, extraTags: ['fractional'] };
+const config = { ...generator.DEFAULT_CONFIG, expose: 'none', topRef: false, extraTags: ['fractional', 'overlapping'] };
 
 const parser = generator.createParser(program, config, (parsers) =>
   parsers.addNodeParser({
@@ -53,6 +53,7 @@ function toOpenApi(definition, field = '') {
   const {
     schemaName,
     fractional,
+    overlapping,
     const: constant,
     anyOf,
     properties,
@@ -71,7 +72,7 @@ function toOpenApi(definition, field = '') {
   const choices = anyOf?.map(inner);
   if (choices?.every((choice) => choice.type === 'string' && choice.enum !== undefined)) {
     Object.assign(schema, { type: 'string', enum: choices.flatMap((choice) => choice.enum) });
-  } else if (choices !== undefined) schema.oneOf = choices;
+  } else if (choices !== undefined) schema[overlapping ? 'anyOf' : 'oneOf'] = choices;
   if (items !== undefined) schema.items = inner(items);
   if (properties !== undefined) {
     schema.properties = Object.fromEntries(

@@ -953,7 +953,9 @@ export interface components {
     readonly RolloutStage: {
       readonly name?: string;
       readonly select:
-        { readonly labels: { readonly [key: string]: string | readonly string[] } } | { readonly percent: number };
+        | { readonly labels: { readonly [key: string]: string | readonly string[] } }
+        | { readonly percent: number }
+        | { readonly percent: number; readonly labels: { readonly [key: string]: string | readonly string[] } };
       readonly requestedPercent?: number;
       readonly soakMs: number;
       readonly gate?: string;

@@ -3,6 +3,8 @@ import { decodeRecord, encodeRecord, newerRecordError } from '@corral/primitives
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import { createIfAbsent, ensureZnode } from '../ensemble/ensure-znodes.js';
 import { IntegrityError, LiveConfigError } from '../errors.js';
+import { decodeStages, encodeStages } from '../layout/stored-stages.js';
+import type { RolloutSpec } from '../rollout/spec.js';
 import { checkPolicy, type NamespacePolicy, NO_POLICY } from './policy.js';
 
 /** Keeps policies outside their namespaces, where earlier releases would take them for applications. */
@@ -45,7 +47,7 @@ export class PolicyStore {
 
   async write(namespace: string, policy: NamespacePolicy, signal?: AbortSignal): Promise<void> {
     const path = `${this.#home}/${namespace}`;
-    const data = Buffer.from(encodeRecord(policy));
+    const data = Buffer.from(encodeRecord(withStrategies(policy, encodeStages)));
     await ensureZnode(this.#client, this.#home, signal);
     // A policy that was deleted by hand starts at version 0 again, so its own version cannot tell it from the old one.
     await this.#client.set(this.#home, Buffer.alloc(0), withSignal(signal));
@@ -60,11 +62,17 @@ export class PolicyStore {
 /** No operation checks that a znode is absent. Unlike a placeholder, this leaves no znode with a publisher's ACL behind. */
 const checkAbsent = (path: string): MultiOperation[] => [ops.create(path), ops.delete(path)];
 
+/** Passes a damaged record through, for `checkPolicy` to report. */
+function withStrategies(policy: NamespacePolicy, convert: (spec: RolloutSpec) => RolloutSpec): NamespacePolicy {
+  const entries = Object.entries(policy?.strategies ?? {}).map(([name, spec]) => [name, convert(spec)] as const);
+  return entries.length === 0 ? policy : { ...policy, strategies: Object.fromEntries(entries) };
+}
+
 function policyIn(znode: Znode | undefined, path: string): NamespacePolicy {
   if (znode === undefined) return NO_POLICY;
   const text = znode.data.toString();
   try {
-    return checkPolicy(decodeRecord<NamespacePolicy>(text)!);
+    return checkPolicy(withStrategies(decodeRecord<NamespacePolicy>(text)!, decodeStages));
   } catch (cause) {
     if (!(cause instanceof LiveConfigError)) throw cause;
     throw newerRecordError(path, text) ?? new IntegrityError(path, 'is not a policy; set it again', { cause });

@@ -1,10 +1,9 @@
 import { InvalidInputError, TooLargeError } from '../errors.js';
 import { checkName } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
-import { checkRolloutSpec, type RolloutSpec } from '../rollout/spec.js';
+import { checkRolloutSpec, objectAt, type RolloutSpec } from '../rollout/spec.js';
 
 const STRATEGIES_MAX = 32;
-const STAGE = { name: true, select: true, soakMs: true, gate: true, gateTimeoutMs: true, promote: true } as const;
 
 /** The rules for all releases of a namespace. */
 export interface NamespacePolicy {
@@ -45,18 +44,7 @@ export function checkPolicy(policy: Partial<NamespacePolicy>, gates?: readonly s
 
 /** Checks a rollout that was read from a file. @throws InvalidInputError | TooLargeError */
 export function checkStrategy(field: string, spec: RolloutSpec, gates?: readonly string[]): RolloutSpec {
-  const { stages } = checkOptionNames(objectAt(field, spec), { stages: true }, field);
-  for (const [i, stage] of (Array.isArray(stages) ? spec.stages : []).entries()) {
-    const place = `${field}.stages[${i}]`;
-    checkOptionNames<object>(objectAt(place, stage), STAGE, place);
-    objectAt(`${place}.select`, stage.select);
-  }
-  try {
-    return checkRolloutSpec(spec, gates);
-  } catch (error) {
-    if (!(error instanceof InvalidInputError)) throw error;
-    throw new InvalidInputError(error.field.replace('rollout', field), error.reason);
-  }
+  return checkRolloutSpec(spec, gates, field);
 }
 
 /** The rollout that a release asks for, or that the policy requires of it. @throws InvalidInputError */
@@ -77,9 +65,4 @@ function strategyNamed(strategies: NamespacePolicy['strategies'], field: string,
   if (Object.hasOwn(strategies, checkName(field, name))) return strategies[name]!;
   const known = Object.keys(strategies).join(', ') || 'none';
   throw new InvalidInputError(field, `must be a strategy of the namespace's policy (${known}), not ${name}`);
-}
-
-function objectAt<T>(field: string, value: T): T {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
-  throw new InvalidInputError(field, 'must be an object');
 }

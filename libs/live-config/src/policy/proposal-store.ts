@@ -6,6 +6,7 @@ import { childrenOf, ensureZnode } from '../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import { ApprovalRequiredError, ForbiddenError, IntegrityError, NotFoundError, TooLargeError } from '../errors.js';
 import { type ContentRef, sha256 } from '../layout/content.js';
+import { decodeStages, encodeStages } from '../layout/stored-stages.js';
 import { limits } from '../limits.js';
 import { describeScope, type Scope } from '../names.js';
 import type { Draft } from '../store/draft.js';
@@ -138,7 +139,11 @@ export class ProposalStore {
     if (stored === undefined) throw new IntegrityError(path, 'is missing or damaged; propose the change again');
     const { draft, ...others } = stored;
     const contents = draft?.contents.map(({ base64, ref }) => ({ ref, bytes: Buffer.from(base64, 'base64') })) ?? [];
-    return { ...others, draft: draft && { ...draft, contents } };
+    return {
+      ...others,
+      rollout: others.rollout && decodeStages(others.rollout),
+      draft: draft && { ...draft, contents },
+    };
   }
 
   /** The writes of a decision. They fail if the proposal has been decided meanwhile, and with them the release in the same multi. */
@@ -181,5 +186,6 @@ export class ProposalStore {
 
 function encodeChange({ draft, ...others }: ProposedChange): Buffer {
   const contents = draft?.contents.map(({ bytes, ref }) => ({ ref, base64: bytes.toString('base64') }));
-  return Buffer.from(encodeRecord({ ...others, draft: draft && { ...draft, contents } }));
+  const rollout = others.rollout && encodeStages(others.rollout);
+  return Buffer.from(encodeRecord({ ...others, rollout, draft: draft && { ...draft, contents } }));
 }

@@ -45,6 +45,23 @@ describe('a stage', () => {
     expect((await status()).lastRollout?.outcome).toBe('completed');
   });
 
+  it('with labels and a percentage is widened only to a subscriber with the labels', async () => {
+    const [first, ...others] = IDS.toSorted((a, b) => bucketOf(2, a) - bucketOf(2, b));
+    const subscriptions = [stage.subscribe(await stage.client(), { instanceId: first! })];
+    await stage.pass(1000);
+    await roll({ select: { labels: { track: 'canary' }, percent: 5 } });
+    await stage.pass(1000);
+    expect((await status()).rollout?.hasSelected).toBeUndefined();
+    for (const instanceId of others) {
+      subscriptions.push(stage.subscribe(await stage.client(), { instanceId, labels: { track: 'canary' } }));
+    }
+    await stage.pass(2500);
+    expect(subscriptions.map((subscription) => subscription.get('a'))).toEqual([1, 2, 1]);
+    expect((await status()).rollout?.stages).toMatchObject([
+      { select: { labels: { track: 'canary' } }, requestedPercent: 5 },
+    ]);
+  });
+
   it('waits for a first subscriber, and soaks from then on', async () => {
     await roll({ soakMs: 5000 });
     await stage.pass(15_000);

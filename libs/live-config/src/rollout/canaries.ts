@@ -2,7 +2,7 @@
 import { type Ack, soakKey } from '../layout/ack.js';
 import type { Scope } from '../names.js';
 import { releaseOf } from '../store/acknowledgement.js';
-import { bucketOf, seesCandidate } from './select.js';
+import { bucketOf, hasLabels, seesCandidate } from './select.js';
 import type { InstanceIdentity } from './spec.js';
 import {
   type GateVerdict,
@@ -19,16 +19,17 @@ export const APPLIED = 'applied';
 
 /**
  * Makes sure that the stage selects one of these subscribers, if it can. A percentage that selects none is raised just enough for
- * one, which subscribers of every version understand. Returns the same state if nothing changes.
+ * one of those with its labels. Returns the same state if nothing changes.
  */
 export function withCanary(state: RolloutState, subscribers: readonly InstanceIdentity[]): RolloutState {
   if (state.hasSelected === true || subscribers.length === 0) return state;
   if (subscribers.some((subscriber) => seesCandidate(state, subscriber))) return { ...state, hasSelected: true };
   const stage = stageOf(state);
-  if (!('percent' in stage.select)) return state;
-  const lowest = subscribers.reduce((min, { instanceId }) => Math.min(min, bucketOf(state.release, instanceId)), 100);
+  const eligible = subscribers.filter((subscriber) => hasLabels(stage.select, subscriber));
+  if (!('percent' in stage.select) || eligible.length === 0) return state;
+  const lowest = eligible.reduce((min, { instanceId }) => Math.min(min, bucketOf(state.release, instanceId)), 100);
   const percent = (Math.floor(lowest * 100) + 1) / 100;
-  const widened = { ...stage, select: { percent }, requestedPercent: stage.select.percent };
+  const widened = { ...stage, select: { ...stage.select, percent }, requestedPercent: stage.select.percent };
   return { ...state, hasSelected: true, stages: state.stages.map((each) => (each === stage ? widened : each)) };
 }
 

@@ -141,6 +141,16 @@ describe('a gradual release that is asked for', () => {
     [{ stages: [{ ...tenth, select: { percent: 101 } }] }, 'percent'],
     [{ stages: [{ ...tenth, select: {} }] }, 'rollout.stages[0].select must have labels or a percent'],
     [{ stages: [{ ...tenth, select: { labels: { a: [] } } }] }, 'rollout.stages[0].select.labels.a'],
+    [{ stages: [{ soakMs: 0 }] }, 'rollout.stages[0].select is required'],
+    [{ stages: [{ ...tenth, select: null }] }, 'rollout.stages[0].select must be an object'],
+    [
+      { stages: [{ ...tenth, select: { percent: 5, label: { a: 'b' } } }] },
+      'rollout.stages[0].select.label is unknown',
+    ],
+    [{ stages: [{ ...tenth, select: { percent: 5, labels: { a: [] } } }] }, 'rollout.stages[0].select.labels.a'],
+    [{ stages: [{ ...tenth, select: { percent: 0, labels: { a: 'b' } } }] }, 'rollout.stages[0].select.percent'],
+    [{ stages: [{ ...tenth, select: { labels: { 'corral.stage-percent': '5' } } }] }, 'is reserved'],
+    [{ stages: [{ ...tenth, gates: 'applied' }] }, 'rollout.stages[0].gates is unknown'],
     [{ stages: [{ ...tenth, gate: 'a/b' }] }, 'rollout.stages[0].gate'],
     [{ stages: [{ ...tenth, promote: 'soon' }] }, 'rollout.stages[0].promote must be auto or manual'],
   ])('as %j is refused', (spec, message) => {

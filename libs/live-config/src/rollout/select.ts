@@ -18,7 +18,14 @@ export function seesCandidate(reach: RolloutReach, instance: InstanceIdentity): 
 }
 
 function selects(select: StageSelector, release: number, instance: InstanceIdentity): boolean {
-  if ('percent' in select) return bucketOf(release, instance.instanceId) < select.percent;
+  return (
+    hasLabels(select, instance) && (!('percent' in select) || bucketOf(release, instance.instanceId) < select.percent)
+  );
+}
+
+/** Whether an instance has the labels of a selector, if that names any. */
+export function hasLabels(select: StageSelector, instance: InstanceIdentity): boolean {
+  if (!('labels' in select)) return true;
   return Object.entries(select.labels).every(([key, values]) => {
     const label = Object.hasOwn(instance.labels, key) ? instance.labels[key] : undefined;
     return label !== undefined && (typeof values === 'string' ? values === label : values.includes(label));

@@ -1,14 +1,23 @@
 import { InvalidInputError, TooLargeError } from '../errors.js';
 import { limits } from '../limits.js';
 import { checkName } from '../names.js';
+import { checkOptionNames } from '../option-names.js';
 
-/** Who belongs to a stage: instances by their labels (any of the listed values), or a percentage of all. */
-export type StageSelector =
-  | { readonly labels: Readonly<Record<string, string | readonly string[]>> }
-  | {
-      /** Above 0, at most 100. @fractional */
-      readonly percent: number;
-    };
+/** Instances that have all of these labels; for each label, one value or any of several. */
+interface ByLabels {
+  readonly labels: Readonly<Record<string, string | readonly string[]>>;
+}
+
+interface ByPercent {
+  /** Above 0, at most 100. @fractional */
+  readonly percent: number;
+}
+
+/** The instances of a stage: those with the labels, a percentage of all, or a percentage of those with the labels. @overlapping */
+export type StageSelector = ByLabels | ByPercent | (ByLabels & ByPercent);
+
+/** Reserved for the stored form of a selector. It must be a valid name, or earlier versions report a policy as damaged. */
+export const PERCENT_LABEL = 'corral.stage-percent';
 
 /** One step of a gradual release. Stages add up: who was in an earlier one stays in. */
 export interface StageSpec {
@@ -40,17 +49,36 @@ export interface InstanceIdentity {
 /** How long an undecided gate is waited for unless the stage says otherwise. */
 export const GATE_TIMEOUT_MS_DEFAULT = 600_000;
 
-/** Checks a gradual release. @throws InvalidInputError | TooLargeError naming the field. */
-export function checkRolloutSpec(spec: RolloutSpec, gates?: readonly string[]): RolloutSpec {
-  const stages: readonly StageSpec[] | undefined = spec.stages;
-  if (!Array.isArray(stages) || stages.length === 0) throw new InvalidInputError('rollout.stages', 'must hold a stage');
+const STAGE = {
+  name: true,
+  select: true,
+  requestedPercent: true,
+  soakMs: true,
+  gate: true,
+  gateTimeoutMs: true,
+  promote: true,
+} as const;
+
+/** Checks a gradual release, including the names of its keys. @throws InvalidInputError | TooLargeError naming the field. */
+export function checkRolloutSpec(spec: RolloutSpec, gates?: readonly string[], field = 'rollout'): RolloutSpec {
+  const { stages } = checkOptionNames(objectAt(field, spec), { stages: true }, field);
+  if (!Array.isArray(stages) || stages.length === 0)
+    throw new InvalidInputError(`${field}.stages`, 'must hold a stage');
   if (stages.length > limits.stagesMax) {
-    throw new TooLargeError('number of rollout.stages', stages.length, limits.stagesMax);
+    throw new TooLargeError(`number of ${field}.stages`, stages.length, limits.stagesMax);
   }
-  return { stages: spec.stages.map((stage, i) => checkStage(stage, `rollout.stages[${i}]`, gates)) };
+  return { stages: spec.stages.map((stage, i) => checkStage(stage, `${field}.stages[${i}]`, gates)) };
 }
 
-function checkStage(stage: StageSpec, field: string, gates: readonly string[] | undefined): StageSpec {
+/** @throws InvalidInputError */
+export function objectAt<T>(field: string, value: T): T {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
+  throw new InvalidInputError(field, 'must be an object');
+}
+
+function checkStage(given: StageSpec, field: string, gates: readonly string[] | undefined): StageSpec {
+  // A stage that was copied from a status may have `requestedPercent`, which describes only that rollout.
+  const { requestedPercent: _requested, ...stage } = checkOptionNames(objectAt(field, given), STAGE, field);
   checkDuration(`${field}.soakMs`, stage.soakMs);
   if (stage.gateTimeoutMs !== undefined) checkDuration(`${field}.gateTimeoutMs`, stage.gateTimeoutMs);
   if (stage.name !== undefined) checkName(`${field}.name`, stage.name);
@@ -67,26 +95,25 @@ function checkStage(stage: StageSpec, field: string, gates: readonly string[] | 
   return { ...stage, select: checkSelector(stage.select, `${field}.select`) };
 }
 
-function checkSelector(select: StageSelector, field: string): StageSelector {
-  if ('percent' in select) {
-    const { percent } = select;
-    if (typeof percent !== 'number' || !(percent > 0 && percent <= 100)) {
-      throw new InvalidInputError(`${field}.percent`, 'must be a number above 0, at most 100');
-    }
-    return { percent };
+function checkSelector(select: Partial<ByLabels & ByPercent> | undefined, field: string): StageSelector {
+  if (select === undefined) throw new InvalidInputError(field, 'is required; give it labels, a percent or both');
+  const { labels = {}, percent } = checkOptionNames(objectAt(field, select), { labels: true, percent: true }, field);
+  if (percent !== undefined && (typeof percent !== 'number' || !(percent > 0 && percent <= 100))) {
+    throw new InvalidInputError(`${field}.percent`, 'must be a number above 0, at most 100');
   }
-  const { labels } = select;
-  if (typeof labels !== 'object' || labels === null || Object.keys(labels).length === 0) {
-    throw new InvalidInputError(field, 'must have labels or a percent');
+  if (Object.keys(objectAt(`${field}.labels`, labels)).length === 0) {
+    if (percent === undefined) throw new InvalidInputError(field, 'must have labels or a percent');
+    return { percent };
   }
   for (const [key, values] of Object.entries(labels)) {
     checkName(`label of ${field}`, key);
+    if (key === PERCENT_LABEL) throw new InvalidInputError(`${field}.labels.${key}`, 'is reserved; use percent');
     const list: readonly unknown[] = Array.isArray(values) ? values : [values];
     if (list.length === 0 || list.some((value) => typeof value !== 'string')) {
       throw new InvalidInputError(`${field}.labels.${key}`, 'must be a string or a list of strings');
     }
   }
-  return { labels };
+  return percent === undefined ? { labels } : { labels, percent };
 }
 
 function checkDuration(field: string, ms: unknown): void {

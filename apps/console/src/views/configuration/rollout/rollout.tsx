@@ -44,7 +44,9 @@ export function Rollout({
 
 function reachOf({ name, select }: RolloutState['stages'][number]): string {
   if (name !== undefined) return name;
-  return 'percent' in select ? `${select.percent} %` : Object.values(select.labels).flat().join(', ');
+  const share = 'percent' in select ? [`${select.percent} %`] : [];
+  const labels = 'labels' in select ? [Object.values(select.labels).flat().join(', ')] : [];
+  return [...share, ...labels].join(' of ');
 }
 
 function describeStage({ stage, stages, stageStartedAtMs, status }: RolloutState, nowMs: number): string {
