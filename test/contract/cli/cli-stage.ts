@@ -18,7 +18,7 @@ export const VIAS = ['ensemble', 'platform'] as const;
 export type Via = (typeof VIAS)[number];
 
 const KEYS = `1:${Buffer.alloc(32, 7).toString('base64')}`;
-const ROLES = { ada: 'admin', guest: 'reader' };
+const ROLES = { ada: 'admin', guest: 'reader', visitor: 'viewer' };
 const EVERYTHING = { namespace: '*', services: '*', locks: '*', failover: '*', sharding: '*' };
 
 /** Runs `corral` commands against three members and two platforms with tokens, in virtual time. Only files are real. */

@@ -4,10 +4,12 @@ import { FailoverGroup } from '@corral/failover';
 import { ConfigStore, publish, type PublishDocumentOptions } from '@corral/live-config';
 import { Registry } from '@corral/registry';
 import { once } from 'node:events';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { useCliStage, type Via, VIAS } from '../cli/cli-stage.js';
 import type { FakeProcess } from '../cli/fake-process.js';
 import type { TestCommand } from '../cli/test-command.js';
+import { INSTANCES_COPY } from './released-copies.js';
+import { subscriptionSuite } from './subscription.suite.js';
 
 const CANARY = { stages: [{ select: { labels: { track: 'canary' } }, soakMs: 600_000, gate: 'applied' }] };
 const SECRET = { 'db.password': '{encrypt}hunter2' };
@@ -321,7 +323,18 @@ describe.each(VIAS)('corral run through the %s', (via) => {
   });
 });
 
+describe('config.subscribe', () => subscriptionSuite(stage));
+
 describe('corral run', () => {
+  it('starts from the instances that release 14f5a8b7 saved', async () => {
+    mkdirSync(file('copy'));
+    writeFileSync(`${file('copy')}/instances.json`, INSTANCES_COPY);
+    const flags = `--local-copy ${file('copy')} --once ${templateFlags('{{ services.released[0].endpoint }}')}`;
+    await stage.withoutServers('platform', async () => {
+      expect([await stage.exitOf(run('platform', flags)), textOf('out')]).toEqual([0, '127.0.0.1:1']);
+    });
+  });
+
   it('stops if its token may not register', async () => {
     const denied = stage.start(
       'platform',

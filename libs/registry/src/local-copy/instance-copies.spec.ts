@@ -49,6 +49,13 @@ describe('the files of a local copy', () => {
     expect(logged).toEqual(['failed to read local copy of the instances']);
   });
 
+  it('of release 14f5a8b7 are read', async () => {
+    const text =
+      '{"service":"web","savedAt":"2026-12-27T12:46:50.286Z","sha256":"ad4d275712a4c38d7b2b4db1eefa65d1afcfe9c7b61e2bca8125c7320a4da2cf","instances":[{"service":"web","id":"db","address":"127.0.0.1","port":1,"metadata":{},"weight":1,"status":"UP","health":"unknown"}],"formatVersion":1}';
+    writeFileSync(join(directory, 'web.060a74d022fb.json'), text);
+    expect(await copiesIn().read('web')).toMatchObject([{ id: 'db', address: '127.0.0.1' }]);
+  });
+
   it('cost one warning when they cannot be written', async () => {
     writeFileSync(join(directory, 'file'), '');
     const copies = copiesIn(join(directory, 'file', 'below'));
