@@ -154,17 +154,17 @@ export {
 export {
   /** @deprecated Not part of the documented API. */
   type Collected,
-} from './store/collector.js';
+} from './store/maintenance/collector.js';
 export {
   /** @deprecated Not part of the documented API. */
   type EffectiveOptions,
   /** @deprecated Not part of the documented API. */
   type ReadOptions,
-} from './store/document-reader.js';
+} from './store/reading/document-reader.js';
 export {
   /** @deprecated Not part of the documented API. */
   type HistoryOptions,
-} from './store/release-history.js';
+} from './store/reading/release-history.js';
 export {
   /** @deprecated Not part of the documented API. */
   type DocumentChangeInfo,

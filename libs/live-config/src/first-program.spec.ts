@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { ConfigStage } from './config-stage.fake.js';
 import { ConflictError, InvalidInputError, ParseError } from './errors.js';
-import { publish, type PublishDocumentOptions } from './store/publish.js';
+import { publish, type PublishDocumentOptions } from './store/publishing/publish.js';
 import { subscribe } from './subscription/subscribe.js';
 import type { SubscribeOptions } from './subscription/types.js';
 

@@ -9,8 +9,8 @@ export type { NamespacePolicy } from './policy/policy.js';
 export type { Approval } from './policy/proposal-store.js';
 export type { RolloutSpec } from './rollout/spec.js';
 export { ConfigStore } from './store/config-store.js';
-export type { PreflightInstance, PreflightOptions, PreflightReport } from './store/preflight.js';
-export { publish, type PublishDocumentOptions } from './store/publish.js';
+export type { PreflightInstance, PreflightOptions, PreflightReport } from './store/subscribers/preflight.js';
+export { publish, type PublishDocumentOptions } from './store/publishing/publish.js';
 export type {
   AcknowledgementReport,
   ConfigStoreOptions,

@@ -2,7 +2,7 @@ import { expect, it, jest } from '@jest/globals';
 import { KeyRing } from '../encryption/key-ring.js';
 import { KeyMissingError, ParseError, TooLargeError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
-import { storedDocument, clearDocument, decryptAhead, levelsOf } from '../store/levels.js';
+import { storedDocument, clearDocument, decryptAhead, levelsOf } from '../store/reading/levels.js';
 import { checkNewSchema } from '../validation/check-schemas.js';
 import { convertInBackground, diffInBackground, rewriteSecrets } from './offload.js';
 import { budgetOf } from './run-in-background.js';

@@ -10,10 +10,10 @@ import { TooLargeError } from '../errors.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { limits } from '../limits.js';
 import { documentId, type Scope } from '../names.js';
-import { prepareChanges } from '../store/draft.js';
-import { keepSecrets } from '../store/keep-secrets.js';
-import { readDocuments } from '../store/levels.js';
-import { checkSchemaName } from '../store/release-builders.js';
+import { prepareChanges } from '../store/publishing/draft.js';
+import { keepSecrets } from '../store/publishing/keep-secrets.js';
+import { readDocuments } from '../store/reading/levels.js';
+import { checkSchemaName } from '../store/publishing/release-builders.js';
 import { checkNewSchema } from '../validation/check-schemas.js';
 import type { DesiredScope, OutsideEdit, SchemaChange } from './types.js';
 

@@ -7,10 +7,10 @@ import type { ScopeReader } from '../ensemble/scope-reader.js';
 import { ConflictError, ForbiddenError } from '../errors.js';
 import { EMPTY_RECORD } from '../layout/record.js';
 import { checkName, checkText, documentId } from '../names.js';
-import { readDocuments } from '../store/levels.js';
-import type { Publisher } from '../store/publisher.js';
-import { isRace } from '../store/release-writer.js';
-import type { Remover } from '../store/remover.js';
+import { readDocuments } from '../store/reading/levels.js';
+import type { Publisher } from '../store/publishing/publisher.js';
+import { isRace } from '../store/publishing/release-writer.js';
+import type { Remover } from '../store/publishing/remover.js';
 import { identitiesOf } from './identity.js';
 import type { Approval, Decision, Proposal, ProposalStore } from './proposal-store.js';
 

@@ -1,7 +1,7 @@
 /** What the subscribers of a stage say about it. A gate measures nothing unless one of them runs the release. */
 import { type Ack, soakKey } from '../layout/ack.js';
 import type { Scope } from '../names.js';
-import { releaseOf } from '../store/acknowledgement.js';
+import { releaseOf } from '../store/subscribers/acknowledgement.js';
 import { bucketOf, hasLabels, seesCandidate } from './select.js';
 import type { InstanceIdentity } from './spec.js';
 import {

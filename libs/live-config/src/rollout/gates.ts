@@ -1,4 +1,4 @@
-import { releaseOf } from '../store/acknowledgement.js';
+import { releaseOf } from '../store/subscribers/acknowledgement.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { APPLIED } from './canaries.js';
 import type { Gate, GateQuestion } from './controller.js';

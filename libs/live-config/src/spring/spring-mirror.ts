@@ -5,7 +5,7 @@ import type { ConfigClient } from '../ensemble/client-port.js';
 import { ROOT_DEFAULT, springWriterPath, springWritersPath } from '../layout/paths.js';
 import { checkName, describeScope, type Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
-import { isRace } from '../store/release-writer.js';
+import { isRace } from '../store/publishing/release-writer.js';
 import { SPRING_ROOT } from './layout.js';
 import { SpringView, type SpringWriteResult } from './spring-view.js';
 

@@ -22,29 +22,29 @@ import {
 } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
 import { checkMs } from '../subscription/subscription-settings.js';
-import type { Draft } from './draft.js';
-import { type Candidate, Preflight, type PreflightOptions, type PreflightReport } from './preflight.js';
+import type { Draft } from './publishing/draft.js';
+import { type Candidate, Preflight, type PreflightOptions, type PreflightReport } from './subscribers/preflight.js';
 import { Planner } from '../plan/planner.js';
 import type { NamespacePlan, PlanOptions, PlanRequest } from '../plan/types.js';
 import { Approvals } from '../policy/approvals.js';
 import { checkPolicy, type NamespacePolicy } from '../policy/policy.js';
 import { PolicyStore } from '../policy/policy-store.js';
 import { ProposalStore } from '../policy/proposal-store.js';
-import { type Collected, Collector } from './collector.js';
-import { changesBetween } from './draft.js';
-import { DocumentReader, type EffectiveOptions, type ReadOptions } from './document-reader.js';
-import { changeSchema, checkSchemaName, reencryptAll, repeatRelease } from './release-builders.js';
-import { ReleaseWriter } from './release-writer.js';
-import { ReleaseCheck } from './release-check.js';
-import { checkRelease, type HistoryOptions, ReleaseHistory } from './release-history.js';
-import { Publisher } from './publisher.js';
-import { Remover } from './remover.js';
-import { Repairer } from './repairer.js';
-import { Rollouts } from './rollouts.js';
+import { type Collected, Collector } from './maintenance/collector.js';
+import { changesBetween } from './publishing/draft.js';
+import { DocumentReader, type EffectiveOptions, type ReadOptions } from './reading/document-reader.js';
+import { changeSchema, checkSchemaName, reencryptAll, repeatRelease } from './publishing/release-builders.js';
+import { ReleaseWriter } from './publishing/release-writer.js';
+import { ReleaseCheck } from './publishing/release-check.js';
+import { checkRelease, type HistoryOptions, ReleaseHistory } from './reading/release-history.js';
+import { Publisher } from './publishing/publisher.js';
+import { Remover } from './publishing/remover.js';
+import { Repairer } from './maintenance/repairer.js';
+import { Rollouts } from './publishing/rollouts.js';
 import { statusOf } from '../layout/current-release.js';
-import { releaseChanges, type ReleaseMaker } from './release-changes.js';
+import { releaseChanges, type ReleaseMaker } from './publishing/release-changes.js';
 import { checkRemoveOptions, checkRollbackOptions, checkStoreOptions } from './store-options.js';
-import { checkWait, Subscribers } from './subscribers.js';
+import { checkWait, Subscribers } from './subscribers/subscribers.js';
 import type {
   AcknowledgementReport,
   ConfigStoreOptions,

@@ -7,7 +7,7 @@ import { decodePreflightRequest, type PreflightRequest } from '../layout/preflig
 import { EMPTY_RECORD } from '../layout/record.js';
 import type { ProfiledScope, Scope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
-import { readDocuments } from '../store/levels.js';
+import { readDocuments } from '../store/reading/levels.js';
 import { errorText } from './listeners.js';
 import type { ScopeState, SubscriberState } from './snapshot.js';
 

@@ -5,7 +5,7 @@ import type { ReleaseRef } from '../layout/record.js';
 import { limits } from '../limits.js';
 import type { ProfiledScope, Scope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
-import { readDocuments } from '../store/levels.js';
+import { readDocuments } from '../store/reading/levels.js';
 import type { ScopeState, SubscriberState } from './snapshot.js';
 
 /** The two currentReleases that a subscriber follows, both as last seen. */

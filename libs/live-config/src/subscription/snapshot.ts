@@ -3,8 +3,8 @@ import { type LevelDocument, type MergedConfig, mergeLevels } from '../effective
 import { keyIdOf } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ProfiledScope, Scope } from '../names.js';
-import { clearDocument, decryptAhead, levelsOf } from '../store/levels.js';
-import { maskedLevel } from '../store/masked-level.js';
+import { clearDocument, decryptAhead, levelsOf } from '../store/reading/levels.js';
+import { maskedLevel } from '../store/reading/masked-level.js';
 import { valueAt } from '../values/look-up.js';
 import type { ConfigValue } from '../values/tree.js';
 import type { ConfigSnapshot, SnapshotSource } from './types.js';

@@ -1,0 +1,148 @@
+import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../../background/offload.js';
+import { Pace } from '../../background/pace.js';
+import type { TimeBudget } from '../../background/run-in-background.js';
+import { type DocumentChange, type DocumentWrite, SOURCE_FORMATS } from '../../documents.js';
+import type { KeyRing } from '../../encryption/key-ring.js';
+import type { EncryptableDocument } from '../../encryption/encrypted-document.js';
+import { isEncrypted } from '../../encryption/encrypted-value.js';
+import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js';
+import { isLarge, parseInBackground, valueCache } from '../../ensemble/content-cache.js';
+import { parseNewContent } from '../../formats/parse.js';
+import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
+import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
+import { limits } from '../../limits.js';
+import { checkDocumentKey, documentId, type Scope } from '../../names.js';
+import { checkOptionNames } from '../../option-names.js';
+import { CHANGE } from '../store-options.js';
+import type { DocumentChangeInfo } from '../types.js';
+
+/** What a new release is to hold. */
+export interface Draft {
+  readonly documents: readonly DocumentEntry[];
+  readonly schemas: ReleaseRecord['schemas'];
+  /** Contents that the release before does not have. */
+  readonly contents: readonly EncodedContent[];
+  readonly rollbackOf?: number;
+  /** Releases that must still be there when this one is made. */
+  readonly sources?: readonly number[];
+}
+
+/** Makes the draft from the release that it follows. Called again when another client released first. */
+export type DraftBuilder = (base: ReleaseRecord) => Draft | Promise<Draft>;
+
+/** A document that was checked, encrypted and encoded: it does not depend on the release it goes into. */
+export type PreparedChange =
+  | {
+      readonly id: string;
+      readonly entry: DocumentEntry;
+      readonly content: EncodedContent;
+      /** As it will be stored. */
+      readonly stored: EncryptableDocument;
+      /** The request did not say whether the whole document is encrypted. */
+      readonly inheritsEncryption: boolean;
+    }
+  | { readonly id: string; readonly entry: undefined };
+
+/** Checks changes, encrypts what is marked, and reads each document once. @throws every error of a bad document, naming the field. */
+export async function prepareChanges(
+  changes: readonly DocumentChange[],
+  scope: Scope,
+  keys: KeyRing | undefined,
+  budget: TimeBudget,
+): Promise<readonly PreparedChange[]> {
+  if (!Array.isArray(changes)) throw new InvalidInputError('changes', 'must be a list');
+  if (changes.length > limits.changesMax) {
+    throw new TooLargeError('number of changes', changes.length, limits.changesMax);
+  }
+  const prepared = new Map<string, PreparedChange>();
+  const pace = new Pace();
+  for (const [i, change] of (changes as readonly DocumentChange[]).entries()) {
+    const field = `changes[${i}]`;
+    const made = await prepare(change, field, { scope, keys, budget, pace });
+    if (prepared.has(made.id)) throw new InvalidInputError(field, `changes ${made.id} a second time`);
+    prepared.set(made.id, made);
+  }
+  return [...prepared.values()];
+}
+
+async function prepare(
+  change: DocumentChange,
+  field: string,
+  { scope, keys, budget, pace }: { scope: Scope; keys: KeyRing | undefined; budget: TimeBudget; pace: Pace },
+): Promise<PreparedChange> {
+  const key = checkDocumentKey(checkOptionNames(change, CHANGE, field), field);
+  const id = documentId(key);
+  if (change.delete === true) return { id, entry: undefined };
+  const source = checkWrite(change, field);
+  const { format, content } = await convertInBackground(source, id, budget);
+  // What `getDocument` or an export gave for a document that is encrypted whole.
+  const isToken = format !== 'text' && isEncrypted(content.trim());
+  const encrypted = source.encrypted || isToken;
+  const given = { ...key, format, content: isToken ? content.trim() : content, encrypted };
+  await pace.before(rewriteWorkOf(given));
+  const stored = await rewriteSecrets('encrypt', given, scope, keys, budget);
+  const clear = encrypted ? (await rewriteSecrets('decrypt', stored, scope, keys, budget)).content : stored.content;
+  const encoded = await encodeLargeContent(stored.content);
+  const value = isLarge(format, clear)
+    ? await parseInBackground({ how: 'new', format, content: clear, document: id }, budget)
+    : parseNewContent(format, clear, id);
+  // The validation and the subscribers of this process need not parse it again. What was decrypted is not kept.
+  if (clear === stored.content && format !== 'text') valueCache.set(encoded.ref.hash, format, value, clear.length);
+  const entry = { ...key, format, encrypted, content: encoded.ref };
+  return { id, entry, content: encoded, stored, inheritsEncryption: change.encrypted === undefined };
+}
+
+function checkWrite(
+  change: DocumentWrite,
+  field: string,
+): Required<Pick<DocumentWrite, 'format' | 'content'>> & { encrypted: boolean } {
+  const { format, content, encrypted = false } = change;
+  if (!SOURCE_FORMATS.includes(format)) {
+    throw new InvalidInputError(`${field}.format`, `must be one of ${SOURCE_FORMATS.join(', ')}`);
+  }
+  if (typeof content !== 'string') throw new InvalidInputError(`${field}.content`, 'must be a string');
+  const sizeBytes = Buffer.byteLength(content);
+  if (sizeBytes > limits.documentBytesMax) {
+    throw new TooLargeError(`size of ${field}.content in bytes`, sizeBytes, limits.documentBytesMax);
+  }
+  if (typeof encrypted !== 'boolean') throw new InvalidInputError(`${field}.encrypted`, 'must be true or false');
+  return { format, content, encrypted };
+}
+
+/** Lays changes over a release. @throws NotFoundError when what is to be deleted is not there; TooLargeError */
+export function applyChanges(base: ReleaseRecord, changes: readonly PreparedChange[]): Draft {
+  const documents = new Map(base.documents.map((entry) => [documentId(entry), entry]));
+  const contents = new Map<string, EncodedContent>();
+  for (const change of changes) {
+    if (change.entry === undefined) {
+      if (!documents.delete(change.id)) throw new NotFoundError(`document ${change.id} to delete`);
+      continue;
+    }
+    documents.set(change.id, change.entry);
+    contents.set(change.content.ref.hash, change.content);
+  }
+  if (documents.size > limits.documentsMax) {
+    throw new TooLargeError('number of documents', documents.size, limits.documentsMax);
+  }
+  const sorted = [...documents.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
+  return { documents: sorted, schemas: base.schemas, contents: [...contents.values()] };
+}
+
+/** What differs between the documents of two releases. */
+export function changesBetween(
+  before: readonly DocumentEntry[],
+  after: readonly DocumentEntry[],
+): readonly DocumentChangeInfo[] {
+  const old = new Map(before.map((entry) => [documentId(entry), entry]));
+  const fresh = new Map(after.map((entry) => [documentId(entry), entry]));
+  const named = ({ profile, name }: DocumentEntry): { profile?: string; name: string } =>
+    profile === undefined ? { name } : { profile, name };
+  const written = after.flatMap((entry): DocumentChangeInfo[] => {
+    const there = old.get(documentId(entry));
+    if (there === undefined) return [{ ...named(entry), kind: 'added' }];
+    const isSame = there.content.hash === entry.content.hash && there.format === entry.format;
+    return isSame ? [] : [{ ...named(entry), kind: 'changed' }];
+  });
+  const removed = before.filter((entry) => !fresh.has(documentId(entry)));
+  return [...written, ...removed.map((entry): DocumentChangeInfo => ({ ...named(entry), kind: 'removed' }))];
+}

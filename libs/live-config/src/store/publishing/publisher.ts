@@ -1,0 +1,223 @@
+import type { MultiOperation } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import { budgetOf, type TimeBudget } from '../../background/run-in-background.js';
+import { limits } from '../../limits.js';
+import { describeRecord, type ReleaseRecord } from '../../layout/record.js';
+import { checkText, describeScope, type Scope } from '../../names.js';
+import { type NamespacePolicy, NO_POLICY, rolloutUnder } from '../../policy/policy.js';
+import type { ProposalStore } from '../../policy/proposal-store.js';
+import { checkRolloutSpec } from '../../rollout/spec.js';
+import type { Collector } from '../maintenance/collector.js';
+import type { Draft, DraftBuilder } from './draft.js';
+import { noteRelease, readAhead, type ReadAheadSources } from './read-ahead.js';
+import type { Attempts, Commit, LocalValidation, ReleaseWriter } from './release-writer.js';
+import type { ReleaseCheck } from './release-check.js';
+import { checkRelease } from '../reading/release-history.js';
+import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
+import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../types.js';
+
+/** Every so many releases the publisher collects, so that a scope stays bounded where no controller runs. */
+const COLLECT_EVERY = 20;
+
+/** What a `Publisher` works with. */
+export interface PublisherInputs extends ReadAheadSources {
+  readonly publisher: ReleaseWriter;
+  readonly check: ReleaseCheck;
+  readonly collector: Collector;
+  readonly subscribers: Subscribers;
+  readonly proposals: ProposalStore;
+  /** Who publishes when the call does not say. */
+  readonly author: string;
+  /** The gates that exist, if they are known. */
+  readonly gates: readonly string[] | undefined;
+  readonly logger: Logger;
+}
+
+/** How a draft becomes a release. */
+export interface ReleaseOptions extends RollbackOptions {
+  readonly comment: string;
+  /** The release that a rollback repeats. */
+  readonly repeats?: ReleaseRecord | undefined;
+  /** The contents that the draft will probably have. With them, the release does not wait for a sync. */
+  readonly contentHashes?: readonly string[];
+  /** What is left of the time for checks. */
+  readonly budget?: TimeBudget;
+  /** Checks everything and writes nothing. */
+  readonly isRehearsal?: boolean;
+  /** For a rehearsal of one half of a change. A real release is always validated. */
+  readonly skipsValidation?: boolean | undefined;
+  readonly source?: ReleaseSource | undefined;
+  /** Exempts a rollback from the policy of the namespace. */
+  readonly isEmergency?: boolean;
+  /** Who has approved it, and the writes that record that. */
+  readonly approval?: { readonly by: string; readonly writes: (release: number) => readonly MultiOperation[] };
+}
+
+/** What every release goes through, whatever it is made from: its options are checked, it is committed, and subscribers are waited for. */
+export class Publisher {
+  readonly #in: PublisherInputs;
+
+  constructor(inputs: PublisherInputs) {
+    this.#in = inputs;
+  }
+
+  /** `touches` are the documents that it means to change. @throws as `ConfigStore.publish` */
+  async make(
+    scope: Scope,
+    make: DraftBuilder,
+    touches: readonly string[],
+    options: ReleaseOptions,
+  ): Promise<ReleaseResult> {
+    const { budget = budgetOf(scope), expectedRelease, signal, wait } = options;
+    if (expectedRelease !== undefined) checkRelease('expectedRelease', expectedRelease);
+    const checkedWait = wait === undefined ? undefined : checkWait(wait);
+    const record = await this.#release(this.#commitOf(scope, make, touches, options, budget), options, budget);
+    const release = describeRecord(record);
+    if (options.isRehearsal === true) return { release };
+    noteRelease(this.#in.reader, scope, record);
+    if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
+    if (checkedWait === undefined) return { release };
+    return { release, acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, checkedWait, signal) };
+  }
+
+  /** The release, before the policy has decided on its stages. */
+  #commitOf(
+    scope: Scope,
+    make: DraftBuilder,
+    touches: readonly string[],
+    options: ReleaseOptions,
+    budget: TimeBudget,
+  ): Commit {
+    const { approval, author, comment, expectedRelease, fence, repeats, signal, source } = options;
+    const { isEmergency = false, isRehearsal = false } = options;
+    const { check, subscribers } = this.#in;
+    return {
+      scope,
+      author: checkText('author', author ?? this.#in.author),
+      comment: checkText('comment', comment),
+      expectedRelease,
+      fence,
+      rollout: undefined,
+      subscribers: () => subscribers.list(scope, signal),
+      make,
+      repeats,
+      touches,
+      validate: async (made, draft) =>
+        isRehearsal && options.skipsValidation === true ? [] : check.check(scope, made, draft, { signal, budget }),
+      origin: {
+        ...(source && { source: checkSource(source) }),
+        ...(approval && { approvedBy: approval.by }),
+        ...(isEmergency && { emergency: true }),
+      },
+      alsoWrite: approval?.writes,
+      isRehearsal,
+      isSynced: !isEmergency,
+      signal,
+    };
+  }
+
+  /** Tries what the connected member knows first. Only a release is ever reported from that; any other outcome comes after a sync. */
+  async #release(commit: Commit, options: ReleaseOptions, budget: TimeBudget): Promise<ReleaseRecord> {
+    const { check, policies, publisher } = this.#in;
+    const { scope, signal } = commit;
+    const attempts = publisher.begin();
+    if (options.isEmergency === true) return this.#releaseUnder(NO_POLICY, commit, options, attempts);
+    if (!canReadAhead(scope, options)) {
+      return this.#releaseUnder(await policies.read(scope.namespace, signal), commit, options, attempts);
+    }
+    const ahead = readAhead(this.#in, scope, options.contentHashes, signal);
+    const view = await ahead.view;
+    if (view !== undefined && !view.policy.requireApproval && view.policy.requiredStrategy === undefined) {
+      // A copy of the budget: if this attempt fails, the next must have the time to reach its own verdict.
+      const validate: LocalValidation = (record, draft) =>
+        check.checkAgainst(view.defaults, { scope, record, draft }, { signal, budget: { ...budget } });
+      const record = await publisher.commitFrom(view, commit, validate, attempts);
+      if (record !== undefined) return record;
+    }
+    await ahead.synced;
+    return this.#releaseUnder(await policies.readLocal(scope.namespace, signal), commit, options, attempts);
+  }
+
+  async #releaseUnder(
+    policy: NamespacePolicy,
+    unstaged: Commit,
+    options: ReleaseOptions,
+    attempts: Attempts,
+  ): Promise<ReleaseRecord> {
+    let rollout = rolloutUnder(policy, options);
+    // A stage without subscribers never passes, and a schema alone changes nothing that they see.
+    if (options.rollout === undefined && rollout !== undefined) {
+      const changesNothing = unstaged.touches.length === 0 && unstaged.repeats === undefined;
+      if (changesNothing || (await unstaged.subscribers()).length === 0) rollout = undefined;
+    }
+    const commit = {
+      ...unstaged,
+      rollout: rollout === undefined ? undefined : checkRolloutSpec(rollout, this.#in.gates),
+    };
+    const needsApproval = policy.requireApproval && options.approval === undefined && commit.isRehearsal !== true;
+    return needsApproval ? this.#propose(commit, options) : this.#in.publisher.commit(commit, attempts);
+  }
+
+  /** Only what could be released now is proposed. @throws ApprovalRequiredError */
+  async #propose(commit: Commit, options: ReleaseOptions): Promise<never> {
+    let built!: { readonly base: ReleaseRecord; readonly draft: Draft };
+    const make: DraftBuilder = async (base) => (built = { base, draft: await commit.make(base) }).draft;
+    const { author, changes, comment, createdAtMs } = await this.#in.publisher.commit({
+      ...commit,
+      make,
+      isRehearsal: true,
+    });
+    const { base, draft } = built;
+    const schemas = Object.keys({ ...base.schemas, ...draft.schemas }).filter(
+      (name) => base.schemas[name]?.hash !== draft.schemas[name]?.hash,
+    );
+    const summary = {
+      scope: commit.scope,
+      kind: 'release',
+      base: base.release,
+      author,
+      comment,
+      createdAtMs,
+      changes,
+      schemas,
+    } as const;
+    const { documents, contents, rollbackOf, sources } = draft;
+    const proposed = {
+      documents,
+      schemas: draft.schemas,
+      contents,
+      ...(rollbackOf && { rollbackOf }),
+      ...(sources && { sources }),
+    };
+    const { rollout, source, strategy } = options;
+    return this.#in.proposals.propose(summary, { draft: proposed, rollout, source, strategy }, options);
+  }
+
+  /** The release is made; that the collector failed is no failure of the release. */
+  async #collect(scope: Scope, signal: AbortSignal | undefined): Promise<void> {
+    try {
+      await this.#in.collector.collect(scope, signal);
+    } catch (error) {
+      const fields = { scope: describeScope(scope), error: String(error) };
+      this.#in.logger('warn', 'failed to collect old releases', fields);
+    }
+  }
+}
+
+/**
+ * A rehearsal has no transaction that could check its reads. Stages depend on the list of subscribers, and the defaults on the list of
+ * applications, which no transaction can check.
+ */
+function canReadAhead(
+  { application }: Scope,
+  options: ReleaseOptions,
+): options is ReleaseOptions & { readonly contentHashes: readonly string[] } {
+  const { contentHashes, isRehearsal, rollout, strategy } = options;
+  const isStaged = rollout !== undefined || strategy !== undefined;
+  return contentHashes !== undefined && application !== undefined && isRehearsal !== true && !isStaged;
+}
+
+const checkSource = ({ commit, plan }: ReleaseSource): ReleaseSource => ({
+  plan: checkText('source.plan', plan, limits.nameLengthMax),
+  ...(commit !== undefined && { commit: checkText('source.commit', commit, limits.nameLengthMax) }),
+});

@@ -1,0 +1,84 @@
+import { rewriteSecrets, rewriteWorkOf } from '../../background/offload.js';
+import { Pace } from '../../background/pace.js';
+import type { TimeBudget } from '../../background/run-in-background.js';
+import type { KeyRing } from '../../encryption/key-ring.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
+import { NotFoundError, TooLargeError } from '../../errors.js';
+import { type ContentRef, encodeContent, type EncodedContent, encodeLargeContent } from '../../layout/content.js';
+import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
+import { limits } from '../../limits.js';
+import { checkName, documentId, type Scope } from '../../names.js';
+import { checkNewSchema } from '../../validation/check-schemas.js';
+import { APPLICATION_SCHEMA } from '../../validation/schema-check.js';
+import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
+import type { RollbackOptions } from '../types.js';
+
+/** A release that repeats the documents of an old one, and its schemas if so wished. */
+export function repeatRelease(
+  reader: ScopeReader,
+  scope: Scope,
+  old: ReleaseRecord,
+  { withSchemas = false, signal }: Pick<RollbackOptions, 'withSchemas' | 'signal'>,
+): DraftBuilder {
+  return async (base) => {
+    const { documents, release } = old;
+    const { schemas } = withSchemas ? old : base;
+    const changed = new Set(changesBetween(base.documents, documents).map(documentId));
+    const entries = documents.filter((entry) => changed.has(documentId(entry)));
+    const contents = await Promise.all(
+      entries.map(async ({ content }) => reencoded(content, await reader.content(scope, content, {}, signal))),
+    );
+    const draft = { documents, schemas, contents: contents.flatMap((content) => content ?? []) };
+    return release === 0 ? draft : { ...draft, rollbackOf: release, sources: [release] };
+  };
+}
+
+/** An old content ready to ride along again. Nothing when this program compresses it to other bytes than the one that stored it. */
+async function reencoded(ref: ContentRef, text: string): Promise<EncodedContent | undefined> {
+  const encoded = await encodeLargeContent(text);
+  return encoded.ref.hash === ref.hash ? encoded : undefined;
+}
+
+/** Checks what a schema is bound to: the name of a document, or `*`. @throws InvalidInputError | TooLargeError */
+export const checkSchemaName = (name: string): string =>
+  name === APPLICATION_SCHEMA ? name : checkName('schema name', name);
+
+/**
+ * A release that binds a schema to a document or to the merged tree, or takes it away.
+ * @throws InvalidInputError | TooLargeError; NotFoundError when there is none to take away
+ */
+export async function changeSchema(name: string, schema: unknown, budget: TimeBudget): Promise<DraftBuilder> {
+  const content = schema === undefined ? undefined : encodeContent(await checkNewSchema(schema, 'schema', budget));
+  return ({ documents, schemas }): Draft => {
+    if (content === undefined && !Object.hasOwn(schemas, name)) throw new NotFoundError(`schema of ${name}`);
+    const { [name]: _old, ...others } = schemas;
+    if (content === undefined) return { documents, schemas: others, contents: [] };
+    const all = { ...others, [name]: content.ref };
+    const count = Object.keys(all).length;
+    if (count > limits.schemasMax) throw new TooLargeError('number of schemas', count, limits.schemasMax);
+    return { documents, schemas: all, contents: [content] };
+  };
+}
+
+/** A release in which everything encrypted is so with the ring's first key. */
+export function reencryptAll(
+  reader: ScopeReader,
+  scope: Scope,
+  keys: KeyRing,
+  signal: AbortSignal | undefined,
+): DraftBuilder {
+  return async ({ documents, schemas }) => {
+    const contents: EncodedContent[] = [];
+    const reencrypted: DocumentEntry[] = [];
+    const pace = new Pace();
+    for (const entry of documents) {
+      const document = { ...entry, content: await reader.content(scope, entry.content, {}, signal) };
+      await pace.before(rewriteWorkOf(document));
+      const { content } = await rewriteSecrets('reencrypt', document, scope, keys);
+      const encoded = content === document.content ? undefined : await encodeLargeContent(content);
+      if (encoded !== undefined) contents.push(encoded);
+      reencrypted.push({ ...entry, content: encoded?.ref ?? entry.content });
+    }
+    return { documents: reencrypted, schemas, contents };
+  };
+}

@@ -1,0 +1,62 @@
+import { Pace } from '../../background/pace.js';
+import { budgetOf } from '../../background/run-in-background.js';
+import type { KeyRing } from '../../encryption/key-ring.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
+import { InvalidInputError } from '../../errors.js';
+import { checkScope } from '../../names.js';
+import { applyChanges, type Draft, type DraftBuilder, prepareChanges } from './draft.js';
+import { keepSecrets } from './keep-secrets.js';
+import { changeSchema, checkSchemaName } from './release-builders.js';
+import type { Publisher } from './publisher.js';
+import { checkRequest } from '../store-options.js';
+import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
+
+/** How the changes of a request become a release. */
+export interface ReleaseMaker {
+  readonly publisher: Publisher;
+  readonly reader: ScopeReader;
+  readonly keys: KeyRing | undefined;
+  /** Checks everything and writes nothing. */
+  readonly isRehearsal: boolean;
+  /** With `isRehearsal`: neither schemas nor validators are asked. */
+  readonly skipsValidation?: boolean;
+  /** Gets each draft that is built. */
+  readonly onDraft?: (draft: Draft) => void;
+}
+
+/** Makes a release of the changes of a request. @throws as `ConfigStore.publish` */
+export async function releaseChanges(
+  request: ReleaseRequest,
+  options: PublishOptions,
+  { isRehearsal, keys, onDraft, publisher, reader, skipsValidation }: ReleaseMaker,
+): Promise<ReleaseResult> {
+  checkRequest(request, options);
+  const { signal, wait } = options;
+  const scope = checkScope(request.scope);
+  const budget = budgetOf(scope);
+  const changes = await prepareChanges(request.changes, scope, keys, budget);
+  const pace = new Pace();
+  const schemas: DraftBuilder[] = [];
+  for (const [name, schema] of Object.entries(request.schemas ?? {})) {
+    schemas.push(await changeSchema(checkSchemaName(name), schema, budget));
+    // Compiling a small schema takes a few milliseconds inline.
+    await pace.before(0.5);
+  }
+  if (changes.length + schemas.length === 0) throw new InvalidInputError('changes', 'must hold a change');
+  const touches = changes.map(({ id }) => id);
+  const contentHashes = changes.flatMap(({ entry }) => entry?.content.hash ?? []);
+  const note = { ...request, budget, isRehearsal, skipsValidation, signal, wait, comment: request.comment ?? '' };
+  const build: DraftBuilder = async (base) => {
+    let draft = applyChanges(
+      base,
+      await Promise.all(changes.map((change) => keepSecrets(change, base, { scope, keys, reader, signal }))),
+    );
+    for (const change of schemas) {
+      const { contents, ...next } = await change({ ...base, ...draft });
+      draft = { ...next, contents: [...draft.contents, ...contents] };
+    }
+    onDraft?.(draft);
+    return draft;
+  };
+  return publisher.make(scope, build, touches, { ...note, contentHashes });
+}

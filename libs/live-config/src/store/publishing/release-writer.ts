@@ -1,0 +1,371 @@
+import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
+import type { Clock } from '../../clock.js';
+import { ErrorCode, parentPath } from '@corral/model';
+import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
+import { prepareContents } from '../../ensemble/content-writer.js';
+import { childrenOf, ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
+import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
+import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
+import { ConflictError, IntegrityError, RolloutActiveError, TooLargeError } from '../../errors.js';
+import type { EncodedContent } from '../../layout/content.js';
+import { releaseOfName, releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
+import { inlineContents, type CurrentRelease } from '../../layout/current-release.js';
+import {
+  EMPTY_RECORD,
+  encodeRecord,
+  type ReleaseRecord,
+  type ReleaseRef,
+  encodeRecordZnode,
+} from '../../layout/record.js';
+import { lastReleaseIn } from '../../layout/release-counter.js';
+import { limits } from '../../limits.js';
+import type { Scope } from '../../names.js';
+import { withCanary } from '../../rollout/canaries.js';
+import type { InstanceIdentity, RolloutSpec } from '../../rollout/spec.js';
+import { startRollout } from '../../rollout/state.js';
+import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
+import { operationOf, type Precondition } from './precondition.js';
+import type { LocalView } from './read-ahead.js';
+import { ScopeIndex } from '../maintenance/scope-index.js';
+import type { ReleaseOrigin } from '../types.js';
+
+/** How often a release is tried again after another client released other documents first. A busy rival wins over half of the races. */
+const ATTEMPTS_MAX = 32;
+
+/** A release to be committed. Everything in it has been checked. */
+export interface Commit {
+  readonly scope: Scope;
+  readonly author: string;
+  readonly comment: string;
+  readonly expectedRelease: number | undefined;
+  readonly fence: Fence | undefined;
+  readonly rollout: RolloutSpec | undefined;
+  /** The live subscribers, of which the first stage of a rollout must select one. */
+  readonly subscribers: () => Promise<readonly InstanceIdentity[]>;
+  readonly make: DraftBuilder;
+  readonly origin?: ReleaseOrigin;
+  /** Writes that happen together with the release, or not at all. */
+  readonly alsoWrite?: ((release: number) => readonly MultiOperation[]) | undefined;
+  /** The release that a rollback repeats. */
+  readonly repeats?: ReleaseRecord | undefined;
+  /** The documents that it means to change: if another release changes one of them meanwhile, that is a conflict. */
+  readonly touches: readonly string[];
+  /** Looks at the release before anything is written, and throws if it must not be. Says what must be unchanged when it is made. */
+  readonly validate: (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[]>;
+  /** Everything but the writing: for a look at what would come of it. */
+  readonly isRehearsal?: boolean;
+  /** The member has caught up since the call began, as when the policy was read. Each sync is a round trip to a quorum. */
+  readonly isSynced?: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** What the attempts of one release share. */
+export interface Attempts {
+  readonly id: string;
+  readonly createdAtMs: number;
+  /** The numbers with which a multi was sent. */
+  readonly tried: Set<number>;
+  /** The release that stood when this one began. Never from a member that lagged, which would invent a conflict. */
+  firstBase?: ReleaseRecord;
+}
+
+/** A release that has passed its checks. */
+interface CheckedRelease {
+  readonly draft: Draft;
+  readonly record: ReleaseRecord;
+  readonly from: CurrentZnode;
+  readonly preconditions: readonly Precondition[];
+}
+
+/** As `Commit.validate`, without a read that the preconditions leave unchecked; `undefined` if that is impossible. */
+export type LocalValidation = (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[] | undefined>;
+
+/**
+ * Makes releases. The order of writes is what keeps them whole: first large contents, which nothing refers to yet, then, in one multi,
+ * small contents, the record and the current release. A publisher that dies in between leaves the old release, and some contents for the collector.
+ */
+export class ReleaseWriter {
+  readonly #client: ConfigClient;
+  readonly #reader: ScopeReader;
+  readonly #clock: Clock;
+  readonly #rollouts: ScopeIndex;
+  readonly #removed: ScopeIndex;
+
+  constructor(client: ConfigClient, reader: ScopeReader, clock: Clock) {
+    this.#client = client;
+    this.#reader = reader;
+    this.#clock = clock;
+    this.#rollouts = new ScopeIndex(client, rolloutsPath(reader.root));
+    this.#removed = new ScopeIndex(client, removedPath(reader.root));
+  }
+
+  begin(): Attempts {
+    return { id: this.#client.lifetime.host.newId(), createdAtMs: this.#clock.nowMs(), tried: new Set() };
+  }
+
+  /**
+   * One attempt from a view that may be outdated, whose multi checks all that it relied on. Returns `undefined` if nothing was released,
+   * without the reason, which may be outdated too: `commit` finds the true one. @throws FencedError; or if the outcome is unknown
+   */
+  async commitFrom(
+    view: LocalView,
+    commit: Commit,
+    validate: LocalValidation,
+    attempts: Attempts,
+  ): Promise<ReleaseRecord | undefined> {
+    const { scope, signal } = commit;
+    const prepared = await this.#prepareFrom(view, commit, validate, attempts).catch(() => undefined);
+    if (prepared === undefined) return undefined;
+    const { base, operations, record } = prepared;
+    attempts.tried.add(record.release);
+    try {
+      await this.#client.multi(operations, { ...withSignal(signal), fence: commit.fence });
+      return record;
+    } catch (error) {
+      // A denial lands here too: ACLs may confine a publisher to its namespace, where the policy is not.
+      if (!(error instanceof MultiError) && !isConnectionLost(error)) throw error;
+      if (await view.wasCurrent()) attempts.firstBase = base;
+      if (!isConnectionLost(error)) return undefined;
+    }
+    // Before the policy is read again: a release that was made must not become a proposal as well.
+    await this.#reader.sync(scope, signal);
+    return this.#findMade(scope, attempts, signal);
+  }
+
+  async #prepareFrom(
+    view: LocalView,
+    commit: Commit,
+    validate: LocalValidation,
+    attempts: Attempts,
+  ): Promise<{ base: ReleaseRecord; record: ReleaseRecord; operations: MultiOperation[] } | undefined> {
+    const { from } = view;
+    const base = await this.#baseOf(commit, from.current);
+    checkBase(commit, from.current, undefined, base);
+    const draft = await commit.make(base);
+    const record = recordOf(commit, draft, base, from.current.lastRelease + 1, attempts);
+    const preconditions = await validate(record, draft);
+    const operations = preconditions && (await this.#operations(commit, { draft, record, from, preconditions }, view));
+    return operations && { base, record, operations };
+  }
+
+  /** @throws ConflictError | RolloutActiveError | FencedError, and what `make` and `validate` throw; then nothing was released. */
+  async commit(commit: Commit, attempts = this.begin()): Promise<ReleaseRecord> {
+    const { scope, signal } = commit;
+    for (let attempt = 0; ; attempt += 1) {
+      // The member at hand may lag behind, and would show another release than the one that stands.
+      if (attempt > 0 || commit.isSynced !== true) await this.#reader.sync(scope, signal);
+      const from = await this.#reader.current(scope, signal);
+      const { current } = from;
+      // After the current release was read: a write that goes through in between would be taken for another publisher's.
+      const made = await this.#findMade(scope, attempts, signal);
+      if (made !== undefined) return made;
+      if (attempt === ATTEMPTS_MAX) {
+        throw new ConflictError(current.stable?.release ?? 0, [], `; gave up after ${ATTEMPTS_MAX} attempts`);
+      }
+      const base = await this.#baseOf(commit, current);
+      checkBase(commit, current, attempts.firstBase, base);
+      attempts.firstBase ??= base;
+      const draft = await commit.make(base);
+      const release = await this.#nextRelease(scope, current, attempt, signal);
+      const record = recordOf(commit, draft, base, release, attempts);
+      const preconditions = await commit.validate(record, draft);
+      if (commit.isRehearsal === true) return record;
+      attempts.tried.add(release);
+      if (await this.#write(commit, { draft, record, from, preconditions })) return record;
+    }
+  }
+
+  /**
+   * The release that an earlier attempt made after all: its answer was lost, or a broken connection carried it late. Another release may
+   * stand on top of it already.
+   */
+  async #findMade(
+    scope: Scope,
+    { id, tried }: Attempts,
+    signal: AbortSignal | undefined,
+  ): Promise<ReleaseRecord | undefined> {
+    for (const release of tried) {
+      const record = await this.#reader.intactRecord(scope, release, signal);
+      if (record?.id === id) return record;
+    }
+    return undefined;
+  }
+
+  /** The release that stands. A rollback does not build on it, so it may be lost. @throws IntegrityError */
+  async #baseOf(
+    { scope, repeats, signal }: Commit,
+    { stable, inline, removal }: CurrentRelease,
+  ): Promise<ReleaseRecord> {
+    if (removal !== undefined && repeats !== undefined) {
+      // What brings a removed configuration back brings back the schemas that it had.
+      const last = await this.#reader.intactRecord(scope, removal.release, signal);
+      return { ...EMPTY_RECORD, schemas: (last ?? repeats).schemas };
+    }
+    try {
+      return await this.#reader.record(scope, stable, inline, signal);
+    } catch (error) {
+      if (!(error instanceof IntegrityError) || repeats === undefined || stable === undefined) throw error;
+      return { ...EMPTY_RECORD, release: stable.release, schemas: repeats.schemas };
+    }
+  }
+
+  /** One more than the last. A current release that was set back by hand names a number that is taken. */
+  async #nextRelease(
+    scope: Scope,
+    current: CurrentRelease,
+    attempt: number,
+    signal: AbortSignal | undefined,
+  ): Promise<number> {
+    const lastRelease = current.lastRelease > 0 ? current.lastRelease : await this.#lastReleaseOfRoot(signal);
+    if (attempt === 0) return lastRelease + 1;
+    const names = await childrenOf(this.#client, this.#reader.paths(scope).releases, signal);
+    return Math.max(lastRelease, ...names.map((name) => releaseOfName(name) ?? 0)) + 1;
+  }
+
+  /** A restore may have lost this scope with all its releases; their numbers are below the counter of the root. */
+  async #lastReleaseOfRoot(signal: AbortSignal | undefined): Promise<number> {
+    try {
+      const root = await this.#client.getOrUndefined(this.#reader.root, withSignal(signal));
+      return lastReleaseIn(root?.data ?? null) ?? 0;
+    } catch (error) {
+      // ACLs may confine a publisher to its namespace.
+      if (hasCode(error, ErrorCode.noAuth)) return 0;
+      throw error;
+    }
+  }
+
+  /** Writes contents, then record and current release in one multi. False when another release was first, or when the answer was lost. */
+  async #write(commit: Commit, release: CheckedRelease): Promise<boolean> {
+    const operations = await this.#operations(commit, release);
+    if (operations === undefined) return false;
+    try {
+      await this.#client.multi(operations, { ...withSignal(commit.signal), fence: commit.fence });
+      return true;
+    } catch (error) {
+      // After a lost connection the next attempt finds out whether the release was made.
+      if (isRace(error) || isConnectionLost(error)) return false;
+      // A denial or an exceeded quota is the same error whether a content was written in the multi or before it.
+      throw error instanceof MultiError && DENIALS.includes(error.code) ? error.cause : error;
+    }
+  }
+
+  /** Writes what must precede the multi, and returns its operations; nothing when the collector or another publisher changed a content. */
+  async #operations(
+    commit: Commit,
+    { draft, from, preconditions, record }: CheckedRelease,
+    view?: LocalView,
+  ): Promise<MultiOperation[] | undefined> {
+    const { scope, signal } = commit;
+    const paths = this.#reader.paths(scope);
+    const encoded = encodeRecord(record);
+    if (encoded.ref.parts > 1)
+      throw new TooLargeError('record of the release', encoded.bytes.length, limits.znodeBytesMax);
+    const writes = currentReleaseWrites(
+      paths,
+      await nextCurrentRelease(commit, from.current, record, draft, encoded),
+      from.version,
+    );
+    const sizeBytes = checkedSize(writes, encoded);
+    if (view === undefined) await ensureScope(this.#client, paths, signal);
+    for (const { path, version } of preconditions) {
+      if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
+    }
+    const roomBytes = limits.znodeBytesMax - sizeBytes;
+    const contents = await unlessRace(
+      prepareContents(this.#client, paths, draft.contents, { roomBytes, known: view?.contents, signal }),
+    );
+    if (contents === undefined) return undefined;
+    return [
+      // The writes below fail without the other znodes of the scope.
+      ...(view === undefined ? [] : [...view.policyChecks, ops.check(paths.acks, -1)]),
+      // Contents that the collector took meanwhile, and releases that went over the retention, must not be built on.
+      ...contents,
+      ...(draft.sources ?? []).map((release) => ops.check(releasePath(paths, release), 0)),
+      ...preconditions.map(operationOf),
+      // A release of the defaults that did not know of this application is checked anew.
+      ...(isFirstOfApplication(scope, from.current) ? [ops.set(paths.namespace, Buffer.alloc(0), -1)] : []),
+      ops.create(releasePath(paths, record.release), encodeRecordZnode(encoded)),
+      ...writes,
+      ...(commit.alsoWrite?.(record.release) ?? []),
+      ...(commit.rollout === undefined ? [] : await this.#rollouts.adding(scope, signal)),
+      ...(from.current.removal === undefined ? [] : await this.#removed.removing(scope, signal)),
+    ];
+  }
+}
+
+async function unlessRace<T>(work: Promise<T>): Promise<T | undefined> {
+  try {
+    return await work;
+  } catch (error) {
+    if (isRace(error)) return undefined;
+    throw error;
+  }
+}
+
+function isFirstOfApplication({ application }: Scope, { lastRelease }: CurrentRelease): boolean {
+  return application !== undefined && lastRelease === 0;
+}
+
+/** The current release is written together with the record. What it holds beside bounded contents is the stages of a gradual release. */
+function checkedSize(writes: readonly MultiOperation[], { bytes }: EncodedContent): number {
+  const sizesBytes = writes.map((write) => ('data' in write ? (write.data?.length ?? 0) : 0));
+  const sizeBytes = sizesBytes.reduce((sum, size) => sum + size, bytes.length);
+  if (sizeBytes > limits.znodeBytesMax)
+    throw new TooLargeError('size of rollout in bytes', sizeBytes, limits.znodeBytesMax);
+  return sizeBytes;
+}
+
+const DENIALS: readonly ErrorCode[] = [ErrorCode.noAuth, ErrorCode.quotaExceeded];
+const RACES = [ErrorCode.badVersion, ErrorCode.nodeExists, ErrorCode.noNode, ErrorCode.notEmpty];
+
+/** Whether a multi was refused because the world had changed since it was read. */
+export function isRace(error: unknown): boolean {
+  return RACES.some((code) => hasCode(error, code));
+}
+
+function checkBase(
+  commit: Commit,
+  current: CurrentRelease,
+  first: ReleaseRecord | undefined,
+  base: ReleaseRecord,
+): void {
+  const { expectedRelease, touches } = commit;
+  // What would be wrong with a release can be told while it has to wait.
+  const mustWait = current.rollout !== undefined && commit.isRehearsal !== true;
+  if (mustWait) throw new RolloutActiveError(base.release, current.rollout.state.release);
+  if (expectedRelease !== undefined && expectedRelease !== base.release) throw new ConflictError(base.release);
+  if (first === undefined || first.release === base.release) return;
+  const changed = changesBetween(first.documents, base.documents).map(({ profile, name }) =>
+    profile === undefined ? name : `${profile}/${name}`,
+  );
+  const contested = touches.filter((id) => changed.includes(id));
+  if (contested.length > 0) throw new ConflictError(base.release, contested);
+}
+
+function recordOf(
+  { author, comment, origin, rollout }: Commit,
+  { documents, schemas, rollbackOf }: Draft,
+  base: ReleaseRecord,
+  release: number,
+  { id, createdAtMs }: Attempts,
+): ReleaseRecord {
+  const changes = changesBetween(base.documents, documents);
+  const gradual = rollout === undefined ? {} : ({ isGradual: true } as const);
+  const record = { release, parent: base.release, id, author, comment, createdAtMs, ...origin, ...gradual, changes };
+  return { ...record, ...(rollbackOf === undefined ? {} : { rollbackOf }), documents, schemas };
+}
+
+async function nextCurrentRelease(
+  { rollout, subscribers }: Commit,
+  { stable, lastRollout }: CurrentRelease,
+  record: ReleaseRecord,
+  draft: Draft,
+  encoded: EncodedContent,
+): Promise<CurrentRelease> {
+  const ref: ReleaseRef = { release: record.release, record: encoded.ref };
+  const inline = inlineContents([encoded, ...draft.contents]);
+  const shared = { lastRelease: record.release, lastRollout, inline };
+  if (rollout === undefined) return { ...shared, stable: ref, rollout: undefined };
+  const state = startRollout(record.release, record.parent, rollout.stages, record.createdAtMs);
+  return { ...shared, stable, rollout: { candidate: ref, state: withCanary(state, await subscribers()) } };
+}

@@ -1,0 +1,113 @@
+import type { Clock } from '../../clock.js';
+import type { ConfigClient } from '../../ensemble/client-port.js';
+import { withSignal } from '../../ensemble/client-port.js';
+import { ensureScope } from '../../ensemble/ensure-znodes.js';
+import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
+import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
+import { ConflictError, ForbiddenError, NotFoundError } from '../../errors.js';
+import { rolloutsPath } from '../../layout/paths.js';
+import type { CurrentRelease } from '../../layout/current-release.js';
+import { describeScope, type Scope } from '../../names.js';
+import { abortRollout, promoteRollout, type RolloutState, type RolloutStep } from '../../rollout/state.js';
+import { isRace } from './release-writer.js';
+import { ScopeIndex } from '../maintenance/scope-index.js';
+import type { PromoteOptions } from '../types.js';
+
+/** How often a step is decided anew after the current release changed under it. */
+const ATTEMPTS_MAX = 8;
+
+/**
+ * Executes the steps of gradual releases. Their state is part of the current release, and a step is a write that expects the current release's
+ * version. So a platform that decided on an older state, because it was paused, changes nothing.
+ */
+export class Rollouts {
+  readonly #client: ConfigClient;
+  readonly #reader: ScopeReader;
+  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #marks: ScopeIndex;
+
+  constructor(client: ConfigClient, reader: ScopeReader, clock: Pick<Clock, 'nowMs'>) {
+    this.#client = client;
+    this.#reader = reader;
+    this.#clock = clock;
+    this.#marks = new ScopeIndex(client, rolloutsPath(reader.root));
+  }
+
+  /** The scopes in which a gradual release is on its way. */
+  active(signal?: AbortSignal): Promise<Scope[]> {
+    return this.#marks.scopes(signal);
+  }
+
+  /** Goes to the next stage, whatever the gate says, unless a strategy is required. @throws NotFoundError | ConflictError when that one is not, or no longer, on */
+  promote(scope: Scope, { signal, ...meant }: PromoteOptions, requiredStrategy?: string): Promise<CurrentRelease> {
+    const decide = (state: RolloutState): RolloutStep => {
+      checkIsOn(state, meant);
+      if (requiredStrategy !== undefined && state.status !== 'awaiting-promotion') {
+        throw new ForbiddenError(
+          `the namespace requires the strategy ${requiredStrategy}, so its stages cannot be skipped`,
+        );
+      }
+      return promoteRollout(state, this.#clock.nowMs());
+    };
+    return this.#change(scope, decide, signal);
+  }
+
+  /** Ends it by hand. @throws NotFoundError when there is no rollout */
+  abort(scope: Scope, reason: string, signal?: AbortSignal): Promise<CurrentRelease> {
+    return this.#change(scope, (state) => abortRollout(state, reason, this.#clock.nowMs()), signal);
+  }
+
+  /** Decides and carries out, and decides again if the current release changed meanwhile. */
+  async #change(
+    scope: Scope,
+    decide: (state: RolloutState) => RolloutStep,
+    signal?: AbortSignal,
+  ): Promise<CurrentRelease> {
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+      await this.#reader.sync(scope, signal);
+      const from = await this.#reader.current(scope, signal);
+      if (from.current.rollout === undefined) throw new NotFoundError(`rollout in ${describeScope(scope)}`);
+      const changed = await this.carryOut(scope, from, decide(from.current.rollout.state), signal);
+      if (changed !== undefined) return changed;
+    }
+    throw new ConflictError(0, [], '; the rollout kept changing');
+  }
+
+  /** Carries one step out on the current release that it was decided on. Nothing when the current release has changed since. */
+  async carryOut(
+    scope: Scope,
+    { current, version }: CurrentZnode,
+    step: RolloutStep,
+    signal?: AbortSignal,
+  ): Promise<CurrentRelease | undefined> {
+    const { rollout } = current;
+    if (rollout === undefined || step.kind === 'stay') return current;
+    const next = pointerAfter(current, rollout, step);
+    const paths = this.#reader.paths(scope);
+    await ensureScope(this.#client, paths, signal);
+    const operations = currentReleaseWrites(paths, next, version);
+    if (step.kind === 'end') operations.push(...(await this.#marks.removing(scope, signal)));
+    try {
+      await this.#client.multi(operations, withSignal(signal));
+      return next;
+    } catch (error) {
+      if (isRace(error)) return undefined;
+      throw error;
+    }
+  }
+}
+
+function checkIsOn({ release, base, stage }: RolloutState, meant: Omit<PromoteOptions, 'signal'>): void {
+  if ((meant.release ?? release) === release && (meant.stage ?? stage) === stage) return;
+  throw new ConflictError(base, [], `; the gradual release of ${release} is in its stage ${stage}, counted from 0`);
+}
+
+function pointerAfter(
+  current: CurrentRelease,
+  rollout: NonNullable<CurrentRelease['rollout']>,
+  step: Exclude<RolloutStep, { kind: 'stay' }>,
+): CurrentRelease {
+  if (step.kind === 'change') return { ...current, rollout: { ...rollout, state: step.state } };
+  const stable = step.release === rollout.candidate.release ? rollout.candidate : current.stable;
+  return { ...current, stable, rollout: undefined, lastRollout: step.outcome };
+}

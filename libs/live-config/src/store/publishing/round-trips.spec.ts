@@ -1,0 +1,189 @@
+/** A release is built from what its member knows, without waiting for a sync. That member may lag. */
+import { client, stage, store } from '../../store-stage.fake.js';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { type Client, ConnectionLossError } from '@corral/client';
+import { OpCode, Perms } from '@corral/model';
+import { ConfigStage, intercept, SCOPE } from '../../config-stage.fake.js';
+import { ApprovalRequiredError, RolloutActiveError, ValidationError } from '../../errors.js';
+import { CALLER } from '../../policy/identity.js';
+import type { ConfigStore } from '../config-store.js';
+import type { ReleaseRequest, ReleaseResult } from '../types.js';
+
+const ROOT = '/corral/config';
+const CANARY = { stages: [{ select: { percent: 50 }, soakMs: 1000 }] };
+const SMALL = { properties: { a: { maximum: 5 }, b: { maximum: 5 } } };
+const AS_ADA: object = { [CALLER]: 'ada' };
+
+const yaml = (content: string, profile?: string) => ({ name: 'main', profile, format: 'yaml', content }) as const;
+const request = (content: string, more: Partial<ReleaseRequest> = {}): ReleaseRequest => ({
+  scope: SCOPE,
+  changes: [yaml(content)],
+  ...AS_ADA,
+  ...more,
+});
+const values = async (): Promise<unknown> => (await stage.run(store.effective(SCOPE))).values;
+
+/** `client` and `store` are connected to the follower that lags, and these to the other. */
+let promptClient: Client;
+let prompt: ConfigStore;
+
+beforeEach(async () => {
+  promptClient = await stage.client();
+  prompt = stage.store(promptClient);
+  await stage.publish(prompt, 'a: 1');
+});
+
+/** Publishes at the lagging follower as soon as `change` is acknowledged, and verifies that it has yet to see the change of `path`. */
+async function publishBehind(
+  path: string,
+  change: () => Promise<unknown>,
+  release: ReleaseRequest,
+): Promise<ReleaseResult> {
+  const before = await stage.run(client.exists(`${ROOT}/${path}`));
+  stage.ensemble.automatic();
+  try {
+    await change();
+    const [seen, published] = await Promise.allSettled([client.exists(`${ROOT}/${path}`), store.publish(release)]);
+    expect(seen).toEqual({ status: 'fulfilled', value: before });
+    if (published.status === 'rejected') throw published.reason;
+    return published.value;
+  } finally {
+    stage.ensemble.stopAutomatic();
+  }
+}
+
+it.each<[string, (own: ConfigStore) => Promise<unknown>]>([
+  ['no policy at all', () => Promise.resolve()],
+  ['a policy of another namespace', (own) => own.setPolicy('other', { requireApproval: true })],
+  ['a policy', (own) => own.setPolicy('shop', { strategies: { canary: CANARY } })],
+  ['a schema', (own) => own.setSchema(SCOPE, 'main', SMALL)],
+])('waits for a quorum once with %s: each time is a round trip between regions', async (_title, prepare) => {
+  const requests: OpCode[] = [];
+  const own = new ConfigStage({ onRequest: (type) => void requests.push(type) });
+  const connected = await own.client();
+  await own.publish(own.store(connected), 'a: 1');
+  await own.run(prepare(own.store(connected)));
+  await own.publish(own.store(connected), 'a: 2');
+  const neverSynced = intercept(connected, 'sync', (sync) => sync().then(() => new Promise(() => undefined)));
+  // New contents, and contents that an earlier release has stored.
+  for (const content of ['a: 3', 'a: 1']) {
+    requests.length = 0;
+    await own.publish(own.store(neverSynced), content);
+    // The one read behind the sync is not awaited. Any other would wait for a quorum.
+    expect(requests.slice(requests.indexOf(OpCode.sync))).toEqual([OpCode.sync, OpCode.exists, OpCode.multi]);
+  }
+});
+
+describe('a release at a follower that lags', () => {
+  const requireApproval = () => prompt.setPolicy('shop', { requireApproval: true });
+
+  it.each<[string, () => Promise<unknown>]>([
+    ['the first of all', () => Promise.resolve()],
+    ['the first of its namespace', () => prompt.setPolicy('other', {})],
+    ['changed', () => prompt.setPolicy('shop', {})],
+  ])('obeys a policy that is %s', async (_title, prepare) => {
+    await stage.run(prepare());
+    const published = publishBehind('_policies/shop', requireApproval, request('a: 2'));
+    await expect(published).rejects.toThrow(ApprovalRequiredError);
+    expect(await values()).toEqual({ a: 1 });
+  });
+
+  it('obeys a policy that was deleted and set again, and so has its old version', async () => {
+    await stage.run(prompt.setPolicy('shop', {}));
+    const home = await stage.run(client.exists(`${ROOT}/_policies`));
+    const policy = await stage.run(client.get(`${ROOT}/_policies/shop`));
+    await stage.run(promptClient.delete(`${ROOT}/_policies/shop`).then(requireApproval));
+    // The follower does not lag by that many writes, so its first two answers are replayed.
+    const once = (stale: unknown[]) => async (call: () => Promise<unknown>) => stale.pop() ?? call();
+    const behind = intercept(intercept(client, 'exists', once([home])), 'getOrUndefined', once([policy]));
+    await expect(stage.run(stage.store(behind).publish(request('a: 2')))).rejects.toThrow(ApprovalRequiredError);
+  });
+
+  it('is not held for approval by a policy that was lifted', async () => {
+    await stage.run(requireApproval());
+    await publishBehind('_policies/shop', () => prompt.setPolicy('shop', {}), request('a: 2'));
+    expect(await values()).toEqual({ a: 2 });
+  });
+
+  it('restores what the follower still shows, as a change and without a conflict', async () => {
+    const { release } = await publishBehind(
+      'shop/cart/current',
+      () => prompt.publish(request('a: 2')),
+      request('a: 1'),
+    );
+    expect(release).toMatchObject({ release: 3, parent: 2, changes: [{ name: 'main', kind: 'changed' }] });
+    expect(await values()).toEqual({ a: 1 });
+  });
+
+  it('obeys a new schema', async () => {
+    const published = publishBehind('shop/cart/current', () => prompt.setSchema(SCOPE, 'main', SMALL), request('a: 9'));
+    await expect(published).rejects.toThrow(ValidationError);
+  });
+
+  it('is not refused by a schema that was removed', async () => {
+    await stage.run(prompt.setSchema(SCOPE, 'main', SMALL));
+    await publishBehind('shop/cart/current', () => prompt.setSchema(SCOPE, 'main', undefined), request('a: 9'));
+    expect(await values()).toEqual({ a: 9 });
+  });
+
+  it('does not overtake a new rollout', async () => {
+    const start = () => prompt.publish(request('a: 2', { rollout: CANARY }));
+    await expect(publishBehind('shop/cart/current', start, request('a: 3'))).rejects.toThrow(RolloutActiveError);
+  });
+
+  it('is validated with the newest defaults', async () => {
+    await stage.run(prompt.setSchema(SCOPE, '*', { not: { required: ['b', 'c'] } }));
+    await stage.publish(prompt, 'a: 2');
+    const change = () => prompt.publish(request('b: 1', { scope: { namespace: 'shop' } }));
+    await expect(publishBehind('shop/_defaults/current', change, request('c: 1'))).rejects.toThrow(ValidationError);
+  });
+
+  it('is validated for the profiles of the newest subscriber', async () => {
+    await stage.run(prompt.setSchema(SCOPE, '*', { not: { required: ['a', 'b', 'c'] } }));
+    await stage.run(prompt.publish({ scope: SCOPE, changes: [yaml('z: 1'), yaml('b: 1', 'x'), yaml('c: 1', 'y')] }));
+    const ack = 'shop/cart/acks/x,y:one';
+    const published = publishBehind(ack, () => promptClient.create(`${ROOT}/${ack}`), request('a: 1'));
+    await expect(published).rejects.toThrow(ValidationError);
+  });
+});
+
+it('leaves nothing behind by checking that there is no policy', async () => {
+  await stage.publish(store, 'a: 2');
+  expect(await stage.run(client.children(ROOT))).toEqual(['shop']);
+});
+
+it('releases for a publisher that may write only its namespace, and still obeys the policy', async () => {
+  const admin = await stage.client({ auth: [{ scheme: 'digest', data: 'admin:x' }] });
+  await stage.run(admin.create(`${ROOT}/_policies`));
+  const acl = [
+    { scheme: 'auth', id: '', perms: Perms.all },
+    { scheme: 'world', id: 'anyone', perms: Perms.read },
+  ];
+  await stage.run(admin.setAcl(`${ROOT}/_policies`, acl));
+  await stage.publish(store, 'a: 2');
+  await stage.run(stage.store(admin).setPolicy('shop', { requireApproval: true }));
+  await expect(stage.run(store.publish(request('a: 3')))).rejects.toThrow(ApprovalRequiredError);
+  expect(await values()).toEqual({ a: 2 });
+});
+
+it('does not propose a release that was made, although its answer was lost and a policy followed', async () => {
+  const losing = intercept(client, 'multi', async (multi) => {
+    await multi();
+    await prompt.setPolicy('shop', { requireApproval: true });
+    throw new ConnectionLossError('multi', undefined);
+  });
+  expect((await stage.run(stage.store(losing).publish(request('a: 2')))).release.release).toBe(2);
+});
+
+it('outlasts a rival that releases another document before each of twenty attempts', async () => {
+  let rivalReleases = 0;
+  const outrun = intercept(client, 'multi', async (multi) => {
+    if (rivalReleases < 20) {
+      rivalReleases += 1;
+      await prompt.publish({ scope: SCOPE, changes: [{ ...yaml(`b: ${rivalReleases}`), name: 'other' }] });
+    }
+    return multi();
+  });
+  await stage.run(stage.store(outrun).publish(request('a: 2')));
+  expect(await values()).toEqual({ a: 2, b: 20 });
+});

@@ -1,0 +1,111 @@
+import type { CallOptions } from '@corral/client';
+import { rewriteSecrets } from '../../background/offload.js';
+import type { EffectiveConfig, StoredDocument } from '../../documents.js';
+import { mergeLevels } from '../../effective.js';
+import type { KeyRing } from '../../encryption/key-ring.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
+import { NotFoundError } from '../../errors.js';
+import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
+import { describeRecord, type ReleaseRecord } from '../../layout/record.js';
+import { describeScope, type DocumentKey, documentId, type ProfiledScope, type Scope } from '../../names.js';
+import type { InstanceIdentity } from '../../rollout/spec.js';
+import {
+  asStored,
+  clearDocument,
+  decryptAhead,
+  type LevelSource,
+  levelsOf,
+  readDocuments,
+  storedDocument,
+} from './levels.js';
+import { checkRelease } from './release-history.js';
+import type { DocumentInfo } from '../types.js';
+
+/** Which release is read: the current one by default. */
+export interface ReadOptions extends Pick<CallOptions, 'signal'> {
+  readonly release?: number | undefined;
+  /** Shows encrypted values in the clear. They are tokens otherwise. `marked` puts `{encrypt}` before each, for publishing them again. */
+  readonly decrypt?: boolean | 'marked' | undefined;
+}
+
+/** Whose view is asked for. */
+export interface EffectiveOptions extends Pick<CallOptions, 'signal'> {
+  /** Their documents override the others, the last profile first. None by default. */
+  readonly profiles?: readonly string[] | undefined;
+  readonly decrypt?: boolean | undefined;
+  /** During a gradual release: as this instance sees it. By default as instances outside of its stages do. */
+  readonly instance?: InstanceIdentity | undefined;
+}
+
+/** Reads documents of releases, one by one or merged for a combination of profiles. */
+export class DocumentReader {
+  readonly #reader: ScopeReader;
+  readonly #keys: KeyRing | undefined;
+
+  constructor(reader: ScopeReader, keys: KeyRing | undefined) {
+    this.#reader = reader;
+    this.#keys = keys;
+  }
+
+  async list(scope: Scope, options: ReadOptions): Promise<readonly DocumentInfo[]> {
+    const { record } = await this.#record(scope, options);
+    return describeRecord(record).documents;
+  }
+
+  /** @throws NotFoundError | KeyMissingError | IntegrityError */
+  async get(scope: Scope, key: DocumentKey, options: ReadOptions): Promise<StoredDocument> {
+    const { record, inline } = await this.#record(scope, options);
+    const entry = record.documents.find((document) => documentId(document) === documentId(key));
+    if (entry === undefined) throw new NotFoundError(`document ${documentId(key)} in ${describeScope(scope)}`);
+    const content = await this.#reader.content(scope, entry.content, inline, options.signal);
+    const { decrypt } = options;
+    if (decrypt !== true && decrypt !== 'marked') return storedDocument(entry, content);
+    const clear = await rewriteSecrets(
+      decrypt === true ? 'decrypt' : 'reveal',
+      { ...entry, content },
+      scope,
+      this.#keys,
+    );
+    return storedDocument(entry, clear.content, clear.encrypted);
+  }
+
+  /** @throws KeyMissingError | IntegrityError */
+  async effective(read: ProfiledScope, options: EffectiveOptions): Promise<EffectiveConfig> {
+    const { namespace, application, profiles } = read;
+    const [defaults, own] = await Promise.all(
+      [{ namespace }, { namespace, application }].map(async (scope) => {
+        const { current } = await this.#reader.current(scope, options.signal);
+        const ref = releaseFor(current, options.instance);
+        const record = await this.#reader.record(scope, ref, current.inline, options.signal);
+        const reading = { inline: current.inline, signal: options.signal };
+        const stored = await readDocuments(this.#reader, scope, record, reading, profiles);
+        const documents = options.decrypt === true ? await decryptAhead(stored, scope, this.#keys) : stored;
+        const clear = (document: StoredDocument): LevelSource =>
+          options.decrypt === true ? clearDocument(document, scope, this.#keys) : asStored(document);
+        return { release: record.release, levels: levelsOf(documents.map(clear)) };
+      }),
+    );
+    const merged = mergeLevels([defaults!.levels, own!.levels], profiles);
+    return { release: own!.release, defaultsRelease: defaults!.release, ...merged };
+  }
+
+  /** @throws NotFoundError when there is no such schema */
+  async schema(scope: Scope, name: string, signal?: AbortSignal): Promise<unknown> {
+    const { record, inline } = await this.#record(scope, { signal });
+    const ref = Object.hasOwn(record.schemas, name) ? record.schemas[name] : undefined;
+    if (ref === undefined) throw new NotFoundError(`schema ${name} in ${describeScope(scope)}`);
+    return JSON.parse(await this.#reader.content(scope, ref, inline, signal));
+  }
+
+  async #record(
+    scope: Scope,
+    { release, signal }: ReadOptions,
+  ): Promise<{ record: ReleaseRecord; inline: CurrentRelease['inline'] }> {
+    if (release !== undefined) {
+      return { record: await this.#reader.recordOf(scope, checkRelease('release', release), signal), inline: {} };
+    }
+    const { current } = await this.#reader.current(scope, signal);
+    const record = await this.#reader.record(scope, current.stable, current.inline, signal);
+    return { record, inline: current.inline };
+  }
+}

@@ -1,0 +1,89 @@
+import { client, stage, store } from '../../store-stage.fake.js';
+import { randomBytes } from 'node:crypto';
+import { beforeEach, expect, it } from '@jest/globals';
+import { SCOPE } from '../../config-stage.fake.js';
+import { KeyRing } from '../../encryption/key-ring.js';
+import type { Scope } from '../../names.js';
+import { SessionlessSubscribers } from '../../sessionless/sessionless-subscribers.js';
+import type { SnapshotValidator } from '../../subscription/types.js';
+
+const atMost = (max: number): SnapshotValidator[] => [
+  ({ get }) => (Number(get('percent')) > max ? [{ path: 'percent', message: `must be at most ${max}` }] : []),
+];
+const request = (content: string, scope: Scope = SCOPE) => ({
+  scope,
+  changes: [{ name: 'main', format: 'yaml', content }] as const,
+});
+const ids = (instances: readonly { instanceId: string }[]): string[] => instances.map(({ instanceId }) => instanceId);
+
+beforeEach(() => stage.publish(store, 'other: 1'));
+
+it('lists who would accept, reject, or cannot say, and applies nothing', async () => {
+  const lenient = stage.subscribe(client, { instanceId: 'lenient', validators: atMost(90) });
+  stage.subscribe(client, { instanceId: 'strict', validators: atMost(50) });
+  const cutOff = await stage.client();
+  stage.subscribe(cutOff, { instanceId: 'silent' });
+  await stage.run(
+    new SessionlessSubscribers(client, { clock: stage.clock }).host(SCOPE, { instanceId: 'http', labels: {} }),
+  );
+  await stage.pass(1000);
+  stage.ensemble.cut(cutOff);
+  const changes: unknown[] = [];
+  lenient.onChange((snapshot) => void changes.push(snapshot));
+
+  const report = await stage.runFor(2500, store.preflight(request('percent: 60'), { timeoutMs: 2000 }));
+  expect(report.summary).toBe(
+    '1 of 4 instances would accept it; strict would reject percent: must be at most 50; unknown: http, silent',
+  );
+  expect(report.unknown.map(({ reason }) => reason)).toEqual([
+    expect.stringContaining('through a platform'),
+    'did not answer',
+  ]);
+  expect([changes, (await stage.run(store.status(SCOPE))).lastRelease]).toEqual([[], 1]);
+  expect((await stage.run(store.subscribers(SCOPE))).filter(({ failed }) => failed !== undefined)).toEqual([]);
+});
+
+it('of the defaults asks every application, each with its own documents on top', async () => {
+  await stage.publish(store, 'percent: 10');
+  stage.subscribe(client, { instanceId: 'cart', validators: atMost(50) });
+  stage.subscribe(client, { instanceId: 'till', validators: atMost(50) }, { ...SCOPE, application: 'till' });
+  await stage.pass(1000);
+  const report = await stage.runFor(1000, store.preflight(request('percent: 60', { namespace: 'shop' })));
+  expect([ids(report.accepted), report.rejected]).toEqual([
+    ['cart'],
+    [{ application: 'till', instanceId: 'till', error: 'percent: must be at most 50' }],
+  ]);
+});
+
+it('validates an application together with the defaults that change with it', async () => {
+  await stage.publish(store, 'percent: 10');
+  await stage.run(store.setSchema(SCOPE, '*', { required: ['percent'] }));
+  stage.subscribe(client, { instanceId: 'cart', validators: atMost(50) });
+  await stage.pass(1000);
+  const moved = (percent: number) =>
+    stage.runFor(1000, store.preflight(request('other: 1'), { defaults: request(`percent: ${percent}`).changes }));
+  expect([ids((await moved(10)).accepted), ids((await moved(60)).rejected)]).toEqual([['cart'], ['cart']]);
+  expect((await stage.run(store.status('shop'))).lastRelease).toBe(0);
+});
+
+it('runs beside another, each with its own answers', async () => {
+  stage.subscribe(client, { instanceId: 'one', validators: atMost(50) });
+  await stage.pass(1000);
+  const reports = await stage.runFor(
+    3000,
+    Promise.all([60, 40].map((percent) => store.preflight(request(`percent: ${percent}`)))),
+  );
+  expect(reports.map(({ accepted, rejected }) => [ids(accepted), ids(rejected)])).toEqual([
+    [[], ['one']],
+    [['one'], []],
+  ]);
+});
+
+it('finds an instance that lacks the key', async () => {
+  const keys = new KeyRing([{ id: 'k', key: randomBytes(32) }]);
+  stage.subscribe(client, { instanceId: 'with', keys });
+  stage.subscribe(client, { instanceId: 'without' });
+  await stage.pass(1000);
+  const report = await stage.runFor(1000, stage.store(client, { keys }).preflight(request('password: "{encrypt}x"')));
+  expect([ids(report.accepted), ids(report.rejected)]).toEqual([['with'], ['without']]);
+});

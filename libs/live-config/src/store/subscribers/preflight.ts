@@ -1,0 +1,164 @@
+import type { CallOptions } from '@corral/client';
+import { ErrorCode, nodeName, parentPath } from '@corral/model';
+import { type Clock, pause } from '../../clock.js';
+import type { DocumentChange } from '../../documents.js';
+import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
+import { writeContents } from '../../ensemble/content-writer.js';
+import { ensureScope } from '../../ensemble/ensure-znodes.js';
+import { readAcks } from '../../ensemble/read-acks.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
+import type { Ack } from '../../layout/ack.js';
+import { encodePreflightRequest } from '../../layout/preflight-request.js';
+import type { Scope } from '../../names.js';
+import { listed } from './acknowledgement.js';
+import type { Draft } from '../publishing/draft.js';
+import type { Subscribers } from './subscribers.js';
+
+const POLL_MS = 100;
+
+export interface PreflightOptions extends Pick<CallOptions, 'signal'> {
+  /** How long answers are waited for. 5 s by default. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Changes of the namespace's defaults that go with those of the application. Instances validate both together. Schemas are then not
+   * checked, since each release alone may be invalid: `plan` checks them.
+   */
+  readonly defaults?: readonly DocumentChange[] | undefined;
+}
+
+/** An instance that was asked. */
+export interface PreflightInstance {
+  readonly application: string;
+  readonly instanceId: string;
+}
+
+/** What the running instances would make of a release. Each is in exactly one list. */
+export interface PreflightReport {
+  readonly summary: string;
+  readonly accepted: readonly PreflightInstance[];
+  readonly rejected: readonly (PreflightInstance & { readonly error: string })[];
+  /** Instances that did not or cannot answer. */
+  readonly unknown: readonly (PreflightInstance & { readonly reason: string })[];
+}
+
+/** A release that was checked but not made. */
+export interface Candidate {
+  readonly scope: Scope;
+  readonly release: number;
+  readonly draft: Draft;
+  /** The defaults that it goes with, if those change too. */
+  readonly defaults?: Candidate | undefined;
+}
+
+/**
+ * Asks running instances to validate a candidate. The question is an ephemeral znode of each application, so preflights of one
+ * application take turns. The answers come in the acknowledgements, which subscribers may write anyway.
+ */
+export class Preflight {
+  readonly #client: ConfigClient;
+  readonly #reader: ScopeReader;
+  readonly #clock: Clock;
+  readonly #subscribers: Subscribers;
+
+  constructor(client: ConfigClient, reader: ScopeReader, clock: Clock, subscribers: Subscribers) {
+    this.#client = client;
+    this.#reader = reader;
+    this.#clock = clock;
+    this.#subscribers = subscribers;
+  }
+
+  async ask(candidate: Candidate, timeoutMs: number, signal?: AbortSignal): Promise<PreflightReport> {
+    const { scope, release, draft } = candidate;
+    const defaults = candidate.defaults && {
+      release: candidate.defaults.release,
+      documents: candidate.defaults.draft.documents,
+    };
+    const id = this.#client.lifetime.host.newId();
+    const which = scope.application === undefined ? 'defaults' : 'own';
+    const request = encodePreflightRequest({ id, which, release, documents: draft.documents, defaults });
+    const acks = await this.#subscribers.acks(scope, signal);
+    const pending = new Set([...acks].flatMap(([path, { details }]) => (details === undefined ? [] : [path])));
+    if (pending.size > 0) {
+      // No release refers to these contents, so the collector removes them.
+      for (const one of [candidate, candidate.defaults].filter((each) => each !== undefined)) {
+        await ensureScope(this.#client, this.#reader.paths(one.scope), signal);
+        await writeContents(this.#client, this.#reader.paths(one.scope), one.draft.contents, signal);
+      }
+    }
+    const questionOf = (ack: string): string =>
+      this.#reader.paths({ ...scope, application: applicationOf(ack) }).preflight;
+    const posted = new Set<string>();
+    const deadlineMs = this.#clock.nowMs() + timeoutMs;
+    try {
+      while (pending.size > 0 && this.#clock.nowMs() < deadlineMs) {
+        const questions = [...new Set([...pending].map(questionOf))].filter((path) => !posted.has(path));
+        for (const path of questions) if (await this.#post(path, request, signal)) posted.add(path);
+        await pause(this.#clock, POLL_MS, signal);
+        signal?.throwIfAborted();
+        const read = await readAcks(this.#client, [...pending], signal);
+        for (const path of [...pending]) {
+          const ack = read.get(path);
+          if (ack !== undefined) acks.set(path, ack);
+          if (ack === undefined || ack.details?.preflight?.id === id) pending.delete(path);
+        }
+      }
+    } finally {
+      await Promise.all([...posted].map((path) => this.#withdraw(path, request)));
+    }
+    return reportOf(acks, id, (ack) => posted.has(questionOf(ack)));
+  }
+
+  /** Returns false while another preflight has its turn. */
+  async #post(path: string, request: Buffer, signal: AbortSignal | undefined): Promise<boolean> {
+    try {
+      // Without the signal: a create that is abandoned may still be done, and would block others for the whole session.
+      await this.#client.create(path, request, { mode: 'ephemeral' });
+      return true;
+    } catch (error) {
+      if (!hasCode(error, ErrorCode.nodeExists) && !isConnectionLost(error)) throw error;
+    }
+    const there = await this.#client.getOrUndefined(path, withSignal(signal));
+    // Only a question that was created by hand outlives its session.
+    if (there?.stat.ephemeralOwner === 0n) await this.#withdraw(path, there.data);
+    return there?.data.equals(request) === true;
+  }
+
+  async #withdraw(path: string, request: Buffer): Promise<void> {
+    for (;;) {
+      try {
+        const there = await this.#client.getOrUndefined(path);
+        if (there?.data.equals(request) === true) await this.#client.delete(path);
+        return;
+      } catch (error) {
+        // Otherwise it is gone, or goes with the session.
+        if (!hasCode(error, ErrorCode.connectionLoss) || this.#client.state === 'closed') return;
+      }
+    }
+  }
+}
+
+function applicationOf(ackPath: string): string {
+  return nodeName(parentPath(parentPath(ackPath)));
+}
+
+function reportOf(acks: ReadonlyMap<string, Ack>, id: string, wasAsked: (path: string) => boolean): PreflightReport {
+  const accepted: PreflightInstance[] = [];
+  const rejected: PreflightReport['rejected'][number][] = [];
+  const unknown: PreflightReport['unknown'][number][] = [];
+  for (const [path, { instanceId, details }] of acks) {
+    const instance = { application: applicationOf(path), instanceId };
+    const answer = details?.preflight;
+    if (details === undefined) {
+      unknown.push({ ...instance, reason: 'subscribes through a platform, or with an older library' });
+    } else if (answer?.id !== id) {
+      unknown.push({ ...instance, reason: wasAsked(path) ? 'did not answer' : 'another preflight was running' });
+    } else if (answer.error === undefined) accepted.push(instance);
+    else rejected.push({ ...instance, error: answer.error });
+  }
+  const parts = [
+    acks.size === 0 ? 'no instance is running' : `${accepted.length} of ${acks.size} instances would accept it`,
+    ...(rejected.length === 0 ? [] : [listed(rejected.map((one) => `${one.instanceId} would reject ${one.error}`))]),
+    ...(unknown.length === 0 ? [] : [`unknown: ${listed(unknown.map(({ instanceId }) => instanceId))}`]),
+  ];
+  return { summary: parts.join('; '), accepted, rejected, unknown };
+}
