@@ -135,6 +135,7 @@ const suites = [
       'test/interop/dns/resolvers.spec.ts': ALL,
       'test/interop/kubernetes/api-server.spec.ts': ['installs as the manual says'],
       'test/interop/mesh/mesh.spec.ts': ['takes an instance out that drains', 'fails no request of'],
+      'test/interop/mesh/token-file.spec.ts': ['run --mesh'],
     },
   },
   {

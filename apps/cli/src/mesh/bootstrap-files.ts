@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { UsageError } from '../command.js';
 import { CERTIFICATE_FILES } from './certificate-file-names.js';
+import { tokenFilters } from './token-filter.js';
 
 /** A host with a port. */
 export interface HostPort {
@@ -26,6 +27,8 @@ export interface BootstrapSettings {
   /** Envoy's certificate and key in one file, for platforms that require one. */
   readonly clientCertificateFile?: string | undefined;
   readonly token: string | undefined;
+  /** An absolute path. Where Envoy can read it, its token replaces `token`. */
+  readonly tokenFile?: string | undefined;
   /** What proxyless gRPC uses for a `tls` policy, since it reads no files that a policy names. */
   readonly instanceTls?: InstanceTls | undefined;
   /** Whether it has a SPIFFE identity, and uses mutual TLS. */
@@ -71,7 +74,7 @@ const IDENTITY_REFRESH = '2s';
 
 /** The bootstrap file of Envoy, as YAML. */
 export function envoyBootstrap(settings: BootstrapSettings): string {
-  const { admin, caFile, inbound, listen, platforms, token, upstreams } = settings;
+  const { admin, caFile, inbound, listen, platforms, token, tokenFile, upstreams } = settings;
   const fromPlatform = { ads: {}, resource_api_version: 'V3' };
   const service = {
     envoy_grpc: { cluster_name: PLATFORM, retry_policy: RETRIES },
@@ -111,6 +114,7 @@ export function envoyBootstrap(settings: BootstrapSettings): string {
               explicit_http_config: {
                 http2_protocol_options: { connection_keepalive: { interval: '10s', timeout: '5s' } },
               },
+              http_filters: tokenFile && tokenFilters(tokenFile),
             },
           },
           ...(caFile && { transport_socket: tlsTo(settings, caFile) }),

@@ -15,6 +15,7 @@ import {
 } from '../../mesh/bootstrap-files.js';
 import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
 import { similarService } from '../../mesh/similar-service.js';
+import { rereadablePath } from '../../mesh/token-filter.js';
 import { defineCheck } from './check.js';
 import { defineIdentityCommands } from './identity.js';
 
@@ -48,7 +49,7 @@ function defineBootstrap(group: Command): void {
     .option('--id <id>', 'unique among all proxies; service and host name by default')
     .option('--listen <host:port>', 'where Envoy listens', '127.0.0.1:15001')
     .option('--ca <file>', "certificate authority of the platforms' TLS")
-    .option('--token-file <file>', 'token for the platforms; it becomes part of the output')
+    .option('--token-file <file>', 'token for the platforms; it becomes part of the output, and Envoy follows the file')
     .option('--identity', "Envoy: get the service's certificate, and call others with mutual TLS")
     .option('--identity-dir <directory>', 'gRPC: the same, with the files of corral mesh certificate')
     .option('--inbound <ip:port>', 'Envoy: accept calls to the service here; implies --identity')
@@ -76,6 +77,7 @@ function defineBootstrap(group: Command): void {
         platforms: (options.platform ?? DEFAULT_PLATFORMS).map((text) => hostPort('--platform', text)),
         listen: hostPort('--listen', listen),
         token: tokenFile === undefined ? undefined : readTextFile(tokenFile).trim(),
+        tokenFile: rereadablePath(tokenFile),
         instanceTls: instanceTlsOf(options),
         ...identityOf(options),
         ...{ service, id, namespace, zone, caFile },

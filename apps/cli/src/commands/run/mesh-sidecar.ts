@@ -16,6 +16,7 @@ import {
 } from '../../mesh/bootstrap-files.js';
 import { requireFreePort } from '../../mesh/free-ports.js';
 import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
+import { rereadablePath } from '../../mesh/token-filter.js';
 import { tokenOf } from '../../platform/with-platform.js';
 import { type Place, runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
@@ -62,6 +63,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
     admin: flags.meshAdmin === undefined ? undefined : ipPort('--mesh-admin', flags.meshAdmin),
     upstreams: flags.upstream?.map(upstreamOf),
     token: typeof token === 'function' ? token() : token,
+    tokenFile: rereadablePath(flags.tokenFile),
     caFile: undefined,
   };
   checkBootstrap(bootstrap);
