@@ -111,6 +111,7 @@ const layers = {
       'failover',
       'platform-client',
       'api',
+      'server-kit',
     ],
     npm: ['koffi', 'liquidjs', 'prom-client', 'yaml'],
     optionalNpm: ['koffi'],

@@ -1,6 +1,7 @@
 export { LineLogger, type LineLoggerOptions, stdoutLineLogger } from './logging/line-logger.js';
 export { NestLogger } from './logging/nest-logger.js';
 export { invalidSettings, Obeys, settingDecorators } from './settings/decorators.js';
+export { entriesOf, readSection } from './settings/read-section.js';
 export { readSettingsFile } from './settings/read-settings-file.js';
-export { ValidateNested } from './settings/validation.js';
+export { IsDefined, ValidateNested } from './settings/validation.js';
 export { type SettingsVisitor, YamlSettings } from './settings/yaml-settings.js';

@@ -43,7 +43,7 @@ it.each<[DriverName, string, RegExp]>([
   [
     'command',
     `${BASE}synchronousCount: 1\ncommand: { promote: [a], demote: a }`,
-    /command.detach: is required[^]*command.demote: "a" is not a list/,
+    /command.demote: "a" is not a list[^]*command.detach: is required/,
   ],
 ])('names what is wrong in a file for %s: %j', (driver, text, message) => {
   expect(() => read(driver, text)).toThrow(message);

@@ -12,7 +12,7 @@ import { isIP } from 'node:net';
 import { ValidateBy, Validator } from './validation.js';
 
 /** The rule as a constraint of class-validator. */
-export function Obeys({ accepts, allowed }: SettingRule): PropertyDecorator {
+export function Obeys({ accepts, allowed }: Pick<SettingRule, 'accepts' | 'allowed'>): PropertyDecorator {
   return ValidateBy({ name: 'setting', validator: { validate: accepts } }, { message: () => allowed });
 }
 

@@ -13,4 +13,7 @@ export const { ValidateBy } = createRequire(import.meta.url)(
 export const { ValidateNested } = createRequire(import.meta.url)(
   'class-validator/cjs/decorator/common/ValidateNested.js',
 ) as Library;
+export const { IsDefined } = createRequire(import.meta.url)(
+  'class-validator/cjs/decorator/common/IsDefined.js',
+) as Library;
 export const { Validator } = createRequire(import.meta.url)('class-validator/cjs/validation/Validator.js') as Library;
