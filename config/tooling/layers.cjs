@@ -79,6 +79,7 @@ const layers = {
     home: 'libs/identity',
     mayImport: ['primitives', 'client', 'recipes'],
     npm: ['@peculiar/x509', 'reflect-metadata'],
+    internal: true,
   },
   mesh: { floor: 'pure', home: 'libs/mesh', mayImport: [], npm: [] },
   'platform-client': { floor: 'client', home: 'libs/platform-client', mayImport: [], npm: ['eventsource-parser'] },
@@ -287,7 +288,7 @@ const layers = {
       'probes',
       'agent',
     ],
-    npm: ['@bomb.sh/tab', '@commander-js/extra-typings', '@peculiar/x509', 'commander', 'reflect-metadata', 'yaml'],
+    npm: ['@bomb.sh/tab', '@commander-js/extra-typings', 'commander', 'yaml'],
   },
 };
 

@@ -191,7 +191,9 @@ export class CertificateAuthority {
     // X.509 counts in seconds.
     const expiresAtMs = endMs - (endMs % 1000);
     const validity = { notBefore: new Date(issuedAtMs - CLOCK_SKEW_MS), notAfter: new Date(expiresAtMs) };
-    const leaf = await (await this.#signerOf(issuer))(spiffeId, publicKey, validity);
+    // No common name: some clients would take a service's name for a host name.
+    const subject = { name: { O: 'Corral' }, altNames: [{ type: 'url', value: spiffeId } as const] };
+    const leaf = await (await this.#signerOf(issuer))(subject, publicKey, validity);
     const certificate = [leaf, ...issuer.chain.slice(0, -1)].join('');
     return { spiffeId, certificate, issuedAtMs, expiresAtMs, bundle: this.trustBundle().bundle, issuerId: issuer.id };
   }

@@ -1,4 +1,4 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, randomBytes, X509Certificate } from 'node:crypto';
 import { InvalidIdentityInputError } from './errors.js';
 import { generatePrivateKey, isSupportedKey, privateKeyPem, SUPPORTED_KEYS } from './keys.js';
 
@@ -23,7 +23,10 @@ export interface Issuer {
 export async function createRoot(trustDomain: string, nowMs: number): Promise<Issuer> {
   const [key, { rootCertificate }] = await Promise.all([generatePrivateKey(), import('./x509.js')]);
   const validity = { notBefore: new Date(nowMs - CLOCK_SKEW_MS), notAfter: new Date(nowMs + ROOT_LIFETIME_MS) };
-  return issuerOf([new X509Certificate(await rootCertificate(key, trustDomain, validity))], key, true);
+  // Verifiers look roots up by name, and a bundle holds several during a rotation.
+  const name = { O: 'Corral', CN: `Mesh root ${randomBytes(8).toString('hex')}` };
+  const subject = { name, altNames: [{ type: 'url', value: `spiffe://${trustDomain}` } as const] };
+  return issuerOf([new X509Certificate(await rootCertificate(key, subject, validity))], key, true);
 }
 
 /** Checks an operator's CA, so that a mistake fails here and not in every handshake. @throws InvalidIdentityInputError */

@@ -2,7 +2,7 @@
 // @peculiar/x509 requires it to be loaded first.
 import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
-import { createPrivateKey, createPublicKey, type KeyObject, randomBytes, webcrypto } from 'node:crypto';
+import { createHash, createPrivateKey, createPublicKey, type KeyObject, webcrypto } from 'node:crypto';
 import { InvalidIdentityInputError } from './errors.js';
 import { isSupportedKey, SUPPORTED_KEYS } from './keys.js';
 
@@ -11,60 +11,87 @@ export interface Validity {
   readonly notAfter: Date;
 }
 
-/** Signs an X.509-SVID, and returns it in PEM. */
-export type Signer = (spiffeId: string, publicKey: KeyObject, validity: Validity) => Promise<string>;
+/** Whom a certificate names. */
+export interface Subject {
+  /** Attributes such as `CN`. They are taken as they are, without the escapes of a distinguished name. */
+  readonly name: Readonly<Record<string, string>>;
+  readonly altNames: readonly { readonly type: 'dns' | 'ip' | 'url'; readonly value: string }[];
+}
 
-type SigningAlgorithm = webcrypto.Algorithm & { readonly hash: string; readonly namedCurve?: string };
+/** Signs a certificate that holds for servers and clients, and returns it in PEM. */
+export type Signer = (subject: Subject, publicKey: KeyObject, validity: Validity) => Promise<string>;
+
+type SigningAlgorithm = webcrypto.Algorithm & { readonly hash?: string; readonly namedCurve?: string };
+
+/** By OpenSSL's name of the curve, or of the key type if it has none. */
+const ALGORITHMS: Readonly<Record<string, SigningAlgorithm>> = {
+  rsa: { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' },
+  prime256v1: { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' },
+  secp384r1: { name: 'ECDSA', namedCurve: 'P-384', hash: 'SHA-384' },
+  secp521r1: { name: 'ECDSA', namedCurve: 'P-521', hash: 'SHA-512' },
+  ed25519: { name: 'Ed25519' },
+};
 
 /** A self-signed CA certificate in PEM. */
-export async function rootCertificate(key: KeyObject, trustDomain: string, validity: Validity): Promise<string> {
-  // Verifiers look roots up by name, and a bundle holds several during a rotation.
-  const name = `O=Corral, CN=Mesh root ${randomBytes(8).toString('hex')}`;
-  const publicKey = publicKeyOf(createPublicKey(key));
-  const certificate = await x509.X509CertificateGenerator.create({
-    ...{ subject: name, issuer: name, publicKey, ...validity },
+export async function rootCertificate(key: KeyObject, subject: Subject, validity: Validity): Promise<string> {
+  const issuer = { issuer: nameOf(subject), signingAlgorithm: algorithmOf(key), signingKey: await signingKeyOf(key) };
+  return sign(issuer, subject, createPublicKey(key), validity, [
+    new x509.BasicConstraintsExtension(true, undefined, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+  ]);
+}
+
+/** Parses a CA's certificate and key once. What it signs passes strict RFC 5280 verification, which Python 3.13 does by default. */
+export async function signerOf(certificatePem: string, keyPem: string): Promise<Signer> {
+  const certificate = new x509.X509Certificate(certificatePem);
+  const key = createPrivateKey(keyPem);
+  const issuer = {
+    issuer: certificate.subjectName,
     signingAlgorithm: algorithmOf(key),
     signingKey: await signingKeyOf(key),
+  };
+  // Verifiers compare it with the identifier in the CA's certificate, however that was derived.
+  const keyId = certificate.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
+  const common = [
+    new x509.BasicConstraintsExtension(false, undefined, true),
+    new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
+    keyId === undefined
+      ? await x509.AuthorityKeyIdentifierExtension.create(certificate.publicKey)
+      : new x509.AuthorityKeyIdentifierExtension(keyId),
+  ];
+  return (subject, publicKey, validity) => {
+    const encipherment = publicKey.asymmetricKeyType === 'rsa' ? x509.KeyUsageFlags.keyEncipherment : 0;
+    const usages = new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | encipherment, true);
+    return sign(issuer, subject, publicKey, validity, [...common, usages]);
+  };
+}
+
+async function sign(
+  issuer: {
+    readonly issuer: x509.Name;
+    readonly signingAlgorithm: SigningAlgorithm;
+    readonly signingKey: webcrypto.CryptoKey;
+  },
+  subject: Subject,
+  key: KeyObject,
+  validity: Validity,
+  extensions: readonly x509.Extension[],
+): Promise<string> {
+  const spki = key.export({ type: 'spki', format: 'der' });
+  const certificate = await x509.X509CertificateGenerator.create({
+    ...{ ...issuer, ...validity, subject: nameOf(subject), publicKey: new x509.PublicKey(new Uint8Array(spki)) },
     extensions: [
-      new x509.BasicConstraintsExtension(true, undefined, true),
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
-      new x509.SubjectAlternativeNameExtension([{ type: 'url', value: `spiffe://${trustDomain}` }]),
-      await x509.SubjectKeyIdentifierExtension.create(publicKey),
+      ...extensions,
+      ...(subject.altNames.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension([...subject.altNames])]),
+      // Any value that is unique to the key will do.
+      new x509.SubjectKeyIdentifierExtension(createHash('sha256').update(spki).digest('hex').slice(0, 40)),
     ],
   });
   return `${certificate.toString('pem')}\n`;
 }
 
-/** Parses a CA's certificate and key once, for all that it signs. */
-export async function signerOf(certificatePem: string, keyPem: string): Promise<Signer> {
-  const issuer = new x509.X509Certificate(certificatePem);
-  const key = createPrivateKey(keyPem);
-  const signingKey = await signingKeyOf(key);
-  const keyId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
-  const common = [
-    new x509.BasicConstraintsExtension(false, undefined, true),
-    new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
-    ...(keyId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(keyId)]),
-  ];
-  return async (spiffeId, publicKey, validity) => {
-    const encipherment = publicKey.asymmetricKeyType === 'rsa' ? x509.KeyUsageFlags.keyEncipherment : 0;
-    const certificate = await x509.X509CertificateGenerator.create({
-      // No common name: some clients would take a service's name for a host name.
-      subject: 'O=Corral',
-      issuer: issuer.subjectName,
-      publicKey: publicKeyOf(publicKey),
-      signingAlgorithm: algorithmOf(key),
-      signingKey,
-      ...validity,
-      extensions: [
-        ...common,
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | encipherment, true),
-        new x509.SubjectAlternativeNameExtension([{ type: 'url', value: spiffeId }]),
-      ],
-    });
-    return `${certificate.toString('pem')}\n`;
-  };
-}
+const nameOf = ({ name }: Subject): x509.Name =>
+  new x509.Name(Object.entries(name).map(([attribute, utf8String]) => ({ [attribute]: [{ utf8String }] })));
 
 export async function signingRequest(key: KeyObject): Promise<string> {
   const signingAlgorithm = algorithmOf(key);
@@ -92,18 +119,15 @@ export async function requestedKey(pem: string): Promise<KeyObject> {
   throw new InvalidIdentityInputError('csr', 'must be signed with its own key');
 }
 
-function algorithmOf({ asymmetricKeyDetails, asymmetricKeyType }: KeyObject): SigningAlgorithm {
-  if (asymmetricKeyType === 'rsa') return { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' };
-  return asymmetricKeyDetails?.namedCurve === 'secp384r1'
-    ? { name: 'ECDSA', namedCurve: 'P-384', hash: 'SHA-384' }
-    : { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+/** @throws InvalidIdentityInputError if the key cannot sign certificates */
+export function algorithmOf({ asymmetricKeyDetails, asymmetricKeyType }: KeyObject): SigningAlgorithm {
+  const kind = asymmetricKeyDetails?.namedCurve ?? String(asymmetricKeyType);
+  const algorithm = ALGORITHMS[kind];
+  if (algorithm !== undefined) return algorithm;
+  throw new InvalidIdentityInputError('key', `is ${kind}; allowed: RSA, P-256, P-384, P-521 or Ed25519`);
 }
 
 function signingKeyOf(key: KeyObject): Promise<webcrypto.CryptoKey> {
   const pkcs8 = key.export({ type: 'pkcs8', format: 'der' });
   return webcrypto.subtle.importKey('pkcs8', pkcs8, algorithmOf(key), false, ['sign']);
-}
-
-function publicKeyOf(key: KeyObject): x509.PublicKey {
-  return new x509.PublicKey(new Uint8Array(key.export({ type: 'spki', format: 'der' })));
 }
