@@ -7,6 +7,7 @@ import ts from 'typescript';
 
 const PLATFORM = join(import.meta.dirname, '../../apps/platform/src');
 const NAMES_FILE = join(PLATFORM, 'response-types.ts');
+const API_FILE = join(import.meta.dirname, '../../libs/api/src/contract/api.ts');
 const FILE = join(PLATFORM, 'transport/http/openapi/response-schemas.generated.ts');
 const HEAD = '// Generated from the types of the responses by "npm run client-types". Do not edit.\n\n';
 
@@ -16,7 +17,7 @@ const TIMESTAMP = /(?:^at|^since|At|Since|Until|From)Ms$/;
 
 // This configuration resolves packages to their sources, so nothing has to be built first.
 const { options } = ts.getParsedCommandLineOfConfigFile(join(import.meta.dirname, 'tsconfig.lint.json'), {}, ts.sys);
-const program = ts.createProgram([NAMES_FILE], options);
+const program = ts.createProgram([NAMES_FILE, API_FILE], options);
 const config = { ...generator.DEFAULT_CONFIG, expose: 'none', topRef: false, extraTags: ['fractional', 'overlapping'] };
 
 const parser = generator.createParser(program, config, (parsers) =>
@@ -101,6 +102,23 @@ const schemas = named.map(([name, type]) => [
   name,
   toOpenApi({ ...formatter.getDefinition(type), schemaName: undefined }),
 ]);
-const text = HEAD + table('The schemas that have a name in the document.', 'NAMED_SCHEMAS', schemas);
+// A method of `Api` with a route is declared in an interface `…Operations`, as `Operation<Request, Result>`.
+const results = membersOf(API_FILE, 'Api')
+  .filter(ts.isPropertySignature)
+  .flatMap((feature) =>
+    program
+      .getTypeChecker()
+      .getTypeAtLocation(feature.type)
+      .getProperties()
+      .map(({ name, valueDeclaration }) => [`${feature.name.text}.${name}`, valueDeclaration]),
+  )
+  .filter(([, { parent }]) => parent.name.text.endsWith('Operations'))
+  .map(([name, { type }]) => [name, type.typeArguments[1]])
+  .filter(([, result]) => result.kind !== ts.SyntaxKind.VoidKeyword)
+  .map(([name, result]) => [name, toOpenApi(formatter.getDefinition(parse(result)))]);
+const text = [
+  HEAD + table('The schemas that have a name in the document.', 'NAMED_SCHEMAS', schemas),
+  table('The results of the operations of `Api`.', 'RESULT_SCHEMAS', results),
+].join('\n');
 if (!process.argv.includes('--check')) writeFileSync(FILE, text);
 else if (readFileSync(FILE, 'utf8') !== text) throw new Error(`${FILE} is outdated; run: npm run client-types`);

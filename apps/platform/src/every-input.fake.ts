@@ -1,4 +1,43 @@
 /** Every class of input, with right values for all of its fields. */
+import {
+  AbortDto,
+  AcquireDto,
+  AcquirePermitDto,
+  ApplicationsQuery,
+  ApplyDto,
+  ChangeDto,
+  ChangeGroupDto,
+  CheckDto,
+  CheckReleaseDto,
+  CreateGroupDto,
+  DiffQuery,
+  DocumentQuery,
+  DrainDto,
+  FenceDto,
+  HandoffsDto,
+  HistoryQuery,
+  KeyQuery,
+  MoveDto,
+  OperatorChangeDto,
+  PermitsDto,
+  PinDto,
+  PreflightDto,
+  PromoteDto,
+  PublishDto,
+  RegisterDto,
+  ReleaseQuery,
+  RemovalQuery,
+  RollbackDto,
+  RolloutDto,
+  SchemaDto,
+  SplitDto,
+  StageDto,
+  StageSelectDto,
+  StaticInstanceDto,
+  SwitchoverDto,
+  UpdateInstanceDto,
+  WaitDto,
+} from '@corral/api/internal';
 import { ChangesQuery } from './features/admin/changes/dto/changes.query.js';
 import { SessionsQuery } from './features/admin/sessions/dto/sessions.query.js';
 import {
@@ -9,61 +48,30 @@ import {
   SetZnodeDto,
   ZnodeDataDto,
 } from './features/admin/znodes/dto/znode.dto.js';
-import { AcknowledgementDto } from './features/config/dto/acknowledgement.dto.js';
+import { RemoveInput } from './features/config/dto/config.input.js';
+import { SpringImportDto } from './features/config/spring/spring-import.dto.js';
 import {
+  AcknowledgementDto,
   AppliedInput,
   ConfigWatchInput,
-  PublishInput,
-  RemoveInput,
-  SubscribeInput,
-  TargetInput,
-} from './features/config/dto/config.input.js';
-import { FenceDto } from './features/config/dto/fence.dto.js';
-import { PreflightDto } from './features/config/dto/preflight.dto.js';
-import { PublishDto, ChangeDto, CheckReleaseDto } from './features/config/dto/publish.dto.js';
-import {
-  ApplicationsQuery,
-  DiffQuery,
-  DocumentQuery,
   EffectiveQuery,
-  HistoryQuery,
-  ReleaseQuery,
-} from './features/config/dto/queries.dto.js';
-import { RemovalQuery } from './features/config/dto/removal.dto.js';
-import { RollbackDto } from './features/config/dto/rollback.dto.js';
-import { AbortDto, PromoteDto, RolloutDto, StageDto, StageSelectDto } from './features/config/dto/rollout.dto.js';
-import { SchemaDto } from './features/config/dto/schema.dto.js';
-import { SpringImportDto } from './features/config/dto/spring-import.dto.js';
-import { WaitDto } from './features/config/dto/wait.dto.js';
-import { AcquireDto, AcquirePermitDto, PermitsDto } from './features/coordination/dto/acquire.dto.js';
+  TargetInput,
+} from './features/config/subscriptions/inputs.js';
 import { AcquireInput, HoldersInput, LeaseInput } from './features/coordination/dto/coordination.input.js';
-import { GroupInput, SwitchoverInput } from './features/failover/dto/failover.input.js';
+import { GroupInput } from './features/failover/dto/failover.input.js';
 import { RotateDto, SigningRequestDto } from './features/identity/dto/identity.dto.js';
-import { SwitchoverDto } from './features/failover/dto/switchover.dto.js';
 import { HeartbeatDto, HeartbeatsDto } from './features/registry/dto/heartbeats.dto.js';
 import { InstancesQuery } from './features/registry/dto/instances.query.js';
 import {
-  CheckDto,
-  DrainDto,
-  OperatorChangeDto,
-  RegisterDto,
-  StaticInstanceDto,
-  UpdateInstanceDto,
-} from './features/registry/dto/register.dto.js';
-import {
-  DeregisterStaticInput,
   InstanceInput,
   ListInput,
   RegisterInput,
   RegisterStaticInput,
   ServiceWatchInput,
 } from './features/registry/dto/registry.input.js';
-import { ApplyDto, ChangeGroupDto, MoveDto, PinDto, SplitDto } from './features/sharding/dto/change-group.dto.js';
-import { CreateGroupDto, HandoffsDto } from './features/sharding/dto/create-group.dto.js';
-import { JoinInput, KeyInput, OwnersInput, ReportInput, WorkerInput } from './features/sharding/dto/sharding.input.js';
+import { JoinInput, OwnersInput, ReportInput, WorkerInput } from './features/sharding/dto/sharding.input.js';
 import { TargetsQuery } from './protocols/prometheus/targets.query.js';
 import { HeldShardDto, JoinDto, ReportDto, ShardKeysDto } from './features/sharding/dto/worker.dto.js';
-import { KeyQuery } from './features/sharding/shard-owners.controller.js';
 
 const instance = {
   port: 80,
@@ -111,8 +119,6 @@ const target = {
 };
 const schemas = { discount: { type: 'object' } };
 const origin = { strategy: 'canary', source: { plan: 'ab12', commit: 'cd34' } };
-const grpcStage = { name: 'canary', soakMs: 5, gate: 'up', gateTimeoutMs: 9, manual: true };
-const grpcRollout = { stages: [{ ...grpcStage, percent: 10 }, { labels: { zone: 'eu' } }] };
 const publish = { changes: [written, deleted], schemas, rollout, wait, ...note };
 
 const pin = { shard: '7', worker: 'w-1', role: 'online' };
@@ -162,7 +168,7 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: AcknowledgementDto, samples: [{ revision: '12.3', error: 'too large', profiles: ['a', 'b'] }] },
   { inputClass: RolloutDto, samples: [rollout] },
   { inputClass: StageDto, samples: [stage] },
-  { inputClass: StageSelectDto, samples: [{ percent: 10 }, { labels: { zone: 'eu' } }] },
+  { inputClass: StageSelectDto, samples: [{ percent: 10 }, { labels: { zone: 'eu' }, percent: 50 }] },
   { inputClass: PromoteDto, samples: [{ release: 7, stage: 0 }] },
   { inputClass: AbortDto, samples: [{ reason: 'errors' }] },
   {
@@ -181,7 +187,6 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: RegisterDto, samples: [{ ...instance, id: 'a-1', address: '10.0.0.1', ttlMs: 5000 }] },
   { inputClass: StaticInstanceDto, samples: [{ ...instance, address: '10.0.0.1' }] },
   { inputClass: RegisterStaticInput, samples: [{ instance: { service: 'web', address: '10.0.0.1' } }] },
-  { inputClass: DeregisterStaticInput, samples: [{ service: 'web', id: 'a-1' }] },
   { inputClass: TargetsQuery, samples: [{ services: 'web,cart', tags: 'a', metadata: 'team:shop' }] },
   { inputClass: UpdateInstanceDto, samples: [{ ...instance, address: '10.0.0.1' }] },
   { inputClass: HeartbeatDto, samples: [{ service: 'web', id: 'a-1', leaseId: 'l-1' }] },
@@ -197,10 +202,6 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: LeaseInput, samples: [{ kind: 'lock', name: 'report', leaseId: 'l-1' }] },
   { inputClass: HoldersInput, samples: [{ kind: 'election', name: 'billing', revision: 'a1' }] },
   { inputClass: GroupInput, samples: [{ group: 'orders-db', revision: 'a1' }] },
-  {
-    inputClass: SwitchoverInput,
-    samples: [{ group: 'orders-db', to: 'db-2', askedBy: 'ada', timeoutMs: 1000, acceptDataLoss: true, force: true }],
-  },
   {
     inputClass: CreateGroupDto,
     samples: [
@@ -223,7 +224,6 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: JoinInput, samples: [{ ...workerFields, group: 'indexer', id: 'w-1', ttlMs: 5000, waitMs: 0 }] },
   { inputClass: ReportInput, samples: [{ ...report, group: 'indexer', leaseId: 'l-1' }] },
   { inputClass: WorkerInput, samples: [{ group: 'indexer', leaseId: 'l-1' }] },
-  { inputClass: KeyInput, samples: [{ group: 'indexer', key: 'customer-4711' }] },
   { inputClass: OwnersInput, samples: [{ group: 'indexer', revision: 'a1' }] },
   { inputClass: PathQuery, samples: [{ path: '/shop' }] },
   { inputClass: ChildrenQuery, samples: [{ path: '/shop', offset: '0', limit: '10', contains: 'a' }] },
@@ -276,15 +276,10 @@ export const everyInput: readonly InputCase[] = [
   },
   {
     inputClass: ServiceWatchInput,
-    samples: [{ service: 'web', revision: '1-a', tags: ['a'], metadata: { team: 'shop' } }],
+    samples: [{ service: 'web', revision: '1-a', healthy: true, tags: ['a'], metadata: { team: 'shop' } }],
   },
   { inputClass: TargetInput, samples: [target] },
   { inputClass: ConfigWatchInput, samples: [{ target, revision: '3.1' }] },
-  { inputClass: SubscribeInput, samples: [{ target, revision: '3.1' }] },
   { inputClass: AppliedInput, samples: [{ applied: { revision: '3.1' } }] },
-  {
-    inputClass: PublishInput,
-    samples: [{ namespace: 'shop', application: 'pricing', ...publish, fence, ...origin, rollout: grpcRollout }],
-  },
   { inputClass: RemoveInput, samples: [{ namespace: 'shop', application: 'pricing', ...note, fence, force: true }] },
 ];

@@ -1,12 +1,11 @@
 /** Holds every input of the platform against everything that its own declaration rules out: the table is made from the declarations. */
+import { ProblemError } from '@corral/api';
+import { SchemaDto, validateInput } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
 import * as swagger from '@nestjs/swagger';
 import 'reflect-metadata';
-import { ProblemError } from './core/errors/problem.js';
-import { validateInput } from './core/input/validate-input.js';
 import { applyApiDecorators } from './core/openapi/api.decorators.js';
 import { everyInput } from './every-input.fake.js';
-import { SchemaDto } from './features/config/dto/schema.dto.js';
 
 /** What of a field's OpenAPI declaration says what it must not be. */
 interface Declaration {

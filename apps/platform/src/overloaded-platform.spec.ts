@@ -6,7 +6,7 @@ import { Agent, get } from 'node:http';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pino } from 'pino';
-import { tooManyRequests } from './core/errors/problem.js';
+import { tooManyRequests } from './core/errors/edge-problems.js';
 import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import { EarlyReturns } from './core/limits/early-returns.js';
 import { RequestQueue } from './core/limits/request-queue.js';

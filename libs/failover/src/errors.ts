@@ -27,7 +27,7 @@ export class NoHealthyStandbyError extends SwitchoverRejectedError {
     readonly standbys: readonly UnhealthyStandby[],
   ) {
     const problems = standbys.map(({ id, problem }) => `${id} (${problem})`).join(', ');
-    const reason = `no standby is healthy: ${problems}; a failover to one of them by name ignores that`;
+    const reason = `no standby is healthy: ${problems}; a forced failover to one of them by name (--force --to ID) ignores that`;
     super(group, standbys.length === 0 ? 'there is no other candidate; start one' : reason);
   }
 }
@@ -43,6 +43,9 @@ export class DataLossError extends SwitchoverRejectedError {
     /** What it may lack. */
     readonly risk: string,
   ) {
-    super(group, `promoting ${id} may lose data: ${risk}; set acceptDataLoss to promote it anyway`);
+    super(
+      group,
+      `promoting ${id} may lose data: ${risk}; to promote it anyway, set acceptDataLoss or add --accept-data-loss`,
+    );
   }
 }

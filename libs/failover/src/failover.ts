@@ -192,7 +192,7 @@ function checkTarget({ active, candidates, group }: GroupStatus, to: string | un
   const reject = (reason: string): never => {
     throw new SwitchoverRejectedError(group, reason);
   };
-  if (!isForced && active === undefined) reject('no candidate is active; a failover does not need one');
+  if (!isForced && active === undefined) reject('no candidate is active; a forced failover (--force) makes one active');
   if (to === undefined) {
     const standbys = candidates.filter(({ id }) => id !== active?.id);
     const unhealthy = standbys.flatMap(({ id, problem }) => (problem === undefined ? [] : [{ id, problem }]));

@@ -1,206 +1,199 @@
 // Generated from the OpenAPI document of the platform by "npm run client-types". Do not edit.
 
 export interface paths {
-  readonly '/v1/config/namespaces': { readonly get: operations['NamespacesController_namespaces'] };
-  readonly '/v1/config/namespaces/{namespace}/applications': {
-    readonly get: operations['NamespacesController_applications'];
-  };
-  readonly '/v1/config/rollouts': { readonly get: operations['NamespacesController_rollouts'] };
+  readonly '/v1/config/namespaces': { readonly get: operations['listNamespaces'] };
+  readonly '/v1/config/namespaces/{namespace}/applications': { readonly get: operations['listApplications'] };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents': {
-    readonly get: operations['DocumentsController_list'];
+    readonly get: operations['listDocuments'];
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents/{name}': {
-    readonly get: operations['DocumentsController_read'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases': {
-    readonly get: operations['ReleasesController_history'];
-    readonly post: operations['ReleasesController_publish'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/check': {
-    readonly post: operations['ReleasesController_check'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/preflight': {
-    readonly post: operations['ReleasesController_preflight'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}': {
-    readonly get: operations['ReleasesController_release'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/acknowledgement': {
-    readonly get: operations['ReleasesController_acknowledgement'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/rollback': {
-    readonly post: operations['ReleasesController_rollback'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/diff': {
-    readonly get: operations['ReleasesController_diff'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/status': {
-    readonly get: operations['RolloutsController_status'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}': {
-    readonly delete: operations['RolloutsController_remove'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/rollout/promote': {
-    readonly post: operations['RolloutsController_promote'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/rollout/abort': {
-    readonly post: operations['RolloutsController_abort'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/policy': {
-    readonly get: operations['PolicyController_read'];
-    readonly put: operations['PolicyController_write'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/approvals': { readonly get: operations['PolicyController_list'] };
-  readonly '/v1/config/namespaces/{namespace}/approvals/{id}': { readonly get: operations['PolicyController_one'] };
-  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/approve': {
-    readonly post: operations['PolicyController_approve'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/reject': {
-    readonly post: operations['PolicyController_reject'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/plan': { readonly post: operations['DeliveryController_plan'] };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/emergency-rollback': {
-    readonly post: operations['DeliveryController_emergencyRollback'];
-  };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/schemas/{name}': {
-    readonly get: operations['SchemasController_read'];
-    readonly put: operations['SchemasController_write'];
-    readonly delete: operations['SchemasController_remove'];
+    readonly get: operations['getDocument'];
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/reveal': {
-    readonly post: operations['SecretsController_value'];
+    readonly post: operations['revealValue'];
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents/{name}/reveal': {
-    readonly post: operations['SecretsController_document'];
+    readonly post: operations['revealDocument'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/schemas/{name}': {
+    readonly get: operations['getSchema'];
+    readonly put: operations['setSchema'];
+    readonly delete: operations['removeSchema'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/plan': { readonly post: operations['planNamespace'] };
+  readonly '/v1/config/namespaces/{namespace}/policy': {
+    readonly get: operations['getPolicy'];
+    readonly put: operations['setPolicy'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/approvals': { readonly get: operations['listApprovals'] };
+  readonly '/v1/config/namespaces/{namespace}/approvals/{id}': { readonly get: operations['getApproval'] };
+  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/approve': { readonly post: operations['approveChange'] };
+  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/reject': { readonly post: operations['rejectChange'] };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases': {
+    readonly get: operations['listReleases'];
+    readonly post: operations['publishRelease'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/check': {
+    readonly post: operations['checkRelease'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/preflight': {
+    readonly post: operations['preflightRelease'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}': {
+    readonly get: operations['getRelease'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/acknowledgement': {
+    readonly get: operations['getAcknowledgements'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/diff': {
+    readonly get: operations['diffReleases'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/rollback': {
+    readonly post: operations['rollBack'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/emergency-rollback': {
+    readonly post: operations['rollBackInEmergency'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}': {
+    readonly delete: operations['removeConfig'];
+  };
+  readonly '/v1/config/rollouts': { readonly get: operations['listRollouts'] };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/status': {
+    readonly get: operations['getConfigStatus'];
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers': {
-    readonly get: operations['SubscribersController_list'];
+    readonly get: operations['listSubscribers'];
   };
-  readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/acknowledgement': {
-    readonly post: operations['SubscribersController_acknowledge'];
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/rollout/promote': {
+    readonly post: operations['promoteRollout'];
   };
-  readonly '/v1/config/namespaces/{namespace}/spring': { readonly get: operations['SpringController_state'] };
-  readonly '/v1/config/namespaces/{namespace}/spring/import': { readonly post: operations['SpringController_take'] };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/rollout/abort': {
+    readonly post: operations['abortRollout'];
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/effective': {
-    readonly get: operations['EffectiveController_effective'];
+    readonly get: operations['getEffectiveConfig'];
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/watch': {
-    readonly get: operations['EffectiveController_watch'];
+    readonly get: operations['watchConfig'];
   };
-  readonly '/v1/registry/summary': { readonly get: operations['HistoryController_summary'] };
-  readonly '/v1/registry/summary/watch': { readonly get: operations['HistoryController_watch'] };
-  readonly '/v1/registry/services/{service}/events': { readonly get: operations['HistoryController_events'] };
-  readonly '/v1/registry/services/{service}/checks': { readonly get: operations['HistoryController_checks'] };
-  readonly '/v1/registry/services': { readonly get: operations['ServicesController_list'] };
-  readonly '/v1/registry/services/{service}/instances': {
-    readonly get: operations['InstancesController_list'];
-    readonly post: operations['LeasesController_register'];
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/acknowledgement': {
+    readonly post: operations['acknowledgeRelease'];
   };
-  readonly '/v1/registry/services/{service}/instances/{id}': {
-    readonly get: operations['InstancesController_one'];
-    readonly delete: operations['LeasesController_leave'];
-    readonly patch: operations['LeasesController_update'];
+  readonly '/v1/config/namespaces/{namespace}/spring': { readonly get: operations['getSpringMirror'] };
+  readonly '/v1/config/namespaces/{namespace}/spring/import': { readonly post: operations['importSpring'] };
+  readonly '/v1/registry/summary': { readonly get: operations['getServiceSummaries'] };
+  readonly '/v1/registry/summary/watch': { readonly get: operations['watchServiceSummaries'] };
+  readonly '/v1/registry/services/{service}/events': { readonly get: operations['listInstanceEvents'] };
+  readonly '/v1/registry/services/{service}/checks': { readonly get: operations['listCheckResults'] };
+  readonly '/v1/registry/services': { readonly get: operations['listServices'] };
+  readonly '/v1/registry/services/{service}/static-instances/{id}': {
+    readonly put: operations['registerStaticInstance'];
+    readonly delete: operations['deregisterStaticInstance'];
   };
   readonly '/v1/registry/services/{service}/instances/{id}/availability': {
-    readonly patch: operations['InstancesController_change'];
+    readonly patch: operations['changeAvailability'];
   };
-  readonly '/v1/registry/services/{service}/watch': { readonly get: operations['InstancesController_watch'] };
-  readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': {
-    readonly put: operations['LeasesController_heartbeat'];
+  readonly '/v1/registry/services/{service}/instances': {
+    readonly get: operations['listInstances'];
+    readonly post: operations['registerInstance'];
   };
-  readonly '/v1/registry/services/{service}/instances/{id}/drain': {
-    readonly post: operations['LeasesController_drain'];
+  readonly '/v1/registry/services/{service}/instances/{id}': {
+    readonly get: operations['getInstance'];
+    readonly delete: operations['deregisterInstance'];
+    readonly patch: operations['updateInstance'];
   };
-  readonly '/v1/registry/services/{service}/static-instances/{id}': {
-    readonly put: operations['StaticInstancesController_register'];
-    readonly delete: operations['StaticInstancesController_deregister'];
-  };
-  readonly '/v1/registry/heartbeats': { readonly post: operations['HeartbeatsController_renew'] };
-  readonly '/v1/locks/{name}/leases': { readonly post: operations['LocksController_acquire'] };
-  readonly '/v1/locks': { readonly get: operations['LocksController_list'] };
-  readonly '/v1/locks/{name}': { readonly get: operations['LocksController_state'] };
-  readonly '/v1/locks/{name}/watch': { readonly get: operations['LocksController_watch'] };
-  readonly '/v1/locks/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['LocksController_renew'] };
-  readonly '/v1/locks/{name}/leases/{leaseId}': { readonly delete: operations['LocksController_release'] };
-  readonly '/v1/semaphores/{name}/leases': { readonly post: operations['SemaphoresController_acquire'] };
-  readonly '/v1/semaphores/{name}/permits': { readonly put: operations['SemaphoresController_resize'] };
-  readonly '/v1/semaphores': { readonly get: operations['SemaphoresController_list'] };
-  readonly '/v1/semaphores/{name}': { readonly get: operations['SemaphoresController_state'] };
-  readonly '/v1/semaphores/{name}/watch': { readonly get: operations['SemaphoresController_watch'] };
-  readonly '/v1/semaphores/{name}/leases/{leaseId}/heartbeat': {
-    readonly put: operations['SemaphoresController_renew'];
-  };
-  readonly '/v1/semaphores/{name}/leases/{leaseId}': { readonly delete: operations['SemaphoresController_release'] };
-  readonly '/v1/elections/{name}/leases': { readonly post: operations['ElectionsController_campaign'] };
-  readonly '/v1/elections': { readonly get: operations['ElectionsController_list'] };
-  readonly '/v1/elections/{name}': { readonly get: operations['ElectionsController_state'] };
-  readonly '/v1/elections/{name}/watch': { readonly get: operations['ElectionsController_watch'] };
-  readonly '/v1/elections/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['ElectionsController_renew'] };
-  readonly '/v1/elections/{name}/leases/{leaseId}': { readonly delete: operations['ElectionsController_release'] };
-  readonly '/v1/failover': { readonly get: operations['FailoverController_list'] };
-  readonly '/v1/failover/{group}': { readonly get: operations['FailoverController_status'] };
-  readonly '/v1/failover/{group}/watch': { readonly get: operations['FailoverController_watch'] };
-  readonly '/v1/failover/{group}/switchover': { readonly post: operations['FailoverController_switchover'] };
-  readonly '/v1/failover/{group}/failover': { readonly post: operations['FailoverController_force'] };
-  readonly '/v1/failover/{group}/pause': { readonly post: operations['FailoverController_pause'] };
-  readonly '/v1/failover/{group}/resume': { readonly post: operations['FailoverController_resume'] };
-  readonly '/v1/failover/{group}/confirm-fenced': { readonly post: operations['FailoverController_confirmFenced'] };
-  readonly '/v1/sharding': { readonly get: operations['ShardGroupsController_list'] };
+  readonly '/v1/registry/services/{service}/watch': { readonly get: operations['watchInstances'] };
+  readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': { readonly put: operations['renewInstance'] };
+  readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
+  readonly '/v1/registry/heartbeats': { readonly post: operations['renewInstances'] };
+  readonly '/v1/locks': { readonly get: operations['listLocks'] };
+  readonly '/v1/locks/{name}': { readonly get: operations['getLockHolders'] };
+  readonly '/v1/locks/{name}/watch': { readonly get: operations['watchLockHolders'] };
+  readonly '/v1/locks/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewLockLease'] };
+  readonly '/v1/locks/{name}/leases/{leaseId}': { readonly delete: operations['releaseLockLease'] };
+  readonly '/v1/locks/{name}/leases': { readonly post: operations['acquireLockLease'] };
+  readonly '/v1/semaphores': { readonly get: operations['listSemaphores'] };
+  readonly '/v1/semaphores/{name}': { readonly get: operations['getSemaphoreHolders'] };
+  readonly '/v1/semaphores/{name}/watch': { readonly get: operations['watchSemaphoreHolders'] };
+  readonly '/v1/semaphores/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewSemaphoreLease'] };
+  readonly '/v1/semaphores/{name}/leases/{leaseId}': { readonly delete: operations['releaseSemaphoreLease'] };
+  readonly '/v1/semaphores/{name}/leases': { readonly post: operations['acquireSemaphoreLease'] };
+  readonly '/v1/elections': { readonly get: operations['listElections'] };
+  readonly '/v1/elections/{name}': { readonly get: operations['getElectionHolders'] };
+  readonly '/v1/elections/{name}/watch': { readonly get: operations['watchElectionHolders'] };
+  readonly '/v1/elections/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewElectionLease'] };
+  readonly '/v1/elections/{name}/leases/{leaseId}': { readonly delete: operations['releaseElectionLease'] };
+  readonly '/v1/elections/{name}/leases': { readonly post: operations['acquireElectionLease'] };
+  readonly '/v1/semaphores/{name}/permits': { readonly put: operations['resizeSemaphore'] };
+  readonly '/v1/failover': { readonly get: operations['listFailoverGroups'] };
+  readonly '/v1/failover/{group}/switchover': { readonly post: operations['switchOver'] };
+  readonly '/v1/failover/{group}/failover': { readonly post: operations['forceFailover'] };
+  readonly '/v1/failover/{group}/pause': { readonly post: operations['pauseFailover'] };
+  readonly '/v1/failover/{group}/resume': { readonly post: operations['resumeFailover'] };
+  readonly '/v1/failover/{group}/confirm-fenced': { readonly post: operations['confirmFenced'] };
+  readonly '/v1/failover/{group}': { readonly get: operations['getFailoverGroup'] };
+  readonly '/v1/failover/{group}/watch': { readonly get: operations['watchFailoverGroup'] };
+  readonly '/v1/sharding': { readonly get: operations['listShardGroups'] };
   readonly '/v1/sharding/{group}': {
-    readonly get: operations['ShardGroupsController_status'];
-    readonly put: operations['ShardGroupsController_create'];
-    readonly delete: operations['ShardGroupsController_delete'];
+    readonly get: operations['getShardGroup'];
+    readonly put: operations['createShardGroup'];
+    readonly delete: operations['deleteShardGroup'];
   };
-  readonly '/v1/sharding/{group}/plan': { readonly post: operations['ShardGroupsController_plan'] };
-  readonly '/v1/sharding/{group}/apply': { readonly post: operations['ShardGroupsController_apply'] };
-  readonly '/v1/sharding/{group}/move': { readonly post: operations['ShardGroupsController_move'] };
-  readonly '/v1/sharding/{group}/owners': { readonly get: operations['ShardOwnersController_owners'] };
-  readonly '/v1/sharding/{group}/owners/watch': { readonly get: operations['ShardOwnersController_watch'] };
-  readonly '/v1/sharding/{group}/owner': { readonly get: operations['ShardOwnersController_owner'] };
-  readonly '/v1/sharding/{group}/workers': { readonly post: operations['ShardWorkersController_join'] };
-  readonly '/v1/sharding/{group}/workers/{leaseId}/report': {
-    readonly put: operations['ShardWorkersController_report'];
-  };
-  readonly '/v1/sharding/{group}/workers/{leaseId}/watch': { readonly get: operations['ShardWorkersController_watch'] };
-  readonly '/v1/sharding/{group}/workers/{leaseId}': { readonly delete: operations['ShardWorkersController_leave'] };
-  readonly '/v1/registry/services/{service}/instances/{id}/may-stop': {
-    readonly post: operations['StopsController_askForInstance'];
-  };
-  readonly '/v1/sharding/{group}/workers/{id}/may-stop': { readonly post: operations['StopsController_askForWorker'] };
-  readonly '/v1/identity': { readonly get: operations['IdentityController_status'] };
-  readonly '/v1/identity/bundle': { readonly get: operations['IdentityController_bundle'] };
-  readonly '/v1/identity/services/{service}/certificates': { readonly post: operations['IdentityController_issue'] };
-  readonly '/v1/identity/rotate': { readonly post: operations['IdentityController_rotate'] };
-  readonly '/health/live': { readonly get: operations['HealthController_live'] };
-  readonly '/health/ready': { readonly get: operations['HealthController_ready'] };
-  readonly '/v1/me': { readonly get: operations['MeController_who'] };
-  readonly '/metrics': { readonly get: operations['MetricsController_scrape'] };
-  readonly '/v1/prometheus/targets': { readonly get: operations['TargetsController_targets'] };
-  readonly '/v1/mesh/namespaces/{namespace}': { readonly get: operations['MeshStatusController_status'] };
-  readonly '/v1/ensemble': { readonly get: operations['MembersController_state'] };
-  readonly '/v1/ensemble/watch': { readonly get: operations['MembersController_watch'] };
-  readonly '/v1/ensemble/series': { readonly get: operations['MembersController_series'] };
-  readonly '/v1/changes': { readonly get: operations['ChangesController_list'] };
-  readonly '/v1/overview/problems': { readonly get: operations['OverviewController_problems'] };
-  readonly '/v1/overview/applications': { readonly get: operations['OverviewController_applications'] };
-  readonly '/v1/overview/search': { readonly get: operations['OverviewController_search'] };
+  readonly '/v1/sharding/{group}/plan': { readonly post: operations['planShardChange'] };
+  readonly '/v1/sharding/{group}/apply': { readonly post: operations['applyShardChange'] };
+  readonly '/v1/sharding/{group}/move': { readonly post: operations['moveShard'] };
+  readonly '/v1/sharding/{group}/owner': { readonly get: operations['findShardOwner'] };
+  readonly '/v1/sharding/{group}/owners': { readonly get: operations['getShardOwners'] };
+  readonly '/v1/sharding/{group}/owners/watch': { readonly get: operations['watchShardOwners'] };
+  readonly '/v1/sharding/{group}/workers': { readonly post: operations['joinShardGroup'] };
+  readonly '/v1/sharding/{group}/workers/{leaseId}/report': { readonly put: operations['reportShards'] };
+  readonly '/v1/sharding/{group}/workers/{leaseId}/watch': { readonly get: operations['watchShardAssignment'] };
+  readonly '/v1/sharding/{group}/workers/{leaseId}': { readonly delete: operations['leaveShardGroup'] };
+  readonly '/v1/registry/services/{service}/instances/{id}/may-stop': { readonly post: operations['mayStopInstance'] };
+  readonly '/v1/sharding/{group}/workers/{id}/may-stop': { readonly post: operations['mayStopWorker'] };
+  readonly '/v1/identity': { readonly get: operations['getCertificateAuthority'] };
+  readonly '/v1/identity/bundle': { readonly get: operations['getTrustBundle'] };
+  readonly '/v1/identity/services/{service}/certificates': { readonly post: operations['issueCertificate'] };
+  readonly '/v1/identity/rotate': { readonly post: operations['rotateCertificateAuthority'] };
+  readonly '/health/live': { readonly get: operations['checkLiveness'] };
+  readonly '/health/ready': { readonly get: operations['checkReadiness'] };
+  readonly '/v1/me': { readonly get: operations['getCaller'] };
+  readonly '/metrics': { readonly get: operations['getMetrics'] };
+  readonly '/v1/prometheus/targets': { readonly get: operations['listPrometheusTargets'] };
+  readonly '/v1/mesh/namespaces/{namespace}': { readonly get: operations['getMeshStatus'] };
+  readonly '/v1/ensemble': { readonly get: operations['getMembers'] };
+  readonly '/v1/ensemble/watch': { readonly get: operations['watchMembers'] };
+  readonly '/v1/ensemble/series': { readonly get: operations['getMemberSeries'] };
+  readonly '/v1/changes': { readonly get: operations['listChanges'] };
+  readonly '/v1/overview/problems': { readonly get: operations['listProblems'] };
+  readonly '/v1/overview/applications': { readonly get: operations['listApplicationSummaries'] };
+  readonly '/v1/overview/search': { readonly get: operations['search'] };
   readonly '/v1/znodes': {
-    readonly get: operations['ZnodesController_read'];
-    readonly post: operations['ZnodesController_create'];
-    readonly delete: operations['ZnodesController_delete'];
+    readonly get: operations['getZnode'];
+    readonly post: operations['createZnode'];
+    readonly delete: operations['deleteZnode'];
   };
-  readonly '/v1/znodes/watch': { readonly get: operations['ZnodesController_watch'] };
-  readonly '/v1/znodes/children': { readonly get: operations['ZnodesController_children'] };
-  readonly '/v1/znodes/count': { readonly get: operations['ZnodesController_count'] };
-  readonly '/v1/znodes/data': { readonly put: operations['ZnodesController_set'] };
-  readonly '/v1/sessions': { readonly get: operations['SessionsController_list'] };
-  readonly '/v1/sessions/{id}': { readonly delete: operations['SessionsController_close'] };
-  readonly '/v1/znodes/watchers': { readonly get: operations['WatchersController_list'] };
+  readonly '/v1/znodes/watch': { readonly get: operations['watchZnode'] };
+  readonly '/v1/znodes/children': { readonly get: operations['listChildren'] };
+  readonly '/v1/znodes/count': { readonly get: operations['countDescendants'] };
+  readonly '/v1/znodes/data': { readonly put: operations['setZnode'] };
+  readonly '/v1/sessions': { readonly get: operations['listSessions'] };
+  readonly '/v1/sessions/{id}': { readonly delete: operations['closeSession'] };
+  readonly '/v1/znodes/watchers': { readonly get: operations['listWatchers'] };
 }
 export type webhooks = Record<string, never>;
 export interface components {
   schemas: {
+    readonly RevealValueDto: { readonly path: string; readonly profiles?: readonly string[] };
+    readonly RevealDocumentDto: { readonly profile?: string; readonly release?: number };
     readonly FenceDto: { readonly path: string; readonly token: number };
+    readonly SchemaDto: {
+      readonly author?: string;
+      readonly comment?: string;
+      readonly expectedRelease?: number;
+      readonly fence?: components['schemas']['FenceDto'];
+      readonly schema: { readonly [key: string]: unknown };
+    };
     readonly ChangeDto: {
       readonly profile?: string;
       readonly name: string;
@@ -209,8 +202,25 @@ export interface components {
       readonly encrypted?: boolean;
       readonly delete?: boolean;
     };
+    readonly DesiredScopeDto: {
+      readonly application?: string;
+      readonly documents: readonly components['schemas']['ChangeDto'][];
+      readonly schemas?: { readonly [key: string]: unknown };
+    };
+    readonly PlanDto: {
+      readonly scopes: readonly components['schemas']['DesiredScopeDto'][];
+      readonly prune?: boolean;
+      readonly partial?: boolean;
+      readonly resumes?: string;
+    };
+    readonly PolicyDto: {
+      readonly strategies?: { readonly [key: string]: unknown };
+      readonly requiredStrategy?: string;
+      readonly requireApproval: boolean;
+    };
+    readonly RejectDto: { readonly reason: string };
     readonly SourceDto: { readonly plan: string; readonly commit?: string };
-    readonly WaitDto: { readonly share: number; readonly timeoutMs: number };
+    readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number };
     readonly StageSelectDto: { readonly labels?: { readonly [key: string]: unknown }; readonly percent?: number };
     readonly StageDto: {
       readonly name?: string;
@@ -253,39 +263,13 @@ export interface components {
       readonly strategy?: string;
       readonly wait?: components['schemas']['WaitDto'];
     };
-    readonly PromoteDto: { readonly release?: number; readonly stage?: number };
-    readonly AbortDto: { readonly reason: string };
-    readonly PolicyDto: {
-      readonly strategies?: { readonly [key: string]: unknown };
-      readonly requiredStrategy?: string;
-      readonly requireApproval: boolean;
-    };
-    readonly RejectDto: { readonly reason: string };
-    readonly DesiredScopeDto: {
-      readonly application?: string;
-      readonly documents: readonly components['schemas']['ChangeDto'][];
-      readonly schemas?: { readonly [key: string]: unknown };
-    };
-    readonly PlanDto: {
-      readonly scopes: readonly components['schemas']['DesiredScopeDto'][];
-      readonly prune?: boolean;
-      readonly partial?: boolean;
-      readonly resumes?: string;
-    };
     readonly EmergencyRollbackDto: {
       readonly reason: string;
       readonly author?: string;
       readonly wait?: components['schemas']['WaitDto'];
     };
-    readonly SchemaDto: {
-      readonly author?: string;
-      readonly comment?: string;
-      readonly expectedRelease?: number;
-      readonly fence?: components['schemas']['FenceDto'];
-      readonly schema: { readonly [key: string]: unknown };
-    };
-    readonly RevealValueDto: { readonly path: string; readonly profiles?: readonly string[] };
-    readonly RevealDocumentDto: { readonly profile?: string; readonly release?: number };
+    readonly PromoteDto: { readonly release?: number; readonly stage?: number };
+    readonly AbortDto: { readonly reason: string };
     readonly AcknowledgementDto: {
       readonly revision: string;
       readonly error?: string;
@@ -298,7 +282,6 @@ export interface components {
       readonly author?: string;
       readonly comment?: string;
     };
-    readonly OperatorChangeDto: { readonly status?: 'UP' | 'DOWN' | 'DRAINING'; readonly weight?: number };
     readonly CheckDto: {
       readonly kind: 'http' | 'tcp' | 'grpc';
       readonly path?: string;
@@ -311,6 +294,19 @@ export interface components {
       readonly rise?: number;
       readonly fall?: number;
     };
+    readonly StaticInstanceDto: {
+      readonly port?: number;
+      readonly sslPort?: number;
+      readonly metadata?: { readonly [key: string]: string };
+      readonly tags?: readonly string[];
+      readonly zone?: string;
+      readonly weight?: number;
+      readonly version?: string;
+      readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+      readonly check?: components['schemas']['CheckDto'];
+      readonly address: string;
+    };
+    readonly OperatorChangeDto: { readonly status?: 'UP' | 'DOWN' | 'DRAINING'; readonly weight?: number };
     readonly RegisterDto: {
       readonly port?: number;
       readonly sslPort?: number;
@@ -338,18 +334,6 @@ export interface components {
       readonly address?: string;
     };
     readonly DrainDto: { readonly graceMs: number };
-    readonly StaticInstanceDto: {
-      readonly port?: number;
-      readonly sslPort?: number;
-      readonly metadata?: { readonly [key: string]: string };
-      readonly tags?: readonly string[];
-      readonly zone?: string;
-      readonly weight?: number;
-      readonly version?: string;
-      readonly status?: 'UP' | 'DOWN' | 'DRAINING';
-      readonly check?: components['schemas']['CheckDto'];
-      readonly address: string;
-    };
     readonly HeartbeatDto: { readonly service: string; readonly id: string; readonly leaseId?: string };
     readonly HeartbeatsDto: { readonly heartbeats: readonly components['schemas']['HeartbeatDto'][] };
     readonly AcquireDto: { readonly ttlMs: number; readonly waitMs?: number; readonly id?: string };
@@ -1308,6 +1292,7 @@ export interface components {
       readonly detail: string;
       readonly errors?: readonly { readonly field: string; readonly message: string }[];
       readonly requestId?: string;
+      readonly reason?: string;
       readonly currentRelease?: number;
       readonly documents?: readonly string[];
       readonly approval?: string;
@@ -1322,12 +1307,12 @@ export interface components {
 }
 export type $defs = Record<string, never>;
 export interface operations {
-  readonly NamespacesController_namespaces: {
+  readonly listNamespaces: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['NamespaceList'] } };
     };
   };
-  readonly NamespacesController_applications: {
+  readonly listApplications: {
     readonly parameters: {
       readonly query?: { readonly withRemoved?: boolean };
       readonly path: { readonly namespace: string };
@@ -1336,12 +1321,7 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ApplicationList'] } };
     };
   };
-  readonly NamespacesController_rollouts: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['RolloutList'] } };
-    };
-  };
-  readonly DocumentsController_list: {
+  readonly listDocuments: {
     readonly parameters: {
       readonly query?: { readonly release?: number };
       readonly path: { readonly namespace: string; readonly application: string };
@@ -1350,16 +1330,106 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['DocumentList'] } };
     };
   };
-  readonly DocumentsController_read: {
+  readonly getDocument: {
     readonly parameters: {
       readonly query?: { readonly release?: number; readonly profile?: string };
-      readonly path: { readonly name: string; readonly namespace: string; readonly application: string };
+      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
     };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Document'] } };
     };
   };
-  readonly ReleasesController_history: {
+  readonly revealValue: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['RevealValueDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['RevealedValue'] } };
+    };
+  };
+  readonly revealDocument: {
+    readonly parameters: {
+      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
+    };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['RevealDocumentDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['Document'] } };
+    };
+  };
+  readonly getSchema: {
+    readonly parameters: {
+      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': { readonly [key: string]: unknown } | boolean } };
+    };
+  };
+  readonly setSchema: {
+    readonly parameters: {
+      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
+    };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SchemaDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
+    };
+  };
+  readonly removeSchema: {
+    readonly parameters: {
+      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
+    };
+  };
+  readonly planNamespace: {
+    readonly parameters: { readonly path: { readonly namespace: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PlanDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePlan'] } };
+    };
+  };
+  readonly getPolicy: {
+    readonly parameters: { readonly path: { readonly namespace: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePolicy'] } };
+    };
+  };
+  readonly setPolicy: {
+    readonly parameters: { readonly path: { readonly namespace: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PolicyDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePolicy'] } };
+    };
+  };
+  readonly listApprovals: {
+    readonly parameters: { readonly path: { readonly namespace: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalList'] } };
+    };
+  };
+  readonly getApproval: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalDetails'] } };
+    };
+  };
+  readonly approveChange: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['Approval'] } };
+    };
+  };
+  readonly rejectChange: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RejectDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['Approval'] } };
+    };
+  };
+  readonly listReleases: {
     readonly parameters: {
       readonly query?: { readonly limit?: number; readonly before?: number };
       readonly path: { readonly namespace: string; readonly application: string };
@@ -1368,14 +1438,14 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseList'] } };
     };
   };
-  readonly ReleasesController_publish: {
+  readonly publishRelease: {
     readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PublishDto'] } };
     readonly responses: {
       readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
     };
   };
-  readonly ReleasesController_check: {
+  readonly checkRelease: {
     readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['CheckReleaseDto'] };
@@ -1384,39 +1454,30 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Release'] } };
     };
   };
-  readonly ReleasesController_preflight: {
+  readonly preflightRelease: {
     readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PreflightDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['PreflightReport'] } };
     };
   };
-  readonly ReleasesController_release: {
+  readonly getRelease: {
     readonly parameters: {
-      readonly path: { readonly release: number; readonly namespace: string; readonly application: string };
+      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
     };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Release'] } };
     };
   };
-  readonly ReleasesController_acknowledgement: {
+  readonly getAcknowledgements: {
     readonly parameters: {
-      readonly path: { readonly release: number; readonly namespace: string; readonly application: string };
+      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
     };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['AcknowledgementReport'] } };
     };
   };
-  readonly ReleasesController_rollback: {
-    readonly parameters: {
-      readonly path: { readonly release: number; readonly namespace: string; readonly application: string };
-    };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RollbackDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly ReleasesController_diff: {
+  readonly diffReleases: {
     readonly parameters: {
       readonly query: { readonly from: number; readonly to: number };
       readonly path: { readonly namespace: string; readonly application: string };
@@ -1425,13 +1486,27 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseDiff'] } };
     };
   };
-  readonly RolloutsController_status: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+  readonly rollBack: {
+    readonly parameters: {
+      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
+    };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RollbackDto'] } };
     readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
+      readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
     };
   };
-  readonly RolloutsController_remove: {
+  readonly rollBackInEmergency: {
+    readonly parameters: {
+      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
+    };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['EmergencyRollbackDto'] };
+    };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
+    };
+  };
+  readonly removeConfig: {
     readonly parameters: {
       readonly query?: {
         readonly author?: string;
@@ -1445,152 +1520,38 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
     };
   };
-  readonly RolloutsController_promote: {
+  readonly listRollouts: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['RolloutList'] } };
+    };
+  };
+  readonly getConfigStatus: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
+    };
+  };
+  readonly listSubscribers: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['SubscriberList'] } };
+    };
+  };
+  readonly promoteRollout: {
     readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PromoteDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
     };
   };
-  readonly RolloutsController_abort: {
+  readonly abortRollout: {
     readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AbortDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
     };
   };
-  readonly PolicyController_read: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePolicy'] } };
-    };
-  };
-  readonly PolicyController_write: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PolicyDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePolicy'] } };
-    };
-  };
-  readonly PolicyController_list: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalList'] } };
-    };
-  };
-  readonly PolicyController_one: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalDetails'] } };
-    };
-  };
-  readonly PolicyController_approve: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Approval'] } };
-    };
-  };
-  readonly PolicyController_reject: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RejectDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Approval'] } };
-    };
-  };
-  readonly DeliveryController_plan: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PlanDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePlan'] } };
-    };
-  };
-  readonly DeliveryController_emergencyRollback: {
-    readonly parameters: {
-      readonly path: { readonly release: number; readonly application: string; readonly namespace: string };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['EmergencyRollbackDto'] };
-    };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly SchemasController_read: {
-    readonly parameters: {
-      readonly path: { readonly name: string; readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': { readonly [key: string]: unknown } | boolean } };
-    };
-  };
-  readonly SchemasController_write: {
-    readonly parameters: {
-      readonly path: { readonly name: string; readonly namespace: string; readonly application: string };
-    };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SchemaDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly SchemasController_remove: {
-    readonly parameters: {
-      readonly path: { readonly name: string; readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly SecretsController_value: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['RevealValueDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['RevealedValue'] } };
-    };
-  };
-  readonly SecretsController_document: {
-    readonly parameters: {
-      readonly path: { readonly name: string; readonly namespace: string; readonly application: string };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['RevealDocumentDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Document'] } };
-    };
-  };
-  readonly SubscribersController_list: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SubscriberList'] } };
-    };
-  };
-  readonly SubscribersController_acknowledge: {
-    readonly parameters: {
-      readonly path: { readonly instance: string; readonly namespace: string; readonly application: string };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['AcknowledgementDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly SpringController_state: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SpringStates'] } };
-    };
-  };
-  readonly SpringController_take: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['SpringImportDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SpringTakeover'] } };
-    };
-  };
-  readonly EffectiveController_effective: {
+  readonly getEffectiveConfig: {
     readonly parameters: {
       readonly query?: {
         readonly index?: string;
@@ -1601,13 +1562,13 @@ export interface operations {
         readonly acknowledge?: boolean;
         readonly secrets?: 'masked';
       };
-      readonly path: { readonly namespace: string; readonly application: string };
+      readonly path: { readonly application: string; readonly namespace: string };
     };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['EffectiveConfiguration'] } };
     };
   };
-  readonly EffectiveController_watch: {
+  readonly watchConfig: {
     readonly parameters: {
       readonly query?: {
         readonly index?: string;
@@ -1619,7 +1580,7 @@ export interface operations {
         readonly secrets?: 'masked';
       };
       readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly namespace: string; readonly application: string };
+      readonly path: { readonly application: string; readonly namespace: string };
     };
     readonly responses: {
       readonly 200: {
@@ -1633,13 +1594,37 @@ export interface operations {
       };
     };
   };
-  readonly HistoryController_summary: {
+  readonly acknowledgeRelease: {
+    readonly parameters: {
+      readonly path: { readonly instance: string; readonly application: string; readonly namespace: string };
+    };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['AcknowledgementDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly getSpringMirror: {
+    readonly parameters: { readonly path: { readonly namespace: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['SpringStates'] } };
+    };
+  };
+  readonly importSpring: {
+    readonly parameters: { readonly path: { readonly namespace: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['SpringImportDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['SpringTakeover'] } };
+    };
+  };
+  readonly getServiceSummaries: {
     readonly parameters: { readonly query?: { readonly index?: string; readonly wait?: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ServiceSummaries'] } };
     };
   };
-  readonly HistoryController_watch: {
+  readonly watchServiceSummaries: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -1656,34 +1641,56 @@ export interface operations {
       };
     };
   };
-  readonly HistoryController_events: {
+  readonly listInstanceEvents: {
     readonly parameters: { readonly path: { readonly service: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['InstanceEvents'] } };
     };
   };
-  readonly HistoryController_checks: {
+  readonly listCheckResults: {
     readonly parameters: { readonly path: { readonly service: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['CheckResults'] } };
     };
   };
-  readonly ServicesController_list: {
+  readonly listServices: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ServiceList'] } };
     };
   };
-  readonly InstancesController_list: {
+  readonly registerStaticInstance: {
+    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['StaticInstanceDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
+    };
+  };
+  readonly deregisterStaticInstance: {
+    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly changeAvailability: {
+    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['OperatorChangeDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
+    };
+  };
+  readonly listInstances: {
     readonly parameters: {
       readonly query?: {
         readonly index?: string;
         readonly wait?: string;
         readonly tags?: readonly string[];
         readonly metadata?: readonly string[];
+        readonly healthy?: boolean;
         readonly status?: 'UP' | 'DOWN' | 'DRAINING';
         readonly zone?: string;
         readonly version?: string;
-        readonly healthy?: boolean;
       };
       readonly path: { readonly service: string };
     };
@@ -1691,27 +1698,27 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['InstanceList'] } };
     };
   };
-  readonly LeasesController_register: {
+  readonly registerInstance: {
     readonly parameters: { readonly path: { readonly service: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RegisterDto'] } };
     readonly responses: {
       readonly 201: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
   };
-  readonly InstancesController_one: {
+  readonly getInstance: {
     readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
     };
   };
-  readonly LeasesController_leave: {
+  readonly deregisterInstance: {
     readonly parameters: {
       readonly query?: { readonly leaseId?: string };
       readonly path: { readonly id: string; readonly service: string };
     };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly LeasesController_update: {
+  readonly updateInstance: {
     readonly parameters: {
       readonly query?: { readonly leaseId?: string };
       readonly path: { readonly id: string; readonly service: string };
@@ -1723,22 +1730,14 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
   };
-  readonly InstancesController_change: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['OperatorChangeDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
-    };
-  };
-  readonly InstancesController_watch: {
+  readonly watchInstances: {
     readonly parameters: {
       readonly query?: {
         readonly index?: string;
         readonly wait?: string;
         readonly tags?: readonly string[];
         readonly metadata?: readonly string[];
+        readonly healthy?: boolean;
       };
       readonly header?: { readonly 'Last-Event-ID'?: string };
       readonly path: { readonly service: string };
@@ -1753,7 +1752,7 @@ export interface operations {
       };
     };
   };
-  readonly LeasesController_heartbeat: {
+  readonly renewInstance: {
     readonly parameters: {
       readonly query?: { readonly leaseId?: string };
       readonly path: { readonly id: string; readonly service: string };
@@ -1762,7 +1761,7 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
   };
-  readonly LeasesController_drain: {
+  readonly drainInstance: {
     readonly parameters: {
       readonly query?: { readonly leaseId?: string };
       readonly path: { readonly id: string; readonly service: string };
@@ -1772,38 +1771,18 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
   };
-  readonly StaticInstancesController_register: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['StaticInstanceDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
-    };
-  };
-  readonly StaticInstancesController_deregister: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly HeartbeatsController_renew: {
+  readonly renewInstances: {
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['HeartbeatsDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['HeartbeatsReport'] } };
     };
   };
-  readonly LocksController_acquire: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly LocksController_list: {
+  readonly listLocks: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
     };
   };
-  readonly LocksController_state: {
+  readonly getLockHolders: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly path: { readonly name: string };
@@ -1812,7 +1791,7 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['HoldersState'] } };
     };
   };
-  readonly LocksController_watch: {
+  readonly watchLockHolders: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -1830,17 +1809,66 @@ export interface operations {
       };
     };
   };
-  readonly LocksController_renew: {
+  readonly renewLockLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
     };
   };
-  readonly LocksController_release: {
+  readonly releaseLockLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly SemaphoresController_acquire: {
+  readonly acquireLockLease: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
+  readonly listSemaphores: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
+    };
+  };
+  readonly getSemaphoreHolders: {
+    readonly parameters: {
+      readonly query?: { readonly index?: string; readonly wait?: string };
+      readonly path: { readonly name: string };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['HoldersState'] } };
+    };
+  };
+  readonly watchSemaphoreHolders: {
+    readonly parameters: {
+      readonly query?: { readonly index?: string; readonly wait?: string };
+      readonly header?: { readonly 'Last-Event-ID'?: string };
+      readonly path: { readonly name: string };
+    };
+    readonly responses: {
+      readonly 200: {
+        content: {
+          readonly 'text/event-stream': {
+            readonly id: string;
+            readonly event: 'full';
+            readonly data: components['schemas']['HoldersState'];
+          };
+        };
+      };
+    };
+  };
+  readonly renewSemaphoreLease: {
+    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
+  readonly releaseSemaphoreLease: {
+    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly acquireSemaphoreLease: {
     readonly parameters: { readonly path: { readonly name: string } };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['AcquirePermitDto'] };
@@ -1849,17 +1877,12 @@ export interface operations {
       readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
     };
   };
-  readonly SemaphoresController_resize: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PermitsDto'] } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly SemaphoresController_list: {
+  readonly listElections: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
     };
   };
-  readonly SemaphoresController_state: {
+  readonly getElectionHolders: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly path: { readonly name: string };
@@ -1868,7 +1891,7 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['HoldersState'] } };
     };
   };
-  readonly SemaphoresController_watch: {
+  readonly watchElectionHolders: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -1886,71 +1909,60 @@ export interface operations {
       };
     };
   };
-  readonly SemaphoresController_renew: {
+  readonly renewElectionLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
     };
   };
-  readonly SemaphoresController_release: {
+  readonly releaseElectionLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly ElectionsController_campaign: {
+  readonly acquireElectionLease: {
     readonly parameters: { readonly path: { readonly name: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
     readonly responses: {
       readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
     };
   };
-  readonly ElectionsController_list: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
-    };
-  };
-  readonly ElectionsController_state: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HoldersState'] } };
-    };
-  };
-  readonly ElectionsController_watch: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['HoldersState'];
-          };
-        };
-      };
-    };
-  };
-  readonly ElectionsController_renew: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly ElectionsController_release: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
+  readonly resizeSemaphore: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PermitsDto'] } };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly FailoverController_list: {
+  readonly listFailoverGroups: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverGroupList'] } };
     };
   };
-  readonly FailoverController_status: {
+  readonly switchOver: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SwitchoverDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverTransition'] } };
+    };
+  };
+  readonly forceFailover: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SwitchoverDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverTransition'] } };
+    };
+  };
+  readonly pauseFailover: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly resumeFailover: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly confirmFenced: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly getFailoverGroup: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly path: { readonly group: string };
@@ -1959,7 +1971,7 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverGroup'] } };
     };
   };
-  readonly FailoverController_watch: {
+  readonly watchFailoverGroup: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -1977,44 +1989,18 @@ export interface operations {
       };
     };
   };
-  readonly FailoverController_switchover: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SwitchoverDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverTransition'] } };
-    };
-  };
-  readonly FailoverController_force: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SwitchoverDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverTransition'] } };
-    };
-  };
-  readonly FailoverController_pause: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly FailoverController_resume: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly FailoverController_confirmFenced: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly ShardGroupsController_list: {
+  readonly listShardGroups: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ShardGroupList'] } };
     };
   };
-  readonly ShardGroupsController_status: {
+  readonly getShardGroup: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ShardGroup'] } };
     };
   };
-  readonly ShardGroupsController_create: {
+  readonly createShardGroup: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['CreateGroupDto'] };
@@ -2023,11 +2009,11 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['CreatedShardGroup'] } };
     };
   };
-  readonly ShardGroupsController_delete: {
+  readonly deleteShardGroup: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly ShardGroupsController_plan: {
+  readonly planShardChange: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['ChangeGroupDto'] };
@@ -2036,19 +2022,25 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ShardPlan'] } };
     };
   };
-  readonly ShardGroupsController_apply: {
+  readonly applyShardChange: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['ApplyDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ShardPlan'] } };
     };
   };
-  readonly ShardGroupsController_move: {
+  readonly moveShard: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['MoveDto'] } };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly ShardOwnersController_owners: {
+  readonly findShardOwner: {
+    readonly parameters: { readonly query: { readonly key: string }; readonly path: { readonly group: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardOfKey'] } };
+    };
+  };
+  readonly getShardOwners: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly path: { readonly group: string };
@@ -2057,7 +2049,7 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ShardOwners'] } };
     };
   };
-  readonly ShardOwnersController_watch: {
+  readonly watchShardOwners: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -2077,27 +2069,21 @@ export interface operations {
       };
     };
   };
-  readonly ShardOwnersController_owner: {
-    readonly parameters: { readonly query: { readonly key: string }; readonly path: { readonly group: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardOfKey'] } };
-    };
-  };
-  readonly ShardWorkersController_join: {
+  readonly joinShardGroup: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['JoinDto'] } };
     readonly responses: {
       readonly 201: { content: { readonly 'application/json': components['schemas']['ShardWorkerLease'] } };
     };
   };
-  readonly ShardWorkersController_report: {
+  readonly reportShards: {
     readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['ReportDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ShardWorkerLease'] } };
     };
   };
-  readonly ShardWorkersController_watch: {
+  readonly watchShardAssignment: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -2115,11 +2101,11 @@ export interface operations {
       };
     };
   };
-  readonly ShardWorkersController_leave: {
+  readonly leaveShardGroup: {
     readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly StopsController_askForInstance: {
+  readonly mayStopInstance: {
     readonly parameters: {
       readonly query?: { readonly wait?: string };
       readonly path: { readonly service: string; readonly id: string };
@@ -2128,7 +2114,7 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['StopAnswer'] } };
     };
   };
-  readonly StopsController_askForWorker: {
+  readonly mayStopWorker: {
     readonly parameters: {
       readonly query?: { readonly wait?: string };
       readonly path: { readonly group: string; readonly id: string };
@@ -2137,17 +2123,17 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['StopAnswer'] } };
     };
   };
-  readonly IdentityController_status: {
+  readonly getCertificateAuthority: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['IdentityStatus'] } };
     };
   };
-  readonly IdentityController_bundle: {
+  readonly getTrustBundle: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['TrustBundle'] } };
     };
   };
-  readonly IdentityController_issue: {
+  readonly issueCertificate: {
     readonly parameters: { readonly path: { readonly service: string } };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['SigningRequestDto'] };
@@ -2156,29 +2142,27 @@ export interface operations {
       readonly 201: { content: { readonly 'application/json': components['schemas']['IssuedCertificate'] } };
     };
   };
-  readonly IdentityController_rotate: {
+  readonly rotateCertificateAuthority: {
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RotateDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['IdentityStatus'] } };
     };
   };
-  readonly HealthController_live: {
+  readonly checkLiveness: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Liveness'] } };
     };
   };
-  readonly HealthController_ready: {
+  readonly checkReadiness: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Readiness'] } };
     };
   };
-  readonly MeController_who: {
+  readonly getCaller: {
     readonly responses: { readonly 200: { content: { readonly 'application/json': components['schemas']['Me'] } } };
   };
-  readonly MetricsController_scrape: {
-    readonly responses: { readonly 200: { content: { readonly 'text/plain': string } } };
-  };
-  readonly TargetsController_targets: {
+  readonly getMetrics: { readonly responses: { readonly 200: { content: { readonly 'text/plain': string } } } };
+  readonly listPrometheusTargets: {
     readonly parameters: {
       readonly query?: {
         readonly services?: readonly string[];
@@ -2192,19 +2176,19 @@ export interface operations {
       };
     };
   };
-  readonly MeshStatusController_status: {
+  readonly getMeshStatus: {
     readonly parameters: { readonly path: { readonly namespace: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['MeshStatus'] } };
     };
   };
-  readonly MembersController_state: {
+  readonly getMembers: {
     readonly parameters: { readonly query?: { readonly index?: string; readonly wait?: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Ensemble'] } };
     };
   };
-  readonly MembersController_watch: {
+  readonly watchMembers: {
     readonly parameters: {
       readonly query?: { readonly index?: string; readonly wait?: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -2221,38 +2205,38 @@ export interface operations {
       };
     };
   };
-  readonly MembersController_series: {
+  readonly getMemberSeries: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['EnsembleSeries'] } };
     };
   };
-  readonly ChangesController_list: {
+  readonly listChanges: {
     readonly parameters: { readonly query?: { readonly limit?: number } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ChangeList'] } };
     };
   };
-  readonly OverviewController_problems: {
+  readonly listProblems: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ProblemList'] } };
     };
   };
-  readonly OverviewController_applications: {
+  readonly listApplicationSummaries: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ApplicationSummaries'] } };
     };
   };
-  readonly OverviewController_search: {
+  readonly search: {
     readonly parameters: { readonly query?: { readonly text?: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['SearchMatches'] } };
     };
   };
-  readonly ZnodesController_read: {
+  readonly getZnode: {
     readonly parameters: { readonly query: { readonly path: string } };
     readonly responses: { readonly 200: { content: { readonly 'application/json': components['schemas']['Znode'] } } };
   };
-  readonly ZnodesController_create: {
+  readonly createZnode: {
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['CreateZnodeDto'] };
     };
@@ -2260,13 +2244,13 @@ export interface operations {
       readonly 201: { content: { readonly 'application/json': components['schemas']['WrittenZnode'] } };
     };
   };
-  readonly ZnodesController_delete: {
+  readonly deleteZnode: {
     readonly parameters: {
       readonly query: { readonly path: string; readonly version?: number; readonly descendants?: number };
     };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly ZnodesController_watch: {
+  readonly watchZnode: {
     readonly parameters: {
       readonly query: { readonly path: string };
       readonly header?: { readonly 'Last-Event-ID'?: string };
@@ -2283,7 +2267,7 @@ export interface operations {
       };
     };
   };
-  readonly ZnodesController_children: {
+  readonly listChildren: {
     readonly parameters: {
       readonly query: {
         readonly path: string;
@@ -2296,29 +2280,29 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ChildPage'] } };
     };
   };
-  readonly ZnodesController_count: {
+  readonly countDescendants: {
     readonly parameters: { readonly query: { readonly path: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['DescendantCount'] } };
     };
   };
-  readonly ZnodesController_set: {
+  readonly setZnode: {
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SetZnodeDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['WrittenZnode'] } };
     };
   };
-  readonly SessionsController_list: {
+  readonly listSessions: {
     readonly parameters: { readonly query?: { readonly after?: string; readonly limit?: number } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['SessionPage'] } };
     };
   };
-  readonly SessionsController_close: {
+  readonly closeSession: {
     readonly parameters: { readonly path: { readonly id: string } };
     readonly responses: { readonly 204: { content?: never } };
   };
-  readonly WatchersController_list: {
+  readonly listWatchers: {
     readonly parameters: { readonly query: { readonly path: string } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['WatcherList'] } };

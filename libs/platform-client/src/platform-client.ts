@@ -59,6 +59,10 @@ export class PlatformClient {
     this.#transport = new Transport(options, this.#timers);
   }
 
+  get acceptsStale(): boolean {
+    return this.#options.acceptStale === true;
+  }
+
   /** With `acceptStale`: whether any response so far was only the last known state. */
   get hasAcceptedStale(): boolean {
     return this.#hasAcceptedStale;
@@ -218,6 +222,7 @@ const staleProblem = (url: string): Schemas['Problem'] => ({
   type: 'urn:corral:problem:ensemble-away',
   title: 'Ensemble unavailable',
   status: 503,
+  reason: 'stale',
   detail: `${url} cannot reach the ensemble, and has only the last known state`,
 });
 

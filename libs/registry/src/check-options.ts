@@ -40,6 +40,10 @@ export function checkFilter(filter: InstanceFilter | undefined): InstanceFilter 
     ...given('metadata', filter.metadata, (metadata) => checkMetadata(metadata, 'filter.metadata')),
     ...given('zone', filter.zone, (zone) => text('filter.zone', zone)),
     ...given('version', filter.version, (version) => text('filter.version', version)),
+    ...given('healthy', filter.healthy, (healthy) => {
+      if (typeof healthy === 'boolean') return healthy;
+      throw new InvalidInstanceError('filter.healthy', `must be true or false, not ${shown(healthy)}`);
+    }),
   };
 }
 

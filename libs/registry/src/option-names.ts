@@ -23,7 +23,13 @@ export const REGISTRY_OPTIONS: OptionNames<RegistryOptions> = {
 
 export const POOL_OPTIONS: OptionNames<PoolOptions> = { strategy: true, zone: true, ejection: true, filter: true };
 
-export const FILTER_FIELDS: OptionNames<InstanceFilter> = { tags: true, metadata: true, zone: true, version: true };
+export const FILTER_FIELDS: OptionNames<InstanceFilter> = {
+  tags: true,
+  metadata: true,
+  zone: true,
+  version: true,
+  healthy: true,
+};
 
 export const POOL_CALL_OPTIONS: OptionNames<PoolCallOptions> = {
   idempotent: true,

@@ -1,5 +1,5 @@
+import { namesBelow } from '@corral/api/internal';
 import { setTimeout as delay } from 'node:timers/promises';
-import { namesBelow } from '../ensemble/names-below.js';
 import { withClient } from '../ensemble/with-client.js';
 import type { EnsembleNames } from './complete-words.js';
 

@@ -1,5 +1,5 @@
 import { FORWARDED_SIGNALS, isKeyboardSignal } from '@corral/agent/internal';
-import type { Fence } from '@corral/client';
+import type { Hold } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import { CommandFailedError, ExitCode } from '../command.js';
 import type { CommandHost } from '../host/command-host.js';
@@ -7,16 +7,6 @@ import type { Guard } from './guard-message.js';
 
 /** The command gets SIGTERM this part of the session timeout before the session can end, and SIGKILL halfway through it. */
 const STOP_MARGIN = 0.1;
-
-/** A lock, a permit or a leadership, kept by a session or by a lease. */
-export interface Hold {
-  readonly fence: Fence;
-  /** Aborts when it is lost. */
-  readonly signal: AbortSignal;
-  /** Resolves with the time until which it is surely held, by the host's monotonic clock, and the whole lifetime of its session or lease. */
-  confirm(signal: AbortSignal): Promise<{ heldUntilMs: number; lifetimeMs: number; againInMs: number }>;
-  release(): Promise<void>;
-}
 
 /**
  * Runs a command while the grant is held, and resolves with its exit code.

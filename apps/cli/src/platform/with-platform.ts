@@ -1,11 +1,13 @@
+import { ProblemError } from '@corral/api';
+import { remoteProblem } from '@corral/api/internal';
 import {
   InvalidPlatformOptionError,
   PlatformClient,
-  PlatformError,
   PlatformProblemError,
   PlatformUnreachableError,
   tokenFromFile,
 } from '@corral/platform-client';
+import { errorCodeOf } from '@corral/primitives';
 import { CommandFailedError, UsageError } from '../command.js';
 import { tlsOf } from '../ensemble/connect-options.js';
 import { hostOf } from '../host/system-host.js';
@@ -41,8 +43,9 @@ export async function withPlatform<T>(
     if (error instanceof InvalidPlatformOptionError) {
       throw new UsageError(`${OPTION_NAMES[error.option] ?? error.option} ${error.reason}`);
     }
-    if (!(error instanceof PlatformError)) throw error;
-    throw new CommandFailedError(inWords(error, token !== undefined), { cause: error });
+    const problem = error instanceof ProblemError ? error : remoteProblem(error);
+    if (problem === undefined) throw error;
+    throw new CommandFailedError(inWords(problem, token !== undefined), { cause: problem });
   } finally {
     platform?.close();
     if (platform?.hasAcceptedStale === true) {
@@ -64,14 +67,16 @@ export function tokenOf({ tokenFile }: PlatformOptions): string | (() => string)
   }
 }
 
-function inWords(error: PlatformError, hasToken: boolean): string {
-  if (error instanceof PlatformProblemError && error.kind === 'unauthenticated') {
+const UNTRUSTED = /SELF_SIGNED|^UNABLE_TO_(?:VERIFY|GET)/;
+
+function inWords({ cause, extras, kind, message }: ProblemError, hasToken: boolean): string {
+  if (cause instanceof PlatformProblemError && kind === 'unauthenticated') {
     return hasToken
-      ? `${error.url} rejected the token: ${error.message}; check CORRAL_TOKEN or --token-file`
-      : `${error.url} requires a token; set CORRAL_TOKEN, or use --token-file`;
+      ? `${cause.url} rejected the token: ${message}; check CORRAL_TOKEN or --token-file`
+      : `${cause.url} requires a token; set CORRAL_TOKEN, or use --token-file`;
   }
-  if (error.message.endsWith('last known state')) return `${error.message}; --read-only accepts that`;
-  if (!(error instanceof PlatformUnreachableError)) return error.message;
-  const isUntrusted = /self.signed|unable to (verify|get)/.test(error.message);
-  return `${error.message}; ${isUntrusted ? 'give the certificate of its CA with --ca-file or CORRAL_CA_FILE' : 'check --url or CORRAL_URL'}`;
+  if (extras.members?.reason === 'stale') return `${message}; --read-only accepts that`;
+  if (!(cause instanceof PlatformUnreachableError)) return message;
+  const isUntrusted = cause.failures.some((failure) => UNTRUSTED.test(errorCodeOf(failure.cause.cause) ?? ''));
+  return `${message}; ${isUntrusted ? 'give the certificate of its CA with --ca-file or CORRAL_CA_FILE' : 'check --url or CORRAL_URL'}`;
 }

@@ -1,6 +1,7 @@
+import { ProblemError } from '@corral/api';
+import type { OperationSpec } from '@corral/api/internal';
 import { applyDecorators, SetMetadata, type Type } from '@nestjs/common';
 import { RouteConfig } from '@nestjs/platform-fastify';
-import { ProblemError } from '../core/errors/problem.js';
 import { ApiSecurity } from '../core/openapi/api.decorators.js';
 import type { RateClass } from '../core/operations/call.js';
 import { rateClassOf } from '../core/operations/operation.decorator.js';
@@ -13,6 +14,11 @@ const ADMISSION = Symbol('Admission');
 /** The HTTP or gRPC handler translates this operation of a service. */
 export function Serves<Service>(service: Type<Service>, operation: keyof Service & string): MethodDecorator {
   return admitted(rateClassOf(service, operation));
+}
+
+/** The handler runs this operation of the API. Only a GET is cheap enough to count as a read, and the audit log always has the others. */
+export function ServesOperation({ http }: Pick<OperationSpec, 'http'>): MethodDecorator {
+  return admitted(http.startsWith('GET') ? 'reads' : 'writes');
 }
 
 /** The HTTP route requires no token. */

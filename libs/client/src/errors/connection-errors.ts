@@ -144,7 +144,7 @@ export class InvalidOptionError extends Error {
 
   constructor(
     readonly option: string,
-    problem: string,
+    readonly problem: string,
     options?: ErrorOptions,
   ) {
     super(`${option}: ${problem}`, options);

@@ -1,4 +1,4 @@
-import type { InstanceSpec } from './instance.js';
+import { type ServiceInstance, takesWork } from './instance.js';
 
 /** Selects instances. An instance must meet every condition; comparisons are exact. */
 export interface InstanceFilter {
@@ -8,14 +8,17 @@ export interface InstanceFilter {
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   readonly zone?: string | undefined;
   readonly version?: string | undefined;
+  /** Whether the instance takes work: it is `UP`, and its check does not fail. */
+  readonly healthy?: boolean | undefined;
 }
 
 /** Whether the instance meets every condition of the filter. */
 export function matchesFilter(
-  instance: Pick<InstanceSpec, keyof InstanceFilter>,
-  { tags, metadata, zone, version }: InstanceFilter,
+  instance: Partial<ServiceInstance>,
+  { tags, metadata, zone, version, healthy }: InstanceFilter,
 ): boolean {
   return (
+    (healthy === undefined || takesWork(instance as ServiceInstance) === healthy) &&
     (zone === undefined || instance.zone === zone) &&
     (version === undefined || instance.version === version) &&
     (tags === undefined || tags.every((tag) => instance.tags?.includes(tag) === true)) &&

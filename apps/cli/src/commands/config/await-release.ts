@@ -1,12 +1,12 @@
+import type { ConfigApi } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import type { AcknowledgementReport } from '@corral/live-config';
-import { type Clock, followRollout, type RolloutProgress } from '@corral/live-config/internal';
+import { checkScope, type Clock, followRollout, type RolloutProgress } from '@corral/live-config/internal';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import type { OutputOptions } from '../../output/output-option.js';
 import { printLines } from '../../print-lines.js';
 import { printable } from './as-code/plan-lines.js';
-import type { ConfigPort } from './config-port.js';
 
 const SHARE = 0.95;
 const APPLY_MS = 30_000;
@@ -42,7 +42,7 @@ export const isApplied = ({ acknowledged, subscribers }: AcknowledgementReport):
  * both; otherwise the rollout takes as long as it takes. Resolves with the reason if the release is not in force.
  */
 export async function awaitRelease(
-  store: ConfigPort,
+  store: ConfigApi,
   scope: string,
   release: number,
   { clock, say, wait }: Waiting,
@@ -50,7 +50,10 @@ export async function awaitRelease(
   const signal = typeof wait === 'number' ? clock.timeout(wait) : undefined;
   const failure = async (reason: string): Promise<string> => say(reason).then(() => reason);
   try {
-    for await (const progress of followRollout(store, scope, release, { clock: configClock(clock), signal })) {
+    for await (const progress of followRollout(sourceOf(store), scope, release, {
+      clock: configClock(clock),
+      signal,
+    })) {
       const line = `${scope} ${release}: ${progressInWords(scope, progress)}`;
       if (progress.stages > 0) await say(line);
       else if (progress.status !== 'completed') return await failure(line);
@@ -60,12 +63,20 @@ export async function awaitRelease(
     return failure(`${scope} ${release}: not finished after ${wait} ms; the rollout continues`);
   }
   for (const ends = signal ?? clock.timeout(APPLY_MS); ; await clock.sleep(POLL_MS)) {
-    const report = await store.acknowledgement(scope, release);
+    const report = await store.acknowledgement({ ...checkScope(scope), release });
     const { laggingCount, summary } = report;
     if (isApplied(report)) return say(summary).then(() => undefined);
     if (laggingCount === 0 || ends.aborted) return failure(summary);
   }
 }
+
+const sourceOf = (store: ConfigApi): Parameters<typeof followRollout>[0] => ({
+  status: (scope, call) => store.status(checkScope(scope), call),
+  acknowledgement: (scope, release, call) => store.acknowledgement({ ...checkScope(scope), release }, call),
+  history: async (scope, { signal, ...range } = {}) => [
+    ...(await store.history({ ...checkScope(scope), ...range }, { signal })).releases,
+  ],
+});
 
 const configClock = (clock: HostClock): Clock => ({
   nowMs: clock.wallClockMs,

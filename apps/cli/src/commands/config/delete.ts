@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import { checkScope } from '@corral/live-config/internal';
 import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
@@ -30,7 +31,7 @@ export function defineDelete(parent: Command): void {
       if (force) throw new UsageError('--force requires --all');
       const changes = [{ ...keyOf(name, profile), delete: true as const }];
       const result = await withStore(options, (store) =>
-        store.publish({ scope, changes, comment, ...rolloutOf(options) }, { wait: waitOf({ wait }) }),
+        store.publish({ ...checkScope(scope), changes, comment, ...rolloutOf(options), wait: waitOf({ wait }) }),
       );
       await printRelease({ ...options, wait }, scope, result);
     });
@@ -44,7 +45,7 @@ async function deleteAll(
   scope: string,
   { force, ...options }: PlatformOptions & OutputOptions & { readonly force?: true | undefined },
 ): Promise<void> {
-  const status = await withStore(options, (store) => store.remove(scope, { force }));
+  const status = await withStore(options, (store) => store.remove({ ...checkScope(scope), force }));
   await show(options, status, () => [
     `removed ${scope}; to bring it back: corral config rollback ${scope} ${status.removal?.release ?? 0}`,
   ]);

@@ -1,15 +1,15 @@
 import type { Command } from '@commander-js/extra-typings';
-import { ApprovalRequiredError, ConflictError, LiveConfigError } from '@corral/live-config';
-import { type StoredDocument, unifiedDiff } from '@corral/live-config/internal';
+import { checkScope, type StoredDocument, unifiedDiff } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { ask } from '../../output/ask.js';
 import { colouredDiff } from '../../output/coloured-diff.js';
 import { show } from '../../output/output-option.js';
+import { problemIn } from '../../platform/with-api.js';
 import { printLines } from '../../print-lines.js';
 import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf, waitOf } from './document-options.js';
 import { EditedFile } from './edited-file.js';
-import { editableDocument, withStore } from './with-store.js';
+import { editableDocument, isRejection, withStore } from './with-store.js';
 
 const DESCRIPTION = `Open a document in $VISUAL or $EDITOR, show the diff, and publish it. On a
 terminal, asks for confirmation. If the document is invalid, it can be edited again. If another
@@ -25,7 +25,7 @@ export function defineEdit(parent: Command): void {
     .action(async (scope, name, { comment, profile, wait, ...options }) => {
       const key = keyOf(name, profile);
       const [before, expectedRelease] = await withStore(options, async (store) => {
-        const { release } = await store.status(scope);
+        const { release } = await store.status(checkScope(scope));
         return [await editableDocument(store, scope, key), release];
       });
       const { content = '', format = 'yaml' }: Partial<StoredDocument> = before ?? {};
@@ -43,22 +43,27 @@ export function defineEdit(parent: Command): void {
         try {
           const changes = [{ ...key, format, content: edited }];
           const result = await withStore(options, (store) =>
-            store.publish(
-              { scope, changes, comment, expectedRelease, ...rolloutOf(options) },
-              { wait: waitOf({ wait }) },
-            ),
+            store.publish({
+              ...checkScope(scope),
+              changes,
+              comment,
+              expectedRelease,
+              ...rolloutOf(options),
+              wait: waitOf({ wait }),
+            }),
           );
           file.remove();
           return await printRelease({ ...options, wait }, scope, result);
         } catch (error) {
-          if (!(error instanceof CommandFailedError && error.cause instanceof LiveConfigError)) throw error;
-          if (error.cause instanceof ApprovalRequiredError) {
+          const problem = problemIn(error);
+          if (!isRejection(problem)) throw error;
+          if (problem.kind === 'approval-required') {
             file.remove();
             throw error;
           }
-          const kept = `${error.message}; your text is in ${file.path}`;
-          if (error.cause instanceof ConflictError) throw new CommandFailedError(kept, { cause: error });
-          console.error(`corral: ${error.message}`);
+          const kept = `${problem.message}; your text is in ${file.path}`;
+          if (problem.kind === 'conflict') throw new CommandFailedError(kept, { cause: error });
+          console.error(`corral: ${problem.message}`);
           if ((await ask('Edit again? (y)es, (n)o: ', ['y', 'n'], 'n')) === 'n') {
             throw new CommandFailedError(`nothing was released; your text is in ${file.path}`, { cause: error });
           }

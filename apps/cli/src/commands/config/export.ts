@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import type { ConfigApi } from '@corral/api';
 import type { Scope } from '@corral/live-config';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,7 +9,6 @@ import { exportPathOf, schemaPathOf } from '../../config-import/from-corral.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { Progress } from '../../output/progress.js';
 import { outputOption, show } from '../../output/output-option.js';
-import type { ConfigPort } from './config-port.js';
 import { withStore } from './with-store.js';
 
 /** `corral config export NAMESPACE DIR` */
@@ -27,7 +27,7 @@ export function defineExport(parent: Command): void {
         throw new CommandFailedError(`${directory} is not empty; name a new directory`);
       }
       const { documents, schemas } = await withStore(options, async (store) => {
-        const applications = await store.listApplications(namespace);
+        const { applications } = await store.applications({ namespace });
         const scopes: Scope[] = [{ namespace }, ...applications.map((application) => ({ namespace, application }))];
         return exportAll(store, scopes, directory);
       });
@@ -44,7 +44,7 @@ interface Exported {
   readonly schemas: number;
 }
 
-async function exportAll(store: ConfigPort, scopes: readonly Scope[], directory: string): Promise<Exported> {
+async function exportAll(store: ConfigApi, scopes: readonly Scope[], directory: string): Promise<Exported> {
   const progress = new Progress('documents');
   const write = (path: string, text: string): void => {
     const file = join(directory, path);
@@ -56,13 +56,13 @@ async function exportAll(store: ConfigPort, scopes: readonly Scope[], directory:
   for (const scope of scopes) {
     const { release } = await store.status(scope);
     if (release === 0) continue;
-    const info = await store.release(scope, release);
-    for (const key of info.documents) {
-      const document = await store.getDocument(scope, key, { release });
+    const info = await store.release({ ...scope, release });
+    for (const { name, profile } of info.documents) {
+      const document = await store.document({ ...scope, name, profile, release });
       write(exportPathOf(scope, document), document.content);
     }
     for (const name of info.schemas) {
-      write(schemaPathOf(scope, name), `${JSON.stringify(await store.getSchema(scope, name), undefined, 2)}\n`);
+      write(schemaPathOf(scope, name), `${JSON.stringify(await store.schema({ ...scope, name }), undefined, 2)}\n`);
     }
     documents += info.documents.length;
     schemas += info.schemas.length;

@@ -1,11 +1,9 @@
-import { LiveConfigError, NotFoundError, ValidationError } from '@corral/live-config';
-import { describeScope, documentId } from '@corral/live-config/internal';
+import { type ConfigApi, isProblem, unlessMissing } from '@corral/api';
+import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { ImportedDocument, ImportedSchema } from '../../config-import/imported-document.js';
 import { Progress } from '../../output/progress.js';
-import { isProblem } from '../../platform/problems.js';
-import type { ConfigPort } from './config-port.js';
-import { documentIfAny } from './with-store.js';
+import { documentIfAny, isRejection } from './with-store.js';
 
 /** What is taken over, of any number of applications. */
 export interface Imported {
@@ -30,7 +28,7 @@ export interface ImportResult {
 }
 
 /** Makes a release for each application, of what is not the same already. If one is invalid, none is made. */
-export async function importAll(store: ConfigPort, imported: Imported, target: ImportTarget): Promise<ImportResult[]> {
+export async function importAll(store: ConfigApi, imported: Imported, target: ImportTarget): Promise<ImportResult[]> {
   const plans = await planAll(store, imported, target);
   const isInvalid = plans.some(({ row }) => row.isFailed);
   if (target.isPlan) return plans.map(({ row }) => row);
@@ -40,7 +38,7 @@ export async function importAll(store: ConfigPort, imported: Imported, target: I
     if (changed === undefined) results.push(row);
     else if (isInvalid) results.push({ ...row, result: 'not released, because others failed' });
     else {
-      const publishing = store.publish({ scope: row.scope, ...requestOf(changed), comment: target.comment });
+      const publishing = store.publish({ ...checkScope(row.scope), ...requestOf(changed), comment: target.comment });
       results.push(
         await publishing.then(
           ({ release }) => ({ ...row, result: `release ${release.release}` }),
@@ -62,7 +60,7 @@ interface Plan {
 
 /** Checks the release of each application. The defaults come first. */
 async function planAll(
-  store: ConfigPort,
+  store: ConfigApi,
   { documents, schemas }: Imported,
   { isPlan, namespace }: ImportTarget,
 ): Promise<Plan[]> {
@@ -85,15 +83,15 @@ async function planAll(
         plans.push({ row });
         continue;
       }
-      const violation = await store.check({ scope, ...requestOf(changed) }).then(
+      const violation = await store.check({ ...checkScope(scope), ...requestOf(changed) }).then(
         () => undefined,
         (error: unknown) => {
           // A schema may need the new defaults, so it has the last word only after their release.
-          if (hasNewDefaults && isViolation(error)) return (error as Error).message;
+          if (hasNewDefaults && isProblem(error, 'not-valid-configuration')) return error.message;
           throw error;
         },
       );
-      const isWaiting = (await store.status(scope)).rollout !== undefined;
+      const isWaiting = (await store.status(checkScope(scope))).rollout !== undefined;
       const result = isWaiting
         ? 'has to wait for the end of a gradual release'
         : `would be released${violation === undefined ? '' : ` if the new defaults fix this: ${violation}`}`;
@@ -106,12 +104,8 @@ async function planAll(
   return plans;
 }
 
-const isViolation = (error: unknown): boolean =>
-  error instanceof ValidationError ||
-  (error instanceof LiveConfigError && isProblem(error.cause, 'not-valid-configuration'));
-
 function failed(row: ImportResult, error: unknown): ImportResult {
-  if (!(error instanceof LiveConfigError)) throw error;
+  if (!isRejection(error)) throw error;
   return { ...row, result: `failed: ${error.message}`, isFailed: true };
 }
 
@@ -121,17 +115,14 @@ const namesOf = ({ documents, schemas }: Imported): string[] => [
 ];
 
 /** What is not there yet, or differs. */
-async function changedOf(store: ConfigPort, scope: string, { documents, schemas }: Imported): Promise<Imported> {
+async function changedOf(store: ConfigApi, scope: string, { documents, schemas }: Imported): Promise<Imported> {
   const changed: { documents: ImportedDocument[]; schemas: ImportedSchema[] } = { documents: [], schemas: [] };
   for (const document of documents) {
     const before = await documentIfAny(store, scope, document);
     if (before?.content !== document.content || before.format !== document.format) changed.documents.push(document);
   }
   for (const schema of schemas) {
-    const before = await store.getSchema(scope, schema.name).catch((error: unknown) => {
-      if (error instanceof NotFoundError) return undefined;
-      throw error;
-    });
+    const before = await store.schema({ ...checkScope(scope), name: schema.name }).catch(unlessMissing);
     if (!isDeepStrictEqual(before, schema.schema)) changed.schemas.push(schema);
   }
   return changed;

@@ -1,3 +1,4 @@
+import type { ConfigApi } from '@corral/api';
 import { describeScope, documentId, levelsOf } from '@corral/live-config/internal';
 import {
   describeView,
@@ -7,14 +8,13 @@ import {
 } from '../../config-import/effective-values.js';
 import { notPreserved, type Preserved } from '../../config-import/preserve-values.js';
 import { noteOn, some } from '../../config-import/source.js';
-import type { ConfigPort } from './config-port.js';
 
 /**
  * Compares the imported values with those that result together with the documents that the namespace has already. Returns notes on
  * the values that these add. @throws CommandFailedError if they would override imported values
  */
 export async function checkExisting(
-  store: ConfigPort,
+  store: ConfigApi,
   namespace: string,
   { documents, views }: Preserved,
 ): Promise<string[]> {
@@ -22,13 +22,13 @@ export async function checkExisting(
   for (const application of new Set(views.map((view) => view.application))) {
     const scope = { namespace, application };
     const replaced = new Set(documents.filter((document) => document.application === application).map(documentId));
-    for (const key of await store.listDocuments(scope)) {
+    for (const key of (await store.documents(scope)).documents) {
       if (replaced.has(documentId(key))) continue;
-      const stored = await store.getDocument(
-        scope,
-        { name: key.name, profile: key.profile },
-        { decrypt: key.encrypted && 'marked' },
-      );
+      const stored = await store[key.encrypted ? 'revealDocument' : 'document']({
+        ...scope,
+        name: key.name,
+        profile: key.profile,
+      });
       kept.push(...levelsOf([{ ...stored, encrypted: false }]).map((level) => ({ ...level, application })));
     }
   }

@@ -25,8 +25,8 @@ export function definePolicy(parent: Command): void {
     .action(async (namespace, file, options) => {
       const policy = await withStore(options, (store) =>
         file === undefined
-          ? store.policy(namespace)
-          : store.setPolicy(namespace, checkPolicy(readSpec(file) as NamespacePolicy)),
+          ? store.policy({ namespace })
+          : store.setPolicy({ namespace, ...checkPolicy(readSpec(file) as NamespacePolicy) }),
       );
       await show({ output: options.output === 'table' ? 'yaml' : options.output }, policy, () => []);
     });
@@ -35,10 +35,10 @@ export function definePolicy(parent: Command): void {
     .addHelpText('after', notes({ examples: ['corral config approvals shop'] }))
     .action(async (namespace, id, options) => {
       if (id === undefined) {
-        const all = await withStore(options, (store) => store.approvals.list(namespace));
+        const { approvals: all } = await withStore(options, (store) => store.approvals({ namespace }));
         return show(options, all, () => approvalTable(all));
       }
-      const one = await withStore(options, (store) => store.approvals.get(namespace, id));
+      const one = await withStore(options, (store) => store.approval({ namespace, id }));
       const schemas = one.schemaDiffs.map((diff) => ({ ...diff, name: `schema ${diff.name}` }));
       return show(options, one, () => [
         ...approvalTable([one]),
@@ -53,7 +53,7 @@ export function definePolicy(parent: Command): void {
     .addHelpText('after', notes({ examples: ['corral config approve bank ID'] }))
     .action((namespace, id, { wait, ...options }) =>
       withStore(options, async (store) => {
-        const approval = await store.approvals.approve(namespace, id);
+        const approval = await store.approve({ namespace, id });
         const [scope, release] = [describeScope(approval.scope), approval.decision?.release];
         await show(options, approval, () => [
           `approved ${id}: ${release === undefined ? `removed ${scope}` : `${scope} ${release}`}`,
@@ -67,7 +67,7 @@ export function definePolicy(parent: Command): void {
     .argument('<reason>', 'shown to the proposer')
     .addHelpText('after', notes({ examples: ['corral config reject bank ID "not today"'] }))
     .action(async (namespace, id, reason, options) => {
-      const approval = await withStore(options, (store) => store.approvals.reject(namespace, id, reason));
+      const approval = await withStore(options, (store) => store.reject({ namespace, id, reason }));
       await show(options, approval, () => [`rejected ${id}`]);
     });
 }

@@ -1,11 +1,11 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { documentId, SOURCE_FORMATS, type StoredDocument } from '@corral/live-config/internal';
+import { checkScope, documentId, SOURCE_FORMATS, type StoredDocument } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { sourceFormatOf } from '../../config-import/format-of.js';
 import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf, waitOf } from './document-options.js';
 import { readText } from './read-text.js';
-import { documentIfAny, withStore } from './with-store.js';
+import { documentIfAny, warnIfSimilar, withStore } from './with-store.js';
 
 export function definePublish(parent: Command): void {
   releasing(ofScope(parent, 'publish', 'release a file as a document'))
@@ -29,11 +29,15 @@ export function definePublish(parent: Command): void {
       const format = given ?? (file === '-' ? 'yaml' : sourceFormatOf(file));
       const key = keyOf(name, profile);
       const result = await withStore(options, async (store) => {
+        await warnIfSimilar(store, await store.status(checkScope(scope)));
         if (given === undefined && format === 'text') checkIsText(file, await documentIfAny(store, scope, key));
-        return store.publish(
-          { scope, changes: [{ ...key, format, content }], comment, ...rolloutOf(options) },
-          { wait: waitOf({ wait }) },
-        );
+        return store.publish({
+          ...checkScope(scope),
+          changes: [{ ...key, format, content }],
+          comment,
+          ...rolloutOf(options),
+          wait: waitOf({ wait }),
+        });
       });
       await printRelease({ ...options, wait }, scope, result);
     });

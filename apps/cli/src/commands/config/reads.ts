@@ -1,12 +1,12 @@
 import type { Command } from '@commander-js/extra-typings';
-import { describeScope, documentId } from '@corral/live-config/internal';
+import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed, wholeNumber } from '../../command-line/parsers.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { isProblem } from '../../platform/problems.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { problemIn } from '../../platform/with-api.js';
 import { tableOf } from '../../table.js';
 import { keyFileOption, keyOf, ofScope } from './document-options.js';
 import { requireReleases, withStore } from './with-store.js';
@@ -19,7 +19,11 @@ export function defineReads(parent: Command): void {
     .action(async (options) => {
       const scopes = await withStore(options, async (store) => {
         const statuses = [];
-        for (const scope of await store.listScopes()) statuses.push(await store.status(scope));
+        for (const namespace of (await store.namespaces()).namespaces) {
+          const { applications } = await store.applications({ namespace, withRemoved: true });
+          for (const application of [undefined, ...applications])
+            statuses.push(await store.status({ namespace, application }));
+        }
         return statuses.filter(({ lastRelease }) => lastRelease > 0);
       });
       await show(options, scopes, () =>
@@ -39,7 +43,7 @@ export function defineReads(parent: Command): void {
     .addHelpText('after', notes({ examples: ['corral config documents shop/web'] }))
     .action(async (scope, options) => {
       const documents = await withStore(options, async (store) => {
-        const found = await store.listDocuments(scope, { release: options.release });
+        const { documents: found } = await store.documents({ ...checkScope(scope), release: options.release });
         if (found.length === 0) await requireReleases(store, scope);
         return found;
       });
@@ -69,14 +73,17 @@ function defineGet(parent: Command): void {
     .action(async (scope, name, { profile, profiles, release, ...options }) => {
       if (name === undefined) {
         const { defaultsRelease, release, values } = await withStore(options, (store) =>
-          store.effective(scope, { profiles: profile === undefined ? profiles : [...(profiles ?? []), profile] }),
+          store.effective({
+            ...checkScope(scope),
+            profiles: profile === undefined ? profiles : [...(profiles ?? []), profile],
+          }),
         );
         if (release + defaultsRelease === 0)
           throw new CommandFailedError(`${scope} has no configuration; "corral config list" shows what there is`);
         return show({ output: options.output === 'table' ? 'yaml' : options.output }, values, () => []);
       }
       const document = await withStore(options, (store) =>
-        store.getDocument(scope, keyOf(name, profile), { release }),
+        store.document({ ...checkScope(scope), ...keyOf(name, profile), release }),
       ).catch((error: unknown) => {
         throw withAlternative(error, scope);
       });
@@ -90,8 +97,9 @@ function defineGet(parent: Command): void {
 
 /** Without any member, a platform has no documents, but still the merged configurations that it has served. */
 function withAlternative(error: unknown, scope: string): unknown {
-  const isUnreachable = error instanceof CommandFailedError && isProblem(error.cause, 'ensemble-away');
-  if (!isUnreachable || error.message.includes('last known state')) return error;
+  const problem = problemIn(error);
+  const isFromPlatform = problem?.cause instanceof Error && problem.cause.name === 'PlatformProblemError';
+  if (!isFromPlatform || problem.kind !== 'ensemble-away' || problem.extras.members?.reason !== undefined) return error;
   const alternative = `"corral config get ${scope} --read-only" prints the merged configuration, if the platform has served it before`;
-  return new CommandFailedError(`${error.message}\n${alternative}`, { cause: error.cause });
+  return new CommandFailedError(`${problem.message}\n${alternative}`, { cause: problem });
 }

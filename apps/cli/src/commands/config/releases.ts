@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { ReleaseInfo } from '@corral/live-config';
-import { documentId } from '@corral/live-config/internal';
+import { checkScope, documentId } from '@corral/live-config/internal';
 import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
@@ -17,7 +17,7 @@ export function defineReleases(parent: Command): void {
     .action(async (scope, options) => {
       const releases = await withStore(options, async (store) => {
         await requireReleases(store, scope);
-        return store.history(scope);
+        return (await store.history(checkScope(scope))).releases;
       });
       const rows = releases.map(({ author, changes, comment, createdAtMs, release, ...marks }) => [
         String(release),
@@ -35,7 +35,7 @@ export function defineReleases(parent: Command): void {
     .addHelpText('after', notes({ examples: ['corral config diff shop/web 1', 'corral config diff shop/web 1 2'] }))
     .action(async (scope, from, to, options) => {
       const diff = await withStore(options, async (store) =>
-        store.diff(scope, from, to ?? (await store.status(scope)).release),
+        store.diff({ ...checkScope(scope), from, to: to ?? (await store.status(checkScope(scope))).release }),
       );
       await show(options, diff, () =>
         diff.documents.flatMap((document) => [
@@ -60,8 +60,8 @@ export function defineReleases(parent: Command): void {
         scope,
         await withStore(options, (store) =>
           emergency === undefined
-            ? store.rollback(scope, release, { ...how, ...rolloutOf(options) })
-            : store.emergencyRollback(scope, release, emergency, { wait: how.wait }),
+            ? store.rollback({ ...checkScope(scope), release, ...how, ...rolloutOf(options) })
+            : store.emergencyRollback({ ...checkScope(scope), release, reason: emergency, wait: how.wait }),
         ),
       );
     });
@@ -80,18 +80,20 @@ const marksOf = ({ approvedBy, emergency, source, withdrawn }: Partial<ReleaseIn
 function defineRollout(parent: Command): void {
   ofScope(parent, 'promote', 'advance a rollout to its next stage')
     .addHelpText('after', notes({ examples: ['corral config promote shop/web'] }))
-    .action((scope, options) => withStore(options, async (store) => void (await store.promote(scope))));
+    .action((scope, options) => withStore(options, async (store) => void (await store.promote(checkScope(scope)))));
   ofScope(parent, 'abort', 'abort a rollout')
     .description('Abort a rollout. All subscribers return to the previous release.')
     .argument('<reason>', 'shown in the history')
     .addHelpText('after', notes({ examples: ['corral config abort shop/web "too many errors"'] }))
-    .action((scope, reason, options) => withStore(options, async (store) => void (await store.abort(scope, reason))));
+    .action((scope, reason, options) =>
+      withStore(options, async (store) => void (await store.abort({ ...checkScope(scope), reason }))),
+    );
   ofScope(parent, 'subscribers', 'list subscribers and their releases')
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral config subscribers shop/web'] }))
     .action(async (scope, options) => {
       const subscribers = await withStore(options, async (store) => {
-        const found = await store.subscribers(scope);
+        const { subscribers: found } = await store.subscribers(checkScope(scope));
         if (found.length === 0) await requireReleases(store, scope);
         return found;
       });

@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import { checkScope } from '@corral/live-config/internal';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -25,17 +26,19 @@ export function defineSchema(parent: Command): void {
         examples: ['corral config schema shop/web main web.schema.json', 'corral config schema shop/web main'],
       }),
     )
-    .action(async (scope, name, file, { comment, delete: isDeleted, ...options }) => {
+    .action(async (scope, name, file, { comment = `schema of ${name}`, delete: isDeleted, ...options }) => {
       if (file === undefined && isDeleted !== true) {
-        const schema = await withStore(options, (store) => store.getSchema(scope, name));
+        const schema = await withStore(options, (store) => store.schema({ ...checkScope(scope), name }));
         return show(options, schema, () => [JSON.stringify(schema, undefined, 2)]);
       }
       if (file !== undefined && isDeleted === true) throw new UsageError('--delete takes no file');
-      const schema = file === undefined ? undefined : parse(file, await readText(file));
+      const schema = file === undefined ? null : parse(file, await readText(file));
       return printRelease(
         options,
         scope,
-        await withStore(options, (store) => store.setSchema(scope, name, schema, { comment })),
+        await withStore(options, (store) =>
+          store.publish({ ...checkScope(scope), changes: [], schemas: { [name]: schema }, comment }),
+        ),
       );
     });
 }

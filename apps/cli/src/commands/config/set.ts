@@ -1,9 +1,10 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
+import { checkScope } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf, waitOf } from './document-options.js';
 import { type SettableFormat, setValue } from './set-value.js';
-import { editableDocument, withStore } from './with-store.js';
+import { editableDocument, warnIfSimilar, withStore } from './with-store.js';
 
 const DESCRIPTION = `Set values in a document and publish it. Other values and comments are kept. A
 value is parsed as JSON if possible, and is otherwise a string. A value that is
@@ -23,7 +24,8 @@ export function defineSet(parent: Command): void {
     .action(async (scope, values, { comment, document: name, profile, wait, ...options }) => {
       const result = await withStore(options, async (store) => {
         const key = keyOf(name, profile);
-        const { release: expectedRelease } = await store.status(scope);
+        const status = await store.status(checkScope(scope));
+        await warnIfSimilar(store, status);
         const { content = '', format = 'yaml' } = (await editableDocument(store, scope, key)) ?? {};
         if (format === 'text') {
           throw new CommandFailedError(
@@ -33,10 +35,14 @@ export function defineSet(parent: Command): void {
         const changes = [
           { ...key, format, content: values.reduce((text, one) => withValue(text, one, format), content) },
         ];
-        return store.publish(
-          { scope, changes, comment, expectedRelease, ...rolloutOf(options) },
-          { wait: waitOf({ wait }) },
-        );
+        return store.publish({
+          ...checkScope(scope),
+          changes,
+          comment,
+          expectedRelease: status.release,
+          ...rolloutOf(options),
+          wait: waitOf({ wait }),
+        });
       });
       await printRelease({ ...options, wait }, scope, result);
     });

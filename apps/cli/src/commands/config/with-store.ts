@@ -1,19 +1,11 @@
-import {
-  ApprovalRequiredError,
-  ConfigStore,
-  type DocumentKey,
-  KeyRing,
-  LiveConfigError,
-  NotFoundError,
-} from '@corral/live-config';
-import type { StoredDocument } from '@corral/live-config/internal';
-import { trafficTargetValidators } from '@corral/live-config/internal';
-import { Registry } from '@corral/registry';
+import { type ConfigApi, isProblem, ProblemError, unlessMissing } from '@corral/api';
+import { configProblem } from '@corral/api/internal';
+import { type DocumentKey, KeyRing, type ScopeStatus } from '@corral/live-config';
+import { checkScope, describeScope, type StoredDocument } from '@corral/live-config/internal';
+import { nearest } from '@corral/primitives';
 import { CommandFailedError, ExitCode, UsageError } from '../../command.js';
 import { type PlatformOptions, platformUrlsOf } from '../../platform/platform-options.js';
-import { localAuthor, withEither } from '../../platform/with-either.js';
-import type { ConfigPort } from './config-port.js';
-import { platformConfig } from './platform-config.js';
+import { problemIn, withApi } from '../../platform/with-api.js';
 
 /** How commands about configuration reach it. */
 export interface StoreOptions extends PlatformOptions {
@@ -23,60 +15,79 @@ export interface StoreOptions extends PlatformOptions {
 /** Runs with the configuration of the ensemble or of a platform. What is wrong with it is complete for a user. */
 export async function withStore<T>(
   { keyFile, ...options }: StoreOptions,
-  run: (store: ConfigPort) => Promise<T>,
+  run: (store: ConfigApi) => Promise<T>,
 ): Promise<T> {
   try {
     const isDirect = platformUrlsOf(options) === undefined;
     if (!isDirect && keyFile !== undefined)
       throw new UsageError('--key-file requires --server: a platform has its own keys');
     const keys = isDirect ? await keysOf(keyFile) : undefined;
-    return await withEither(options, {
-      platform: (platform) => run(platformConfig(platform, options.readOnly)),
-      ensemble: async (client) => {
-        const registry = new Registry(client);
-        // Platforms check the same.
-        const applicationValidators = trafficTargetValidators(registry);
-        try {
-          return await run(new ConfigStore(client, { author: localAuthor(), applicationValidators, keys }));
-        } finally {
-          await registry.close();
-        }
-      },
-    });
+    return await withApi(options, (api) => run(api.config), { keys });
   } catch (error) {
-    if (!(error instanceof LiveConfigError)) throw error;
-    const exitCode = error instanceof ApprovalRequiredError ? ExitCode.awaitsApproval : ExitCode.failure;
-    throw new CommandFailedError(error.message, { cause: error, exitCode });
+    // Commands also parse files and scopes with the library.
+    const cause = problemIn(error) ?? configProblem(error);
+    if (cause === undefined) throw error;
+    const exitCode = cause.kind === 'approval-required' ? ExitCode.awaitsApproval : ExitCode.failure;
+    throw new CommandFailedError((error as Error).message, { cause, exitCode });
   }
+}
+
+/** Whether a release was rejected for its content or for the state of its scope, so that the next one may still succeed. */
+export function isRejection(error: unknown): error is ProblemError {
+  return isProblem(
+    error,
+    'approval-required',
+    'conflict',
+    'invalid-input',
+    'key-missing',
+    'not-found',
+    'not-valid-configuration',
+    'too-large',
+  );
 }
 
 const keysOf = async (file: string | undefined): Promise<KeyRing | undefined> =>
   file === undefined ? KeyRing.fromEnvironment(process.env) : KeyRing.fromFile(file);
 
 /** For lists that are empty: a scope without releases is rather a misspelt one. @throws CommandFailedError */
-export async function requireReleases(store: ConfigPort, scope: string): Promise<void> {
-  if ((await store.status(scope)).lastRelease > 0) return;
+export async function requireReleases(store: ConfigApi, scope: string): Promise<void> {
+  if ((await store.status(checkScope(scope))).lastRelease > 0) return;
   throw new CommandFailedError(`${scope} has no configuration; "corral config list" shows what there is`);
 }
 
 /** The document as it is now, or `undefined` if there is none. */
 export function documentIfAny(
-  store: ConfigPort,
+  store: ConfigApi,
   scope: string,
   key: { readonly name: string; readonly profile?: string | undefined },
 ): Promise<StoredDocument | undefined> {
-  return store.getDocument(scope, key).catch((error: unknown) => {
-    if (error instanceof NotFoundError) return undefined;
-    throw error;
-  });
+  return store.document({ ...checkScope(scope), name: key.name, profile: key.profile }).catch(unlessMissing);
 }
 
 /** The same for editing: a document that is encrypted whole is decrypted. Publishing it encrypts it again. */
 export async function editableDocument(
-  store: ConfigPort,
+  store: ConfigApi,
   scope: string,
   key: DocumentKey,
 ): Promise<StoredDocument | undefined> {
   const document = await documentIfAny(store, scope, key);
-  return document?.encrypted === true ? store.getDocument(scope, key, { decrypt: 'marked' }) : document;
+  return document?.encrypted === true ? store.revealDocument({ ...checkScope(scope), ...key }) : document;
+}
+
+/** A first release creates its application, so a mistyped name would succeed without a word. */
+export async function warnIfSimilar(
+  store: ConfigApi,
+  { lastRelease, scope: { application, namespace } }: ScopeStatus,
+): Promise<void> {
+  if (lastRelease > 0) return;
+  const { namespaces } = await store.namespaces();
+  const isNewNamespace = !namespaces.includes(namespace);
+  const known = isNewNamespace ? namespaces : (await store.applications({ namespace })).applications;
+  const name = isNewNamespace ? namespace : application;
+  const similar = name === undefined || known.includes(name) ? undefined : nearest(name, known);
+  if (similar === undefined) return;
+  const meant = describeScope(
+    isNewNamespace ? { namespace: similar, application } : { namespace, application: similar },
+  );
+  console.error(`corral: ${describeScope({ namespace, application })} is new; did you mean ${meant}?`);
 }

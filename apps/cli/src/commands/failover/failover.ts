@@ -1,12 +1,13 @@
 import type { Command } from '@commander-js/extra-typings';
+import { unlessMissing } from '@corral/api';
 import { CommandFailedError, Exit, UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { durationMs } from '../../command-line/parsers.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
+import { withApi } from '../../platform/with-api.js';
 import { defineAgentCommands } from './agent-commands.js';
-import { withGroups } from './failover-port.js';
 import { statusLines, transitionInWords } from './status-lines.js';
 
 const SWITCH_TIMEOUT_MS = 30_000;
@@ -24,7 +25,7 @@ export const failover: DefineCommand = (group) => {
     )
     .argument('<group>', 'a failover group')
     .addHelpText('after', notes({ examples: ['corral failover confirm orders-db'] }))
-    .action((name, options) => withGroups(options, (groups) => groups.confirmFenced(name)));
+    .action((name, options) => withApi(options, (api) => api.failover.confirmFenced({ group: name })));
   defineAgentCommands(group);
 };
 
@@ -34,12 +35,12 @@ function definePause(group: Command): void {
     .description('Pause automatic failover. The last active may still return, and switchovers still work.')
     .argument('<group>', 'a failover group')
     .addHelpText('after', notes({ examples: ['corral failover pause orders-db'] }))
-    .action((name, options) => withGroups(options, (groups) => groups.pause(name)));
+    .action((name, options) => withApi(options, (api) => api.failover.pause({ group: name })));
   viaPlatform(group.command('resume'))
     .summary('resume automatic failover')
     .argument('<group>', 'a failover group')
     .addHelpText('after', notes({ examples: ['corral failover resume orders-db'] }))
-    .action((name, options) => withGroups(options, (groups) => groups.resume(name)));
+    .action((name, options) => withApi(options, (api) => api.failover.resume({ group: name })));
 }
 
 function defineList(group: Command): void {
@@ -48,7 +49,7 @@ function defineList(group: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral failover list'] }))
     .action(async (options) => {
-      const names = await withGroups(options, (groups) => groups.groups());
+      const { groups: names } = await withApi(options, (api) => api.failover.list());
       await show(options, names, () => names);
     });
 }
@@ -66,7 +67,7 @@ function defineStatus(group: Command): void {
       }),
     )
     .action(async (name, options) => {
-      const status = await withGroups(options, (groups) => groups.status(name));
+      const status = await withApi(options, (api) => api.failover.status({ group: name }).catch(unlessMissing));
       if (status === undefined) {
         throw new CommandFailedError(`no failover group ${name}; "corral failover list" shows them`);
       }
@@ -88,8 +89,8 @@ function defineSwitch(group: Command): void {
     .addHelpText('after', notes({ examples: ['corral failover switch orders-db --to db-2'] }))
     .action(async (name, { acceptDataLoss, force = false, timeout: timeoutMs, to, ...options }) => {
       if (acceptDataLoss === true && !force) throw new UsageError('--accept-data-loss requires --force');
-      const transition = await withGroups(options, (groups) =>
-        groups.switchTo(name, { acceptDataLoss, force, timeoutMs, to }),
+      const transition = await withApi(options, (api) =>
+        api.failover[force ? 'failover' : 'switchover']({ group: name, acceptDataLoss, timeoutMs, to }),
       );
       await show(options, transition, () => [transitionInWords(transition)]);
     });

@@ -6,6 +6,7 @@ import {
   readAgentConfig,
   runFailoverAgent,
 } from '@corral/agent';
+import { unlessMissing } from '@corral/api';
 import { Client, InvalidOptionError } from '@corral/client';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { connectOptionsOf } from '../../ensemble/connect-options.js';
@@ -16,7 +17,7 @@ import type { CommandHost } from '../../host/command-host.js';
 import { hostLogger } from '../../host/host-logger.js';
 import { hostOf } from '../../host/system-host.js';
 import type { PlatformOptions } from '../../platform/platform-options.js';
-import { withGroups } from './failover-port.js';
+import { withApi } from '../../platform/with-api.js';
 
 /** Unlike other commands it waits for the ensemble without a limit: after a power cut, the agent may start first. */
 export function runAgent(
@@ -57,12 +58,13 @@ export function runProxy(
   const host = hostOf(options);
   const logger = hostLogger(host, 'failover');
   return reporting(host, (signal) =>
-    withGroups(options, async (groups) => {
+    withApi(options, async ({ failover }) => {
       const proxy = await FailoverProxy.start({ listen, holdMs, connectionsMax, logger, timers: host.clock });
       logger('info', 'listening', { group, host: listen.host, port: listen.port });
       try {
-        if ((await groups.status(group)) === undefined) logger('warn', 'the group has no candidates yet', { group });
-        for await (const status of groups.watch(group, signal)) proxy.update(status);
+        if ((await failover.status({ group }).catch(unlessMissing)) === undefined)
+          logger('warn', 'the group has no candidates yet', { group });
+        for await (const status of failover.watch({ group }, { signal })) proxy.update(status);
       } finally {
         proxy.close();
       }

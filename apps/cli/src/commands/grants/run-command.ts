@@ -1,14 +1,15 @@
 import type { Command } from '@commander-js/extra-typings';
+import { type Hold, type Holdable, isProblem, ProblemError } from '@corral/api';
+import { CallTimeoutError } from '@corral/client';
 import { constants } from 'node:os';
 import { CommandFailedError, Exit, ExitCode } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { durationMs } from '../../command-line/parsers.js';
-import { type Hold, runWhileHeld } from '../../grants/run-while-held.js';
+import { runWhileHeld } from '../../grants/run-while-held.js';
 import type { CommandHost } from '../../host/command-host.js';
 import { hostOf } from '../../host/system-host.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
-import { type Acquisition, type HeldKind, pathOf } from './holding-port.js';
-import { withHolding } from './with-holding.js';
+import { withApi } from '../../platform/with-api.js';
 
 /** Signals that end a wait. */
 const ENDING_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
@@ -40,16 +41,19 @@ export const runOf = (group: Command, { example, what }: { readonly example: str
 /** Waits for the grant, runs the command, and ends with its exit code. */
 export async function runHolding(
   options: PlatformOptions & { readonly timeout?: number | undefined; readonly permits?: number },
-  kind: HeldKind,
-  name: string,
+  { kind, name }: Holdable,
   command: readonly string[],
 ): Promise<never> {
-  const { permits = 1, timeout } = options;
+  const { permits, timeout } = options;
   const host = hostOf(options);
   const startedMs = host.clock.nowMs();
-  const exitCode = await withHolding({ ...options, connectTimeoutMs: timeout }, kind, async (holding) => {
-    const hold = await waitFor(host, pathOf(kind, name), timeout, startedMs, (call) =>
-      holding.acquire(name, { ...call, permits }),
+  const exitCode = await withApi({ ...options, connectTimeoutMs: timeout }, async (api) => {
+    const hold = await waitFor(
+      host,
+      name.startsWith('/') ? name : `/${kind}s/${name}`,
+      timeout,
+      startedMs,
+      (waitMs, signal) => api.coordination.acquire({ kind, name, permits, waitMs }, { signal }),
     );
     try {
       return await runWhileHeld(host, hold, command);
@@ -72,7 +76,7 @@ async function waitFor(
   path: string,
   timeoutMs: number | undefined,
   startedMs: number,
-  acquire: (call: Omit<Acquisition, 'permits'>) => Promise<Hold | undefined>,
+  acquire: (waitMs: number | undefined, signal: AbortSignal) => Promise<Hold>,
 ): Promise<Hold> {
   const stopping = new AbortController();
   const stop = (signal: NodeJS.Signals): void => {
@@ -83,8 +87,11 @@ async function waitFor(
   try {
     // Connecting has taken its part of the time.
     const leftMs = timeoutMs && Math.max(1, Math.round(startedMs + timeoutMs - clock.nowMs()));
-    const hold = await acquire({ signal: stopping.signal, timeoutMs: leftMs });
-    if (hold !== undefined) return hold;
+    return await acquire(leftMs, stopping.signal);
+  } catch (error) {
+    const isOver =
+      isProblem(error, 'held') || (error instanceof ProblemError && error.cause instanceof CallTimeoutError);
+    if (!isOver) throw error;
     const message = `gave up waiting for ${path} after ${timeoutMs} ms`;
     throw new CommandFailedError(message, { exitCode: ExitCode.waitTimeout });
   } finally {

@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import { loadTrafficCheck, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
+import { checkScope, loadTrafficCheck, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { securityOf } from '@corral/mesh';
 import { CommandFailedError, Exit, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
@@ -32,7 +32,7 @@ export function defineCheck(parent: Command): void {
       const request = { caller: options.plaintext ? undefined : caller, service, http: httpOf(options) };
       const scope = `${options.namespace}/${TRAFFIC_APPLICATION}`;
       const [{ release, values }, { rollout }] = await withStore(options, (store) =>
-        Promise.all([store.effective(scope), store.status(scope)]),
+        Promise.all([store.effective(checkScope(scope)), store.status(checkScope(scope))]),
       );
       const { error, security } = securityOf(values, await loadTrafficCheck());
       const explanation = {
@@ -51,7 +51,7 @@ export function defineCheck(parent: Command): void {
 /** A token may read the rules without a grant on the service. */
 async function unprotectedInstances(options: PlatformOptions, service: string): Promise<string[] | undefined> {
   try {
-    return unprotectedOf(await withRegistry(options, (registry) => registry.instances(service)));
+    return unprotectedOf(await withRegistry(options, (registry) => registry.instances({ service: service })));
   } catch (error) {
     if (error instanceof CommandFailedError) return undefined;
     throw error;

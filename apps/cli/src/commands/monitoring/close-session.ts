@@ -1,12 +1,13 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
+import { localAuthor } from '@corral/api/internal';
 import { UnimplementedError, UnknownSessionError } from '@corral/client';
 import { endSession } from '@corral/client/internal';
 import { formatSessionId, type SessionId, sessionIdOf } from '@corral/primitives';
+import { Journal } from '@corral/recipes/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';
-import { recordAct } from '../../ensemble/with-journal.js';
 
 const DESCRIPTION = `Close the session of another client. Its ephemeral znodes are deleted, and with
 them its locks and registrations; it begins a new session. Requires a Corral member and the admin
@@ -23,7 +24,11 @@ export function defineClose(group: Command): void {
       withClient(options, async (client) => {
         try {
           await endSession(client, id);
-          await recordAct(client, { kind: 'session', name: formatSessionId(id), text: 'closed the session' });
+          const journal = new Journal(client, (error) =>
+            console.error(`corral: the journal lacks the change: ${String(error)}`),
+          );
+          journal.record({ kind: 'session', name: formatSessionId(id), text: 'closed the session' }, localAuthor());
+          await journal.flush();
         } catch (error) {
           if (error instanceof UnknownSessionError) {
             throw new CommandFailedError(`there is no session ${formatSessionId(id)}`, { cause: error });

@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import { namesBelow } from '@corral/api/internal';
 import { PriorityQueue } from '@corral/recipes';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
@@ -7,7 +8,6 @@ import { CommandFailedError, ExitCode } from '../../command.js';
 import { CallTimeoutError } from '@corral/client';
 import { dataOf } from '../../data-of.js';
 import { connected } from '../../ensemble/connection-options.js';
-import { namesBelow } from '../../ensemble/names-below.js';
 import { withClient } from '../../ensemble/with-client.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';

@@ -1,11 +1,10 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import type { ServiceInstance } from '@corral/registry';
 import { limits, type OperatorChange, takesWork } from '@corral/registry/internal';
-import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
-import { withRegistry } from './with-registry.js';
+import { explainMissing, withRegistry } from './with-registry.js';
 
 const UNTIL = 'This lasts until the instance changes it or registers again.';
 
@@ -48,15 +47,9 @@ async function change(
   const changed: ServiceInstance[] = [];
   const instances = await withRegistry(options, async (registry) => {
     for (const id of new Set(ids)) {
-      const instance = await registry.change(service, id, to);
-      if (instance === undefined) {
-        throw new CommandFailedError(
-          `service ${service} has no instance ${id}; "corral service status ${service}" shows its instances`,
-        );
-      }
-      changed.push(instance);
+      changed.push(await registry.changeAvailability({ service, id, ...to }).catch(explainMissing(service, id)));
     }
-    return registry.instances(service);
+    return registry.instances({ service });
   });
   await show(options, changed, () => [
     ...changed.map(({ id, status, weight }) => `${id} is ${status}, weight ${String(weight)}`),

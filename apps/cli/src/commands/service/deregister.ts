@@ -1,9 +1,8 @@
 import type { Command } from '@commander-js/extra-typings';
-import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { withRegistry } from './with-registry.js';
+import { explainMissing, withRegistry } from './with-registry.js';
 
 /** `corral service deregister NAME ID` */
 export function defineDeregister(group: Command): void {
@@ -17,11 +16,9 @@ export function defineDeregister(group: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral service deregister orders-db primary'] }))
     .action(async (service, id, options) => {
-      if (!(await withRegistry(options, (registry) => registry.deregisterStatic(service, id)))) {
-        throw new CommandFailedError(
-          `service ${service} has no instance ${id}; "corral service status ${service}" shows its instances`,
-        );
-      }
+      await withRegistry(options, (registry) =>
+        registry.deregisterStatic({ service, id }).catch(explainMissing(service, id)),
+      );
       await show(options, { service, id }, () => [`deregistered ${service} ${id}`]);
     });
 }

@@ -1,9 +1,12 @@
 import type { Command } from '@commander-js/extra-typings';
+import { isTransient, type RegistryApi, type RequestOf } from '@corral/api';
 import type { ServiceInstance } from '@corral/registry';
+import { once } from 'node:events';
 import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { durationMs, wholeNumber } from '../../command-line/parsers.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
+import type { CommandHost } from '../../host/command-host.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
@@ -42,25 +45,43 @@ export function defineRegister(group: Command): void {
       if (intervalMs !== undefined && probe === undefined)
         throw new UsageError('--check-interval requires --check-path or --check-tcp');
       const check = intervalMs === undefined ? probe : probe && { ...probe, intervalMs };
-      const given = Object.entries({
-        id,
-        zone,
-        version,
-        weight,
-        check,
-        tags: options.tag,
-        metadata: options.metadata,
-      }).filter(([, value]) => value !== undefined);
-      const spec = { service, address, port: Number(port), ...Object.fromEntries(given) };
+      const { metadata, tag: tags } = options;
+      const spec = { service, address, port: Number(port), id, zone, version, weight, check, tags, metadata };
       const report = (instance: ServiceInstance): Promise<void> =>
         show(options, instance, () => [`registered ${service} ${instance.id} at ${place}`]);
       if (options.static === true) {
         const named = { ...spec, id: id ?? `${address}:${spec.port}` };
         await report(await withRegistry(options, (registry) => registry.registerStatic(named)));
       } else {
-        await untilStopped(hostOf(options), (signal) =>
-          withRegistry(options, (registry) => registry.keepRegistered(spec, signal, report)),
+        const host = hostOf(options);
+        await untilStopped(host, (signal) =>
+          withRegistry(options, (registry) => keepRegistered(registry, spec, { host, report, signal })),
         );
       }
     });
+}
+
+interface Keeping {
+  readonly host: CommandHost;
+  readonly report: (instance: ServiceInstance) => Promise<void>;
+  readonly signal: AbortSignal;
+}
+
+/** Ends with the signal, or with an error that no retry can cure. */
+async function keepRegistered(
+  registry: RegistryApi,
+  spec: RequestOf<RegistryApi['register']>,
+  { host, report, signal }: Keeping,
+): Promise<void> {
+  const denied = new AbortController();
+  const onError = (error: unknown): void =>
+    isTransient(error)
+      ? host.writeError(`corral: failed to renew the registration: ${error.message}\n`)
+      : denied.abort(error);
+  const registration = await registry.register(spec, { onError, signal });
+  await report(registration.instance);
+  const ended = AbortSignal.any([signal, denied.signal]);
+  if (!ended.aborted) await once(ended, 'abort');
+  denied.signal.throwIfAborted();
+  await registration.leave();
 }

@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import { type InstanceFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
+import { type InstanceFilter, matchesFilter, type ServiceInstance, type ServiceUpdate } from '@corral/registry';
 import { takesWork } from '@corral/registry/internal';
 import { CommandFailedError, Exit } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
@@ -14,7 +14,6 @@ import { defineAvailability } from './availability.js';
 import { defineDeregister } from './deregister.js';
 import { filterOf, metadataFilterOption, tagFilterOption } from './filter-options.js';
 import { defineRegister } from './register.js';
-import type { InstanceUpdate } from './registry-port.js';
 import { withRegistry } from './with-registry.js';
 
 /** `corral service list|status|watch|register|drain|…` */
@@ -31,7 +30,7 @@ export const service: DefineCommand = (group) => {
     .action((name, options) =>
       untilStopped(hostOf(options), (signal) =>
         withRegistry(options, async (registry) => {
-          for await (const update of registry.watch(name, signal, filterOf(options))) {
+          for await (const update of registry.watch({ service: name, ...filterOf(options) }, { signal })) {
             await showEvent(options, update, () => changesIn(update));
           }
         }),
@@ -52,11 +51,11 @@ function defineList(group: Command): void {
     .action(async (options) => {
       const filter = filterOf(options);
       const services = await withRegistry(options, async (registry) => {
-        const names = await registry.services();
+        const { services: names } = await registry.services();
         const progress = new Progress('services', names.length);
         const found = [];
         for (const name of names) {
-          const instances = matching(await registry.instances(name), filter);
+          const instances = matching(await registry.instances({ service: name }), filter);
           if (filter === undefined || instances.length > 0)
             found.push({ service: name, healthy: instances.filter(takesWork).length, instances: instances.length });
           progress.add();
@@ -88,7 +87,7 @@ function defineStatus(group: Command): void {
       }),
     )
     .action(async (name, options) => {
-      const all = await withRegistry(options, (registry) => registry.instances(name));
+      const all = await withRegistry(options, (registry) => registry.instances({ service: name }));
       if (all.length === 0) {
         throw new CommandFailedError(`service ${name} has no instances; "corral service list" shows all services`);
       }
@@ -120,7 +119,7 @@ const matching = (instances: readonly ServiceInstance[], filter: InstanceFilter 
 
 const addressOf = ({ address, port, sslPort }: ServiceInstance): string => `${address}:${port ?? sslPort ?? '-'}`;
 
-function changesIn(update: InstanceUpdate): string[] {
+function changesIn(update: ServiceUpdate): string[] {
   const line = (what: string, instance: ServiceInstance): string =>
     `${what.padEnd(8)}${instance.id}  ${addressOf(instance)}  ${instance.status}  ${instance.health}`;
   if (update.kind === 'full') return update.instances.map((instance) => line('is', instance));

@@ -1,35 +1,23 @@
-import type { Client } from '@corral/client';
-import { type BadInstance, InvalidInstanceError, Registry, RegistryError } from '@corral/registry';
+import { isProblem, type RegistryApi, unlessMissing } from '@corral/api';
 import { CommandFailedError, UsageError } from '../../command.js';
-import { hostOf } from '../../host/system-host.js';
 import type { PlatformOptions } from '../../platform/platform-options.js';
-import { withEither } from '../../platform/with-either.js';
-import { platformRegistry } from './platform-registry.js';
-import { ensembleRegistry, type RegistryPort } from './registry-port.js';
+import { withApi } from '../../platform/with-api.js';
 
 /** Runs with the services of the ensemble or of a platform. */
-export function withRegistry<T>(options: PlatformOptions, run: (registry: RegistryPort) => Promise<T>): Promise<T> {
-  return withEither(options, {
-    ensemble: (client) => onEnsemble(client, run),
-    platform: (platform) => run(platformRegistry(platform, hostOf(options))),
-  });
+export function withRegistry<T>(options: PlatformOptions, run: (registry: RegistryApi) => Promise<T>): Promise<T> {
+  return withApi(options, (api) =>
+    run(api.registry).catch((error: unknown) => {
+      throw isProblem(error, 'invalid-input') ? new UsageError(error.message, { cause: error }) : error;
+    }),
+  );
 }
 
-async function onEnsemble<T>(client: Client, run: (registry: RegistryPort) => Promise<T>): Promise<T> {
-  const invalid: BadInstance[] = [];
-  const registry = new Registry(client, { onBadInstance: (bad) => invalid.push(bad) });
-  try {
-    return await run(ensembleRegistry(client, registry));
-  } catch (error) {
-    if (error instanceof InvalidInstanceError) throw new UsageError(error.message, { cause: error });
-    if (error instanceof RegistryError) throw new CommandFailedError(error.message, { cause: error });
-    throw error;
-  } finally {
-    await registry.close();
-    const [first] = invalid;
-    if (first !== undefined) {
-      const { error, id, service } = first;
-      console.error(`corral: ignored invalid instances: ${invalid.length}, first ${service}/${id}: ${error.message}`);
-    }
-  }
-}
+/** For `catch`: says where the instances of the service are listed. */
+export const explainMissing =
+  (service: string, id: string) =>
+  (error: unknown): never => {
+    unlessMissing(error);
+    throw new CommandFailedError(
+      `service ${service} has no instance ${id}; "corral service status ${service}" shows its instances`,
+    );
+  };

@@ -1,10 +1,10 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { type Amounts, type GroupOptions, STATE_MODELS, type StateModelName } from '@corral/sharding';
+import { type Amounts, STATE_MODELS, type StateModelName } from '@corral/sharding';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { addFormerFlag } from '../../command-line/former-spellings.js';
 import { notes } from '../../command-line/help-text.js';
 import { durationMs, listed, wholeNumber } from '../../command-line/parsers.js';
-import { divisionOf, ofGroup, withGroup } from './with-group.js';
+import { divisionOf, ofGroup, onGroup } from './with-group.js';
 
 const DESCRIPTION = `Create a group of hashed shards, named shards or, with --split-at, key ranges.`;
 
@@ -49,22 +49,21 @@ export function defineCreate(parent: Command): void {
         throw new UsageError('say how many shards, such as 64, or name them, or give --split-at');
       }
       const { loadTolerance, lostWorkersMax, needs, replicas, shardNeeds, stateModel, strategy, tag: tags } = options;
-      const definition = withoutAbsent({
-        shards: splitAt === undefined ? divisionOf(division!) : { splitAt },
+      const definition = {
+        group: name,
+        ...divisionOf(division),
+        splitAt,
         ...{ loadTolerance, lostWorkersMax, needs, replicas, shardNeeds, stateModel, strategy, tags },
         patienceMs: patience,
-        handoffs: withoutAbsent({ total: handoffs, perWorker: handoffsPerWorker }),
-      }) as GroupOptions;
-      if (await withGroup(options, name, (group) => group.create(definition))) return;
+        handoffs: { total: handoffs, perWorker: handoffsPerWorker },
+      };
+      if ((await onGroup(options, 'create', definition)).created) return;
       const advice =
         division === undefined ? '' : `; to change its shards: corral shard plan ${name} --shards ${division}`;
       throw new CommandFailedError(`group ${name} exists${advice}`);
     });
   addFormerFlag(create, '--tags', '--tag');
 }
-
-const withoutAbsent = (options: object): object =>
-  Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 
 /** `memoryMb=512,cpu=2` */
 function amounts(text: string): Amounts {

@@ -1,12 +1,14 @@
-import type { ChangeRequest, Plan, Replica } from '@corral/sharding';
+import type { PlanView } from '@corral/api';
+import { ChangeGroupDto } from '@corral/api/internal';
+import type { Plan, Replica } from '@corral/sharding';
 import { tableOf } from '../../table.js';
-import type { ShardPlan } from './shard-port.js';
 
 /** A plan as an operator reads it: the moves, the loads, and the command that applies it. */
-export function planLines(group: string, { shards, without = [] }: ChangeRequest, plan: ShardPlan): string[] {
+export function planLines(group: string, { names, without = [], ...change }: ChangeGroupDto, plan: PlanView): string[] {
   const { hash, loads, maintenance, moves, shortages } = plan;
+  const shards = names ?? change.shards;
   const options = [
-    ...[without].flat().map((id) => ` --without ${id}`),
+    ...without.map((id) => ` --without ${id}`),
     shards === undefined ? '' : ` --shards ${quoted([shards].flat().join())}`,
   ];
   return [

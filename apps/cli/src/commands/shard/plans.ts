@@ -3,7 +3,7 @@ import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { planLines } from './plan-lines.js';
-import { divisionOf, ofGroup, withGroup } from './with-group.js';
+import { changeGroup, divisionOf, ofGroup, onGroup } from './with-group.js';
 
 /** Changes that an operator looks at before they are made. */
 export function definePlans(parent: Command): void {
@@ -16,25 +16,21 @@ export function definePlans(parent: Command): void {
     )
     .action(async (name, options) => {
       const request = requestOf(options);
-      const plan = await withGroup(options, name, (group) => group.plan(request));
+      const plan = await onGroup(options, 'plan', { group: name, ...request });
       await show(options, plan, () => planLines(name, request, plan));
     });
   change(parent, 'apply', 'apply a plan')
     .description('Apply a plan, unless the group has changed since.')
     .argument('<hash>', 'as "corral shard plan" prints it; give the same options')
     .addHelpText('after', notes({ examples: ['corral shard apply indexer HASH --without w2'] }))
-    .action((name, hash, options) => withGroup(options, name, (group) => group.apply(hash, requestOf(options))));
+    .action((name, hash, options) => changeGroup(options, { group: name, hash, ...requestOf(options) }));
   ofGroup(parent, 'drain', 'move the shards of a worker to others')
     .description('Move the shards of a worker to others. It gets none until it is enabled.')
     .argument('<worker>', 'its id')
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral shard drain indexer w2'] }))
     .action(async (name, worker, options) => {
-      const moves = await withGroup(options, name, async (group) => {
-        const plan = await group.plan({ without: worker });
-        await group.change({ without: worker }, `drained worker ${worker}`);
-        return plan.moves;
-      });
+      const { moves } = await onGroup(options, 'apply', { group: name, without: [worker] });
       await show(options, { worker, moves }, () => [
         `drains ${worker}: ${new Set(moves.map(({ shard }) => shard)).size} shards move`,
       ]);
@@ -43,9 +39,7 @@ export function definePlans(parent: Command): void {
     .alias('undrain')
     .argument('<worker>', 'its id')
     .addHelpText('after', notes({ examples: ['corral shard enable indexer w2'] }))
-    .action((name, worker, options) =>
-      withGroup(options, name, (group) => group.change({ with: worker }, `undrained worker ${worker}`)),
-    );
+    .action((name, worker, options) => changeGroup(options, { group: name, with: [worker] }));
 }
 
 const change = (parent: Command, name: string, summary: string) =>
@@ -54,5 +48,5 @@ const change = (parent: Command, name: string, summary: string) =>
     .option('--shards <shards>', 'the new shard count, or the full list of names');
 
 function requestOf({ shards, without }: { readonly shards?: string; readonly without?: readonly string[] }) {
-  return { without, shards: shards === undefined ? undefined : divisionOf(shards) };
+  return { without, ...divisionOf(shards) };
 }

@@ -1,12 +1,11 @@
 import type { Command } from '@commander-js/extra-typings';
 import { CommandFailedError, Exit } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { namesBelow } from '../../ensemble/names-below.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { withEither } from '../../platform/with-either.js';
+import { withApi } from '../../platform/with-api.js';
 import { statusLines } from './status-lines.js';
-import { ofGroup, withGroup } from './with-group.js';
+import { ofGroup, onGroup } from './with-group.js';
 
 export function defineReads(parent: Command): void {
   viaPlatform(parent.command('list'))
@@ -14,10 +13,7 @@ export function defineReads(parent: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral shard list'] }))
     .action(async (options) => {
-      const names = await withEither<readonly string[]>(options, {
-        ensemble: (client) => namesBelow(client, '/sharding'),
-        platform: async (platform) => (await platform.request('get', '/v1/sharding', {})).groups,
-      });
+      const { groups: names } = await withApi(options, (api) => api.sharding.list());
       await show(options, names, () => names);
     });
   ofGroup(parent, 'status', 'show workers, shards and problems')
@@ -30,7 +26,7 @@ export function defineReads(parent: Command): void {
       }),
     )
     .action(async (name, options) => {
-      const status = await withGroup(options, name, (group) => group.status());
+      const status = await onGroup(options, 'status', { group: name });
       await show(options, status, () => statusLines(status));
       if (status.unserved.length > 0) throw new Exit();
     });
@@ -39,8 +35,8 @@ export function defineReads(parent: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral shard owner indexer customer-4711'] }))
     .action(async (name, key, options) => {
-      const { owner, shard } = await withGroup(options, name, (group) => group.ownerOf(key));
-      if (shard === undefined) throw new CommandFailedError(`no shard of group ${name} has the key ${key}`);
+      const { owners, shard } = await onGroup(options, 'findOwner', { group: name, key });
+      const owner = owners[0]?.instance;
       if (owner === undefined) throw new CommandFailedError(`shard ${shard} has no owner now`);
       await show(options, { key, shard, owner }, () => [owner]);
     });

@@ -1,13 +1,9 @@
 import type { Command } from '@commander-js/extra-typings';
-import { InvalidOptionError } from '@corral/client';
-import { PlanOutdatedError, UnknownGroupError } from '@corral/sharding';
-import { CommandFailedError } from '../../command.js';
+import { isProblem, type RequestOf, type ResultOf, type ShardingApi } from '@corral/api';
+import { CommandFailedError, UsageError } from '../../command.js';
 import { durationMs } from '../../command-line/parsers.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
-import { isProblem } from '../../platform/problems.js';
-import { withEither } from '../../platform/with-either.js';
-import { platformShards } from './platform-shards.js';
-import { ensembleShards, type ShardPort } from './shard-port.js';
+import { withApi } from '../../platform/with-api.js';
 
 const TIMEOUT_MS = 30_000;
 
@@ -18,37 +14,36 @@ export const ofGroup = (parent: Command, name: string, summary: string) =>
     .argument('<group>', 'a shard group')
     .option('--timeout <duration>', 'maximum time to wait', durationMs, TIMEOUT_MS);
 
-/** Runs with the group. Its errors are complete for an operator. */
-export async function withGroup<T>(
-  options: PlatformOptions & { readonly timeout: number },
-  name: string,
-  run: (group: ShardPort) => Promise<T>,
-): Promise<T> {
-  const explained = async (group: ShardPort): Promise<T> => {
-    try {
-      return await run(group);
-    } catch (error) {
-      if (error instanceof UnknownGroupError || isProblem(error, 'not-found')) {
-        const advice = `"corral shard list" shows them, "corral shard create ${name} 64" makes it`;
-        throw new CommandFailedError(`there is no group of shards ${name}; ${advice}`, { cause: error });
-      }
-      if (error instanceof InvalidOptionError) {
-        // The argument of a command has another name than the option of the library.
-        const sentence = error.message
-          .replace(/^(?:without|pin\.worker): must/, 'the worker must')
-          .replace(/^(?:pin\.shard|unpin|split\.shard): must/, 'the shard must');
-        throw new CommandFailedError(sentence, { cause: error });
-      }
-      if (error instanceof PlanOutdatedError) throw new CommandFailedError(error.message, { cause: error });
-      throw error;
-    }
-  };
-  return withEither(options, {
-    ensemble: (client) => explained(ensembleShards(client, name, options.timeout)),
-    platform: (platform) => explained(platformShards(platform, name, options.timeout)),
-  });
+type GroupOptions = PlatformOptions & { readonly timeout: number };
+type GroupOperation = Exclude<keyof ShardingApi, 'list'>;
+
+/** Runs one operation on a group within `--timeout`. */
+export function onGroup<Name extends GroupOperation>(
+  options: GroupOptions,
+  operation: Name,
+  request: RequestOf<ShardingApi[Name]>,
+): Promise<ResultOf<ShardingApi[Name]>> {
+  const { group } = request as { readonly group: string };
+  // A move has the time in its request, and must be able to answer after it.
+  const call = { timeoutMs: operation === 'move' ? undefined : options.timeout };
+  return withApi(options, ({ sharding }) =>
+    (sharding[operation](request as never, call) as Promise<ResultOf<ShardingApi[Name]>>).catch((error: unknown) => {
+      if (isProblem(error, 'invalid-input') && error.extras.errors?.[0]?.field === 'group')
+        throw new UsageError(error.message);
+      if (!isProblem(error, 'not-found') || error.extras.members?.reason !== undefined) throw error;
+      const advice = `"corral shard list" shows them, "corral shard create ${group} 64" makes it`;
+      throw new CommandFailedError(`there is no group of shards ${group}; ${advice}`, { cause: error });
+    }),
+  );
+}
+
+/** Makes a change that needs no plan. */
+export async function changeGroup(options: GroupOptions, change: RequestOf<ShardingApi['apply']>): Promise<void> {
+  await onGroup(options, 'apply', change);
 }
 
 /** A number of shards, or their names with commas between them. */
-export const divisionOf = (text: string): number | readonly string[] =>
-  /^\d+$/.test(text) ? Number(text) : text.split(',');
+export function divisionOf(text: string | undefined): { readonly shards?: number; readonly names?: readonly string[] } {
+  if (text === undefined) return {};
+  return /^\d+$/.test(text) ? { shards: Number(text) } : { names: text.split(',') };
+}

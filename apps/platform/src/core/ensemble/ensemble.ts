@@ -1,4 +1,4 @@
-import { Client, type ClientOptions, type ConnectionState, isConnected, NoNodeError } from '@corral/client';
+import { Client, type ClientOptions, type ConnectionState, isConnected } from '@corral/client';
 import { type HostClock, onAbort } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { SharedDeadlines, timeoutError } from './shared-deadlines.js';
@@ -7,7 +7,7 @@ import { SharedDeadlines, timeoutError } from './shared-deadlines.js';
 export const DEFAULT_CONNECT = '127.0.0.1:2181';
 
 /** How long a caller waits for the ensemble before the answer is that it is away. */
-const ANSWER_MS_MAX = 5_000;
+export const ANSWER_MS_MAX = 5_000;
 const PROBE_MS_MAX = 3_000;
 /** Less than the usual timeout of a readiness probe. */
 const STALE_MS_MAX = 800;
@@ -126,16 +126,6 @@ export class Ensemble {
       () => true,
       () => false,
     );
-  }
-
-  /** The children of a znode; none if it does not exist. */
-  async namesBelow(path: string): Promise<string[]> {
-    try {
-      return await this.client.children(path, { signal: this.deadline() });
-    } catch (error) {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    }
   }
 
   close(): Promise<void> {

@@ -37,7 +37,10 @@ export class SharedDeadlines {
 /** The message of a timeout while the platform has no connection to the ensemble. */
 export const UNREACHABLE = 'the ensemble is unreachable or has no quorum';
 
+export class UnreachableTimeout extends DOMException {}
+
 /** An error like that of `AbortSignal.timeout`. */
 export function timeoutError(isConnected = true): DOMException {
-  return new DOMException(isConnected ? 'The operation was aborted due to timeout' : UNREACHABLE, 'TimeoutError');
+  if (isConnected) return new DOMException('The operation was aborted due to timeout', 'TimeoutError');
+  return new UnreachableTimeout(UNREACHABLE, 'TimeoutError');
 }

@@ -1,5 +1,5 @@
 /** Counts what a large request contains before it is decoded: decoding takes time by the number of values, not of bytes. */
-import { ProblemError } from '../errors/problem.js';
+import { ProblemError } from '@corral/api';
 
 /** No field of any request allows more entries. */
 const ENTRIES_MAX = 100_000;

@@ -1,6 +1,5 @@
+import { type InputClass, validateInput } from '@corral/api/internal';
 import { type ArgumentMetadata, Injectable, type PipeTransform } from '@nestjs/common';
-import type { InputClass } from './input-fields.js';
-import { validateInput } from './validate-input.js';
 
 /** Validates bodies and queries that have a class. */
 @Injectable()

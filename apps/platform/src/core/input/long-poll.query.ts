@@ -1,5 +1,4 @@
-import { FastPath } from './fast-path.js';
-import { DurationField, TextField } from './fields.js';
+import { DurationField, FastPath, TextField } from '@corral/api/internal';
 
 const WAIT_MS_MAX = 300_000;
 const WAIT_MS_DEFAULT = 30_000;

@@ -1,6 +1,7 @@
+import { ProblemError } from '@corral/api';
 import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { ProblemError, tooManyRequests } from '../errors/problem.js';
+import { tooManyRequests } from '../errors/edge-problems.js';
 import { EarlyReturns, type RejectedRequest } from './early-returns.js';
 
 beforeEach(() => void jest.useFakeTimers());

@@ -1,4 +1,5 @@
-import { ProblemError, tooManyRequests } from '../errors/problem.js';
+import { ProblemError } from '@corral/api';
+import { tooManyRequests } from '../errors/edge-problems.js';
 import { type Caller, limitKeyOf, type Requester } from '../security/access.js';
 import { unauthenticated } from '../security/authenticator.js';
 

@@ -1,7 +1,8 @@
+import { ProblemError } from '@corral/api';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../ensemble/ensemble.js';
 import { UNREACHABLE } from '../ensemble/shared-deadlines.js';
-import { ProblemError, tooManyRequests } from '../errors/problem.js';
+import { tooManyRequests } from '../errors/edge-problems.js';
 
 const WARNING_INTERVAL_MS = 10_000;
 const RETRY_SECONDS_MIN = 3;

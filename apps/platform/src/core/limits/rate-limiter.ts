@@ -1,5 +1,5 @@
 import type { HostClock } from '@corral/client/internal';
-import { tooManyRequests } from '../errors/problem.js';
+import { tooManyRequests } from '../errors/edge-problems.js';
 import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
 

@@ -1,6 +1,6 @@
 import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { tooManyRequests } from '../errors/problem.js';
+import { tooManyRequests } from '../errors/edge-problems.js';
 import type { RateClass } from '../operations/call.js';
 import { ANONYMOUS } from '../security/access.js';
 import { ConnectionBacklog } from './connection-backlog.js';

@@ -1,5 +1,5 @@
+import type { ProblemError } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
-import type { ProblemError } from '../errors/problem.js';
 import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
 import type { ConnectionBacklog } from './connection-backlog.js';

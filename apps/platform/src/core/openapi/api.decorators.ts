@@ -2,6 +2,7 @@
  * Decorators of `@nestjs/swagger` under their own names. They are applied when the document is first asked for: the package and what it
  * needs are 600 files, which most starts can do without.
  */
+import { fieldSchemas } from '@corral/api/internal';
 import type * as Swagger from '@nestjs/swagger';
 
 type SwaggerPackage = typeof Swagger;
@@ -22,6 +23,8 @@ function deferred<Name extends DecoratorName>(name: Name): SwaggerPackage[Name] 
 /** Applies all decorators, in the order in which they stand. */
 export function applyApiDecorators(swagger: SwaggerPackage): void {
   for (const apply of waiting.splice(0)) apply(swagger);
+  for (const { property, prototype, schema } of fieldSchemas.splice(0))
+    swagger.ApiProperty(schema)(prototype, property);
 }
 
 export const ApiFoundResponse = deferred('ApiFoundResponse');

@@ -11,6 +11,8 @@ export type RateClass = 'reads' | 'renewals' | 'writes';
 export interface Call extends Requester {
   /** What the operation was about, for the audit log. */
   subject: Subject | undefined;
+  /** The answer is the last known state. Only HTTP has a header for that. */
+  markStale?(): void;
   /**
    * Runs work that may take long. The signal aborts when the caller hangs up, its token is revoked, or the platform stops.
    * `undo` gets a result that did not reach the caller.

@@ -1,5 +1,5 @@
+import type { ProblemKind } from '@corral/api';
 import type { Audit } from '@corral/primitives';
-import type { ProblemKind } from '../errors/problem.js';
 import { ANONYMOUS, type Requester, type Subject } from './access.js';
 
 /** Refusals are recorded of reads, too. */

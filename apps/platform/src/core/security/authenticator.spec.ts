@@ -1,5 +1,5 @@
+import { ProblemError } from '@corral/api';
 import { describe, expect, it } from '@jest/globals';
-import { ProblemError } from '../errors/problem.js';
 import { ANONYMOUS } from './access.js';
 import { Authenticator } from './authenticator.js';
 import { authorize } from './authorize.js';

@@ -1,5 +1,6 @@
+import { ProblemError } from '@corral/api';
 import type { Socket } from 'node:net';
-import { ProblemError, tooManyRequests } from '../errors/problem.js';
+import { tooManyRequests } from '../errors/edge-problems.js';
 import { RateLimiter } from '../limits/rate-limiter.js';
 import { ANONYMOUS, type Caller } from './access.js';
 import { certificateSubjectOf } from './client-certificate.js';

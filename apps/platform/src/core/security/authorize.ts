@@ -1,4 +1,4 @@
-import { ProblemError } from '../errors/problem.js';
+import { ProblemError } from '@corral/api';
 import { type Caller, hasRole, mayDo, type Role, type Subject } from './access.js';
 
 /** @throws ProblemError forbidden */

@@ -1,6 +1,6 @@
+import { ProblemError } from '@corral/api';
 import { readFile } from 'node:fs/promises';
 import { createLocalJWKSet, createRemoteJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
-import { ProblemError } from '../errors/problem.js';
 import type { Issuer } from './token-file-issuers.js';
 
 /** An unknown key makes the keys be fetched again, at most so often. */

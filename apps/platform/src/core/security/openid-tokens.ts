@@ -1,7 +1,7 @@
+import { ProblemError } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import { decodeJwt, jwtVerify, type JWTVerifyGetKey } from 'jose';
 import type { Logger } from '@corral/primitives';
-import { ProblemError } from '../errors/problem.js';
 import type { Caller } from './access.js';
 import { keysOf } from './issuer-keys.js';
 import { callerOf } from './openid-claims.js';

@@ -1,5 +1,5 @@
+import { ProblemError } from '@corral/api';
 import { isSameOrBelow } from '@corral/model';
-import { ProblemError } from '../errors/problem.js';
 
 /** The ids of leases, each of which is all that it takes to end one, the hashes of passwords, and the mesh's CA. */
 const PRIVATE = ['/corral/leases', '/corral/registry/leases', '/corral/acl', '/corral/identity'];

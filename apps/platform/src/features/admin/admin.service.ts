@@ -1,7 +1,7 @@
+import { ProblemError } from '@corral/api';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import type { Call } from '../../core/operations/call.js';
 import { anyGrant, everything, Operation } from '../../core/operations/operation.decorator.js';

@@ -13,7 +13,7 @@ export class MeController {
 
   @Get()
   @Serves(AdminService, 'me')
-  @ApiOperation({ summary: "Get the caller's identity and roles" })
+  @ApiOperation({ operationId: 'getCaller', summary: "Get the caller's identity and roles" })
   @RespondsWith(200, 'Me', 'The caller')
   who(@Req() { call }: HttpRequest): Me {
     return this.admin.me(call);

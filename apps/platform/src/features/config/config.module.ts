@@ -1,3 +1,4 @@
+import { CONFIG } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { gateNames, SessionlessSubscribers, trafficTargetValidators } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
@@ -9,27 +10,18 @@ import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
+import { apiController } from '../../transport/api-controller.js';
 import { RegistryModule } from '../registry/registry.module.js';
-import { ConfigFeeds } from './config-feeds.js';
-import { ConfigGrpcController } from './config.grpc-controller.js';
 import { ConfigService } from './config.service.js';
-import { DeliveryController } from './delivery.controller.js';
-import { DeliveryService } from './delivery.service.js';
-import { DocumentsController } from './documents.controller.js';
-import { DocumentsService } from './documents.service.js';
-import { EffectiveController } from './effective.controller.js';
-import { NamespacesController } from './namespaces.controller.js';
-import { PolicyController } from './policy.controller.js';
-import { PolicyService } from './policy.service.js';
-import { ReleasesController } from './releases.controller.js';
-import { RolloutsController } from './rollouts.controller.js';
-import { SchemasController } from './schemas.controller.js';
-import { SecretsController } from './secrets.controller.js';
-import { SecretsService } from './secrets.service.js';
-import { SpringLayout } from './spring-layout.js';
-import { SpringController } from './spring.controller.js';
-import { SubscribersController } from './subscribers.controller.js';
+import { ReleasesGrpcController } from './releases.grpc-controller.js';
 import { ScopeSummaries } from './scope-summaries.js';
+import { SpringController } from './spring/spring.controller.js';
+import { SpringService } from './spring/spring.service.js';
+import { StoredDocuments } from './stored-documents.js';
+import { ConfigFeeds } from './subscriptions/config-feeds.js';
+import { SubscriptionsController } from './subscriptions/subscriptions.controller.js';
+import { SubscriptionsGrpcController } from './subscriptions/subscriptions.grpc-controller.js';
+import { SubscriptionsService } from './subscriptions/subscriptions.service.js';
 
 const inject = [Ensemble, PLATFORM_CONFIG, LOG, SECRETS];
 
@@ -42,18 +34,11 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
 @Module({
   imports: [RegistryModule],
   controllers: [
-    NamespacesController,
-    DocumentsController,
-    ReleasesController,
-    RolloutsController,
-    PolicyController,
-    DeliveryController,
-    SchemasController,
-    SecretsController,
-    SubscribersController,
+    apiController(CONFIG, ConfigService),
+    ReleasesGrpcController,
+    SubscriptionsController,
+    SubscriptionsGrpcController,
     SpringController,
-    EffectiveController,
-    ConfigGrpcController,
   ],
   providers: [
     ScopeSummaries,
@@ -79,12 +64,10 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
       useFactory: (ensemble: Ensemble, ...from: Parameters<typeof optionsOf>) =>
         new ConfigFeeds(ensemble, optionsOf(...from), from[0].streamsMax),
     },
-    SpringLayout,
     ConfigService,
-    DeliveryService,
-    DocumentsService,
-    PolicyService,
-    SecretsService,
+    SpringService,
+    StoredDocuments,
+    SubscriptionsService,
   ],
   exports: [ScopeSummaries, ConfigStore, SessionlessSubscribers, ConfigFeeds],
 })

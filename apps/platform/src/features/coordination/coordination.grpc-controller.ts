@@ -9,7 +9,6 @@ import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
 import { AcquireInput, HoldersInput, LeaseInput } from './dto/coordination.input.js';
 import type * as proto from './dto/coordination.proto-types.js';
-import { holdableCalled } from './holdable.js';
 
 const SERVICE = 'corral.coordination.v1.Coordination';
 
@@ -26,30 +25,30 @@ export class CoordinationGrpcController {
   @GrpcMethod(SERVICE, 'Acquire')
   @Serves(CoordinationService, 'acquire')
   acquire(@Message() { kind, name, ...input }: AcquireInput, @Ctx() call: GrpcCall): Promise<proto.HeldLease> {
-    return this.coordination.acquire(call, holdableCalled(kind, name), input);
+    return this.coordination.acquire(call, { kind, name }, input);
   }
 
   @GrpcMethod(SERVICE, 'Renew')
   @Serves(CoordinationService, 'renew')
   renew(@Message() { kind, name, leaseId }: LeaseInput, @Ctx() call: GrpcCall): Promise<proto.HeldLease> {
-    return this.coordination.renew(call, holdableCalled(kind, name), leaseId);
+    return this.coordination.renew(call, { kind, name }, leaseId);
   }
 
   @GrpcMethod(SERVICE, 'Release')
   @Serves(CoordinationService, 'release')
   release(@Message() { kind, name, leaseId }: LeaseInput, @Ctx() call: GrpcCall): Promise<void> {
-    return this.coordination.release(call, holdableCalled(kind, name), leaseId);
+    return this.coordination.release(call, { kind, name }, leaseId);
   }
 
   @GrpcMethod(SERVICE, 'Get')
   @Serves(CoordinationService, 'holders')
   async get(@Message() { kind, name }: HoldersInput, @Ctx() call: GrpcCall): Promise<Buffer> {
-    return holdersOf((await this.coordination.holders(call, holdableCalled(kind, name))).event);
+    return holdersOf((await this.coordination.holders(call, { kind, name })).event);
   }
 
   @GrpcMethod(SERVICE, 'Watch')
   @Serves(CoordinationService, 'watch')
   watch(@Message() { kind, name, revision }: HoldersInput, @Ctx() call: GrpcCall): Promise<void> {
-    return this.coordination.watch(call, holdableCalled(kind, name), call.messages(revision, holdersOf));
+    return this.coordination.watch(call, { kind, name }, call.messages(revision, holdersOf));
   }
 }

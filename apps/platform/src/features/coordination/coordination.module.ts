@@ -1,3 +1,4 @@
+import { HOLDING_KINDS } from '@corral/api/internal';
 import { GrantLeases } from '@corral/recipes/internal';
 import { Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -8,14 +9,12 @@ import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { CoordinationGrpcController } from './coordination.grpc-controller.js';
 import { CoordinationService } from './coordination.service.js';
-import { ElectionsController } from './elections.controller.js';
-import { HoldersFeeds } from './holders-feeds.js';
-import { LocksController } from './locks.controller.js';
-import { SemaphoresController } from './semaphores.controller.js';
+import { HoldersFeeds } from './holders-feed.js';
+import { holdingController, PermitsController } from './holding.controller.js';
 
 /** Locks, semaphores and elections, held by leases, for programs in any language. */
 @Module({
-  controllers: [LocksController, SemaphoresController, ElectionsController, CoordinationGrpcController],
+  controllers: [...HOLDING_KINDS.map(holdingController), PermitsController, CoordinationGrpcController],
   providers: [
     {
       provide: GrantLeases,

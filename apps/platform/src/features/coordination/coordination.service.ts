@@ -1,17 +1,14 @@
-import type { HeldLease, NameList } from '@corral/api';
-import { CallTimeoutError } from '@corral/client';
-import { type Grant, Semaphore } from '@corral/recipes';
+import { type HeldLease, type Holdable, type HoldingKind, type NameList, ProblemError } from '@corral/api';
+import { type AcquireDto, namesBelow, obtainGrant, pluralOf, znodeOf } from '@corral/api/internal';
+import { Semaphore } from '@corral/recipes';
 import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.js';
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
 import { mayDo, ownerOf, type Subject } from '../../core/security/access.js';
-import type { AcquireDto } from './dto/acquire.dto.js';
 import { heldLeaseOf } from './held-lease.js';
-import { contestFor, type Holdable, type HoldingKind, SEMAPHORES } from './holdable.js';
-import { HoldersFeeds } from './holders-feeds.js';
+import { HoldersFeeds } from './holders-feed.js';
 
 /** What a caller asks for. `permits` is for a semaphore. */
 type AcquireRequest = AcquireDto & { readonly permits?: number };
@@ -31,22 +28,22 @@ export class CoordinationService {
   ) {}
 
   @Operation({ role: 'reader', on: anyGrant })
-  async list({ caller }: Call, { root }: HoldingKind): Promise<NameList> {
-    const names = await this.ensemble.namesBelow(root);
+  async list({ caller }: Call, kind: HoldingKind): Promise<NameList> {
+    const names = await namesBelow(this.ensemble.client, `/${pluralOf(kind)}`, this.ensemble.deadline());
     return { names: names.filter((name) => mayDo(caller, 'reader', theLock({ name }))) };
   }
 
   @Operation({ role: 'reader', on: theLock })
-  holders(_call: Call, { path }: Holdable, wait?: Wait): Promise<FeedState> {
-    return this.feeds.during(path, async (feed) => {
+  holders(_call: Call, holdable: Holdable, wait?: Wait): Promise<FeedState> {
+    return this.feeds.duringHolders(holdable, async (feed) => {
       await wait?.(feed);
       return { event: feed.event!, isCurrent: this.ensemble.isConnected };
     });
   }
 
   @Operation({ role: 'reader', on: theLock })
-  watch(_call: Call, { path }: Holdable, follow: Follow): Promise<void> {
-    return this.feeds.during(path, follow);
+  watch(_call: Call, holdable: Holdable, follow: Follow): Promise<void> {
+    return this.feeds.duringHolders(holdable, follow);
   }
 
   /** Waits in line as long as the caller says. A lease that does not reach the caller is released. @throws ProblemError */
@@ -60,8 +57,10 @@ export class CoordinationService {
   }
 
   @Operation({ role: 'writer', on: theLock })
-  resize(_call: Call, { path }: Holdable, permits: number): Promise<void> {
-    return new Semaphore(this.ensemble.client, path, { permits }).resize(permits, { signal: this.ensemble.deadline() });
+  resize(_call: Call, holdable: Holdable, permits: number): Promise<void> {
+    return new Semaphore(this.ensemble.client, znodeOf(holdable), { permits }).resize(permits, {
+      signal: this.ensemble.deadline(),
+    });
   }
 
   /** The lease has its full time again. @throws ProblemError when it has ended */
@@ -88,8 +87,9 @@ export class CoordinationService {
   }
 
   async #acquire(holdable: Holdable, request: Contender, signal: AbortSignal): Promise<HeldLease> {
-    const { id, ttlMs } = request;
-    const grant = await this.#obtain(holdable, request, signal);
+    const { id, ttlMs, waitMs = 0 } = request;
+    const limited = waitMs === 0 ? AbortSignal.any([signal, this.ensemble.deadline()]) : signal;
+    const grant = await obtainGrant(this.ensemble.client, { ...request, ...holdable, waitMs }, limited);
     const askedAtMs = this.ensemble.clock.nowMs();
     const keeping = this.leases.keep(grant, { id, ttlMs });
     try {
@@ -103,37 +103,16 @@ export class CoordinationService {
     }
   }
 
-  async #obtain(holdable: Holdable, request: Contender, signal: AbortSignal): Promise<Grant> {
-    const { waitMs = 0 } = request;
-    const contest = contestFor(this.ensemble.client, holdable, request);
-    if (waitMs === 0) {
-      const grant = await contest.tryAcquire({ signal: AbortSignal.any([signal, this.ensemble.deadline()]) });
-      if (grant === undefined) throw held(holdable, 'send waitMs to wait in line');
-      return grant;
-    }
-    try {
-      return await contest.acquire({ signal, timeoutMs: waitMs });
-    } catch (error) {
-      if (!(error instanceof CallTimeoutError) || !this.ensemble.isConnected) throw error;
-      throw held(holdable, `waited ${waitMs} ms; ask again, at the end of the line`);
-    }
-  }
-
   async #find(holdable: Holdable, leaseId: string): Promise<GrantLease> {
     const lease = await this.ensemble.within(this.leases.find(leaseId));
-    if (lease.fence.path.startsWith(`${holdable.path}/`)) return lease;
-    throw new ProblemError('not-found', `lease ${leaseId} is not of ${holdable.title}`);
+    if (lease.fence.path.startsWith(`${znodeOf(holdable)}/`)) return lease;
+    throw new ProblemError('not-found', `lease ${leaseId} is not of ${holdable.kind} ${holdable.name}`);
   }
 }
 
-function held({ kind, title }: Holdable, advice: string): ProblemError {
-  const holders = kind === SEMAPHORES ? `all permits of ${title} are held` : `${title} is held by another process`;
-  return new ProblemError('held', `${holders}; ${advice}`);
-}
-
-function ended({ title }: Holdable, leaseId: string): ProblemError {
+function ended({ kind, name }: Holdable, leaseId: string): ProblemError {
   return new ProblemError(
     'not-found',
-    `lease ${leaseId} has ended, and another process may hold ${title}; stop the work, and acquire it again`,
+    `lease ${leaseId} has ended, and another process may hold ${kind} ${name}; stop the work, and acquire it again`,
   );
 }

@@ -1,9 +1,12 @@
-import type { ContenderInfo, HoldersState } from '@corral/api';
+import type { ContenderInfo, Holdable, HoldersState } from '@corral/api';
+import { contenderLists, divideContenders, znodeOf } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { childPath } from '@corral/model';
 import { contenderNames, readContender } from '@corral/recipes/internal';
+import { Injectable } from '@nestjs/common';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';
-import type { Holdable } from './holdable.js';
+import { RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
 
 /** Who holds something and who waits for it. */
 export class HoldersFeed extends RefreshedFeed<Omit<HoldersState, 'revision'>> {
@@ -18,22 +21,19 @@ export class HoldersFeed extends RefreshedFeed<Omit<HoldersState, 'revision'>> {
     this.#holdable = holdable;
   }
 
-  get #lists(): string[] {
-    const { kind, path } = this.#holdable;
-    return kind.lists.map((list) => path + list);
-  }
-
   protected changes(signal: AbortSignal): readonly AsyncIterable<unknown>[] {
-    return this.#lists.map((path) => this.#client.watchChildren(path, { signal }));
+    return contenderLists(this.#holdable).map((path) => this.#client.watchChildren(path, { signal }));
   }
 
   protected async read(signal: AbortSignal): Promise<Omit<HoldersState, 'revision'>> {
-    const { kind, name, path } = this.#holdable;
-    await this.#client.sync(path, { signal });
+    const { kind, name } = this.#holdable;
+    await this.#client.sync(znodeOf(this.#holdable), { signal });
     const known = new Map<string, ContenderInfo>();
-    const lists = await Promise.all(this.#lists.map((list) => this.#contenders(list, known, signal)));
+    const lists = await Promise.all(
+      contenderLists(this.#holdable).map((list) => this.#contenders(list, known, signal)),
+    );
     this.#known = known;
-    return { name, ...kind.divide(...lists) };
+    return { name, ...divideContenders(kind, lists) };
   }
 
   async #contenders(list: string, known: Map<string, ContenderInfo>, signal: AbortSignal): Promise<ContenderInfo[]> {
@@ -49,5 +49,17 @@ export class HoldersFeed extends RefreshedFeed<Omit<HoldersState, 'revision'>> {
       }),
     );
     return contenders.filter((contender) => contender !== undefined);
+  }
+}
+
+/** The locks, semaphores and elections that clients of this platform read or watch. */
+@Injectable()
+export class HoldersFeeds extends RefreshedFeeds<HoldersFeed> {
+  constructor(ensemble: Ensemble) {
+    super(ensemble, (holdable) => new HoldersFeed(ensemble.client, JSON.parse(holdable) as Holdable));
+  }
+
+  duringHolders<T>({ kind, name }: Holdable, use: (feed: HoldersFeed) => Promise<T>): Promise<T> {
+    return this.during(JSON.stringify({ kind, name }), use);
   }
 }

@@ -1,8 +1,9 @@
-import type { HeldLease, NameList } from '@corral/api';
-import { Delete, Get, HttpCode, Injectable, Param, Put, Query, Req, Res } from '@nestjs/common';
+import type { HeldLease, HoldingKind, NameList } from '@corral/api';
+import { AcquireDto, AcquirePermitDto, PermitsDto, pluralOf, ZNODE_NAME } from '@corral/api/internal';
+import { Body, Controller, Delete, Get, HttpCode, Param, Post, Put, Query, Req, Res, type Type } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
-import { NamePipe } from '../../core/input/name.pipes.js';
-import { ApiNoContentResponse, ApiOperation } from '../../core/openapi/api.decorators.js';
+import { NamePipe } from '../../core/input/name.pipe.js';
+import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import {
   RespondsWith,
@@ -11,76 +12,117 @@ import {
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
-import { Holdable, type HoldingKind } from './holdable.js';
 
-export const NAME = new NamePipe('name');
+const HOLDABLE = new NamePipe('name', ZNODE_NAME);
 const LEASE = new NamePipe('leaseId');
 
-/** What locks, semaphores and elections have in common: who holds them, and leases by which a caller does. */
-@Injectable()
-export abstract class HoldingController {
-  protected abstract readonly kind: HoldingKind;
+/** The routes of locks, semaphores or elections: who holds one, and the leases by which a caller does. */
+export function holdingController(kind: HoldingKind): Type {
+  const noun = kind[0]!.toUpperCase() + kind.slice(1);
+  @ApiTags(pluralOf(kind))
+  @Controller(`v1/${pluralOf(kind)}`)
+  class HoldingController {
+    constructor(private readonly coordination: CoordinationService) {}
 
-  constructor(protected readonly coordination: CoordinationService) {}
+    @Get()
+    @Serves(CoordinationService, 'list')
+    @ApiOperation({ operationId: `list${noun}s`, summary: 'List those in use' })
+    @RespondsWith(200, 'NameList', 'Names')
+    list(@Req() { call }: HttpRequest): Promise<NameList> {
+      return this.coordination.list(call, kind);
+    }
 
-  @Get()
-  @Serves(CoordinationService, 'list')
-  @ApiOperation({ summary: 'List those in use' })
-  @RespondsWith(200, 'NameList', 'Names')
-  list(@Req() { call }: HttpRequest): Promise<NameList> {
-    return this.coordination.list(call, this.kind);
+    @Get(':name')
+    @Serves(CoordinationService, 'holders')
+    @ApiOperation({
+      operationId: `get${noun}Holders`,
+      summary: 'Get holders and waiters; with index, long-poll for a change',
+    })
+    @RespondsWithState('HoldersState', 'Holders')
+    async state(
+      @Param('name', HOLDABLE) name: string,
+      @Query() query: LongPollQuery,
+      @Res() { call }: HttpReply,
+    ): Promise<void> {
+      call.send(await this.coordination.holders(call, { kind, name }, call.longPoll(query)));
+    }
+
+    @Get(':name/watch')
+    @Serves(CoordinationService, 'watch')
+    @ApiOperation({
+      operationId: `watch${noun}Holders`,
+      summary: 'Server-sent events: who holds it and who waits, now and after every change',
+    })
+    @RespondsWithEvents({ full: 'HoldersState' }, 'The state, and each change while the stream is open')
+    watch(
+      @Param('name', HOLDABLE) name: string,
+      @Query() { index }: LongPollQuery,
+      @Res() { call }: HttpReply,
+    ): Promise<void> {
+      return this.coordination.watch(call, { kind, name }, call.events(index));
+    }
+
+    @Put(':name/leases/:leaseId/heartbeat')
+    @Serves(CoordinationService, 'renew')
+    @ApiOperation({ operationId: `renew${noun}Lease`, summary: 'Renew the lease; on 404, stop the work' })
+    @RespondsWith(200, 'HeldLease', 'The caller still holds it')
+    renew(
+      @Param('name', HOLDABLE) name: string,
+      @Param('leaseId', LEASE) leaseId: string,
+      @Req() { call }: HttpRequest,
+    ): Promise<HeldLease> {
+      return this.coordination.renew(call, { kind, name }, leaseId);
+    }
+
+    @Delete(':name/leases/:leaseId')
+    @HttpCode(204)
+    @Serves(CoordinationService, 'release')
+    @ApiOperation({ operationId: `release${noun}Lease`, summary: 'Release the lease (idempotent)' })
+    @ApiNoContentResponse({ description: 'The caller does not hold it' })
+    release(
+      @Param('name', HOLDABLE) name: string,
+      @Param('leaseId', LEASE) leaseId: string,
+      @Req() { call }: HttpRequest,
+    ): Promise<void> {
+      return this.coordination.release(call, { kind, name }, leaseId);
+    }
+
+    @Post(':name/leases')
+    @Serves(CoordinationService, 'acquire')
+    @ApiOperation({ operationId: `acquire${noun}Lease`, summary: 'Acquire it with a lease; with waitMs, wait for it' })
+    @RespondsWith(201, 'HeldLease', 'The caller holds it')
+    acquire(
+      @Param('name', HOLDABLE) name: string,
+      @Body() input: AcquireDto,
+      @Req() { call }: HttpRequest,
+    ): Promise<HeldLease> {
+      return this.coordination.acquire(call, { kind, name }, input);
+    }
   }
+  // The pipe and the OpenAPI document take the class of the body from here.
+  const types = [String, AcquirePermitDto, Object];
+  if (kind === 'semaphore') Reflect.defineMetadata('design:paramtypes', types, HoldingController.prototype, 'acquire');
+  return HoldingController;
+}
 
-  @Get(':name')
-  @Serves(CoordinationService, 'holders')
-  @ApiOperation({ summary: 'Get holders and waiters; with index, long-poll for a change' })
-  @RespondsWithState('HoldersState', 'Holders')
-  async state(
-    @Param('name', NAME) name: string,
-    @Query() query: LongPollQuery,
-    @Res() { call }: HttpReply,
-  ): Promise<void> {
-    call.send(await this.coordination.holders(call, this.holdable(name), call.longPoll(query)));
-  }
+@ApiTags('semaphores')
+@Controller('v1/semaphores')
+export class PermitsController {
+  constructor(private readonly coordination: CoordinationService) {}
 
-  @Get(':name/watch')
-  @Serves(CoordinationService, 'watch')
-  @ApiOperation({ summary: 'Server-sent events: who holds it and who waits, now and after every change' })
-  @RespondsWithEvents({ full: 'HoldersState' }, 'The state, and each change while the stream is open')
-  watch(
-    @Param('name', NAME) name: string,
-    @Query() { index }: LongPollQuery,
-    @Res() { call }: HttpReply,
-  ): Promise<void> {
-    return this.coordination.watch(call, this.holdable(name), call.events(index));
-  }
-
-  @Put(':name/leases/:leaseId/heartbeat')
-  @Serves(CoordinationService, 'renew')
-  @ApiOperation({ summary: 'Renew the lease; on 404, stop the work' })
-  @RespondsWith(200, 'HeldLease', 'The caller still holds it')
-  renew(
-    @Param('name', NAME) name: string,
-    @Param('leaseId', LEASE) leaseId: string,
-    @Req() { call }: HttpRequest,
-  ): Promise<HeldLease> {
-    return this.coordination.renew(call, this.holdable(name), leaseId);
-  }
-
-  @Delete(':name/leases/:leaseId')
+  @Put(':name/permits')
   @HttpCode(204)
-  @Serves(CoordinationService, 'release')
-  @ApiOperation({ summary: 'Release the lease (idempotent)' })
-  @ApiNoContentResponse({ description: 'The caller does not hold it' })
-  release(
-    @Param('name', NAME) name: string,
-    @Param('leaseId', LEASE) leaseId: string,
+  @Serves(CoordinationService, 'resize')
+  @ApiOperation({
+    operationId: 'resizeSemaphore',
+    summary: 'Change how many processes may hold a permit at once; those that hold one keep it',
+  })
+  @ApiNoContentResponse({ description: 'The new limit applies while the semaphore is in use' })
+  resize(
+    @Param('name', HOLDABLE) name: string,
+    @Body() { permits }: PermitsDto,
     @Req() { call }: HttpRequest,
   ): Promise<void> {
-    return this.coordination.release(call, this.holdable(name), leaseId);
-  }
-
-  protected holdable(name: string): Holdable {
-    return new Holdable(this.kind, name);
+    return this.coordination.resize(call, { kind: 'semaphore', name }, permits);
   }
 }

@@ -1,16 +1,17 @@
+import { FAILOVER } from '@corral/api/internal';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
-import { Message } from '../../transport/grpc/message.decorator.js';
-import { Serves } from '../../transport/serves.decorator.js';
-import { GroupInput, SwitchoverInput } from './dto/failover.input.js';
+import { Message, UncheckedMessage } from '../../transport/grpc/message.decorator.js';
+import { Serves, ServesOperation } from '../../transport/serves.decorator.js';
+import { GroupInput } from './dto/failover.input.js';
 import type * as proto from './dto/failover.proto-types.js';
 import { FailoverService } from './failover.service.js';
 
-const SERVICE = 'corral.failover.v1.Failover';
+const SERVICE = FAILOVER.grpcService;
 
 /** The fields of `Group` are those of the JSON. */
 const groupOf = onceForEach(({ text }: FeedEvent) =>
@@ -35,26 +36,11 @@ export class FailoverGrpcController {
   }
 
   @GrpcMethod(SERVICE, 'Switchover')
-  @Serves(FailoverService, 'switchover')
-  switchover(@Message() { group, ...input }: SwitchoverInput, @Ctx() call: GrpcCall): Promise<proto.Transition> {
-    return this.failover.switchover(call, group, input);
-  }
-
-  @GrpcMethod(SERVICE, 'Pause')
-  @Serves(FailoverService, 'pause')
-  pause(@Message() { group }: GroupInput, @Ctx() call: GrpcCall): Promise<void> {
-    return this.failover.pause(call, group);
-  }
-
-  @GrpcMethod(SERVICE, 'Resume')
-  @Serves(FailoverService, 'resume')
-  resume(@Message() { group }: GroupInput, @Ctx() call: GrpcCall): Promise<void> {
-    return this.failover.resume(call, group);
-  }
-
-  @GrpcMethod(SERVICE, 'ConfirmFenced')
-  @Serves(FailoverService, 'confirmFenced')
-  confirmFenced(@Message() { group }: GroupInput, @Ctx() call: GrpcCall): Promise<void> {
-    return this.failover.confirmFenced(call, group);
+  @ServesOperation(FAILOVER.operations.switchover)
+  switchover(
+    @UncheckedMessage() { force, ...message }: { force: boolean },
+    @Ctx() call: GrpcCall,
+  ): Promise<proto.Transition> {
+    return this.failover.runMessage(call, force ? 'failover' : 'switchover', message);
   }
 }

@@ -1,7 +1,7 @@
+import { existingGroup } from '@corral/api/internal';
 import { Failover, type GroupStatus } from '@corral/failover';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
 
@@ -11,7 +11,7 @@ type GroupState = Omit<GroupStatus, 'stale'>;
 export class GroupFeed extends RefreshedFeed<GroupState> {
   readonly #failover: Failover;
   readonly #group: string;
-  #isThere = false;
+  #state!: GroupState;
 
   constructor(failover: Failover, group: string) {
     super();
@@ -19,10 +19,9 @@ export class GroupFeed extends RefreshedFeed<GroupState> {
     this.#group = group;
   }
 
-  /** A group is there from its first candidate on. @throws ProblemError not-found */
+  /** @throws ProblemError not-found */
   throwIfMissing(): void {
-    if (this.#isThere) return;
-    throw new ProblemError('not-found', `there is no failover group ${this.#group}; its first candidate makes it`);
+    existingGroup(this.#state);
   }
 
   protected changes(signal: AbortSignal): readonly AsyncIterable<unknown>[] {
@@ -31,8 +30,7 @@ export class GroupFeed extends RefreshedFeed<GroupState> {
 
   protected async read(signal: AbortSignal): Promise<GroupState> {
     const { stale: _stale, ...state } = await this.#failover.status(this.#group, { signal });
-    this.#isThere = state.candidates.length + state.transitions.length > 0;
-    return state;
+    return (this.#state = state);
   }
 }
 

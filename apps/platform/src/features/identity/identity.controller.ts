@@ -15,7 +15,10 @@ export class IdentityController {
 
   @Get()
   @Serves(IdentityService, 'status')
-  @ApiOperation({ summary: "Get the state of the mesh's certificate authority" })
+  @ApiOperation({
+    operationId: 'getCertificateAuthority',
+    summary: "Get the state of the mesh's certificate authority",
+  })
   @RespondsWith(200, 'IdentityStatus', 'The state')
   status(@Req() { call }: HttpRequest): Promise<IdentityStatus> {
     return this.identity.status(call);
@@ -23,7 +26,7 @@ export class IdentityController {
 
   @Get('bundle')
   @Serves(IdentityService, 'trustBundle')
-  @ApiOperation({ summary: 'Get the trusted roots' })
+  @ApiOperation({ operationId: 'getTrustBundle', summary: 'Get the trusted roots' })
   @RespondsWith(200, 'TrustBundle', 'The roots')
   bundle(@Req() { call }: HttpRequest): Promise<TrustBundle> {
     return this.identity.trustBundle(call);
@@ -31,7 +34,7 @@ export class IdentityController {
 
   @Post('services/:service/certificates')
   @Serves(IdentityService, 'issue')
-  @ApiOperation({ summary: 'Issue a SPIFFE certificate for a service' })
+  @ApiOperation({ operationId: 'issueCertificate', summary: 'Issue a SPIFFE certificate for a service' })
   @RespondsWith(201, 'IssuedCertificate', 'The certificate')
   issue(
     @Param('service') service: string,
@@ -44,7 +47,10 @@ export class IdentityController {
   @Post('rotate')
   @HttpCode(200)
   @Serves(IdentityService, 'rotate')
-  @ApiOperation({ summary: "Rotate to a new built-in root, or to an operator's intermediate" })
+  @ApiOperation({
+    operationId: 'rotateCertificateAuthority',
+    summary: "Rotate to a new built-in root, or to an operator's intermediate",
+  })
   @RespondsWith(200, 'IdentityStatus', 'The state, with the schedule of the rotation')
   rotate(@Body() input: RotateDto, @Req() { call }: HttpRequest): Promise<IdentityStatus> {
     return this.identity.rotate(call, input);

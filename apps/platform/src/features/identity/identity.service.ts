@@ -1,9 +1,10 @@
+import { ProblemError } from '@corral/api';
+import { invalidField } from '@corral/api/internal';
 import { AUTHORITIES_PATH, CertificateAuthority, type IssuedCertificate, type TrustBundle } from '@corral/identity';
 import type { JournalAct } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { invalidField, ProblemError } from '../../core/errors/problem.js';
 import type { Call } from '../../core/operations/call.js';
 import { anyGrant, everything, Operation } from '../../core/operations/operation.decorator.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';

@@ -17,6 +17,7 @@ export class HeartbeatsController {
   @HttpCode(200)
   @Serves(RegistryService, 'heartbeats')
   @ApiOperation({
+    operationId: 'renewInstances',
     summary: 'Renew many leases; the response lists those that have expired',
   })
   @RespondsWith(200, 'HeartbeatsReport', 'How many were renewed, and which instances must register again')

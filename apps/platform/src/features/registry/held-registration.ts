@@ -1,5 +1,5 @@
+import { invalidField } from '@corral/api/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
-import { invalidField } from '../../core/errors/problem.js';
 import { type Caller, ownerOf } from '../../core/security/access.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
 import type { InstanceLeases } from './instance-leases.js';

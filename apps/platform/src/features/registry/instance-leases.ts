@@ -1,12 +1,11 @@
-import type { GoneInstance, HeartbeatsReport } from '@corral/api';
+import { type GoneInstance, type HeartbeatsReport, ProblemError } from '@corral/api';
+import type { DrainDto, RegisterDto, UpdateInstanceDto } from '@corral/api/internal';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
 import { type GrantOptions, LeaseKeeper, type RegistrationRef } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import { type Caller, mayDo } from '../../core/security/access.js';
-import type { DrainDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
 /** How long an instance stays after its last heartbeat when it does not say otherwise. */

@@ -1,13 +1,11 @@
 import type { InstanceList } from '@corral/api';
 import { unpooled } from '@corral/client/internal';
 import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
-import { takesWork } from '@corral/registry/internal';
 import type { ServiceState } from './service-feed.js';
 
 /** Which instances are asked for. */
 export interface InstanceFilter extends LibraryFilter {
   readonly status?: string;
-  readonly healthy?: boolean;
 }
 
 /** Answers kept for one state of a service; beyond, those to further filters are made anew for each request. */
@@ -60,10 +58,5 @@ export function filteredListBytes(service: string, state: ServiceState, filter: 
 }
 
 function fits(instance: ServiceInstance, filter: InstanceFilter): boolean {
-  const { status, healthy } = filter;
-  return (
-    (status === undefined || instance.status === status) &&
-    matchesFilter(instance, filter) &&
-    (healthy === undefined || takesWork(instance) === healthy)
-  );
+  return (filter.status === undefined || instance.status === filter.status) && matchesFilter(instance, filter);
 }

@@ -1,19 +1,14 @@
-import type { ServiceInstance } from '@corral/registry';
-import { Body, Controller, Get, Param, Patch, Query, Req, Res } from '@nestjs/common';
+import { INSTANCE_NAME } from '@corral/api/internal';
+import { Controller, Get, Param, Query, Res } from '@nestjs/common';
+import { NamePipe } from '../../core/input/name.pipe.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
-import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
-import {
-  RespondsWith,
-  RespondsWithEvents,
-  RespondsWithState,
-} from '../../transport/http/openapi/response.decorators.js';
+import type { HttpReply } from '../../transport/http/exchange.js';
+import { RespondsWithEvents, RespondsWithState } from '../../transport/http/openapi/response.decorators.js';
 import { answerOf, sendState } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { filterOfQuery } from './dto/filter-fields.js';
 import { InstancesQuery, ServiceWatchQuery } from './dto/instances.query.js';
-import { OperatorChangeDto } from './dto/register.dto.js';
 import { filteredListBytes, isFiltered } from './instance-list.js';
-import { InstancePipe, ServicePipe } from './registry-name.pipes.js';
 import { RegistryService } from './registry.service.js';
 
 /** The instances of a service: now, and as they come and go. All of it is answered from memory, which one watch keeps up to date. */
@@ -25,10 +20,13 @@ export class InstancesController {
 
   @Get('instances')
   @Serves(RegistryService, 'instances')
-  @ApiOperation({ summary: 'List the instances of a service; with index, long-poll for a change' })
+  @ApiOperation({
+    operationId: 'listInstances',
+    summary: 'List the instances of a service; with index, long-poll for a change',
+  })
   @RespondsWithState('InstanceList', 'Instances')
   async list(
-    @Param('service', ServicePipe) service: string,
+    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
     @Query() query: InstancesQuery,
     @Res() reply: HttpReply,
   ): Promise<void> {
@@ -48,41 +46,28 @@ export class InstancesController {
 
   @Get('instances/:id')
   @Serves(RegistryService, 'instance')
-  @ApiOperation({ summary: 'Get an instance' })
+  @ApiOperation({ operationId: 'getInstance', summary: 'Get an instance' })
   @RespondsWithState('Instance', 'The instance')
   async one(
-    @Param('service', ServicePipe) service: string,
-    @Param('id', InstancePipe) id: string,
+    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
+    @Param('id', new NamePipe('id', INSTANCE_NAME)) id: string,
     @Res() { call }: HttpReply,
   ): Promise<void> {
     call.send(await this.registry.instance(call, { service, id }));
   }
 
-  @Patch('instances/:id/availability')
-  @Serves(RegistryService, 'changeAvailability')
-  @ApiParam({ name: 'id', schema: { type: 'string' } })
-  @ApiOperation({
-    summary: 'Override the status or weight of an instance until it registers again',
-  })
-  @RespondsWith(200, 'Instance', 'The instance as consumers see it')
-  change(
-    @Param('service', ServicePipe) service: string,
-    @Param('id', InstancePipe) id: string,
-    @Body() change: OperatorChangeDto,
-    @Req() { call }: HttpRequest,
-  ): Promise<ServiceInstance> {
-    return this.registry.changeAvailability(call, { service, id }, change);
-  }
-
   @Get('watch')
   @Serves(RegistryService, 'watch')
-  @ApiOperation({ summary: 'Server-sent events: all instances (event: full), then every change (event: delta)' })
+  @ApiOperation({
+    operationId: 'watchInstances',
+    summary: 'Server-sent events: all instances (event: full), then every change (event: delta)',
+  })
   @RespondsWithEvents(
     { full: 'InstanceList', delta: 'InstanceChanges' },
     'All instances, then every change for as long as the stream is open',
   )
   watch(
-    @Param('service', ServicePipe) service: string,
+    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
     @Query() query: ServiceWatchQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {

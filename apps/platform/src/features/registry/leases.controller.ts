@@ -1,15 +1,15 @@
 import type { LeaseView } from '@corral/api';
+import { DrainDto, INSTANCE_NAME, RegisterDto, UpdateInstanceDto } from '@corral/api/internal';
 import type { Lease } from '@corral/registry';
 import type { RegistrationRef } from '@corral/registry/internal';
 import { Body, Controller, Delete, HttpCode, Param, Patch, Post, Put, Req, Res } from '@nestjs/common';
+import { NamePipe } from '../../core/input/name.pipe.js';
 import { ApiNoContentResponse, ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { sendJson } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { DrainDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { ApiRegistration, Registration, registrationOf } from './registration.decorator.js';
-import { ServicePipe } from './registry-name.pipes.js';
 import { RegistryService } from './registry.service.js';
 
 /** Instances that live by heartbeats, for services that speak nothing but HTTP. */
@@ -21,10 +21,10 @@ export class LeasesController {
 
   @Post()
   @Serves(RegistryService, 'register')
-  @ApiOperation({ summary: 'Register an instance with a lease' })
+  @ApiOperation({ operationId: 'registerInstance', summary: 'Register an instance with a lease' })
   @RespondsWith(201, 'LeasedInstance', 'The instance and its lease')
   async register(
-    @Param('service', ServicePipe) service: string,
+    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
     @Body() input: RegisterDto,
     @Res() reply: HttpReply,
   ): Promise<LeaseView> {
@@ -34,7 +34,7 @@ export class LeasesController {
   @Put(':id/heartbeat')
   @Serves(RegistryService, 'heartbeat')
   @ApiRegistration()
-  @ApiOperation({ summary: 'Renew the lease; on 404, register again' })
+  @ApiOperation({ operationId: 'renewInstance', summary: 'Renew the lease; on 404, register again' })
   @RespondsWith(200, 'LeasedInstance', 'The instance and its lease')
   heartbeat(@Req() request: HttpRequest, @Res() reply: HttpReply): LeaseView | Promise<LeaseView> {
     // Not `@Registration()`: Nest would pass it through the pipes, which takes several promises.
@@ -46,7 +46,7 @@ export class LeasesController {
   @Patch(':id')
   @Serves(RegistryService, 'update')
   @ApiRegistration()
-  @ApiOperation({ summary: 'Change an instance in place: status, weight, metadata, …' })
+  @ApiOperation({ operationId: 'updateInstance', summary: 'Change an instance in place: status, weight, metadata, …' })
   @RespondsWith(200, 'LeasedInstance', 'The instance and its lease')
   async update(
     @Registration() registration: RegistrationRef,
@@ -60,7 +60,7 @@ export class LeasesController {
   @HttpCode(200)
   @Serves(RegistryService, 'drain')
   @ApiRegistration()
-  @ApiOperation({ summary: 'Drain an instance and deregister it after the grace period' })
+  @ApiOperation({ operationId: 'drainInstance', summary: 'Drain an instance and deregister it after the grace period' })
   @RespondsWith(200, 'LeasedInstance', 'The instance and its lease')
   async drain(
     @Registration() registration: RegistrationRef,
@@ -74,7 +74,7 @@ export class LeasesController {
   @HttpCode(204)
   @Serves(RegistryService, 'leave')
   @ApiRegistration()
-  @ApiOperation({ summary: 'Deregister an instance immediately' })
+  @ApiOperation({ operationId: 'deregisterInstance', summary: 'Deregister an instance immediately' })
   @ApiNoContentResponse({ description: 'The instance is deregistered' })
   leave(@Registration() registration: RegistrationRef, @Req() { call }: HttpRequest): Promise<void> {
     return this.registry.leave(call, registration);

@@ -1,7 +1,7 @@
+import { validateMessage } from '@corral/api/internal';
 import { type HostClock, unlessAborted } from '@corral/client/internal';
 import { once } from 'node:events';
 import type { ServerHttp2Session } from 'node:http2';
-import { validateMessage } from '../../core/input/validate-input.js';
 import type { OpenStream } from '../../core/limits/open-streams.js';
 import { sessionOf } from '../../transport/grpc/caller-session.js';
 import type { GrpcCall } from '../../transport/grpc/grpc-call.js';

@@ -1,7 +1,6 @@
+import { checkName, invalidField, NAME } from '@corral/api/internal';
 import { checkInstanceId, checkServiceName, type RegistrationRef } from '@corral/registry/internal';
 import { applyDecorators, createParamDecorator, type ExecutionContext } from '@nestjs/common';
-import { invalidField } from '../../core/errors/problem.js';
-import { isName, NAME_RULE } from '../../core/input/name.pipes.js';
 import { ApiParam, ApiQuery } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 
@@ -11,8 +10,8 @@ export function registrationOf({ params, query }: HttpRequest): RegistrationRef 
   for (const name in fields) {
     if (name !== 'leaseId') throw invalidField(`query.${name}`, 'does not exist; the only one is leaseId');
   }
-  const { leaseId } = fields;
-  if (leaseId !== undefined && !isName(leaseId)) throw invalidField('query.leaseId', NAME_RULE);
+  const { leaseId } = fields as { readonly leaseId?: string };
+  if (leaseId !== undefined) checkName('query.leaseId', leaseId, NAME);
   return { service: checkServiceName(params['service']), id: checkInstanceId(params['id']), leaseId };
 }
 

@@ -4,7 +4,7 @@ import { Injectable } from '@nestjs/common';
 import { FeedPool } from '../../core/feeds/feed-pool.js';
 import { ServiceFeed } from './service-feed.js';
 
-export type WatchFilter = Pick<InstanceFilter, 'tags' | 'metadata'>;
+export type WatchFilter = Pick<InstanceFilter, 'healthy' | 'metadata' | 'tags'>;
 
 /** A feed with the watch that drives it. */
 class WatchedFeed extends ServiceFeed {
@@ -73,8 +73,10 @@ export class RegistryFeeds {
 }
 
 /** The name of a service has no slash. */
-function keyOf(service: string, { tags, metadata }: WatchFilter = {}): string {
-  return (tags ?? metadata) === undefined ? service : `${service}/${JSON.stringify({ tags, metadata })}`;
+function keyOf(service: string, { tags, metadata, healthy }: WatchFilter = {}): string {
+  return (tags ?? metadata ?? healthy) === undefined
+    ? service
+    : `${service}/${JSON.stringify({ tags, metadata, healthy })}`;
 }
 
 function subjectOf(key: string): { readonly service: string; readonly filter?: WatchFilter } {

@@ -1,10 +1,11 @@
+import { REGISTRY } from '@corral/api/internal';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod, GrpcStreamCall } from '@nestjs/microservices';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message } from '../../transport/grpc/message.decorator.js';
-import { Serves } from '../../transport/serves.decorator.js';
+import { Serves, ServesOperation } from '../../transport/serves.decorator.js';
 import { HeartbeatDto, HeartbeatsDto } from './dto/heartbeats.dto.js';
-import { DeregisterStaticInput, ListInput, RegisterStaticInput, ServiceWatchInput } from './dto/registry.input.js';
+import { ListInput, RegisterStaticInput, ServiceWatchInput } from './dto/registry.input.js';
 import type * as proto from './dto/registry.proto-types.js';
 import { serveRegistration } from './registration-stream.js';
 import {
@@ -16,7 +17,7 @@ import {
 } from './registry-messages.js';
 import { RegistryService } from './registry.service.js';
 
-const SERVICE = 'corral.registry.v1.Registry';
+const SERVICE = REGISTRY.grpcService;
 
 /** The registry over gRPC. */
 @Controller()
@@ -46,19 +47,12 @@ export class RegistryGrpcController {
   }
 
   @GrpcMethod(SERVICE, 'RegisterStatic')
-  @Serves(RegistryService, 'registerStatic')
+  @ServesOperation(REGISTRY.operations.registerStatic)
   async registerStatic(
     @Message(withoutAnswerFields) { instance }: RegisterStaticInput,
     @Ctx() call: GrpcCall,
   ): Promise<proto.RegisterStaticResponse> {
-    return { instance: instanceMessage(await this.registry.registerStatic(call, instance)) };
-  }
-
-  @GrpcMethod(SERVICE, 'DeregisterStatic')
-  @Serves(RegistryService, 'deregisterStatic')
-  async deregisterStatic(@Message() instance: DeregisterStaticInput, @Ctx() call: GrpcCall): Promise<object> {
-    await this.registry.deregisterStatic(call, instance);
-    return {};
+    return { instance: instanceMessage(await this.registry.run(call, 'registerStatic', { ...instance })) };
   }
 
   @GrpcMethod(SERVICE, 'List')

@@ -1,3 +1,4 @@
+import { REGISTRY } from '@corral/api/internal';
 import { Registry } from '@corral/registry';
 import { LeaseKeeper } from '@corral/registry/internal';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
@@ -8,6 +9,7 @@ import { RequestQueue } from '../../core/limits/request-queue.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
+import { apiController } from '../../transport/api-controller.js';
 import { HeartbeatsController } from './heartbeats.controller.js';
 import { HealthRecords } from './history/health-records.js';
 import { HistoryController } from './history/history.controller.js';
@@ -19,8 +21,6 @@ import { LeasesController } from './leases.controller.js';
 import { RegistryFeeds } from './registry-feeds.js';
 import { RegistryGrpcController } from './registry.grpc-controller.js';
 import { RegistryService } from './registry.service.js';
-import { ServicesController } from './services.controller.js';
-import { StaticInstancesController } from './static-instances.controller.js';
 
 /** How long the keeper of leases may take to stop. */
 const STOP_MS_MAX = 1_000;
@@ -29,10 +29,9 @@ const STOP_MS_MAX = 1_000;
 @Module({
   controllers: [
     HistoryController,
-    ServicesController,
+    apiController(REGISTRY, RegistryService),
     InstancesController,
     LeasesController,
-    StaticInstancesController,
     HeartbeatsController,
     RegistryGrpcController,
   ],

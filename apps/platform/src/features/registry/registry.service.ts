@@ -1,15 +1,23 @@
-import type { CheckResults, HeartbeatsReport, ServiceList } from '@corral/api';
+import type { CheckResults, HeartbeatsReport } from '@corral/api';
+import {
+  DrainDto,
+  noInstance,
+  RegisterDto,
+  REGISTRY,
+  type RegistryOperations,
+  registryOperations,
+  UpdateInstanceDto,
+} from '@corral/api/internal';
 import { Journal, type JournalAct } from '@corral/recipes/internal';
-import { type InstanceSpec, type Lease, Registry, type ServiceInstance } from '@corral/registry';
-import { changeAvailability, readServices, type RegistrationRef } from '@corral/registry/internal';
+import { type Lease, Registry } from '@corral/registry';
+import { readServices, type RegistrationRef } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.js';
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
-import { mayDo, ownerOf, type Subject } from '../../core/security/access.js';
+import { ownerOf, type Subject } from '../../core/security/access.js';
 import { catchUp, isAhead } from './catch-up.js';
-import { DrainDto, OperatorChangeDto, RegisterDto, UpdateInstanceDto } from './dto/register.dto.js';
 import { RegisterInput } from './dto/registry.input.js';
 import type { InstanceEvents } from './dto/summary-response.dto.js';
 import { HeldRegistration } from './held-registration.js';
@@ -41,25 +49,30 @@ const act =
 
 /** The operations of the registry. Instances are read from memory, which one watch for each service keeps up to date. */
 @Injectable()
-export class RegistryService {
-  @Inject(Journal) private readonly journal!: Journal;
+export class RegistryService extends ApiService<RegistryOperations> {
+  @Inject(InstanceLeases) private readonly leases!: InstanceLeases;
   @Inject(SummaryFeeds) private readonly summaries!: SummaryFeeds;
   @Inject(ServiceHistories) private readonly histories!: ServiceHistories;
   @Inject(HealthRecords) private readonly healthRecords!: HealthRecords;
 
+  protected readonly operations: Served<RegistryOperations>;
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly registry: Registry,
     private readonly feeds: RegistryFeeds,
-    private readonly leases: InstanceLeases,
-  ) {}
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async services({ caller }: Call): Promise<ServiceList & { readonly isStale: boolean }> {
-    const stale = await this.ensemble.readStale((reader) => readServices(reader, this.registry.layout.root));
-    const all = stale ?? (await this.registry.services({ signal: this.ensemble.deadline() }));
-    const services = all.filter((service) => mayDo(caller, 'reader', theService(service)));
-    return { services, isStale: stale !== undefined };
+    journal: Journal,
+  ) {
+    super(REGISTRY, ensemble, { field: 'service', of: theService });
+    const direct = registryOperations({ client: ensemble.client, journal }, registry);
+    this.operations = {
+      ...direct,
+      services: async (request, served) => {
+        const stale = await ensemble.readStale((reader) => readServices(reader, registry.layout.root));
+        if (stale !== undefined) served.call.markStale?.();
+        return { services: this.readable(served.call, stale ?? (await direct.services(request, served)).services) };
+      },
+    };
   }
 
   @Operation({ role: 'reader', on: theService })
@@ -77,7 +90,7 @@ export class RegistryService {
   instance(_call: Call, { id, service }: RegistrationRef): Promise<FeedState> {
     return this.feeds.during(service, this.ensemble.deadline(), async ({ state }) => {
       const found = state?.instances.get(id);
-      if (state === undefined || found === undefined) throw missing({ id, service });
+      if (state === undefined || found === undefined) throw noInstance({ id, service });
       const event = { revision: state.revision, kind: 'full', text: JSON.stringify(found) };
       return { event, isCurrent: this.ensemble.isConnected && !state.stale };
     });
@@ -150,41 +163,4 @@ export class RegistryService {
   leave(_call: Call, registration: RegistrationRef): Promise<void> {
     return this.leases.leave(registration);
   }
-
-  @Operation({ role: 'writer', on: ({ service }: InstanceSpec) => theService(service) })
-  async registerStatic({ caller }: Call, spec: InstanceSpec): Promise<ServiceInstance> {
-    const instance = await this.ensemble.within(this.registry.registerStatic({ ...spec }));
-    // Not in the policy, because the id may be a default.
-    this.journal.record(act('registered static')(instance), caller.name);
-    await this.leases.caughtUp(instance);
-    return instance;
-  }
-
-  @Operation({ role: 'writer', on: itsService, journal: act('deregistered static') })
-  async deregisterStatic(_call: Call, which: RegistrationRef): Promise<void> {
-    if (!(await this.ensemble.within(this.registry.deregisterStatic(which.service, which.id)))) throw missing(which);
-    await this.leases.caughtUp(which);
-  }
-
-  /** For instances with a lease or a session. The library makes the journal's entry, as it does for `corral service drain`. */
-  @Operation({ role: 'writer', on: itsService })
-  async changeAvailability(
-    { caller }: Call,
-    which: RegistrationRef,
-    change: OperatorChangeDto,
-  ): Promise<ServiceInstance> {
-    const { ensemble, journal, registry } = this;
-    const changing = changeAvailability(ensemble.client, registry, which, change, (done) =>
-      journal.record(done, caller.name),
-    );
-    if (!(await ensemble.within(changing))) throw missing(which);
-    const changed = await ensemble.within(registry.caughtUp(which.service, which.id));
-    if (changed === undefined)
-      throw new ProblemError('not-found', `instance ${which.id} of ${which.service} has just left`);
-    return changed;
-  }
-}
-
-function missing({ id, service }: RegistrationRef): ProblemError {
-  return new ProblemError('not-found', `service ${service} has no instance ${id}`);
 }

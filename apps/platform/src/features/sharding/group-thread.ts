@@ -1,15 +1,17 @@
 /** Runs in a worker thread: the operations and controllers of large groups. */
+import type { ProblemKind } from '@corral/api';
+import { type ProblemExtras, shardingOperations } from '@corral/api/internal';
 import { Client, type ClientOptions, isConnected, SessionExpiredError } from '@corral/client';
 import type { Logger } from '@corral/primitives';
+import type { JournalAct } from '@corral/recipes/internal';
 import { ShardController } from '@corral/sharding';
 import type { ConnectionOptions } from 'node:tls';
 import { parentPort, workerData } from 'node:worker_threads';
 import { timeoutError } from '../../core/ensemble/shared-deadlines.js';
 import { problemOf } from '../../core/errors/problem-of.js';
-import type { ProblemExtras, ProblemKind } from '../../core/errors/problem.js';
-import { GroupOperations } from './group-operations.js';
 
-export type ThreadOperation = keyof GroupOperations | 'control';
+export type GroupOperation = 'apply' | 'create' | 'move' | 'plan' | 'status';
+export type ThreadOperation = GroupOperation | 'control' | 'unservedCount';
 
 interface Request {
   readonly id: number;
@@ -26,6 +28,7 @@ export type ToThread = Partial<Request> & {
 
 export type FromThread =
   | { readonly log: Parameters<Logger> }
+  | { readonly record: [JournalAct, string] }
   | { readonly id: number; readonly json: Uint8Array }
   | { readonly id: number; readonly problem: [ProblemKind, string, ProblemExtras] };
 
@@ -38,21 +41,24 @@ const options = workerData as ClientOptions & Pick<ToThread, 'tls'>;
 let { tls } = options;
 const client = new Client({ ...options, logger, tls: tls && (() => tls!) }).start();
 const { clock } = client.lifetime.host;
-const operations = new GroupOperations(client);
+const operations = shardingOperations({ client, journal: { record: (...record) => post({ record }) } });
 const running = new Map<number, AbortController>();
 
 const READS: readonly ThreadOperation[] = ['status', 'unservedCount', 'plan'];
 
 /** A controller that plans for longer than the session timeout ends the session of this thread, which is no fault of a waiting read. */
 async function perform(
-  operation: keyof GroupOperations,
+  operation: GroupOperation | 'unservedCount',
   group: string,
   input: unknown,
   signal: AbortSignal,
 ): Promise<unknown> {
+  const { author = '', request } = (input ?? {}) as { readonly author?: string; readonly request?: never };
+  const call = { actor: { name: author, authorOf: () => author }, signal };
   for (;;) {
     try {
-      return await operations[operation](group, input as never, signal);
+      if (operation === 'unservedCount') return (await operations.status({ group }, call)).unserved.length;
+      return await operations[operation](request!, call);
     } catch (error) {
       if (!(error instanceof SessionExpiredError && READS.includes(operation)) || signal.aborted) throw error;
     }

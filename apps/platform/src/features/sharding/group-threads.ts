@@ -1,4 +1,7 @@
+import { ProblemError } from '@corral/api';
+import type { CreateGroupDto } from '@corral/api/internal';
 import { onAbort } from '@corral/client/internal';
+import { Journal } from '@corral/recipes/internal';
 import type { GroupDefinition } from '@corral/sharding';
 import { shardCountOf } from '@corral/sharding/internal';
 import { Inject, Injectable } from '@nestjs/common';
@@ -6,10 +9,8 @@ import type { Worker } from 'node:worker_threads';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import { Host } from '../../core/host/host.js';
 import { libraryLogger } from '../../core/logging/log.js';
-import type { CreateGroupDto } from './dto/create-group.dto.js';
 import type { FromThread, ThreadOperation, ToThread } from './group-thread.js';
 
 /** Built code, also for a platform that runs from the sources. */
@@ -21,11 +22,10 @@ const IDLE_MS = 30_000;
 /** A plan for so many replicas takes a few milliseconds. */
 const INLINE_REPLICAS_MAX = 4096;
 
+export type GroupSize = Pick<CreateGroupDto, 'shards' | 'names' | 'splitAt' | 'replicas'>;
+
 /** Whether planning the group, before or after a change, would block the event loop. */
-export function isLarge(
-  group: GroupDefinition | undefined,
-  change: Pick<CreateGroupDto, 'shards' | 'names' | 'splitAt' | 'replicas'> = {},
-): boolean {
+export function isLarge(group: GroupDefinition | undefined, change: GroupSize = {}): boolean {
   const { names, shards = 0, splitAt, replicas = group?.replicas ?? 1 } = change;
   const count = Math.max(group ? shardCountOf(group.shards) : 0, shards, names?.length ?? 0, splitAt?.length ?? 0);
   return count * replicas > INLINE_REPLICAS_MAX;
@@ -48,10 +48,11 @@ export class GroupThreads {
   constructor(
     private readonly ensemble: Ensemble,
     private readonly host: Host,
+    private readonly journal: Journal,
     @Inject(LOG) private readonly log: Logger,
   ) {}
 
-  /** Runs a method of `GroupOperations`, or with `control` a controller until the signal aborts. @throws ProblemError */
+  /** Runs an operation, or with `control` a controller until the signal aborts. @throws ProblemError */
   async call<T>(operation: ThreadOperation, group: string, input: unknown, signal?: AbortSignal): Promise<T> {
     return JSON.parse(String(await this.callForJson(operation, group, input, signal))) as T;
   }
@@ -102,6 +103,7 @@ export class GroupThreads {
     const log = libraryLogger(this.log, 'sharding');
     worker.on('message', (message: FromThread) => {
       if ('log' in message) log(...message.log);
+      else if ('record' in message) this.journal.record(...message.record);
       else thread.calls.get(message.id)?.settle(message);
     });
     worker.on('error', (error) => log('error', 'thread for large groups failed', { cause: String(error) }));

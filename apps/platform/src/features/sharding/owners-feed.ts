@@ -1,9 +1,9 @@
+import { keyOwnerIn, ownerViewOf } from '@corral/api/internal';
 import { createHash } from 'node:crypto';
-import type { KeyOwner, OwnerView, ShardOwnersView } from '@corral/api';
+import { type KeyOwner, ProblemError, type ShardOwnersView } from '@corral/api';
 import type { Client } from '@corral/client';
-import { keyIndex, ShardMap, type ShardOwner, type ShardSpace } from '@corral/sharding';
+import { keyIndex, ShardMap, type ShardSpace } from '@corral/sharding';
 import { decodeDefinition, isSameKeys, keysIn, Layout, shardsOf } from '@corral/sharding/internal';
-import { ProblemError } from '../../core/errors/problem.js';
 import { DeltaFeed } from '../../core/feeds/delta-feed.js';
 import type { DrivenFeed } from '../../core/feeds/refreshed-feeds.js';
 
@@ -65,12 +65,7 @@ export class OwnersFeed extends DeltaFeed implements DrivenFeed {
   /** The shard of a key. @throws ProblemError not-found */
   find(key: string): KeyOwner {
     this.throwIfMissing();
-    const shard = this.#shardOf(key);
-    if (shard === undefined) throw new ProblemError('not-found', `no shard of ${this.#group} has the key ${key}`);
-    const first = this.#map.ownerOf(key);
-    if (first === undefined) return { key, shard, owners: [] };
-    const owners = this.#map.ownersOf(first.shard).filter(({ keys }) => isSameKeys(keys, first.keys));
-    return { key, shard: first.shard, owners: owners.map(viewOf) };
+    return keyOwnerIn(this.#map, this.#group, key, this.#shardOf(key));
   }
 
   close(): void {
@@ -143,12 +138,12 @@ export class OwnersFeed extends DeltaFeed implements DrivenFeed {
     const keys = this.#keys && keysIn(this.#keys)(shard);
     const owners = this.#map
       .ownersOf(shard)
-      .map((owner) => (isSameKeys(owner.keys, keys) ? viewOf(owner) : { ...viewOf(owner), keys: owner.keys }));
+      .map((owner) =>
+        isSameKeys(owner.keys, keys) ? ownerViewOf(owner) : { ...ownerViewOf(owner), keys: owner.keys },
+      );
     return { shard, owners };
   }
 }
-
-const viewOf = ({ epoch, instance, role }: ShardOwner): OwnerView => ({ instance, role, epoch });
 
 function missing(group: string): ProblemError {
   return new ProblemError('not-found', `there is no group of shards ${group}: create it first`);

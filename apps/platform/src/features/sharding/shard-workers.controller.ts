@@ -1,7 +1,8 @@
 import type { WorkerLease } from '@corral/api';
+import { ZNODE_NAME } from '@corral/api/internal';
 import { Body, Controller, Delete, Get, HttpCode, Param, Post, Put, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
-import { NamePipe } from '../../core/input/name.pipes.js';
+import { NamePipe } from '../../core/input/name.pipe.js';
 import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith, RespondsWithEvents } from '../../transport/http/openapi/response.decorators.js';
@@ -10,7 +11,7 @@ import { JoinDto, ReportDto } from './dto/worker.dto.js';
 import type { AssignmentWait } from './shard-workers.js';
 import { ShardingService } from './sharding.service.js';
 
-const GROUP = new NamePipe('group');
+const GROUP = new NamePipe('group', ZNODE_NAME);
 const LEASE = new NamePipe('leaseId');
 
 /** The lease must be renewed before its time is over, also by a worker that waits. */
@@ -24,7 +25,7 @@ export class ShardWorkersController {
 
   @Post()
   @Serves(ShardingService, 'join')
-  @ApiOperation({ summary: 'Join the group as a worker' })
+  @ApiOperation({ operationId: 'joinShardGroup', summary: 'Join the group as a worker' })
   @RespondsWith(201, 'ShardWorkerLease', 'The caller is a worker; shards come with the answers to its reports')
   join(
     @Param('group', GROUP) group: string,
@@ -37,6 +38,7 @@ export class ShardWorkersController {
   @Put(':leaseId/report')
   @Serves(ShardingService, 'report')
   @ApiOperation({
+    operationId: 'reportShards',
     summary: 'Report held shards and get the assignment; on 404, stop all shards',
   })
   @RespondsWith(200, 'ShardWorkerLease', 'The lease is renewed')
@@ -54,6 +56,7 @@ export class ShardWorkersController {
   @Get(':leaseId/watch')
   @Serves(ShardingService, 'watchAssignment')
   @ApiOperation({
+    operationId: 'watchShardAssignment',
     summary: 'Server-sent events: what the worker is to have, now and after every change. Reports go on',
   })
   @RespondsWithEvents({ full: 'ShardAssignment' }, 'The assignment, and each change while the stream is open')
@@ -69,7 +72,7 @@ export class ShardWorkersController {
   @Delete(':leaseId')
   @HttpCode(204)
   @Serves(ShardingService, 'leave')
-  @ApiOperation({ summary: 'Leave the group after stopping all shards (idempotent)' })
+  @ApiOperation({ operationId: 'leaveShardGroup', summary: 'Leave the group after stopping all shards (idempotent)' })
   @ApiNoContentResponse({ description: 'The caller is not a worker' })
   leave(
     @Param('group', GROUP) group: string,

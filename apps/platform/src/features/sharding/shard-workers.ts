@@ -1,10 +1,9 @@
-import type { WorkerLease } from '@corral/api';
+import { ProblemError, type WorkerLease } from '@corral/api';
 import { CallTimeoutError } from '@corral/client';
 import { type GrantLease, LeaseEndedError } from '@corral/recipes/internal';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import { heldLeaseOf } from '../coordination/held-lease.js';
 import { type AssignmentFeed, AssignmentFeeds } from './assignment-feeds.js';
 import { type HeldShardDto, type JoinDto, partsOf, type ReportFieldsDto, shardKeysOf } from './dto/worker.dto.js';

@@ -1,3 +1,4 @@
+import { SHARDING } from '@corral/api/internal';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import type { FeedEvent } from '../../core/feeds/feed.js';
@@ -6,11 +7,11 @@ import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message } from '../../transport/grpc/message.decorator.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { JoinInput, KeyInput, OwnersInput, ReportInput, WorkerInput } from './dto/sharding.input.js';
+import { JoinInput, OwnersInput, ReportInput, WorkerInput } from './dto/sharding.input.js';
 import type * as proto from './dto/sharding.proto-types.js';
 import { ShardingService } from './sharding.service.js';
 
-const SERVICE = 'corral.sharding.v1.Sharding';
+const SERVICE = SHARDING.grpcService;
 
 /** The fields of these messages are those of the JSON. */
 const assignmentOf = ({ text }: FeedEvent): proto.Assignment => JSON.parse(text) as proto.Assignment;
@@ -53,12 +54,6 @@ export class ShardingGrpcController {
   @Serves(ShardingService, 'leave')
   leave(@Message() { group, leaseId }: WorkerInput, @Ctx() call: GrpcCall): Promise<void> {
     return this.sharding.leave(call, group, leaseId);
-  }
-
-  @GrpcMethod(SERVICE, 'FindOwner')
-  @Serves(ShardingService, 'findOwner')
-  findOwner(@Message() { group, key }: KeyInput, @Ctx() call: GrpcCall): Promise<proto.KeyOwner> {
-    return this.sharding.findOwner(call, group, key);
   }
 
   @GrpcMethod(SERVICE, 'GetOwners')

@@ -1,14 +1,14 @@
+import { SHARDING } from '@corral/api/internal';
 import { GrantLeases } from '@corral/recipes/internal';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { apiController } from '../../transport/api-controller.js';
 import { CoordinationModule } from '../coordination/coordination.module.js';
 import { AssignmentFeeds } from './assignment-feeds.js';
 import { GroupThreads } from './group-threads.js';
 import { OwnersFeeds } from './owners-feeds.js';
 import { ShardControllers } from './shard-controllers.js';
-import { ShardGroupsController } from './shard-groups.controller.js';
-import { ShardGroups } from './shard-groups.js';
 import { ShardOwnersController } from './shard-owners.controller.js';
 import { ShardWorkersController } from './shard-workers.controller.js';
 import { ShardWorkers } from './shard-workers.js';
@@ -18,7 +18,12 @@ import { ShardingService } from './sharding.service.js';
 /** Groups of shards, for operators, for workers in any language, and for programs that send messages to the owners of their keys. */
 @Module({
   imports: [CoordinationModule],
-  controllers: [ShardGroupsController, ShardOwnersController, ShardWorkersController, ShardingGrpcController],
+  controllers: [
+    apiController(SHARDING, ShardingService),
+    ShardOwnersController,
+    ShardWorkersController,
+    ShardingGrpcController,
+  ],
   providers: [
     {
       provide: LeasedWorkers,
@@ -26,14 +31,13 @@ import { ShardingService } from './sharding.service.js';
       useFactory: ({ client }: Ensemble, leases: GrantLeases) => new LeasedWorkers(client, leases),
     },
     GroupThreads,
-    ShardGroups,
     OwnersFeeds,
     AssignmentFeeds,
     ShardControllers,
     ShardWorkers,
     ShardingService,
   ],
-  exports: [ShardGroups],
+  exports: [ShardingService],
 })
 export class ShardingModule implements OnApplicationShutdown {
   constructor(

@@ -1,84 +1,75 @@
-import type { CreatedGroup, KeyOwner, PlanView, ShardGroupList, WorkerLease } from '@corral/api';
-import type { JournalAct } from '@corral/recipes/internal';
-import type { GroupStatus } from '@corral/sharding';
-import { Injectable } from '@nestjs/common';
+import type { WorkerLease } from '@corral/api';
+import {
+  type Implementation,
+  type ShardGroupRef,
+  SHARDING,
+  type ShardingOperations,
+  shardingOperations,
+} from '@corral/api/internal';
+import { Journal } from '@corral/recipes/internal';
+import { decodeDefinition, Layout } from '@corral/sharding/internal';
+import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
 import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.js';
-import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
-import { mayDo, type Subject } from '../../core/security/access.js';
+import { Operation } from '../../core/operations/operation.decorator.js';
+import { ANONYMOUS, type Subject } from '../../core/security/access.js';
+import { actorOf } from '../../core/security/author.js';
 import { AssignmentFeeds } from './assignment-feeds.js';
-import { changeInWords } from './change-in-words.js';
-import { ApplyDto, ChangeGroupDto, MoveDto } from './dto/change-group.dto.js';
-import { CreateGroupDto } from './dto/create-group.dto.js';
 import { JoinDto } from './dto/worker.dto.js';
+import type { GroupOperation } from './group-thread.js';
+import { type GroupSize, GroupThreads, isLarge } from './group-threads.js';
 import { OwnersFeeds } from './owners-feeds.js';
-import { ShardGroups } from './shard-groups.js';
 import { type AssignmentWait, ShardWorkers, type WorkerReport } from './shard-workers.js';
 
-const ROOT = '/sharding';
-
 const theGroup = (group: string): Subject => ({ kind: 'shard-group', group });
-const act = (name: string, text: string): JournalAct => ({ kind: 'shard-group', name, text });
 
 /** The operations on groups of shards: for operators, for programs that route by key, and for workers. */
 @Injectable()
-export class ShardingService {
+export class ShardingService extends ApiService<ShardingOperations> {
+  @Inject(ShardWorkers) private readonly workers!: ShardWorkers;
+  @Inject(AssignmentFeeds) private readonly assignmentFeeds!: AssignmentFeeds;
+  protected readonly operations: Served<ShardingOperations>;
+  readonly #direct: Implementation<ShardingOperations>;
+
   constructor(
-    private readonly ensemble: Ensemble,
-    private readonly groups: ShardGroups,
-    private readonly workers: ShardWorkers,
+    ensemble: Ensemble,
     private readonly ownersFeeds: OwnersFeeds,
-    private readonly assignmentFeeds: AssignmentFeeds,
-  ) {}
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async list({ caller }: Call): Promise<ShardGroupList> {
-    const groups = await this.ensemble.namesBelow(ROOT);
-    return { groups: groups.filter((group) => mayDo(caller, 'reader', theGroup(group))) };
+    private readonly threads: GroupThreads,
+    journal: Journal,
+  ) {
+    super(SHARDING, ensemble, { field: 'group', of: theGroup });
+    const direct = (this.#direct = shardingOperations({ client: ensemble.client, journal }));
+    /** Large groups are planned in worker threads, which have deadlines of their own. */
+    const bySize =
+      (name: GroupOperation) =>
+      async (request: ShardGroupRef & GroupSize, served: ServedCall): Promise<never> => {
+        if (!(await this.#isLarge(request))) return direct[name](request as never, served) as Promise<never>;
+        const input = { request, author: served.actor.name };
+        const json = await threads.callForJson(name, request.group, input, name === 'move' ? served.signal : undefined);
+        return (name === 'move' ? undefined : json) as never;
+      };
+    this.operations = {
+      ...direct,
+      ...{
+        status: bySize('status'),
+        create: bySize('create'),
+        plan: bySize('plan'),
+        apply: bySize('apply'),
+        move: bySize('move'),
+      },
+      list: async (request, served) => ({
+        groups: this.readable(served.call, (await direct.list(request, served)).groups),
+      }),
+      findOwner: ({ group, key }) => ownersFeeds.during(group, async (feed) => feed.find(key)),
+    };
   }
 
-  @Operation({ role: 'reader', on: theGroup })
-  status(_call: Call, group: string): Promise<GroupStatus | Buffer> {
-    return this.groups.status(group);
-  }
-
-  @Operation({ role: 'writer', on: theGroup, journal: (group: string) => act(group, 'created or described the group') })
-  async create(_call: Call, group: string, input: CreateGroupDto): Promise<CreatedGroup> {
-    return { created: await this.groups.create(group, input) };
-  }
-
-  @Operation({ role: 'admin', on: theGroup, journal: (group: string) => act(group, 'deleted the group') })
-  delete(_call: Call, group: string): Promise<void> {
-    return this.groups.delete(group);
-  }
-
-  /** Writes nothing, and costs as much as `apply`. */
-  @Operation({ role: 'reader', on: theGroup, rate: 'writes' })
-  plan(_call: Call, group: string, change: ChangeGroupDto): Promise<PlanView | Buffer> {
-    return this.groups.plan(group, change);
-  }
-
-  @Operation({
-    role: 'writer',
-    on: theGroup,
-    journal: (group: string, change: ApplyDto) => act(group, changeInWords(change)),
-  })
-  apply(_call: Call, group: string, change: ApplyDto): Promise<PlanView | Buffer> {
-    return this.groups.apply(group, change);
-  }
-
-  @Operation({
-    role: 'writer',
-    on: theGroup,
-    journal: (group: string, { shard, worker }: MoveDto) => act(group, `moved shard ${shard} to ${worker}`),
-  })
-  move(call: Call, group: string, input: MoveDto): Promise<void> {
-    return call.whileConnected((signal) => this.groups.move(group, input, signal));
-  }
-
-  @Operation({ role: 'reader', on: theGroup })
-  findOwner(_call: Call, group: string, key: string): Promise<KeyOwner> {
-    return this.ownersFeeds.during(group, async (feed) => feed.find(key));
+  /** For the platform's own overview. @throws UnknownGroupError */
+  async unservedCount(group: string): Promise<number> {
+    if (await this.#isLarge({ group })) return this.threads.call('unservedCount', group, undefined);
+    const call = { actor: actorOf(ANONYMOUS), signal: this.ensemble.deadline() };
+    return (await this.#direct.status({ group }, call)).unserved.length;
   }
 
   @Operation({ role: 'reader', on: theGroup })
@@ -126,5 +117,13 @@ export class ShardingService {
   @Operation({ role: 'writer', on: theGroup })
   leave(_call: Call, group: string, leaseId: string): Promise<void> {
     return this.workers.leave(group, leaseId);
+  }
+
+  async #isLarge({ group, ...size }: ShardGroupRef & GroupSize): Promise<boolean> {
+    const { client } = this.ensemble;
+    const { definition } = new Layout(group);
+    const call = { signal: this.ensemble.deadline() };
+    const [, znode] = await Promise.all([client.sync(definition, call), client.getOrUndefined(definition, call)]);
+    return isLarge(znode && decodeDefinition(znode.data), size);
   }
 }

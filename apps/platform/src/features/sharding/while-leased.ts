@@ -1,5 +1,5 @@
+import { ProblemError } from '@corral/api';
 import { LeaseEndedError } from '@corral/recipes/internal';
-import { ProblemError } from '../../core/errors/problem.js';
 
 /** Work for a worker that has a lease. @throws ProblemError not-found when the lease has ended */
 export async function whileLeased<T>(leaseId: string, work: Promise<T>): Promise<T> {

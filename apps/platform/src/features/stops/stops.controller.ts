@@ -1,11 +1,10 @@
+import { DurationField, INSTANCE_NAME } from '@corral/api/internal';
 import { Controller, HttpCode, Param, Post, Query, Req } from '@nestjs/common';
-import { DurationField } from '../../core/input/fields.js';
-import { NamePipe } from '../../core/input/name.pipes.js';
+import { NamePipe } from '../../core/input/name.pipe.js';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { InstancePipe, ServicePipe } from '../registry/registry-name.pipes.js';
 import type { StopAnswer } from './may-stop.js';
 import { StopsService } from './stops.service.js';
 
@@ -28,11 +27,11 @@ export class StopsController {
   @Post('registry/services/:service/instances/:id/may-stop')
   @HttpCode(200)
   @Serves(StopsService, 'mayInstanceStop')
-  @ApiOperation({ summary: 'Request approval to stop an instance' })
+  @ApiOperation({ operationId: 'mayStopInstance', summary: 'Request approval to stop an instance' })
   @RespondsWith(200, 'StopAnswer', 'It may stop')
   askForInstance(
-    @Param('service', ServicePipe) service: string,
-    @Param('id', InstancePipe) id: string,
+    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
+    @Param('id', new NamePipe('id', INSTANCE_NAME)) id: string,
     @Query() { wait = 0 }: MayStopQuery,
     @Req() { call }: HttpRequest,
   ): Promise<StopAnswer> {
@@ -43,7 +42,7 @@ export class StopsController {
   @HttpCode(200)
   @Serves(StopsService, 'mayWorkerStop')
   @ApiTags('sharding')
-  @ApiOperation({ summary: 'Request approval to stop a shard worker' })
+  @ApiOperation({ operationId: 'mayStopWorker', summary: 'Request approval to stop a shard worker' })
   @RespondsWith(200, 'StopAnswer', 'It may stop')
   askForWorker(
     @Param('group', new NamePipe('group')) group: string,

@@ -1,8 +1,8 @@
+import { ProblemError } from '@corral/api';
 import { Registry } from '@corral/registry';
 import { Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import type { Call } from '../../core/operations/call.js';
 import { Operation } from '../../core/operations/operation.decorator.js';
 import { mayStop, type StopAnswer } from './may-stop.js';

@@ -1,9 +1,9 @@
+import { DEFAULTS, namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore, type ReleaseInfo } from '@corral/live-config';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { DEFAULTS } from '../../core/input/name.pipes.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import type { EventType } from '../../core/settings/webhooks.js';
 import { ScopeSummaries, type ScopeSummary } from '../config/scope-summaries.js';
@@ -44,7 +44,11 @@ export class EventSources {
   async all(): Promise<EventSource[]> {
     const [scopes, groups] = await Promise.all([this.scopes.all(), this.failover.groups(this.#inTime())]);
     // A proposal may be for an application that has no release yet.
-    const namespaces = await this.ensemble.namesBelow(`${this.config.configRoot}/_approvals`);
+    const namespaces = await namesBelow(
+      this.ensemble.client,
+      `${this.config.configRoot}/_approvals`,
+      this.ensemble.deadline(),
+    );
     return [
       ...namespaces.map((namespace) => ({
         name: `approvals,${namespace}`,

@@ -15,7 +15,10 @@ export class TargetsController {
 
   @Get()
   @Serves(TargetsService, 'targets')
-  @ApiOperation({ summary: "List instances for Prometheus's HTTP service discovery" })
+  @ApiOperation({
+    operationId: 'listPrometheusTargets',
+    summary: "List instances for Prometheus's HTTP service discovery",
+  })
   @ApiOkResponse({
     description: 'One group for each instance',
     schema: { type: 'array', items: schemaRef('PrometheusTargetGroup') },

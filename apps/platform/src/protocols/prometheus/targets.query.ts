@@ -1,5 +1,5 @@
+import { FromCommas, TextsField } from '@corral/api/internal';
 import { limits } from '@corral/registry/internal';
-import { FromCommas, TextsField } from '../../core/input/fields.js';
 import { MetadataParameter, TagsParameter } from '../../features/registry/dto/filter-fields.js';
 
 const SERVICES_MAX = 100;

@@ -1,3 +1,4 @@
+import { ProblemError } from '@corral/api';
 import type { ClientHost, HostClock } from '@corral/client/internal';
 import { CertificateAuthority, type IssuedCertificate, renewalDelayMs } from '@corral/identity';
 import { describeError } from '@corral/primitives';
@@ -5,7 +6,6 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import type { Caller } from '../../core/security/access.js';
 import { authorize } from '../../core/security/authorize.js';
 import { IDENTITY_DISABLED } from '../../features/identity/identity.service.js';

@@ -1,5 +1,5 @@
 import { Controller, Get, Param, Req } from '@nestjs/common';
-import { NamePipe } from '../../core/input/name.pipes.js';
+import { NamePipe } from '../../core/input/name.pipe.js';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
@@ -14,7 +14,10 @@ export class MeshStatusController {
 
   @Get(':namespace')
   @Serves(MeshStatusService, 'status')
-  @ApiOperation({ summary: 'List the connected proxies and the authorization rules in force' })
+  @ApiOperation({
+    operationId: 'getMeshStatus',
+    summary: 'List the connected proxies and the authorization rules in force',
+  })
   @RespondsWith(200, 'MeshStatus', 'Proxies and rules')
   status(
     @Param('namespace', new NamePipe('namespace')) namespace: string,

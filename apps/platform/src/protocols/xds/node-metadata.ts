@@ -1,5 +1,5 @@
+import { invalidField } from '@corral/api/internal';
 import { isIP } from 'node:net';
-import { invalidField } from '../../core/errors/problem.js';
 
 /** A value of `google.protobuf.Struct`, as far as proxies are asked for it. */
 export interface StructValue {

@@ -1,5 +1,5 @@
+import { invalidField } from '@corral/api/internal';
 import { type ProxyRequest, resourceTypeOf } from '@corral/mesh';
-import { invalidField } from '../../core/errors/problem.js';
 import type { NodeMessage } from './proxy.js';
 
 /** `DiscoveryRequest` and `DeltaDiscoveryRequest`; each has some of the fields. */

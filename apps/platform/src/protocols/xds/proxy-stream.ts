@@ -1,8 +1,8 @@
+import { invalidField } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import { ProxySession } from '@corral/mesh';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import { invalidField } from '../../core/errors/problem.js';
-import type { ConfigFeed } from '../../features/config/config-feed.js';
+import type { ConfigFeed } from '../../features/config/subscriptions/config-feed.js';
 import { encodeEmptyAnswer, encodeProxyAnswer } from './answer-encoder.js';
 import type { GroupListener } from './mesh-groups.js';
 import type { MeshReleases } from './mesh-releases.js';

@@ -7,7 +7,7 @@ import type {
 import type { Reader } from '@corral/mesh';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
-import { acknowledgementOf } from '../../features/config/hosted-watch.js';
+import { acknowledgementOf } from '../../features/config/subscriptions/hosted-watch.js';
 import type { ProxySecrets } from './proxy-secrets.js';
 import type { Proxy } from './proxy.js';
 

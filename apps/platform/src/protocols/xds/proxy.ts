@@ -1,6 +1,5 @@
+import { invalidField, NAME } from '@corral/api/internal';
 import type { Inbound, ListenAddress, Reader } from '@corral/mesh';
-import { invalidField } from '../../core/errors/problem.js';
-import { isName, NAME_RULE } from '../../core/input/name.pipes.js';
 import { checkedAddress, checkedPort, type Struct, type StructValue, TEXT_LENGTH_MAX } from './node-metadata.js';
 
 /** `envoy.config.core.v3.Node` */
@@ -77,7 +76,7 @@ function labelsOf(known: Readonly<Record<string, string>>, more: Struct | null |
 }
 
 function checkedName(field: string, name: string): string {
-  if (!isName(name)) throw invalidField(field, NAME_RULE);
+  if (!NAME.accepts(name)) throw invalidField(field, NAME.rule);
   return name;
 }
 

@@ -1,7 +1,7 @@
+import { PROBLEMS } from '@corral/api/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
-import { PROBLEMS } from '../../core/errors/problem.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { AuditTrail, pathOf } from '../../core/security/audit-trail.js';
 import { GrpcCall } from './grpc-call.js';

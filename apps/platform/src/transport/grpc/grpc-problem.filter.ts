@@ -1,10 +1,10 @@
+import { PROBLEMS } from '@corral/api/internal';
 import { Metadata, status } from '@grpc/grpc-js';
 import { type ArgumentsHost, Catch, Inject, type RpcExceptionFilter } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { Observable, throwError } from 'rxjs';
 import { LOG } from '../../core/core.tokens.js';
 import { problemOf } from '../../core/errors/problem-of.js';
-import { PROBLEMS } from '../../core/errors/problem.js';
 import { GrpcCall } from './grpc-call.js';
 import { StreamBrokenError } from './stream-aborts.js';
 

@@ -1,5 +1,5 @@
+import type { ProblemError } from '@corral/api';
 import { type CanActivate, type ExecutionContext, Injectable, SetMetadata } from '@nestjs/common';
-import type { ProblemError } from '../../core/errors/problem.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { EarlyReturns } from '../../core/limits/early-returns.js';
 import { RequestQueue } from '../../core/limits/request-queue.js';

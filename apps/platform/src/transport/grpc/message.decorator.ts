@@ -1,7 +1,6 @@
+import { ProblemError } from '@corral/api';
+import { type InputClass, validateMessage } from '@corral/api/internal';
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
-import { ProblemError } from '../../core/errors/problem.js';
-import type { InputClass } from '../../core/input/input-fields.js';
-import { validateMessage } from '../../core/input/validate-input.js';
 import type { EncodedRequest } from './encoded-messages.js';
 
 type Prepare = (message: object) => object;
@@ -21,6 +20,11 @@ export function Message(prepare: Prepare = (message) => message): ParameterDecor
     Validated([classes[index]!, prepare])(controller, name, index);
   };
 }
+
+/** The decoded request, for `ApiService.runMessage`, which validates it. */
+export const UncheckedMessage = createParamDecorator((_data: unknown, context: ExecutionContext) =>
+  decode(context.getArgByIndex<EncodedRequest>(0)),
+);
 
 function decode(request: EncodedRequest): object {
   try {

@@ -1,6 +1,6 @@
+import { ProblemError } from '@corral/api';
 import { withDeadline } from '@corral/client/internal';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import { ProblemError } from '../../core/errors/problem.js';
 
 /** How long a caller may take for the first message of a stream. */
 const FIRST_MESSAGE_MS_MAX = 5_000;

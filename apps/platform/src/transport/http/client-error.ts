@@ -1,5 +1,5 @@
+import { ProblemError } from '@corral/api';
 import type { Socket } from 'node:net';
-import { ProblemError } from '../../core/errors/problem.js';
 
 /** Answers bytes that are no HTTP request, or none that Node reads, and hangs up. */
 export function answerClientError(error: Error & { readonly code?: string }, socket: Socket): void {

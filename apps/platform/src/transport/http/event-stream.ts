@@ -1,6 +1,6 @@
 /** Server-sent events. */
+import { ProblemError } from '@corral/api';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';

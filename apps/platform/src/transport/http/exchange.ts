@@ -1,6 +1,6 @@
 /** A request and the reply to it as controllers see them. `request.id` is its id in logs and problems. */
+import type { ProblemKind } from '@corral/api';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { ProblemKind } from '../../core/errors/problem.js';
 
 declare module 'fastify' {
   interface FastifyRequest {

@@ -73,6 +73,10 @@ export class HttpCall implements Call {
     }
   }
 
+  markStale(): void {
+    void this.#reply.header('X-Corral-Stale', 'true');
+  }
+
   /** That the caller may open another stream, before anything is done for it. @throws ProblemError */
   checkRoom(): void {
     this.#streams.checkRoom(this);

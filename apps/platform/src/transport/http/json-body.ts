@@ -1,5 +1,6 @@
+import { ProblemError } from '@corral/api';
+import { invalidField } from '@corral/api/internal';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { invalidField, ProblemError } from '../../core/errors/problem.js';
 import { checkJsonSize } from '../../core/input/body-size.js';
 
 const JSON_TYPE = /^application\/(?:[a-z0-9.+-]+\+)?json\s*(?:;|$)/i;

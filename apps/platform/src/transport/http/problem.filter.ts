@@ -1,8 +1,9 @@
+import { ProblemError } from '@corral/api';
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException, Inject } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
+import { notRouted } from '../../core/errors/edge-problems.js';
 import { problemOf } from '../../core/errors/problem-of.js';
-import { notRouted, ProblemError } from '../../core/errors/problem.js';
 import { WatcherGoneError } from './event-stream.js';
 import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
 import { RouteTable } from './route-table.js';

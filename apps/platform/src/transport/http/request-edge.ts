@@ -1,9 +1,9 @@
+import { ProblemError } from '@corral/api';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { isForeignWrite, isOwnHost } from '@corral/primitives';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { problemOf } from '../../core/errors/problem-of.js';
-import { ProblemError } from '../../core/errors/problem.js';
 import { EarlyReturns } from '../../core/limits/early-returns.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { RateLimits } from '../../core/limits/rate-limiter.js';

@@ -1,4 +1,4 @@
-import type { ProblemError } from '../../core/errors/problem.js';
+import type { ProblemError } from '@corral/api';
 import type { HttpReply } from './exchange.js';
 
 /** Answers with a problem document; a reply that has begun can only be cut off. */

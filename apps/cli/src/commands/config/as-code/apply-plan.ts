@@ -1,17 +1,10 @@
-import {
-  ApprovalRequiredError,
-  LiveConfigError,
-  type NamespacePlan,
-  type PlanRequest,
-  type ReleaseRequest,
-  type ScopePlan,
-} from '@corral/live-config';
-import { describeScope, hasChanges, rolloutUnder } from '@corral/live-config/internal';
+import { type ConfigApi, isProblem } from '@corral/api';
+import type { NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@corral/live-config';
+import { checkScope, describeScope, hasChanges, rolloutUnder } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
-import { isProblem } from '../../../platform/problems.js';
 import { awaitRelease, isApplied, type Say, type Waiting } from '../await-release.js';
-import type { ConfigPort } from '../config-port.js';
-import { releasesOf } from './checked-plan.js';
+import { isRejection } from '../with-store.js';
+import { type Release, releasesOf } from './checked-plan.js';
 
 /** What has become of one scope. */
 export interface Applied {
@@ -31,13 +24,13 @@ export interface ApplyOptions extends Waiting {
  * saw, so after an interruption a new plan has exactly what is left.
  */
 export async function applyPlan(
-  store: ConfigPort,
+  store: ConfigApi,
   request: PlanRequest,
   plan: NamespacePlan,
   options: ApplyOptions,
 ): Promise<Applied[]> {
   const { note, say, wait } = options;
-  rolloutUnder(await store.policy(request.namespace), note);
+  rolloutUnder(await store.policy({ namespace: request.namespace }), note);
   const releaseOf = releasesOf(request);
   const open = plan.scopes.filter((scope) => hasChanges(scope) || scope.rollingOut !== undefined);
   await checkSchemaRights(store, open.map(releaseOf));
@@ -78,33 +71,34 @@ export async function applyPlan(
 }
 
 /** A plan requires only the reader role. Without this, a writer would release applications up to the first changed schema. */
-async function checkSchemaRights(store: ConfigPort, releases: readonly ReleaseRequest[]): Promise<void> {
+async function checkSchemaRights(store: ConfigApi, releases: readonly Release[]): Promise<void> {
   const release = releases.find(({ schemas = {} }) => Object.keys(schemas).length > 0);
   if (release === undefined) return;
   try {
-    await store.check(release);
+    const { expectedRelease: _expected, ...content } = release;
+    await store.check(content);
   } catch (error) {
     if (isProblem(error, 'forbidden')) {
       throw new CommandFailedError(`${error.message} to change schemas; nothing was released`, { cause: error });
     }
     // The plan has validated the end state; alone, this release may be invalid until the others are made.
-    if (!(error instanceof LiveConfigError)) throw error;
+    if (!isRejection(error)) throw error;
   }
 }
 
 /** An earlier run may have made a release, and ended before the instances rejected it. Returns the scopes that are not in force. */
-async function awaitUnchanged(store: ConfigPort, scopes: readonly string[], options: ApplyOptions): Promise<Applied[]> {
+async function awaitUnchanged(store: ConfigApi, scopes: readonly string[], options: ApplyOptions): Promise<Applied[]> {
   const failures: Applied[] = [];
   for (const scope of scopes) {
-    const { release } = await store.status(scope);
-    if (release === 0 || isApplied(await store.acknowledgement(scope, release))) continue;
+    const { release } = await store.status(checkScope(scope));
+    if (release === 0 || isApplied(await store.acknowledgement({ ...checkScope(scope), release }))) continue;
     const error = await awaitRelease(store, scope, release, options);
     if (error !== undefined) failures.push({ scope, outcome: 'failed', release, error });
   }
   return failures;
 }
 
-async function publish(store: ConfigPort, plan: ScopePlan, request: ReleaseRequest, say: Say): Promise<Applied> {
+async function publish(store: ConfigApi, plan: ScopePlan, request: Release, say: Say): Promise<Applied> {
   const scope = describeScope(plan.scope);
   if (plan.rollingOut !== undefined) return { scope, outcome: 'rolling-out', release: plan.rollingOut };
   try {
@@ -112,11 +106,11 @@ async function publish(store: ConfigPort, plan: ScopePlan, request: ReleaseReque
     await say(`${staged ? 'rolling out' : 'released'} ${scope} ${release}`);
     return { scope, outcome: staged ? 'rolling-out' : 'released', release };
   } catch (error) {
-    if (!(error instanceof LiveConfigError)) throw error;
-    const isProposed = error instanceof ApprovalRequiredError;
+    if (!isRejection(error)) throw error;
+    const isProposed = error.kind === 'approval-required';
     await say(isProposed ? error.message : `failed to release ${scope}: ${error.message}`);
     return isProposed
-      ? { scope, outcome: 'awaiting-approval', approval: error.approval }
+      ? { scope, outcome: 'awaiting-approval', approval: error.extras.members?.approval }
       : { scope, outcome: 'failed', error: error.message };
   }
 }

@@ -1,16 +1,24 @@
-import { LiveConfigError, type PlanRequest, type PreflightOptions, type ScopePlan } from '@corral/live-config';
+import type { ConfigApi, RequestOf } from '@corral/api';
+import type { PlanRequest, ScopePlan } from '@corral/live-config';
 import { plannedRelease } from '@corral/live-config/internal';
-import type { ConfigPort } from '../config-port.js';
+import { isRejection } from '../with-store.js';
 import type { CheckedPlan } from './plan-lines.js';
 
+export type Release = RequestOf<ConfigApi['publish']>;
+
 /** The release for each part of a plan. */
-export function releasesOf({ scopes }: PlanRequest): (plan: ScopePlan) => ReturnType<typeof plannedRelease> {
+export function releasesOf({ scopes }: PlanRequest): (plan: ScopePlan) => Release {
   const desired = new Map(scopes.map((scope) => [scope.application, scope]));
-  return (plan) => plannedRelease(plan, desired.get(plan.scope.application));
+  return (plan) => {
+    const { changes, expectedRelease, schemas = {} } = plannedRelease(plan, desired.get(plan.scope.application));
+    // JSON has no `undefined`, so `null` removes a schema.
+    const bound = Object.entries(schemas).map(([name, schema]) => [name, schema ?? null] as const);
+    return { ...plan.scope, changes, expectedRelease, schemas: Object.fromEntries(bound) };
+  };
 }
 
 /** A plan; with `preflight`, an instance that would reject its release is an error of it. */
-export async function checkedPlan(store: ConfigPort, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
+export async function checkedPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
   const plan = await store.plan(request);
   if (!preflight) return plan;
   const releaseOf = releasesOf(request);
@@ -32,17 +40,17 @@ export async function checkedPlan(store: ConfigPort, request: PlanRequest, prefl
 }
 
 async function asked(
-  store: ConfigPort,
+  store: ConfigApi,
   plan: ScopePlan,
-  release: ReturnType<typeof plannedRelease>,
+  release: Release,
   {
     defaults,
     ignored = [],
-  }: Pick<PreflightOptions, 'defaults'> & { readonly ignored?: readonly (string | undefined)[] },
+  }: { readonly defaults?: Release['changes'] } & { readonly ignored?: readonly (string | undefined)[] },
 ): Promise<CheckedPlan['scopes'][number]> {
   try {
     // Schemas require the admin role and mean nothing to an instance.
-    const preflight = await store.preflight({ scope: release.scope, changes: release.changes }, { defaults });
+    const preflight = await store.preflight({ ...plan.scope, changes: release.changes, defaults });
     const rejected = preflight.rejected.filter(({ application }) => !ignored.includes(application));
     return {
       ...plan,
@@ -50,7 +58,7 @@ async function asked(
       errors: rejected.map(({ error, instanceId }) => `${instanceId} would reject ${error}`),
     };
   } catch (error) {
-    if (!(error instanceof LiveConfigError)) throw error;
+    if (!isRejection(error)) throw error;
     // The plan has validated the end state; alone, this release may be invalid until the others are made.
     const reason = `not asked: ${error.message}`;
     const unknown = plan.instances.map((instanceId) => ({

@@ -1,12 +1,12 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { DesiredScope, PlanRequest } from '@corral/live-config';
+import type { ConfigApi } from '@corral/api';
+import type { DesiredScope, PlanRequest, Scope } from '@corral/live-config';
 import { checkScope, hasChanges, hasEncryptedValues } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { ask } from '../../../output/ask.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
-import type { ConfigPort } from '../config-port.js';
 import { keyFileOption, releasing, rolloutOf } from '../document-options.js';
 import { withStore } from '../with-store.js';
 import { applyPlan } from './apply-plan.js';
@@ -28,13 +28,13 @@ export function defineCopy(parent: Command): void {
       withStore(options, async (store) => {
         const rollout = rolloutOf(options);
         const { application, namespace } = checkScope(to);
-        const { release } = await store.status(from);
+        const { release } = await store.status(checkScope(from));
         if (release === 0)
           throw new CommandFailedError(`${from} has no configuration; "corral config list" shows what there is`);
         const desired = {
           application,
-          documents: await documentsOf(store, from, release),
-          schemas: await schemasOf(store, to),
+          documents: await documentsOf(store, checkScope(from), release),
+          schemas: await schemasOf(store, checkScope(to)),
         };
         const request: PlanRequest = { namespace, scopes: [desired], prune, partial: true };
         const plan = await store.plan(request);
@@ -52,24 +52,22 @@ export function defineCopy(parent: Command): void {
 }
 
 /** Only documents with secrets are revealed, since a platform audits each. */
-async function documentsOf(store: ConfigPort, scope: string, release: number): Promise<DesiredScope['documents']> {
+async function documentsOf(store: ConfigApi, scope: Scope, release: number): Promise<DesiredScope['documents']> {
   const documents = [];
-  for (const { name, profile } of await store.listDocuments(scope, { release })) {
-    const stored = await store.getDocument(scope, { name, profile }, { release });
+  for (const { name, profile } of (await store.documents({ ...scope, release })).documents) {
+    const stored = await store.document({ ...scope, name, profile, release });
     const hasSecrets = hasEncryptedValues(stored.content);
-    const { content, format } = hasSecrets
-      ? await store.getDocument(scope, { name, profile }, { release, decrypt: 'marked' })
-      : stored;
+    const { content, format } = hasSecrets ? await store.revealDocument({ ...scope, name, profile, release }) : stored;
     documents.push({ name, profile, format, content, encrypted: stored.encrypted || undefined });
   }
   return documents;
 }
 
 /** The target's own, so that pruning keeps them. */
-async function schemasOf(store: ConfigPort, scope: string): Promise<Record<string, unknown>> {
+async function schemasOf(store: ConfigApi, scope: Scope): Promise<Record<string, unknown>> {
   const { release } = await store.status(scope);
-  const names = release === 0 ? [] : (await store.release(scope, release)).schemas;
+  const names = release === 0 ? [] : (await store.release({ ...scope, release })).schemas;
   return Object.fromEntries(
-    await Promise.all(names.map(async (name) => [name, await store.getSchema(scope, name)] as const)),
+    await Promise.all(names.map(async (name) => [name, await store.schema({ ...scope, name })] as const)),
   );
 }

@@ -1,5 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
-import { type ConfigValue, NotFoundError, type ReleaseInfo, type Scope } from '@corral/live-config';
+import { type ConfigApi, unlessMissing } from '@corral/api';
+import { readRelease } from '@corral/api/internal';
+import type { ConfigValue, ReleaseInfo, Scope } from '@corral/live-config';
 import {
   checkProfiledScope,
   describeScope,
@@ -16,9 +18,7 @@ import { CommandFailedError } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { listed } from '../../../command-line/parsers.js';
 import { outputOption, show } from '../../../output/output-option.js';
-import type { ConfigPort } from '../config-port.js';
 import { ofScope } from '../document-options.js';
-import { readRelease } from '../read-release.js';
 import { withStore } from '../with-store.js';
 import { printable } from './plan-lines.js';
 
@@ -67,12 +67,7 @@ function inWords({ author, comment, createdAtMs, document, release, scope, sourc
   return `${scope}, document ${document}, release ${release} by ${author} (${more.filter(Boolean).join(', ')})`;
 }
 
-async function explain(
-  store: ConfigPort,
-  target: string,
-  name: string,
-  asked: readonly string[],
-): Promise<Explanation> {
+async function explain(store: ConfigApi, target: string, name: string, asked: readonly string[]): Promise<Explanation> {
   const { application, namespace, profiles } = checkProfiledScope(target, asked);
   const rank = ({ profile }: StoredDocument): number => (profile === undefined ? -1 : profiles.indexOf(profile));
   const settings: Setting[] = [];
@@ -115,7 +110,7 @@ function valueIn(document: StoredDocument, name: string): ConfigValue | undefine
 
 /** Goes back to the release that last changed this value, or to the oldest one that is retained. */
 async function settingOf(
-  store: ConfigPort,
+  store: ConfigApi,
   scope: Scope,
   current: number,
   document: StoredDocument,
@@ -123,17 +118,17 @@ async function settingOf(
 ): Promise<Setting> {
   const value = valueIn(document, name)!;
   const key = { name: document.name, profile: document.profile };
-  let info = await store.release(scope, current);
+  let info = await store.release({ ...scope, release: current });
   try {
     while (info.parent > 0) {
       if (info.changes.some((change) => documentId(change) === documentId(key))) {
-        const before = await store.getDocument(scope, key, { release: info.parent });
+        const before = await store.document({ ...scope, ...key, release: info.parent });
         if (!isDeepStrictEqual(valueIn(before, name), value)) break;
       }
-      info = await store.release(scope, info.parent);
+      info = await store.release({ ...scope, release: info.parent });
     }
   } catch (error) {
-    if (!(error instanceof NotFoundError)) throw error;
+    unlessMissing(error);
   }
   const { approvedBy, author, comment, createdAtMs, release, source } = info;
   const masked = JSON.parse(maskTokens(JSON.stringify(value))) as ConfigValue;

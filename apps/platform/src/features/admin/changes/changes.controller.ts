@@ -15,7 +15,10 @@ export class ChangesController {
 
   @Get()
   @Serves(ChangesService, 'list')
-  @ApiOperation({ summary: 'List recent changes: releases, registrations, failovers and administration' })
+  @ApiOperation({
+    operationId: 'listChanges',
+    summary: 'List recent changes: releases, registrations, failovers and administration',
+  })
   @RespondsWith(200, 'ChangeList', 'Changes')
   list(@Query() query: ChangesQuery, @Req() { call }: HttpRequest): Promise<ChangeList> {
     return this.changes.list(call, query);

@@ -13,7 +13,7 @@ export class HealthController {
 
   @Get('live')
   @OpenToAll()
-  @ApiOperation({ summary: 'Liveness check' })
+  @ApiOperation({ operationId: 'checkLiveness', summary: 'Liveness check' })
   @RespondsWith(200, 'Liveness', 'The process is alive')
   live(): Liveness {
     return { status: 'live' };
@@ -21,7 +21,10 @@ export class HealthController {
 
   @Get('ready')
   @OpenToAll()
-  @ApiOperation({ summary: 'Readiness check: the ensemble is reachable and the platform is not shutting down' })
+  @ApiOperation({
+    operationId: 'checkReadiness',
+    summary: 'Readiness check: the ensemble is reachable and the platform is not shutting down',
+  })
   @RespondsWith(200, 'Readiness', 'The platform is ready')
   ready(): Promise<Readiness> {
     return this.admin.readiness();

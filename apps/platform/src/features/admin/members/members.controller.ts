@@ -19,7 +19,10 @@ export class MembersController {
 
   @Get()
   @Serves(MembersService, 'state')
-  @ApiOperation({ summary: 'Get the status of the members; with index, long-poll for a change' })
+  @ApiOperation({
+    operationId: 'getMembers',
+    summary: 'Get the status of the members; with index, long-poll for a change',
+  })
   @RespondsWithState('Ensemble', 'The ensemble')
   async state(@Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     call.send(await this.members.state(call, call.longPoll(query)));
@@ -27,7 +30,10 @@ export class MembersController {
 
   @Get('watch')
   @Serves(MembersService, 'watch')
-  @ApiOperation({ summary: 'Server-sent events: the members now, and whenever a figure changes' })
+  @ApiOperation({
+    operationId: 'watchMembers',
+    summary: 'Server-sent events: the members now, and whenever a figure changes',
+  })
   @RespondsWithEvents({ full: 'Ensemble' }, 'The ensemble, and each change while the stream is open')
   watch(@Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.members.watch(call, call.events(index));
@@ -35,7 +41,7 @@ export class MembersController {
 
   @Get('series')
   @Serves(MembersService, 'series')
-  @ApiOperation({ summary: 'Requests per second and latency of the last 15 minutes' })
+  @ApiOperation({ operationId: 'getMemberSeries', summary: 'Requests per second and latency of the last 15 minutes' })
   @RespondsWith(200, 'EnsembleSeries', 'Points for plots')
   series(@Req() { call }: HttpRequest): Promise<EnsembleSeries> {
     return this.members.series(call);

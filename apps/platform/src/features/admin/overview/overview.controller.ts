@@ -14,7 +14,10 @@ export class OverviewController {
 
   @Get('problems')
   @Serves(OverviewService, 'problems')
-  @ApiOperation({ summary: 'List rejected releases, unserved shards and failover groups that need attention' })
+  @ApiOperation({
+    operationId: 'listProblems',
+    summary: 'List rejected releases, unserved shards and failover groups that need attention',
+  })
   @RespondsWith(200, 'ProblemList', 'Problems')
   problems(@Req() { call }: HttpRequest): Promise<ProblemList> {
     return this.overview.problems(call);
@@ -22,7 +25,10 @@ export class OverviewController {
 
   @Get('applications')
   @Serves(OverviewService, 'applications')
-  @ApiOperation({ summary: 'List the applications of all namespaces with their releases' })
+  @ApiOperation({
+    operationId: 'listApplicationSummaries',
+    summary: 'List the applications of all namespaces with their releases',
+  })
   @RespondsWith(200, 'ApplicationSummaries', 'Applications')
   applications(@Req() { call }: HttpRequest): Promise<ApplicationSummaries> {
     return this.overview.applications(call);
@@ -30,7 +36,7 @@ export class OverviewController {
 
   @Get('search')
   @Serves(OverviewService, 'search')
-  @ApiOperation({ summary: 'Find applications by name, and instances by id or address' })
+  @ApiOperation({ operationId: 'search', summary: 'Find applications by name, and instances by id or address' })
   @RespondsWith(200, 'SearchMatches', 'Matches')
   search(@Query() query: SearchQuery, @Req() { call }: HttpRequest): Promise<SearchMatches> {
     return this.overview.search(call, query);

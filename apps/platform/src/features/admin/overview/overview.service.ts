@@ -1,5 +1,5 @@
+import { DEFAULTS } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
-import { DEFAULTS } from '../../../core/input/name.pipes.js';
 import type { Call } from '../../../core/operations/call.js';
 import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
 import { type Caller, mayDo } from '../../../core/security/access.js';

@@ -1,3 +1,4 @@
+import { namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
 import { Injectable } from '@nestjs/common';
@@ -6,7 +7,7 @@ import { problemOf } from '../../../core/errors/problem-of.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
 import { inBatches } from '../../../core/in-batches.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
-import { ShardGroups } from '../../sharding/shard-groups.js';
+import { ShardingService } from '../../sharding/sharding.service.js';
 import type { ProblemView } from './dto/overview-response.dto.js';
 
 const SHARED_MS = 2_000;
@@ -23,7 +24,7 @@ export class Problems {
     private readonly store: ConfigStore,
     private readonly scopes: ScopeSummaries,
     private readonly failover: Failover,
-    private readonly shardGroups: ShardGroups,
+    private readonly shardGroups: ShardingService,
   ) {}
 
   readonly all = sharedRead(
@@ -33,7 +34,7 @@ export class Problems {
       const [scopes, failoverGroups, shardGroups] = await Promise.all([
         this.scopes.all(),
         this.failover.groups({ signal: this.ensemble.deadline() }),
-        this.ensemble.namesBelow('/sharding'),
+        namesBelow(this.ensemble.client, '/sharding', this.ensemble.deadline()),
       ]);
       const found = await Promise.all([
         inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),

@@ -1,9 +1,9 @@
+import { ProblemError } from '@corral/api';
 import { UnknownSessionError } from '@corral/client';
 import { endSession, readSessions } from '@corral/client/internal';
 import { sessionIdOf } from '@corral/primitives';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../../core/errors/problem.js';
 import type { Call } from '../../../core/operations/call.js';
 import { everything, Operation } from '../../../core/operations/operation.decorator.js';
 import { addressOf, EnsembleSurvey, type MemberAnswer } from '../members/ensemble-survey.js';

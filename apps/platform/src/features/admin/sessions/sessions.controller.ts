@@ -1,5 +1,5 @@
+import { invalidField } from '@corral/api/internal';
 import { Controller, Delete, Get, HttpCode, Param, Query, Req } from '@nestjs/common';
-import { invalidField } from '../../../core/errors/problem.js';
 import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
@@ -16,7 +16,7 @@ export class SessionsController {
 
   @Get()
   @Serves(SessionService, 'page')
-  @ApiOperation({ summary: 'List client sessions' })
+  @ApiOperation({ operationId: 'listSessions', summary: 'List client sessions' })
   @RespondsWith(200, 'SessionPage', 'A page')
   list(@Query() query: SessionsQuery, @Req() { call }: HttpRequest): Promise<SessionPage> {
     return this.sessions.page(call, query);
@@ -25,7 +25,7 @@ export class SessionsController {
   @Delete(':id')
   @HttpCode(204)
   @Serves(SessionService, 'close')
-  @ApiOperation({ summary: 'Close a session and delete its ephemeral znodes' })
+  @ApiOperation({ operationId: 'closeSession', summary: 'Close a session and delete its ephemeral znodes' })
   @ApiNoContentResponse({ description: 'It is closed' })
   close(@Param('id') id: string, @Req() { call }: HttpRequest): Promise<void> {
     if (!SESSION_ID.test(id)) throw invalidField('id', SESSION_ID_RULE);

@@ -15,7 +15,7 @@ export class WatchersController {
 
   @Get()
   @Serves(WatcherService, 'watchersOf')
-  @ApiOperation({ summary: 'List the sessions that watch a znode' })
+  @ApiOperation({ operationId: 'listWatchers', summary: 'List the sessions that watch a znode' })
   @RespondsWith(200, 'WatcherList', 'Their sessions')
   list(@Query() { path }: PathQuery, @Req() { call }: HttpRequest): Promise<WatcherList> {
     return this.watchers.watchersOf(call, path);

@@ -1,10 +1,10 @@
+import { ProblemError } from '@corral/api';
 import { type Client, NoAuthError, NoNodeError, type Stat, type Znode } from '@corral/client';
 import { type Acl, formatAcl, ownershipOf } from '@corral/model';
 import { formatSessionId, formatZxid } from '@corral/primitives';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { isUtf8 } from 'node:buffer';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { ProblemError } from '../../../core/errors/problem.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
 import type { ZnodeStat, ZnodeState } from './dto/znode-response.dto.js';

@@ -1,8 +1,9 @@
+import { ProblemError } from '@corral/api';
+import { invalidField } from '@corral/api/internal';
 import { BadVersionError, NodeExistsError, NoNodeError, NotEmptyError } from '@corral/client';
 import type { JournalAct } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { invalidField, ProblemError } from '../../../core/errors/problem.js';
 import type { Call, FeedState, Follow } from '../../../core/operations/call.js';
 import { everything, Operation } from '../../../core/operations/operation.decorator.js';
 import { checkDeletable, checkReadable } from '../../../core/security/private-paths.js';

@@ -19,7 +19,7 @@ export class ZnodesController {
 
   @Get()
   @Serves(ZnodeService, 'read')
-  @ApiOperation({ summary: 'A znode: its data, its stat and its ACL' })
+  @ApiOperation({ operationId: 'getZnode', summary: 'A znode: its data, its stat and its ACL' })
   @RespondsWithState('Znode', 'The znode')
   async read(@Query() { path }: PathQuery, @Res() { call }: HttpReply): Promise<void> {
     call.send(await this.znodes.read(call, path));
@@ -27,7 +27,10 @@ export class ZnodesController {
 
   @Get('watch')
   @Serves(ZnodeService, 'watch')
-  @ApiOperation({ summary: 'Server-sent events: the znode now, and after every change of its data or its children' })
+  @ApiOperation({
+    operationId: 'watchZnode',
+    summary: 'Server-sent events: the znode now, and after every change of its data or its children',
+  })
   @RespondsWithEvents({ full: 'Znode' }, 'The znode, and each change while the stream is open')
   watch(@Query() { path }: PathQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.znodes.watch(call, path, call.events());
@@ -35,7 +38,10 @@ export class ZnodesController {
 
   @Get('children')
   @Serves(ZnodeService, 'children')
-  @ApiOperation({ summary: 'The children of a znode, page by page; none when there is no such znode' })
+  @ApiOperation({
+    operationId: 'listChildren',
+    summary: 'The children of a znode, page by page; none when there is no such znode',
+  })
   @RespondsWith(200, 'ChildPage', 'A page')
   children(@Query() query: ChildrenQuery, @Req() { call }: HttpRequest): Promise<ChildPage> {
     return this.znodes.children(call, query);
@@ -43,7 +49,7 @@ export class ZnodesController {
 
   @Get('count')
   @Serves(ZnodeService, 'count')
-  @ApiOperation({ summary: 'Count the descendants of a znode' })
+  @ApiOperation({ operationId: 'countDescendants', summary: 'Count the descendants of a znode' })
   @RespondsWith(200, 'DescendantCount', 'The count')
   count(@Query() { path }: PathQuery, @Req() { call }: HttpRequest): Promise<DescendantCount> {
     return this.znodes.count(call, path);
@@ -51,7 +57,7 @@ export class ZnodesController {
 
   @Post()
   @Serves(ZnodeService, 'create')
-  @ApiOperation({ summary: 'Create a znode' })
+  @ApiOperation({ operationId: 'createZnode', summary: 'Create a znode' })
   @RespondsWith(201, 'WrittenZnode', 'The znode was created')
   create(@Body() input: CreateZnodeDto, @Req() { call }: HttpRequest): Promise<WrittenZnode> {
     return this.znodes.create(call, input);
@@ -59,7 +65,7 @@ export class ZnodesController {
 
   @Put('data')
   @Serves(ZnodeService, 'set')
-  @ApiOperation({ summary: 'Set the data of a znode if its version matches' })
+  @ApiOperation({ operationId: 'setZnode', summary: 'Set the data of a znode if its version matches' })
   @RespondsWith(200, 'WrittenZnode', 'The data was written')
   set(@Body() input: SetZnodeDto, @Req() { call }: HttpRequest): Promise<WrittenZnode> {
     return this.znodes.set(call, input);
@@ -68,7 +74,7 @@ export class ZnodesController {
   @Delete()
   @HttpCode(204)
   @Serves(ZnodeService, 'delete')
-  @ApiOperation({ summary: 'Delete a znode and up to the given number of descendants' })
+  @ApiOperation({ operationId: 'deleteZnode', summary: 'Delete a znode and up to the given number of descendants' })
   @ApiNoContentResponse({ description: 'The znode is deleted' })
   delete(@Query() query: DeleteQuery, @Req() { call }: HttpRequest): Promise<void> {
     return this.znodes.delete(call, query);

@@ -1,15 +1,23 @@
 /** What the messages of coordination.proto must be, beyond their types. */
-import { FastPath } from '../../../core/input/fast-path.js';
-import { ChoiceField, IntegerField, NameField, TextField } from '../../../core/input/fields.js';
-import { KIND_NOUNS } from '../holdable.js';
-import { AcquireDto, PERMITS } from './acquire.dto.js';
+import type { HoldingKind } from '@corral/api';
+import {
+  AcquireDto,
+  ChoiceField,
+  FastPath,
+  HOLDING_KINDS,
+  IntegerField,
+  NameField,
+  PERMITS,
+  TextField,
+  ZNODE_NAME,
+} from '@corral/api/internal';
 
 /** `AcquireRequest` */
 export class AcquireInput extends AcquireDto {
-  @ChoiceField({ description: 'kind', choices: KIND_NOUNS })
-  readonly kind!: string;
+  @ChoiceField({ description: 'kind', choices: HOLDING_KINDS })
+  readonly kind!: HoldingKind;
 
-  @NameField({ description: 'name' })
+  @NameField({ description: 'name' }, ZNODE_NAME)
   readonly name!: string;
 
   @IntegerField({ description: 'permits', when: ({ kind }) => kind === 'semaphore', ...PERMITS })
@@ -18,10 +26,10 @@ export class AcquireInput extends AcquireDto {
 
 /** `HoldersRequest` */
 export class HoldersInput {
-  @ChoiceField({ description: 'kind', choices: KIND_NOUNS })
-  readonly kind!: string;
+  @ChoiceField({ description: 'kind', choices: HOLDING_KINDS })
+  readonly kind!: HoldingKind;
 
-  @NameField({ description: 'name' })
+  @NameField({ description: 'name' }, ZNODE_NAME)
   readonly name!: string;
 
   @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
@@ -31,10 +39,10 @@ export class HoldersInput {
 /** `LeaseRequest` */
 @FastPath()
 export class LeaseInput {
-  @ChoiceField({ description: 'kind', choices: KIND_NOUNS })
-  readonly kind!: string;
+  @ChoiceField({ description: 'kind', choices: HOLDING_KINDS })
+  readonly kind!: HoldingKind;
 
-  @NameField({ description: 'name' })
+  @NameField({ description: 'name' }, ZNODE_NAME)
   readonly name!: string;
 
   @NameField({ description: 'lease_id' })

@@ -1,4 +1,4 @@
-import { FlagField, TextField } from '../../../core/input/fields.js';
+import { FlagField, TextField } from '@corral/api/internal';
 
 const PEM = { min: 1, max: 32_768 };
 

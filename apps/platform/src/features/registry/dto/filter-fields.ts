@@ -1,24 +1,10 @@
 /** The fields by which requests select instances. */
-import { isTag, limits, TAG_RULE } from '@corral/registry/internal';
-import { applyDecorators } from '@nestjs/common';
-import { FromCommas, MustBe, TextMapField, TextsField } from '../../../core/input/fields.js';
-import { Converted } from '../../../core/input/input-fields.js';
-
-export function TagsField(description: string): PropertyDecorator {
-  return applyDecorators(
-    TextsField({ description, optional: true, max: limits.tagsMax, lengthMax: limits.textLengthMax }),
-    MustBe((tags) => (tags as unknown[]).every(isTag), `each ${TAG_RULE}`),
-  );
-}
-
-export function MetadataField(description: string): PropertyDecorator {
-  const bounds = { entriesMax: limits.metadataEntriesMax, valueLengthMax: limits.metadataValueLengthMax };
-  return TextMapField({ description, optional: true, ...bounds });
-}
+import { allOf, Converted, FromCommas, MustBe, TagsField, TextsField } from '@corral/api/internal';
+import { limits } from '@corral/registry/internal';
 
 /** `tags=a,b` in a query. */
 export function TagsParameter(): PropertyDecorator {
-  return applyDecorators(FromCommas(), TagsField('Only instances with all of these tags, separated by commas'));
+  return allOf(FromCommas(), TagsField('Only instances with all of these tags, separated by commas'));
 }
 
 /** `metadata=key:value` in a query. A value may contain commas, so the parameter is repeated instead. */
@@ -26,7 +12,7 @@ export function MetadataParameter(): PropertyDecorator {
   const { metadataEntriesMax: max, metadataKeyLengthMax, metadataValueLengthMax } = limits;
   const description = 'Only instances with this metadata entry, as key:value; repeat it for several';
   const entry = new RegExp(`^[^:]{1,${metadataKeyLengthMax}}:.{0,${metadataValueLengthMax}}$`, 'su');
-  return applyDecorators(
+  return allOf(
     Converted({ fromText: (value) => (typeof value === 'string' ? [value] : value) }),
     TextsField({ description, optional: true, max, lengthMax: metadataKeyLengthMax + 1 + metadataValueLengthMax }),
     MustBe((entries) => (entries as string[]).every((text) => entry.test(text)), 'must be key:value'),

@@ -1,9 +1,4 @@
-import { limits } from '@corral/registry/internal';
-import { FastPath } from '../../../core/input/fast-path.js';
-import { NameField, PartsField, TextField } from '../../../core/input/fields.js';
-import { PathPart } from '../registry-name.pipes.js';
-
-const TEXT = { min: 1, max: limits.textLengthMax };
+import { FastPath, INSTANCE_NAME, NameField, PartsField } from '@corral/api/internal';
 
 /** Heartbeats that one request may carry. */
 const HEARTBEATS_MAX = 10_000;
@@ -11,12 +6,10 @@ const HEARTBEATS_MAX = 10_000;
 /** An instance whose lease is renewed. */
 @FastPath()
 export class HeartbeatDto {
-  @PathPart()
-  @TextField({ description: 'The service', ...TEXT, example: 'pricing' })
+  @NameField({ description: 'The service', example: 'pricing' }, INSTANCE_NAME)
   readonly service!: string;
 
-  @PathPart()
-  @TextField({ description: 'The instance', ...TEXT, example: 'pricing-1' })
+  @NameField({ description: 'The instance', example: 'pricing-1' }, INSTANCE_NAME)
   readonly id!: string;
 
   @NameField({ description: 'Only the registration that got this lease', optional: true })

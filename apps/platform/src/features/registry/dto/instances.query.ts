@@ -1,5 +1,5 @@
+import { ChoiceField, FlagField, FromWord, TextField } from '@corral/api/internal';
 import { limits } from '@corral/registry/internal';
-import { ChoiceField, FlagField, FromWord, TextField } from '../../../core/input/fields.js';
 import { LongPollQuery } from '../../../core/input/long-poll.query.js';
 import { MetadataParameter, TagsParameter } from './filter-fields.js';
 
@@ -10,6 +10,13 @@ export class ServiceWatchQuery extends LongPollQuery {
 
   @MetadataParameter()
   readonly metadata?: readonly string[];
+
+  @FromWord()
+  @FlagField({
+    description: 'true: only healthy instances, which are UP and not failing their check',
+    optional: true,
+  })
+  readonly healthy?: boolean;
 }
 
 /** Which instances of a service. */
@@ -22,11 +29,4 @@ export class InstancesQuery extends ServiceWatchQuery {
 
   @TextField({ description: 'Only of this version', optional: true, min: 1, max: limits.textLengthMax })
   readonly version?: string;
-
-  @FromWord()
-  @FlagField({
-    description: 'true: only healthy instances, which are UP and not failing their check',
-    optional: true,
-  })
-  readonly healthy?: boolean;
 }

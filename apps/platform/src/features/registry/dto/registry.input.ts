@@ -1,21 +1,27 @@
 /** What the messages of registry.proto must be, beyond their types. */
+import {
+  Address,
+  ChoiceField,
+  FastPath,
+  FlagField,
+  INSTANCE_NAME,
+  InstanceFieldsDto,
+  IntegerField,
+  NameField,
+  PartField,
+  TextField,
+  WatchFilterDto,
+} from '@corral/api/internal';
 import { limits } from '@corral/registry/internal';
-import { FastPath } from '../../../core/input/fast-path.js';
-import { ChoiceField, FlagField, IntegerField, NameField, PartField, TextField } from '../../../core/input/fields.js';
-import { Address, PathPart } from '../registry-name.pipes.js';
-import { MetadataField, TagsField } from './filter-fields.js';
-import { InstanceFieldsDto } from './register.dto.js';
 
 const TEXT = { min: 1, max: limits.textLengthMax };
 
 /** `Instance` of a registration. */
 export class InstanceInput extends InstanceFieldsDto {
-  @PathPart()
-  @TextField({ description: 'service', ...TEXT })
+  @NameField({ description: 'service' }, INSTANCE_NAME)
   readonly service!: string;
 
-  @PathPart()
-  @TextField({ description: 'id', optional: true, ...TEXT })
+  @NameField({ description: 'id', optional: true }, INSTANCE_NAME)
   readonly id?: string;
 
   @Address()
@@ -48,22 +54,9 @@ export class RegisterStaticInput {
   readonly instance!: InstanceInput;
 }
 
-/** `DeregisterStaticRequest` */
-export class DeregisterStaticInput {
-  @PathPart()
-  @TextField({ description: 'service', ...TEXT })
-  readonly service!: string;
-
-  @PathPart()
-  @TextField({ description: 'id', ...TEXT })
-  readonly id!: string;
-}
-
 /** `ListRequest` */
-@FastPath()
-export class ListInput {
-  @PathPart()
-  @TextField({ description: 'service', ...TEXT })
+export class ListInput extends WatchFilterDto {
+  @NameField({ description: 'service' }, INSTANCE_NAME)
   readonly service!: string;
 
   @ChoiceField({ description: 'status', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
@@ -74,29 +67,13 @@ export class ListInput {
 
   @TextField({ description: 'version', optional: true, ...TEXT })
   readonly version?: string;
-
-  @FlagField({ description: 'healthy', optional: true })
-  readonly healthy?: boolean;
-
-  @TagsField('tags')
-  readonly tags?: readonly string[];
-
-  @MetadataField('metadata')
-  readonly metadata?: Readonly<Record<string, string>>;
 }
 
 /** `WatchRequest` of the registry */
-export class ServiceWatchInput {
-  @PathPart()
-  @TextField({ description: 'service', ...TEXT })
+export class ServiceWatchInput extends WatchFilterDto {
+  @NameField({ description: 'service' }, INSTANCE_NAME)
   readonly service!: string;
 
   @TextField({ description: 'revision', optional: true, ...TEXT })
   readonly revision?: string;
-
-  @TagsField('tags')
-  readonly tags?: readonly string[];
-
-  @MetadataField('metadata')
-  readonly metadata?: Readonly<Record<string, string>>;
 }

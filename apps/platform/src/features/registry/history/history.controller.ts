@@ -1,6 +1,8 @@
 import type { CheckResults } from '@corral/api';
+import { INSTANCE_NAME } from '@corral/api/internal';
 import { Controller, Get, Param, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../../core/input/long-poll.query.js';
+import { NamePipe } from '../../../core/input/name.pipe.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../../transport/http/exchange.js';
 import {
@@ -10,7 +12,6 @@ import {
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
 import type { InstanceEvents } from '../dto/summary-response.dto.js';
-import { ServicePipe } from '../registry-name.pipes.js';
 import { RegistryService } from '../registry.service.js';
 
 const SERVICE = ApiParam({ name: 'service', schema: { type: 'string' }, example: 'pricing' });
@@ -24,6 +25,7 @@ export class HistoryController {
   @Get('summary')
   @Serves(RegistryService, 'summary')
   @ApiOperation({
+    operationId: 'getServiceSummaries',
     summary: 'Get instance counts for all services; with index, long-poll for a change',
   })
   @RespondsWithState('ServiceSummaries', 'The services')
@@ -33,7 +35,7 @@ export class HistoryController {
 
   @Get('summary/watch')
   @Serves(RegistryService, 'watchSummary')
-  @ApiOperation({ summary: 'Watch instance counts (server-sent events)' })
+  @ApiOperation({ operationId: 'watchServiceSummaries', summary: 'Watch instance counts (server-sent events)' })
   @RespondsWithEvents({ full: 'ServiceSummaries' }, 'All services, again after every change')
   watch(@Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.registry.watchSummary(call, call.events(index));
@@ -42,18 +44,27 @@ export class HistoryController {
   @Get('services/:service/events')
   @SERVICE
   @Serves(RegistryService, 'events')
-  @ApiOperation({ summary: 'Get the instance history of a service, as seen by this platform' })
+  @ApiOperation({
+    operationId: 'listInstanceEvents',
+    summary: 'Get the instance history of a service, as seen by this platform',
+  })
   @RespondsWith(200, 'InstanceEvents', 'The events')
-  events(@Param('service', ServicePipe) service: string, @Req() { call }: HttpRequest): Promise<InstanceEvents> {
+  events(
+    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
+    @Req() { call }: HttpRequest,
+  ): Promise<InstanceEvents> {
     return this.registry.events(call, service);
   }
 
   @Get('services/:service/checks')
   @SERVICE
   @Serves(RegistryService, 'checks')
-  @ApiOperation({ summary: 'Get the latest health check results of a service' })
+  @ApiOperation({ operationId: 'listCheckResults', summary: 'Get the latest health check results of a service' })
   @RespondsWith(200, 'CheckResults', 'The results')
-  checks(@Param('service', ServicePipe) service: string, @Req() { call }: HttpRequest): Promise<CheckResults> {
+  checks(
+    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
+    @Req() { call }: HttpRequest,
+  ): Promise<CheckResults> {
     return this.registry.checks(call, service);
   }
 }

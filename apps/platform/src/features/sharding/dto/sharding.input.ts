@@ -1,18 +1,16 @@
 /** What the messages of sharding.proto must be, beyond their types. */
-import { FastPath } from '../../../core/input/fast-path.js';
-import { NameField, PartsField, TextField } from '../../../core/input/fields.js';
-import { KEY_LENGTH_MAX, SHARDS_MAX } from './limits.js';
+import { NameField, PartsField, SHARDS_MAX, TextField, ZNODE_NAME } from '@corral/api/internal';
 import { HeldShardDto, JoinDto, ReportFieldsDto } from './worker.dto.js';
 
 /** `JoinRequest` */
 export class JoinInput extends JoinDto {
-  @NameField({ description: 'group' })
+  @NameField({ description: 'group' }, ZNODE_NAME)
   readonly group!: string;
 }
 
 /** `WorkerRequest` */
 export class WorkerInput {
-  @NameField({ description: 'group' })
+  @NameField({ description: 'group' }, ZNODE_NAME)
   readonly group!: string;
 
   @NameField({ description: 'lease_id' })
@@ -21,7 +19,7 @@ export class WorkerInput {
 
 /** `ReportRequest` */
 export class ReportInput extends ReportFieldsDto {
-  @NameField({ description: 'group' })
+  @NameField({ description: 'group' }, ZNODE_NAME)
   readonly group!: string;
 
   @NameField({ description: 'lease_id' })
@@ -32,19 +30,9 @@ export class ReportInput extends ReportFieldsDto {
   readonly shards?: readonly HeldShardDto[];
 }
 
-/** `KeyRequest` */
-@FastPath()
-export class KeyInput {
-  @NameField({ description: 'group' })
-  readonly group!: string;
-
-  @TextField({ description: 'key', min: 1, max: KEY_LENGTH_MAX })
-  readonly key!: string;
-}
-
 /** `OwnersRequest` */
 export class OwnersInput {
-  @NameField({ description: 'group' })
+  @NameField({ description: 'group' }, ZNODE_NAME)
   readonly group!: string;
 
   @TextField({ description: 'revision', optional: true, min: 1, max: 64 })

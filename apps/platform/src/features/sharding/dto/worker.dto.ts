@@ -1,20 +1,24 @@
-import type { ShardKeys } from '@corral/sharding';
-import { FastPath } from '../../../core/input/fast-path.js';
 import {
   AmountsField,
   ChoiceField,
+  DIMENSIONS_MAX,
+  FastPath,
   FlagField,
   IntegerField,
+  KEY_LENGTH_MAX,
   MustBe,
   NameField,
   NumberField,
   PartField,
   PartsField,
+  SHARD_NAME,
+  SHARD_NAMES,
+  SHARDS_MAX,
   TextField,
   TextMapField,
   TextsField,
-} from '../../../core/input/fields.js';
-import { DIMENSIONS_MAX, KEY_LENGTH_MAX, NAME, NAMES, SHARDS_MAX } from './limits.js';
+} from '@corral/api/internal';
+import type { ShardKeys } from '@corral/sharding';
 
 const DAY_MS = 86_400_000;
 const PROBLEMS_MAX = 250;
@@ -24,7 +28,7 @@ export class WorkerFieldsDto {
   @TextField({
     description: 'Failure domain, such as a rack or a data centre',
     optional: true,
-    ...NAME,
+    ...SHARD_NAME,
     example: 'eu-1',
   })
   readonly zone?: string;
@@ -32,7 +36,7 @@ export class WorkerFieldsDto {
   @NumberField({ description: 'Relative share of the load. Default: 1', optional: true, min: 0, max: 1e6 })
   readonly weight?: number;
 
-  @TextsField({ description: 'For groups whose shards need some', optional: true, ...NAMES })
+  @TextsField({ description: 'For groups whose shards need some', optional: true, ...SHARD_NAMES })
   readonly tags?: readonly string[];
 
   @AmountsField({
@@ -103,10 +107,10 @@ export function shardKeysOf({ count = 0, from = '', kind, to = '' }: ShardKeysDt
 /** A shard that a worker has. */
 @FastPath()
 export class HeldShardDto {
-  @TextField({ description: 'The shard', ...NAME, example: '7' })
+  @TextField({ description: 'The shard', ...SHARD_NAME, example: '7' })
   readonly shard!: string;
 
-  @TextField({ description: 'What the worker is for it', ...NAME, example: 'online' })
+  @TextField({ description: 'What the worker is for it', ...SHARD_NAME, example: 'online' })
   readonly role!: string;
 
   @IntegerField({

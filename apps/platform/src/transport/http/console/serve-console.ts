@@ -1,6 +1,6 @@
 import { CONSOLE_FILES, VIEW_NAMES } from '@corral/console';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { notRouted } from '../../../core/errors/problem.js';
+import { notRouted } from '../../../core/errors/edge-problems.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { compressedBody, isCompressed } from '../compressed-body.js';
 import { type HttpReply, type HttpRequest, pathOf } from '../exchange.js';

@@ -1,16 +1,18 @@
 /** The OpenAPI document, and a page to read it that needs nothing from the internet. Imported at the first request for one of them. */
+import { PROBLEMS } from '@corral/api/internal';
 import type { INestApplication } from '@nestjs/common';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import * as swagger from '@nestjs/swagger';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { notRouted } from '../../../core/errors/edge-problems.js';
 import { problemOf } from '../../../core/errors/problem-of.js';
-import { notRouted, PROBLEMS } from '../../../core/errors/problem.js';
 import { applyApiDecorators } from '../../../core/openapi/api.decorators.js';
 import { PLATFORM_VERSION } from '../../../core/version.js';
 import { requestIdOf } from '../../request-id.js';
 import { type HttpRequest, pathOf } from '../exchange.js';
 import { sendProblem } from '../send-problem.js';
-import { NAMED_SCHEMAS } from './response-schemas.generated.js';
+import { RESULT_REF } from './response.decorators.js';
+import { NAMED_SCHEMAS, RESULT_SCHEMAS } from './response-schemas.generated.js';
 
 /** Answers a request for the document or the page. */
 export type Pages = (request: IncomingMessage, response: ServerResponse) => void;
@@ -18,7 +20,10 @@ export type Pages = (request: IncomingMessage, response: ServerResponse) => void
 /** The OpenAPI document. The types of `@corral/platform-client` are generated from it. */
 export function createApiDocument(application: INestApplication): swagger.OpenAPIObject {
   applyApiDecorators(swagger);
-  return withProblems(swagger.SwaggerModule.createDocument(application, frame()));
+  const document = withProblems(swagger.SwaggerModule.createDocument(application, frame()));
+  return JSON.parse(JSON.stringify(document), (_key, value: { readonly $ref?: string } | null) =>
+    value?.$ref?.startsWith(RESULT_REF) === true ? RESULT_SCHEMAS[value.$ref.slice(RESULT_REF.length)] : value,
+  ) as swagger.OpenAPIObject;
 }
 
 /** Serves the document of an application. A server has all its routes before it listens, so the pages have a router of their own. */
@@ -79,7 +84,12 @@ function problemSchema(): object {
     type: 'object',
     required: ['type', 'title', 'status', 'detail'],
     properties: {
-      type: { type: 'string', enum: Object.keys(PROBLEMS).map((kind) => `urn:corral:problem:${kind}`) },
+      type: {
+        type: 'string',
+        enum: Object.keys(PROBLEMS)
+          .filter((kind) => kind !== 'unreachable')
+          .map((kind) => `urn:corral:problem:${kind}`),
+      },
       title: { type: 'string' },
       status: { type: 'integer' },
       detail: { type: 'string' },
@@ -92,6 +102,7 @@ function problemSchema(): object {
         },
       },
       requestId: { type: 'string' },
+      reason: { type: 'string', description: 'Tells problems of one type apart, such as no-route and no-shard' },
       currentRelease: { type: 'integer', description: 'On a conflict: the current release' },
       documents: { type: 'array', items: { type: 'string' }, description: 'Of a conflict: what both sides changed' },
       approval: { type: 'string', description: 'If approval is required: the id of the proposal' },

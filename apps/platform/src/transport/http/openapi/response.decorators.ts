@@ -32,6 +32,17 @@ export function RespondsWith<Name extends SchemaName>(
   return ApiResponse({ status, description, schema: schemaRef(name) });
 }
 
+/** The handler returns the result of this method of `Api`, such as `failover.switchover`. The document gets its schema from the type. */
+export function RespondsWithResult(status: number, method: string): MethodDecorator {
+  return ApiResponse({
+    status,
+    description: 'Success',
+    ...(status !== 204 && { schema: { $ref: RESULT_REF + method } }),
+  });
+}
+
+export const RESULT_REF = '#/results/';
+
 /** The handler answers by `sendState`. */
 export function RespondsWithState(name: SchemaName, description: string): MethodDecorator {
   return ApiOkResponse({

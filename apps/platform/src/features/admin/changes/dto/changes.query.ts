@@ -1,4 +1,4 @@
-import { FromDigits, IntegerField } from '../../../../core/input/fields.js';
+import { FromDigits, IntegerField } from '@corral/api/internal';
 
 const LIMIT_MAX = 100;
 

@@ -1,4 +1,4 @@
-import { TextField } from '../../../../core/input/fields.js';
+import { TextField } from '@corral/api/internal';
 
 export class SearchQuery {
   @TextField({

@@ -1,4 +1,4 @@
-import { FromDigits, IntegerField, MustBe, TextField } from '../../../../core/input/fields.js';
+import { FromDigits, IntegerField, MustBe, TextField } from '@corral/api/internal';
 
 export const SESSION_ID = /^0x[0-9a-f]{1,16}$/;
 export const SESSION_ID_RULE = 'must be the id of a session, such as 0x10000abcd0000';

@@ -1,5 +1,5 @@
+import { ChoiceField, FlagField, FromDigits, IntegerField, MustBe, TextField } from '@corral/api/internal';
 import { pathFault } from '@corral/model';
-import { ChoiceField, FlagField, FromDigits, IntegerField, MustBe, TextField } from '../../../../core/input/fields.js';
 
 const PATH_LENGTH_MAX = 8_192;
 /** Members accept requests of 1 MiB by default; in Base64 that is a third more. */

@@ -1,0 +1,69 @@
+import { CONFIG, StageDto } from '@corral/api/internal';
+import type { ReleaseResult } from '@corral/live-config';
+import { Controller } from '@nestjs/common';
+import { Ctx, GrpcMethod } from '@nestjs/microservices';
+import { once } from 'node:events';
+import { GrpcCall } from '../../transport/grpc/grpc-call.js';
+import { Message, UncheckedMessage } from '../../transport/grpc/message.decorator.js';
+import { Serves, ServesOperation } from '../../transport/serves.decorator.js';
+import { ConfigService } from './config.service.js';
+import { PromoteInput, RemoveInput, WatchRolloutInput } from './dto/config.input.js';
+import type * as proto from './dto/config.proto-types.js';
+
+const SERVICE = CONFIG.grpcService;
+
+/** The methods of config.proto whose messages differ from the requests and results of the API. */
+@Controller()
+export class ReleasesGrpcController {
+  constructor(private readonly config: ConfigService) {}
+
+  @GrpcMethod(SERVICE, 'Publish')
+  @ServesOperation(CONFIG.operations.publish)
+  async publish(
+    @UncheckedMessage() message: { rollout: proto.Rollout | null },
+    @Ctx() call: GrpcCall,
+  ): Promise<proto.PublishResponse> {
+    const rollout = message.rollout && { stages: message.rollout.stages?.map(stageOf) };
+    return publishResponseOf(await this.config.runMessage(call, 'publish', { ...message, rollout }));
+  }
+
+  @GrpcMethod(SERVICE, 'WatchRollout')
+  @Serves(ConfigService, 'watchRollout')
+  watchRollout(@Message() { release, ...scope }: WatchRolloutInput, @Ctx() call: GrpcCall): Promise<void> {
+    const watching = this.config.watchRollout(call, scope, release, async (progress: proto.RolloutProgress, signal) => {
+      if (!call.stream.write(progress)) await once(call.stream, 'drain', { signal });
+    });
+    return watching.catch((error: unknown) => {
+      if (!call.stream.cancelled) throw error;
+    });
+  }
+
+  @GrpcMethod(SERVICE, 'Promote')
+  @ServesOperation(CONFIG.operations.promote)
+  async promote(@Message() { stage, ...request }: PromoteInput, @Ctx() call: GrpcCall): Promise<proto.RolloutResponse> {
+    return { release: (await this.config.run(call, 'promote', { ...request, stage: stage && stage - 1 })).release };
+  }
+
+  @GrpcMethod(SERVICE, 'Remove')
+  @ServesOperation(CONFIG.operations.remove)
+  async remove(@Message() request: RemoveInput, @Ctx() call: GrpcCall): Promise<proto.RemoveResponse> {
+    return { release: (await this.config.run(call, 'remove', request)).removal?.release };
+  }
+}
+
+const stageOf = ({ labels, manual, percent, ...stage }: proto.Stage): StageDto =>
+  ({ ...stage, select: { labels, percent }, promote: manual === true ? 'manual' : undefined }) as StageDto;
+
+function publishResponseOf({
+  acknowledgement: report,
+  release: { release, staged },
+}: ReleaseResult): proto.PublishResponse {
+  if (report === undefined) return { release, staged };
+  const { subscribers, acknowledged, reached, lagging, summary, rollbackTo } = report;
+  const failed = report.failed.map(({ instanceId, error }) => ({ instance: instanceId, error }));
+  return {
+    release,
+    staged,
+    acknowledgement: { subscribers, acknowledged, reached, lagging, failed, summary, rollbackTo },
+  };
+}

@@ -1,0 +1,99 @@
+import { ProblemError, type SpringState, type SpringStates, type SpringTakeover } from '@corral/api';
+import { DEFAULTS, onBehalfOf } from '@corral/api/internal';
+import { ConfigStore, type Scope } from '@corral/live-config';
+import { SpringImport, SpringView, type SpringWriteResult } from '@corral/live-config/internal';
+import { Inject, Injectable } from '@nestjs/common';
+import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import type { Call } from '../../../core/operations/call.js';
+import { Operation } from '../../../core/operations/operation.decorator.js';
+import type { Subject } from '../../../core/security/access.js';
+import { actorOf, authorOf } from '../../../core/security/author.js';
+import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
+import { ConfigFeeds } from '../subscriptions/config-feeds.js';
+import type { SpringImportDto } from './spring-import.dto.js';
+
+/** All applications of a namespace are looked at or taken over in this time. */
+const ANSWER_MS_MAX = 60_000;
+
+const theNamespace = (namespace: string): Subject => ({ kind: 'namespace', namespace });
+
+/** Spring Cloud Zookeeper's layout of the one namespace that is kept written there: how it stands, and taking over what it holds. */
+@Injectable()
+export class SpringService {
+  @Inject(ConfigFeeds) private readonly feeds!: ConfigFeeds;
+  readonly #view: SpringView;
+  readonly #import: SpringImport;
+
+  constructor(
+    @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
+    private readonly ensemble: Ensemble,
+    private readonly store: ConfigStore,
+  ) {
+    const { springRoot: root, configRoot } = config;
+    this.#view = new SpringView(ensemble.client, store, { root, configRoot });
+    this.#import = new SpringImport(ensemble.client, store, { root });
+  }
+
+  /** How every application stands. @throws ProblemError when the namespace is not kept written */
+  @Operation({ role: 'reader', on: theNamespace })
+  async state(_call: Call, namespace: string): Promise<SpringStates> {
+    this.#check(namespace);
+    const signal = this.ensemble.deadline(ANSWER_MS_MAX);
+    const names = await this.store.listApplications(namespace, { signal });
+    const applications: SpringState[] = [];
+    for (const scope of [{ namespace }, ...names.map((application) => ({ namespace, application }))]) {
+      const result = await this.#view.write(scope, { dryRun: true, decrypt: this.config.springDecrypt, signal });
+      if (result.release > 0) applications.push(stateOf(scope, result));
+    }
+    return { root: this.config.springRoot, applications };
+  }
+
+  /** Makes releases of what stands in the layout. @throws ProblemError when the namespace is not kept written */
+  @Operation({ role: 'writer', on: theNamespace })
+  async take(
+    { caller }: Call,
+    namespace: string,
+    { applications: names, defaults, document, author, comment }: SpringImportDto,
+  ): Promise<SpringTakeover> {
+    this.#check(namespace);
+    const named = names?.map((application): Scope => ({ namespace, application }));
+    const importing = this.#import.run(namespace, {
+      scopes: named === undefined || defaults !== true ? named : [{ namespace }, ...named],
+      document,
+      author: authorOf(author, caller),
+      comment,
+      ...onBehalfOf({ actor: actorOf(caller), signal: this.ensemble.deadline(ANSWER_MS_MAX) }),
+    });
+    const { applications, skipped } = await this.feeds.writing(importing);
+    return {
+      applications: applications.map(({ scope, ...taken }) => ({ application: nameOf(scope), ...taken })),
+      skipped: Object.fromEntries(skipped),
+    };
+  }
+
+  #check(namespace: string): void {
+    const { springNamespace } = this.config;
+    if (springNamespace === namespace) return;
+    const kept = springNamespace === undefined ? 'it names none here' : `it names ${springNamespace} here`;
+    throw new ProblemError(
+      'not-found',
+      `only the namespace of the setting platform.spring.namespace is in Spring's layout; ${kept}`,
+    );
+  }
+}
+
+function stateOf(scope: Scope, { release, contexts, changes, skipped, refused }: SpringWriteResult): SpringState {
+  return {
+    application: nameOf(scope),
+    release,
+    contexts,
+    pending: changes,
+    skipped: Object.fromEntries(skipped),
+    refused: Object.fromEntries(refused),
+  };
+}
+
+function nameOf({ application }: Scope): string {
+  return application ?? DEFAULTS;
+}

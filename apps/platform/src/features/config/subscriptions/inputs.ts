@@ -1,0 +1,120 @@
+import {
+  ChoiceField,
+  FastPath,
+  FlagField,
+  FromCommas,
+  FromWord,
+  LabelsField,
+  NameField,
+  NamesField,
+  PartField,
+  RevisionField,
+  TextField,
+  TextMapField,
+} from '@corral/api/internal';
+import { limits } from '@corral/live-config/internal';
+import { LongPollQuery } from '../../../core/input/long-poll.query.js';
+
+/** Whose configuration is asked for. */
+export class EffectiveQuery extends LongPollQuery {
+  @FromCommas()
+  @NamesField({
+    description: 'Comma-separated profiles; the last one wins',
+    optional: true,
+    max: limits.profilesMax,
+  })
+  readonly profiles?: string[];
+
+  @NameField({ description: 'Instance id, used to select rollout stages', optional: true, example: 'pricing-1' })
+  readonly instance?: string;
+
+  @FromCommas()
+  @LabelsField({
+    description: 'Instance labels, as comma-separated key:value pairs',
+    optional: true,
+    example: ['zone:eu'],
+  })
+  readonly labels?: string[];
+
+  @FromWord()
+  @FlagField({
+    description:
+      'true: count as a subscriber, for whom a release can wait; POST …/subscribers/{instance}/acknowledgement says what came of it. Needs instance',
+    optional: true,
+  })
+  readonly acknowledge?: boolean;
+
+  @ChoiceField({
+    description: 'masked: {encrypted} in the place of every secret, as viewers always get',
+    optional: true,
+    choices: ['masked'],
+  })
+  readonly secrets?: 'masked';
+}
+
+/** What a subscriber made of a release. */
+@FastPath()
+export class AcknowledgementDto {
+  @RevisionField({
+    description: 'The revision, as it was read: the id of the event, X-Corral-Index, or `revision` of the document',
+    example: '12.3',
+  })
+  readonly revision!: string;
+
+  @TextField({
+    description: 'Reason for rejecting the release; omit it to acknowledge',
+    optional: true,
+    min: 1,
+    max: 1000,
+    example: 'discount.percent must be at most 50',
+  })
+  readonly error?: string;
+
+  @NamesField({ description: 'The profiles of the watch, in its order', optional: true, max: limits.profilesMax })
+  readonly profiles?: string[];
+}
+
+/** `Target` */
+@FastPath()
+export class TargetInput {
+  @NameField({ description: 'namespace' })
+  readonly namespace!: string;
+
+  @NameField({ description: 'application' })
+  readonly application!: string;
+
+  @NamesField({ description: 'profiles', optional: true, max: limits.profilesMax })
+  readonly profiles?: string[];
+
+  @TextField({ description: 'instance', optional: true, min: 1, max: 128 })
+  readonly instance?: string;
+
+  @TextMapField({ description: 'labels', optional: true, entriesMax: 32, valueLengthMax: 128 })
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+/** `WatchRequest`, and the first `SubscribeRequest` of a stream. */
+export class ConfigWatchInput {
+  @PartField(() => TargetInput, { description: 'target' })
+  readonly target!: TargetInput;
+
+  @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
+  readonly revision?: string;
+}
+
+/** `Applied` */
+@FastPath()
+class AppliedPart {
+  @RevisionField({ description: 'revision' })
+  readonly revision!: string;
+
+  @TextField({ description: 'error', optional: true, min: 1, max: 1000 })
+  readonly error?: string;
+}
+
+/** Every other `SubscribeRequest`. */
+@FastPath()
+export class AppliedInput {
+  @PartField(() => AppliedPart, { description: 'applied' })
+  readonly applied!: AppliedPart;
+}

@@ -1,0 +1,36 @@
+import type { SubscriberRegistration } from '@corral/live-config/internal';
+import type { Ensemble } from '../../../core/ensemble/ensemble.js';
+import type { FeedTarget } from './config-feeds.js';
+
+/** A subscriber waits so long for the ensemble, as through an election, before it is served without a record. */
+const WAIT_MS = 1_500;
+
+/**
+ * Registers a subscriber. During an outage it is served unregistered instead, and its registration counts as lost when the ensemble is back:
+ * then its stream ends, and it subscribes again.
+ */
+export async function registerUnlessOutage(
+  ensemble: Ensemble,
+  target: FeedTarget,
+  register: () => Promise<SubscriberRegistration>,
+): Promise<SubscriberRegistration> {
+  if (!ensemble.isConnected) await ensemble.connected(WAIT_MS)?.catch(() => undefined);
+  if (!ensemble.isConnected) return unregistered(ensemble, target);
+  const registering = register();
+  try {
+    return await ensemble.within(registering);
+  } catch (error) {
+    registering.then((late) => late.end()).catch(() => undefined);
+    if (ensemble.isConnected) throw error;
+    return unregistered(ensemble, target);
+  }
+}
+
+function unregistered(ensemble: Ensemble, { instanceId, labels, profiles }: FeedTarget): SubscriberRegistration {
+  const lost = new AbortController();
+  return {
+    known: { instanceId: instanceId!, labels, profiles, release: 0, defaultsRelease: 0 },
+    lost: lost.signal,
+    end: ensemble.onConnection(() => lost.abort()),
+  };
+}

@@ -1,0 +1,52 @@
+import { ProblemError } from '@corral/api';
+import { validateMessage } from '@corral/api/internal';
+import { unlessAborted } from '@corral/client/internal';
+import { type FeedEvent, sendFeed } from '../../../core/feeds/feed.js';
+import type { OpenStream } from '../../../core/limits/open-streams.js';
+import type { GrpcCall } from '../../../transport/grpc/grpc-call.js';
+import { firstMessage, StreamBrokenError } from '../../../transport/grpc/stream-aborts.js';
+import { effectiveMessageOf, feedTargetOf } from './config-messages.js';
+import { checkSubscriber } from './hosted-watch.js';
+import { AppliedInput, ConfigWatchInput } from './inputs.js';
+import type { SubscriptionsService } from './subscriptions.service.js';
+
+/** A subscriber that is known while its stream is open: it is sent configurations, and says what came of them. */
+export async function serveSubscription(call: GrpcCall, open: OpenStream, config: SubscriptionsService): Promise<void> {
+  const { signal } = open;
+  // Not `for await`: leaving that would destroy the call, and with it the status that tells why.
+  const messages = call.stream[Symbol.asyncIterator]() as AsyncIterator<object>;
+  const first = await firstMessage(messages, signal);
+  if (first.done === true) return;
+  const input = validateMessage(ConfigWatchInput, first.value);
+  const target = feedTargetOf(input.target);
+  checkSubscriber(target, 'target.instance');
+
+  const hearAll = async (): Promise<void> => {
+    const profiles = [...target.profiles];
+    for (;;) {
+      const next = await unlessAborted(messages.next(), signal);
+      if (next.done === true) return;
+      call.limit();
+      // An acknowledgement waits for the end of an outage: its failure would end a stream that still serves.
+      await call.untilConnected(signal);
+      const { revision, error } = validateMessage(AppliedInput, next.value).applied;
+      await config.acknowledge(call, target, target.instanceId!, { revision, error, profiles });
+    }
+  };
+
+  await config.watch(
+    call,
+    target,
+    { isResuming: input.revision !== undefined },
+    async ({ feed, isConnected, registration }) => {
+      // The caller comes again, and is asked again for what the lost record said.
+      const lost = (): void =>
+        open.abort(new ProblemError('ensemble-away', 'the session with the ensemble was lost; subscribe again'));
+      registration!.lost.addEventListener('abort', lost);
+      if (registration!.lost.aborted) lost();
+      const encode = (event: FeedEvent): object => effectiveMessageOf({ event, isCurrent: isConnected() });
+      const sent = sendFeed(feed, call.stream, { from: undefined, encode, signal });
+      await Promise.race([sent, hearAll()]).finally(() => open.abort(new StreamBrokenError()));
+    },
+  );
+}

@@ -1,0 +1,120 @@
+import { APPLICATION, applicationOf, NAME, nameInPath } from '@corral/api/internal';
+import type { Scope } from '@corral/live-config';
+import {
+  Body,
+  Controller,
+  createParamDecorator,
+  type ExecutionContext,
+  Get,
+  HttpCode,
+  Param,
+  Post,
+  Query,
+  Req,
+  Res,
+} from '@nestjs/common';
+import { NamePipe } from '../../../core/input/name.pipe.js';
+import { ApiNoContentResponse, ApiOperation, ApiParam, ApiTags } from '../../../core/openapi/api.decorators.js';
+import type { HttpReply, HttpRequest } from '../../../transport/http/exchange.js';
+import { RespondsWithEvents, RespondsWithState } from '../../../transport/http/openapi/response.decorators.js';
+import { Serves } from '../../../transport/serves.decorator.js';
+import type { FeedTarget } from './config-feeds.js';
+import { checkSubscriber, resumeFrom } from './hosted-watch.js';
+import { AcknowledgementDto, EffectiveQuery } from './inputs.js';
+import { SubscriptionsService } from './subscriptions.service.js';
+
+const ScopeParam = createParamDecorator((_: unknown, context: ExecutionContext) => {
+  const { namespace = '', application = '' } = context.switchToHttp().getRequest<HttpRequest>().params;
+  return {
+    namespace: nameInPath('namespace', namespace, NAME),
+    application: nameInPath('application', application, APPLICATION),
+  };
+});
+
+/** What an instance of an application sees: all levels merged, now and whenever it changes. */
+@ApiTags('config')
+@ApiParam({ name: 'namespace', schema: { type: 'string' }, example: 'shop' })
+@ApiParam({ name: 'application', schema: { type: 'string' }, example: 'pricing' })
+@Controller('v1/config/namespaces/:namespace/applications/:application')
+export class SubscriptionsController {
+  constructor(private readonly config: SubscriptionsService) {}
+
+  @Get('effective')
+  @Serves(SubscriptionsService, 'effective')
+  @ApiOperation({
+    operationId: 'getEffectiveConfig',
+    summary: 'Get the effective configuration; with index, long-poll for a change',
+  })
+  @RespondsWithState('EffectiveConfiguration', 'Merged values and documents')
+  async effective(
+    @ScopeParam() scope: Scope,
+    @Query() query: EffectiveQuery,
+    @Res() { call }: HttpReply,
+  ): Promise<void> {
+    const { acknowledge = false, index } = query;
+    if (acknowledge && index !== undefined) call.checkRoom();
+    call.send(await this.config.effective(call, targetOf(scope, query), acknowledge, call.longPoll(query)));
+  }
+
+  @Get('watch')
+  @Serves(SubscriptionsService, 'watch')
+  @ApiOperation({
+    operationId: 'watchConfig',
+    summary: 'Server-sent events: the configuration now (event: config), then every new one',
+  })
+  @RespondsWithEvents(
+    { config: 'EffectiveConfiguration' },
+    'The configuration, and every new one for as long as the stream is open',
+  )
+  watch(@ScopeParam() scope: Scope, @Query() query: EffectiveQuery, @Res() { call }: HttpReply): Promise<void> {
+    const { acknowledge = false, index } = query;
+    // A caller without room for its stream does not become a subscriber either.
+    if (acknowledge) call.checkRoom();
+    const lastSeen = call.lastSeen ?? index;
+    const subscribing = acknowledge ? { isResuming: lastSeen !== undefined } : undefined;
+    return this.config.watch(call, targetOf(scope, query), subscribing, ({ feed, registration }) =>
+      call.sendEvents(
+        feed,
+        registration === undefined ? lastSeen : resumeFrom(registration, lastSeen),
+        registration?.lost,
+      ),
+    );
+  }
+
+  @Post('subscribers/:instance/acknowledgement')
+  @HttpCode(204)
+  @Serves(SubscriptionsService, 'acknowledge')
+  @ApiOperation({
+    operationId: 'acknowledgeRelease',
+    summary: 'Acknowledge or reject a release, as an instance that watches or polls with acknowledge',
+  })
+  @ApiParam({ name: 'instance', schema: { type: 'string' }, example: 'pricing-1' })
+  @ApiNoContentResponse({ description: 'Recorded; publishers that wait for the release are told' })
+  acknowledge(
+    @ScopeParam() scope: Scope,
+    @Param('instance', new NamePipe('instance')) instance: string,
+    @Body() input: AcknowledgementDto,
+    @Req() { call }: HttpRequest,
+  ): Promise<void> {
+    return this.config.acknowledge(call, applicationOf(scope), instance, input);
+  }
+}
+
+function targetOf(scope: Scope, { acknowledge, profiles, instance, labels, secrets }: EffectiveQuery): FeedTarget {
+  const { namespace, application } = applicationOf(scope);
+  const target: FeedTarget = {
+    namespace,
+    application,
+    profiles: profiles ?? [],
+    instanceId: instance,
+    labels: labels === undefined ? {} : Object.fromEntries(labels.map(splitLabel)),
+    masksSecrets: secrets === 'masked' || undefined,
+  };
+  if (acknowledge === true) checkSubscriber(target, 'query.instance');
+  return target;
+}
+
+function splitLabel(label: string): [string, string] {
+  const colon = label.indexOf(':');
+  return [label.slice(0, colon), label.slice(colon + 1)];
+}

@@ -1,0 +1,26 @@
+import type { EffectiveConfig } from '@corral/live-config/internal';
+import { NAME } from '../input/names.js';
+import type { Feature, Operation } from '../operation.js';
+import { DOCUMENT_OPERATIONS, type DocumentOperations } from './documents.js';
+import { NAMESPACE_OPERATIONS, type NamespaceOperations } from './namespaces.js';
+import { RELEASE_OPERATIONS, type ReleaseOperations } from './releases.js';
+import { ROLLOUT_OPERATIONS, type RolloutOperations } from './rollouts.js';
+import { APPLICATION, RELEASE, type Scope } from './scope.js';
+import type { ConfigSubscribeOptions, ConfigSubscriptionHandle } from './subscription.js';
+
+export interface ConfigOperations
+  extends DocumentOperations, NamespaceOperations, ReleaseOperations, RolloutOperations {}
+
+export interface ConfigApi extends ConfigOperations {
+  /** What instances outside of a rollout see. Secrets are not decrypted. */
+  readonly effective: Operation<Scope & { readonly profiles?: readonly string[] | undefined }, EffectiveConfig>;
+  /** Resolves at once: `started` of the handle waits for a release. */
+  subscribe(scope: Scope | string, options?: ConfigSubscribeOptions): Promise<ConfigSubscriptionHandle>;
+}
+
+export const CONFIG: Feature<ConfigOperations> = {
+  name: 'config',
+  grpcService: 'corral.config.v1.Config',
+  names: { namespace: NAME, application: APPLICATION, release: RELEASE, name: NAME, id: NAME },
+  operations: { ...DOCUMENT_OPERATIONS, ...NAMESPACE_OPERATIONS, ...RELEASE_OPERATIONS, ...ROLLOUT_OPERATIONS },
+};

@@ -1,0 +1,151 @@
+import type { ReleaseResult } from '@corral/live-config';
+import { limits, type StoredDocument } from '@corral/live-config/internal';
+import {
+  FlagField,
+  FromDigits,
+  FromWord,
+  IntegerField,
+  NameField,
+  NamesField,
+  ObjectField,
+  TextField,
+} from '../input/fields.js';
+import { NAME, type NameRule } from '../input/names.js';
+import type { Feature, Nothing, Operation } from '../operation.js';
+import { ReleaseNoteDto } from './release-inputs.js';
+import type { ApplicationList, DocumentList, NamespaceList, RevealedValue } from './responses.js';
+import { NAMESPACE_PATH, type NamespaceRef, RELEASE_MAX, RELEASE_WORK_MS, type Scope, SCOPE_PATH } from './scope.js';
+
+export class ApplicationsQuery {
+  @FromWord()
+  @FlagField({ description: 'true: also those that were removed', optional: true })
+  readonly withRemoved?: boolean;
+}
+
+/** One of the releases. */
+export class ReleaseQuery {
+  @FromDigits()
+  @IntegerField({
+    description: 'Release number. Default: the current release',
+    optional: true,
+    min: 0,
+    max: RELEASE_MAX,
+  })
+  readonly release?: number;
+}
+
+/** One document, as of one of the releases. */
+export class DocumentQuery extends ReleaseQuery {
+  @NameField({ description: 'The document of this profile', optional: true })
+  readonly profile?: string;
+}
+
+export class RevealValueDto {
+  @TextField({
+    description: 'Dotted path in the effective configuration',
+    min: 1,
+    max: 512,
+    example: 'database.password',
+  })
+  readonly path!: string;
+
+  @NamesField({ description: 'Profiles; the last one wins', optional: true, max: limits.profilesMax })
+  readonly profiles?: readonly string[];
+}
+
+export class RevealDocumentDto {
+  @NameField({ description: 'The document of this profile', optional: true })
+  readonly profile?: string;
+
+  @IntegerField({
+    description: 'Release number. Default: the current release',
+    optional: true,
+    min: 1,
+    max: RELEASE_MAX,
+  })
+  readonly release?: number;
+}
+
+/** A JSON Schema for a document, or for the merged tree. */
+export class SchemaDto extends ReleaseNoteDto {
+  @ObjectField({
+    description: 'JSON Schema',
+    example: { type: 'object', properties: { percent: { type: 'number', maximum: 50 } } },
+  })
+  readonly schema!: Readonly<Record<string, unknown>>;
+}
+
+/** For a schema, the name `*` stands for the merged tree. */
+export interface DocumentRef extends Scope {
+  readonly name: string;
+}
+
+export interface DocumentOperations {
+  readonly namespaces: Operation<Nothing, NamespaceList>;
+  readonly applications: Operation<NamespaceRef & ApplicationsQuery, ApplicationList>;
+  readonly documents: Operation<Scope & ReleaseQuery, DocumentList>;
+  readonly document: Operation<DocumentRef & DocumentQuery, StoredDocument>;
+  readonly revealValue: Operation<Scope & RevealValueDto, RevealedValue>;
+  /** `{encrypt}` stands before each value that is stored encrypted. */
+  readonly revealDocument: Operation<DocumentRef & RevealDocumentDto, StoredDocument>;
+  readonly schema: Operation<DocumentRef, Readonly<Record<string, unknown>> | boolean>;
+  readonly setSchema: Operation<DocumentRef & SchemaDto, ReleaseResult>;
+  readonly removeSchema: Operation<DocumentRef, ReleaseResult>;
+}
+
+const SCHEMA_NAME: NameRule = {
+  rule: `${NAME.rule}; _merged in a path, or * in a call, selects the merged tree`,
+  accepts: (value) => value === '*' || NAME.accepts(value),
+  alias: { value: '*', inPath: '_merged' },
+};
+const SCHEMA_PATH = `${SCOPE_PATH}/schemas/{name}` as const;
+const REVEALING = { role: 'reader', viewersMayNot: 'see secrets', effect: 'reads' } as const;
+const BINDING = { names: { name: SCHEMA_NAME }, role: 'admin', workMs: RELEASE_WORK_MS } as const;
+
+export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
+  namespaces: { id: 'listNamespaces', summary: 'List namespaces', http: 'GET /v1/config/namespaces', role: 'reader' },
+  applications: {
+    id: 'listApplications',
+    summary: 'List the applications of a namespace',
+    http: `GET ${NAMESPACE_PATH}/applications`,
+    input: ApplicationsQuery,
+    role: 'reader',
+  },
+  documents: {
+    id: 'listDocuments',
+    summary: 'List the documents of a release',
+    http: `GET ${SCOPE_PATH}/documents`,
+    input: ReleaseQuery,
+    role: 'reader',
+  },
+  document: {
+    id: 'getDocument',
+    summary: 'Get a document; encrypted values stay encrypted',
+    http: `GET ${SCOPE_PATH}/documents/{name}`,
+    input: DocumentQuery,
+    role: 'reader',
+  },
+  revealValue: {
+    id: 'revealValue',
+    summary: 'Decrypt one value of the effective configuration; audited',
+    http: `POST ${SCOPE_PATH}/reveal`,
+    input: RevealValueDto,
+    ...REVEALING,
+  },
+  revealDocument: {
+    id: 'revealDocument',
+    summary: 'Decrypt a document for editing or copying; audited',
+    http: `POST ${SCOPE_PATH}/documents/{name}/reveal`,
+    input: RevealDocumentDto,
+    ...REVEALING,
+  },
+  schema: {
+    id: 'getSchema',
+    summary: 'Get a JSON Schema',
+    http: `GET ${SCHEMA_PATH}`,
+    names: BINDING.names,
+    role: 'reader',
+  },
+  setSchema: { id: 'setSchema', summary: 'Set a schema', http: `PUT ${SCHEMA_PATH}`, input: SchemaDto, ...BINDING },
+  removeSchema: { id: 'removeSchema', summary: 'Remove a schema', http: `DELETE ${SCHEMA_PATH}`, ...BINDING },
+};

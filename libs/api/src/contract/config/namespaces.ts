@@ -1,0 +1,130 @@
+import type { Approval, ApprovalDetails, NamespacePlan, NamespacePolicy } from '@corral/live-config';
+import { limits } from '@corral/live-config/internal';
+import { FlagField, NameField, ObjectField, PartsField, TextField } from '../input/fields.js';
+import type { Feature, Operation } from '../operation.js';
+import { ChangeDto } from './release-inputs.js';
+import type { ApprovalList } from './responses.js';
+import { NAMESPACE_PATH, type NamespaceRef, RELEASE_WORK_MS } from './scope.js';
+
+const SCOPES_MAX = 2000;
+const PLAN_WORK_MS = 60_000;
+
+export class DesiredScopeDto {
+  @NameField({ description: "Default: the namespace's defaults", optional: true, example: 'pricing' })
+  readonly application?: string;
+
+  @PartsField(() => ChangeDto, { description: 'The documents that it should have', max: limits.documentsMax })
+  readonly documents!: readonly ChangeDto[];
+
+  @ObjectField({ description: 'Its JSON Schemas, by document or * for the merged tree', optional: true })
+  readonly schemas?: Readonly<Record<string, unknown>>;
+}
+
+export class PlanDto {
+  @PartsField(() => DesiredScopeDto, { description: 'The desired state', max: SCOPES_MAX })
+  readonly scopes!: readonly DesiredScopeDto[];
+
+  @FlagField({ description: 'Plan to delete the documents and schemas that are not desired', optional: true })
+  readonly prune?: boolean;
+
+  @FlagField({ description: 'Ignore the applications that scopes does not name', optional: true })
+  readonly partial?: boolean;
+
+  @NameField({
+    description: 'The hash of a plan that is being applied; its own releases do not change the hash',
+    optional: true,
+  })
+  readonly resumes?: string;
+}
+
+export class PolicyDto {
+  @ObjectField({
+    description: 'Rollouts by name, each as the rollout of a release',
+    optional: true,
+    example: { canary: { stages: [{ select: { percent: 5 }, soakMs: 60_000, gate: 'applied' }] } },
+  })
+  readonly strategies?: NamespacePolicy['strategies'];
+
+  @NameField({ description: 'Every release is staged with this strategy', optional: true, example: 'canary' })
+  readonly requiredStrategy?: string;
+
+  @FlagField({ description: 'Every change requires approval by a second identity' })
+  readonly requireApproval!: boolean;
+}
+
+export class RejectDto {
+  @TextField({ description: 'Reason', min: 1, max: 2048, example: 'not before the sale has ended' })
+  readonly reason!: string;
+}
+
+export interface ApprovalRef extends NamespaceRef {
+  readonly id: string;
+}
+
+/** What concerns a namespace as a whole: plans, its policy, and the approvals that the policy requires. */
+export interface NamespaceOperations {
+  readonly plan: Operation<NamespaceRef & PlanDto, NamespacePlan>;
+  readonly policy: Operation<NamespaceRef, NamespacePolicy>;
+  readonly setPolicy: Operation<NamespaceRef & PolicyDto, NamespacePolicy>;
+  readonly approvals: Operation<NamespaceRef, ApprovalList>;
+  readonly approval: Operation<ApprovalRef, ApprovalDetails>;
+  readonly approve: Operation<ApprovalRef, Approval>;
+  readonly reject: Operation<ApprovalRef & RejectDto, Approval>;
+}
+
+const APPROVAL_PATH = `${NAMESPACE_PATH}/approvals/{id}` as const;
+
+export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = {
+  plan: {
+    id: 'planNamespace',
+    summary: 'Compare a namespace with a desired state, and validate that state; nothing is written',
+    http: `POST ${NAMESPACE_PATH}/plan`,
+    input: PlanDto,
+    role: 'reader',
+    // A plan tells whether a guess equals a secret.
+    viewersMayNot: 'compare secrets',
+    effect: 'reads',
+    workMs: PLAN_WORK_MS,
+    isCancellable: true,
+  },
+  policy: {
+    id: 'getPolicy',
+    summary: 'Get the rollout strategies and requirements of a namespace',
+    http: `GET ${NAMESPACE_PATH}/policy`,
+    role: 'reader',
+  },
+  setPolicy: {
+    id: 'setPolicy',
+    summary: 'Replace the policy of a namespace',
+    http: `PUT ${NAMESPACE_PATH}/policy`,
+    input: PolicyDto,
+    role: 'admin',
+    effect: 'idempotent',
+  },
+  approvals: {
+    id: 'listApprovals',
+    summary: 'List pending and recently decided changes, newest first',
+    http: `GET ${NAMESPACE_PATH}/approvals`,
+    role: 'reader',
+  },
+  approval: {
+    id: 'getApproval',
+    summary: 'Get a proposed change with its diff',
+    http: `GET ${APPROVAL_PATH}`,
+    role: 'reader',
+  },
+  approve: {
+    id: 'approveChange',
+    summary: 'Approve and release a change; 403 for its proposer, 409 if it is outdated',
+    http: `POST ${APPROVAL_PATH}/approve`,
+    role: 'writer',
+    workMs: RELEASE_WORK_MS,
+  },
+  reject: {
+    id: 'rejectChange',
+    summary: 'Reject or withdraw a change',
+    http: `POST ${APPROVAL_PATH}/reject`,
+    input: RejectDto,
+    role: 'writer',
+  },
+};

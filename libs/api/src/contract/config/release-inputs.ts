@@ -1,0 +1,264 @@
+import type { SourceFormat } from '@corral/live-config';
+import { limits, SOURCE_FORMATS } from '@corral/live-config/internal';
+import { pathFault } from '@corral/model';
+import { FastPath } from '../input/fast-path.js';
+import {
+  ChoiceField,
+  FlagField,
+  FromDigits,
+  FromWord,
+  IntegerField,
+  MustBe,
+  NameField,
+  NumberField,
+  ObjectField,
+  PartField,
+  PartsField,
+  TextField,
+} from '../input/fields.js';
+import { WAIT_MS_MAX } from '../operation.js';
+import { RolloutDto } from './rollouts.js';
+import { RELEASE_MAX } from './scope.js';
+
+const PATH_LENGTH_MAX = 1024;
+const ROLLOUT = { description: 'Staged rollout. By default, all instances get the release at once', optional: true };
+const SCHEMAS = {
+  description:
+    'JSON Schemas that the same release binds, by document or * for the merged tree; null removes one. Requires the admin role',
+  optional: true,
+};
+
+const isWritten = (change: Readonly<Record<string, unknown>>): boolean => change['delete'] !== true;
+
+/** The fence of a grant, as a lease has it. */
+export class FenceDto {
+  @MustBe((path) => pathFault(path as string) === undefined, 'must be the path of a fence, as a lease has it')
+  @TextField({ description: 'The znode of the holder', min: 1, max: PATH_LENGTH_MAX })
+  readonly path!: string;
+
+  @IntegerField({ description: 'The fencing token', min: 0, max: Number.MAX_SAFE_INTEGER })
+  readonly token!: number;
+}
+
+/** How long a release waits for its subscribers. */
+export class WaitDto {
+  @NumberField({
+    description: 'The share of live subscribers that must have applied it. Default: 0.95',
+    optional: true,
+    min: 0,
+    max: 1,
+    example: 0.95,
+  })
+  readonly share?: number;
+
+  @IntegerField({
+    description: 'How long to wait for them. Default: 30000',
+    optional: true,
+    min: 0,
+    max: WAIT_MS_MAX,
+    example: 30_000,
+  })
+  readonly timeoutMs?: number;
+}
+
+/** What every release says of itself. */
+export class ReleaseNoteDto {
+  @TextField({
+    description: 'Author, recorded in addition to the token name',
+    optional: true,
+    min: 1,
+    max: 256,
+    example: 'ada',
+  })
+  readonly author?: string;
+
+  @TextField({ description: 'Reason', optional: true, max: 2048, example: 'Autumn sale' })
+  readonly comment?: string;
+
+  @IntegerField({
+    description: 'Expected current release; 409 if it differs',
+    optional: true,
+    min: 0,
+    max: RELEASE_MAX,
+  })
+  readonly expectedRelease?: number;
+
+  @PartField(() => FenceDto, {
+    description: 'The fence of a lease; when that has ended, nothing is written and the answer is 409',
+    optional: true,
+  })
+  readonly fence?: FenceDto;
+}
+
+/** One document written or deleted. */
+@FastPath()
+export class ChangeDto {
+  @NameField({ description: 'Only for this profile', optional: true, example: 'production' })
+  readonly profile?: string;
+
+  @NameField({ description: 'The document', example: 'discount' })
+  readonly name!: string;
+
+  @ChoiceField({
+    description: 'How the content is written; env and toml are stored as JSON',
+    choices: SOURCE_FORMATS,
+    when: isWritten,
+  })
+  readonly format?: SourceFormat;
+
+  @TextField({
+    description: 'The whole document. A string value that begins with {encrypt} is encrypted at rest',
+    max: limits.documentBytesMax,
+    when: isWritten,
+    example: 'percent: 10',
+  })
+  readonly content?: string;
+
+  @FlagField({
+    description: 'Encrypts the whole document at rest. Default: as the document that it replaces',
+    optional: true,
+  })
+  readonly encrypted?: boolean;
+
+  @FlagField({ description: 'Deletes the document', optional: true })
+  readonly delete?: boolean;
+}
+
+/** Changes that are only looked at. */
+export class CheckReleaseDto {
+  @PartsField(() => ChangeDto, { description: 'What would change', max: limits.changesMax })
+  readonly changes!: readonly ChangeDto[];
+
+  @ObjectField(SCHEMAS)
+  readonly schemas?: Readonly<Record<string, unknown>>;
+}
+
+export class SourceDto {
+  @NameField({ description: 'The hash of the plan' })
+  readonly plan!: string;
+
+  @TextField({ description: 'The commit of the folder', optional: true, min: 1, max: limits.nameLengthMax })
+  readonly commit?: string;
+}
+
+/** A release: all of its changes, or none. */
+@FastPath()
+export class PublishDto extends ReleaseNoteDto {
+  @PartsField(() => ChangeDto, { description: 'What changes; may be empty only with schemas', max: limits.changesMax })
+  readonly changes!: readonly ChangeDto[];
+
+  @ObjectField(SCHEMAS)
+  readonly schemas?: Readonly<Record<string, unknown>>;
+
+  @NameField({
+    description: "Staged rollout by a strategy of the namespace's policy",
+    optional: true,
+    example: 'canary',
+  })
+  readonly strategy?: string;
+
+  @PartField(() => SourceDto, { description: 'Marks a release that was applied from a folder', optional: true })
+  readonly source?: SourceDto;
+
+  @PartField(() => WaitDto, { description: 'Waits until subscribers have applied it', optional: true })
+  readonly wait?: WaitDto;
+
+  @PartField(() => RolloutDto, ROLLOUT)
+  readonly rollout?: RolloutDto;
+}
+
+export class PreflightDto extends CheckReleaseDto {
+  @IntegerField({ description: 'How long answers are waited for. Default: 5000', optional: true, min: 0, max: 60_000 })
+  readonly timeoutMs?: number;
+
+  @PartsField(() => ChangeDto, {
+    description:
+      "Changes of the namespace's defaults, which instances validate together with these. Schemas are then not checked",
+    optional: true,
+    max: limits.changesMax,
+  })
+  readonly defaults?: readonly ChangeDto[];
+}
+
+/** A release that repeats an earlier one. */
+export class RollbackDto extends ReleaseNoteDto {
+  @PartField(() => RolloutDto, ROLLOUT)
+  readonly rollout?: RolloutDto;
+
+  @FlagField({
+    description: 'Also restore the schemas of that release. Requires the admin role',
+    optional: true,
+  })
+  readonly withSchemas?: boolean;
+
+  @NameField({
+    description: "Staged rollout by a strategy of the namespace's policy",
+    optional: true,
+    example: 'canary',
+  })
+  readonly strategy?: string;
+
+  @PartField(() => WaitDto, { description: 'Waits until subscribers have applied it', optional: true })
+  readonly wait?: WaitDto;
+}
+
+export class EmergencyRollbackDto {
+  @TextField({ description: 'Reason, kept in the history', min: 1, max: 2048, example: 'checkout is down' })
+  readonly reason!: string;
+
+  @TextField({ description: 'Author, recorded in addition to the token name', optional: true, min: 1, max: 256 })
+  readonly author?: string;
+
+  @PartField(() => WaitDto, { description: 'Waits until subscribers have applied it', optional: true })
+  readonly wait?: WaitDto;
+}
+
+/** Whether and why a configuration is removed. */
+export class RemovalQuery {
+  @TextField({
+    description: 'Author, recorded in addition to the token name',
+    optional: true,
+    min: 1,
+    max: 256,
+    example: 'ada',
+  })
+  readonly author?: string;
+
+  @TextField({ description: 'Reason', optional: true, max: 2048, example: 'Replaced by pricing-2' })
+  readonly comment?: string;
+
+  @FromDigits()
+  @IntegerField({
+    description: 'Expected current release; 409 if it differs',
+    optional: true,
+    min: 0,
+    max: RELEASE_MAX,
+  })
+  readonly expectedRelease?: number;
+
+  @FromWord()
+  @FlagField({ description: 'true: remove it although it has live subscribers', optional: true })
+  readonly force?: boolean;
+}
+
+/** A part of the history. */
+export class HistoryQuery {
+  @FromDigits()
+  @IntegerField({ description: 'Maximum number of releases', optional: true, min: 1, max: 200 })
+  readonly limit?: number;
+
+  @FromDigits()
+  @IntegerField({ description: 'Only releases before this one', optional: true, min: 1, max: RELEASE_MAX })
+  readonly before?: number;
+}
+
+/** Two releases to compare. */
+export class DiffQuery {
+  @FromDigits()
+  @IntegerField({ description: 'The older release; 0 for before the first', min: 0, max: RELEASE_MAX })
+  readonly from!: number;
+
+  @FromDigits()
+  @IntegerField({ description: 'The newer release', min: 0, max: RELEASE_MAX })
+  readonly to!: number;
+}

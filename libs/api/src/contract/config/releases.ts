@@ -1,0 +1,122 @@
+import type {
+  AcknowledgementReport,
+  PreflightReport,
+  ReleaseInfo,
+  ReleaseResult,
+  ScopeStatus,
+} from '@corral/live-config';
+import { checkWait, type ReleaseDiff } from '@corral/live-config/internal';
+import type { Feature, Operation } from '../operation.js';
+import {
+  CheckReleaseDto,
+  DiffQuery,
+  EmergencyRollbackDto,
+  HistoryQuery,
+  PreflightDto,
+  PublishDto,
+  RemovalQuery,
+  RollbackDto,
+} from './release-inputs.js';
+import type { ReleaseList } from './responses.js';
+import { RELEASE_WORK_MS, type ReleaseRef, type Scope, SCOPE_PATH } from './scope.js';
+
+export interface ReleaseOperations {
+  /** `approval-required`: the policy has made it a proposal. */
+  readonly publish: Operation<Scope & PublishDto, ReleaseResult>;
+  /** The release that `publish` would make. */
+  readonly check: Operation<Scope & CheckReleaseDto, ReleaseInfo>;
+  readonly preflight: Operation<Scope & PreflightDto, PreflightReport>;
+  readonly history: Operation<Scope & HistoryQuery, ReleaseList>;
+  readonly release: Operation<ReleaseRef, ReleaseInfo>;
+  readonly acknowledgement: Operation<ReleaseRef, AcknowledgementReport>;
+  readonly diff: Operation<Scope & DiffQuery, ReleaseDiff>;
+  readonly rollback: Operation<ReleaseRef & RollbackDto, ReleaseResult>;
+  readonly emergencyRollback: Operation<ReleaseRef & EmergencyRollbackDto, ReleaseResult>;
+  readonly remove: Operation<Scope & RemovalQuery, ScopeStatus>;
+}
+
+const RELEASE_PATH = `${SCOPE_PATH}/releases/{release}` as const;
+
+const RELEASING = {
+  status: 201,
+  workMs: RELEASE_WORK_MS,
+  waitMs: ({ wait }: Pick<PublishDto, 'wait'>): number | undefined => wait && checkWait(wait).timeoutMs,
+} as const;
+
+const publisher = ({ schemas = {} }: CheckReleaseDto): 'admin' | 'writer' =>
+  Object.keys(schemas).length === 0 ? 'writer' : 'admin';
+
+export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
+  publish: {
+    id: 'publishRelease',
+    summary: 'Publish a release atomically; with wait, respond when subscribers have applied it',
+    http: `POST ${SCOPE_PATH}/releases`,
+    input: PublishDto,
+    role: publisher,
+    ...RELEASING,
+  },
+  check: {
+    id: 'checkRelease',
+    summary: 'Validate a release without publishing it; 422 lists the violations',
+    http: `POST ${SCOPE_PATH}/check`,
+    input: CheckReleaseDto,
+    role: publisher,
+    effect: 'reads',
+    workMs: RELEASE_WORK_MS,
+  },
+  preflight: {
+    id: 'preflightRelease',
+    summary: 'Validate a release, and ask running instances whether they would accept it',
+    http: `POST ${SCOPE_PATH}/preflight`,
+    input: PreflightDto,
+    role: 'writer',
+    effect: 'reads',
+    workMs: RELEASE_WORK_MS,
+    waitMs: ({ timeoutMs = 5000 }) => timeoutMs,
+  },
+  history: {
+    id: 'listReleases',
+    summary: 'List releases, newest first',
+    http: `GET ${SCOPE_PATH}/releases`,
+    input: HistoryQuery,
+    role: 'reader',
+  },
+  release: { id: 'getRelease', summary: 'Get a release', http: `GET ${RELEASE_PATH}`, role: 'reader' },
+  acknowledgement: {
+    id: 'getAcknowledgements',
+    summary: 'Get the acknowledgements of a release',
+    http: `GET ${RELEASE_PATH}/acknowledgement`,
+    role: 'reader',
+  },
+  diff: {
+    id: 'diffReleases',
+    summary: 'Compare two releases',
+    http: `GET ${SCOPE_PATH}/diff`,
+    input: DiffQuery,
+    role: 'reader',
+  },
+  rollback: {
+    id: 'rollBack',
+    summary: 'Roll back to an earlier release; schemas are kept by default',
+    http: `POST ${RELEASE_PATH}/rollback`,
+    input: RollbackDto,
+    role: ({ withSchemas }) => (withSchemas === true ? 'admin' : 'writer'),
+    ...RELEASING,
+  },
+  emergencyRollback: {
+    id: 'rollBackInEmergency',
+    summary: 'Roll back at once, without the approval or strategy that the namespace requires',
+    http: `POST ${RELEASE_PATH}/emergency-rollback`,
+    input: EmergencyRollbackDto,
+    role: 'writer',
+    ...RELEASING,
+  },
+  remove: {
+    id: 'removeConfig',
+    summary: 'Remove the configuration. Rejected while it has live subscribers; can be rolled back for 30 days',
+    http: `DELETE ${SCOPE_PATH}`,
+    input: RemovalQuery,
+    role: 'admin',
+    workMs: RELEASE_WORK_MS,
+  },
+};

@@ -1,0 +1,162 @@
+import type { ScopeStatus } from '@corral/live-config';
+import {
+  ChoiceField,
+  IntegerField,
+  MustBe,
+  NameField,
+  NumberField,
+  ObjectField,
+  PartField,
+  PartsField,
+  TextField,
+} from '../input/fields.js';
+import type { Feature, Nothing, Operation } from '../operation.js';
+import type { RolloutList, SubscriberList } from './responses.js';
+import { RELEASE_MAX, type Scope, SCOPE_PATH } from './scope.js';
+
+const DAY_MS = 86_400_000;
+
+/** Whom a stage of a gradual release reaches: by labels, by a percentage, or by both. */
+export class StageSelectDto {
+  @MustBe(isLabelSelection, 'must map at most 32 labels to a string or a list of strings')
+  @ObjectField({
+    description: 'Instances with these labels; for each, one value or a list of them',
+    example: { zone: ['eu'] },
+    optional: true,
+  })
+  readonly labels?: Readonly<Record<string, string | readonly string[]>>;
+
+  @NumberField({
+    description: 'A share of all instances, or of those with the labels',
+    min: 0.01,
+    max: 100,
+    example: 10,
+    optional: true,
+  })
+  readonly percent?: number;
+}
+
+/** A stage of a gradual release. */
+export class StageDto {
+  @NameField({ description: 'Display name', optional: true, example: 'canary' })
+  readonly name?: string;
+
+  @PartField(() => StageSelectDto, { description: 'Selects the instances of the stage' })
+  readonly select!: StageSelectDto;
+
+  @IntegerField({
+    description: 'Minimum duration of the stage',
+    min: 0,
+    max: 30 * DAY_MS,
+    example: 60_000,
+  })
+  readonly soakMs!: number;
+
+  @NameField({ description: 'A gate that must pass: `applied`, or one that the platform names', optional: true })
+  readonly gate?: string;
+
+  @IntegerField({ description: 'How long an undecided gate is waited for', optional: true, min: 0, max: 30 * DAY_MS })
+  readonly gateTimeoutMs?: number;
+
+  @ChoiceField({
+    description: 'manual: waits for an operator to promote it',
+    optional: true,
+    choices: ['auto', 'manual'],
+  })
+  readonly promote?: 'auto' | 'manual';
+}
+
+/** A gradual release. */
+export class RolloutDto {
+  @PartsField(() => StageDto, {
+    description: 'One after the other; after the last, all instances have the release',
+    min: 1,
+    max: 16,
+  })
+  readonly stages!: readonly StageDto[];
+}
+
+/** Which step of a gradual release is meant. */
+export class PromoteDto {
+  @IntegerField({
+    description: 'The release that is being rolled out; the answer is 409 when it is another',
+    optional: true,
+    min: 1,
+    max: RELEASE_MAX,
+  })
+  readonly release?: number;
+
+  @IntegerField({
+    description: 'Expected current stage, from 0; 409 if it differs, which makes retries safe',
+    optional: true,
+    min: 0,
+    max: 15,
+  })
+  readonly stage?: number;
+}
+
+/** Why a gradual release is ended. */
+export class AbortDto {
+  @TextField({ description: 'Reason, shown in the history', min: 1, max: 2048, example: 'error rate went up' })
+  readonly reason!: string;
+}
+
+export interface RolloutOperations {
+  readonly rollouts: Operation<Nothing, RolloutList>;
+  /** Release 0 for a scope that has none. */
+  readonly status: Operation<Scope, ScopeStatus>;
+  readonly subscribers: Operation<Scope, SubscriberList>;
+  readonly promote: Operation<Scope & PromoteDto, ScopeStatus>;
+  readonly abort: Operation<Scope & AbortDto, ScopeStatus>;
+}
+
+export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
+  rollouts: {
+    id: 'listRollouts',
+    summary: 'List rollouts in progress',
+    http: 'GET /v1/config/rollouts',
+    role: 'reader',
+  },
+  status: {
+    id: 'getConfigStatus',
+    summary: 'Get the current release and rollout status',
+    http: `GET ${SCOPE_PATH}/status`,
+    role: 'reader',
+  },
+  subscribers: {
+    id: 'listSubscribers',
+    summary: 'List live subscribers and their releases',
+    http: `GET ${SCOPE_PATH}/subscribers`,
+    role: 'reader',
+  },
+  promote: {
+    id: 'promoteRollout',
+    summary: 'Promote the rollout to its next stage, or complete it',
+    http: `POST ${SCOPE_PATH}/rollout/promote`,
+    input: PromoteDto,
+    role: 'writer',
+  },
+  abort: {
+    id: 'abortRollout',
+    summary: 'Abort the rollout and return to the previous release',
+    http: `POST ${SCOPE_PATH}/rollout/abort`,
+    grpc: 'Abort',
+    input: AbortDto,
+    role: 'writer',
+  },
+};
+
+function isLabelSelection(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  const selections = Object.values(value) as unknown[];
+  return selections.length <= 32 && selections.every(isOneOrSeveral);
+}
+
+function isOneOrSeveral(value: unknown): boolean {
+  if (!Array.isArray(value)) return isLabelValue(value);
+  return value.length > 0 && value.length <= 100 && value.every(isLabelValue);
+}
+
+function isLabelValue(value: unknown): boolean {
+  return typeof value === 'string' && value.length <= 128 && !value.includes('\0');
+}

@@ -1,0 +1,139 @@
+import type { Fence } from '@corral/client';
+import { IntegerField, TextField } from '../input/fields.js';
+import { checkName, type NameRule, ZNODE_NAME } from '../input/names.js';
+import { type CallOptions, checkRequest, type Operation, WAIT_MS_MAX } from '../operation.js';
+import { invalidField, ProblemError } from '../problem.js';
+import type { ContenderInfo, NameList } from './responses.js';
+
+export const HOLDING_KINDS = ['lock', 'semaphore', 'election'] as const;
+export type HoldingKind = (typeof HOLDING_KINDS)[number];
+
+/** A lock, a semaphore or an election. Directly, `name` may also be the path of a znode. */
+export interface Holdable {
+  readonly kind: HoldingKind;
+  readonly name: string;
+}
+
+/** How something is to be held. */
+export class AcquireDto {
+  @IntegerField({
+    description: 'How long it is held after the last heartbeat',
+    min: 1_000,
+    max: WAIT_MS_MAX,
+    example: 60_000,
+  })
+  readonly ttlMs!: number;
+
+  @IntegerField({
+    description: 'How long to wait. Default: no wait',
+    optional: true,
+    min: 0,
+    max: WAIT_MS_MAX,
+    example: 30_000,
+  })
+  readonly waitMs?: number;
+
+  @TextField({
+    description: 'How others see the caller. Default: the name of its token or its address',
+    optional: true,
+    min: 1,
+    max: 255,
+    example: 'report-job at host-7',
+  })
+  readonly id?: string;
+}
+
+export const PERMITS = { min: 1, max: 1_000_000, example: 5 };
+
+/** How a permit is to be held. */
+export class AcquirePermitDto extends AcquireDto {
+  @IntegerField({
+    description: 'How many processes may hold one at once, until it is changed: the same in every request',
+    ...PERMITS,
+  })
+  readonly permits!: number;
+}
+
+/** Another size of a semaphore. */
+export class PermitsDto {
+  @IntegerField({
+    description: 'How many processes may hold a permit at once, as long as the semaphore is in use',
+    ...PERMITS,
+  })
+  readonly permits!: number;
+}
+
+export interface AcquireRequest extends Holdable {
+  /** Of a semaphore. */
+  readonly permits?: number | undefined;
+  /** How long to wait in line; 0 does not wait. Default: no limit. */
+  readonly waitMs?: number | undefined;
+  /** How others see this process. Default: its host and process id. */
+  readonly id?: string | undefined;
+  /** Remotely: how long it is held after the last renewal. Default: 20000. */
+  readonly ttlMs?: number | undefined;
+}
+
+/** A lock, a permit or a leadership. It is kept until it is released or lost. */
+export interface Hold {
+  readonly fence: Fence;
+  /** Aborts before another process can get it. */
+  readonly signal: AbortSignal;
+  /**
+   * For a watchdog outside this process: resolves with the time until which it is surely held, by the host's monotonic clock, the
+   * whole lifetime of its session or lease, and when to ask again.
+   */
+  confirm(signal: AbortSignal): Promise<{ heldUntilMs: number; lifetimeMs: number; againInMs: number }>;
+  release(): Promise<void>;
+}
+
+export interface Holders {
+  /** Only a direct connection tells the znode. */
+  readonly holders: readonly (ContenderInfo & { readonly path?: string })[];
+  readonly waiting: Holders['holders'];
+}
+
+export interface CoordinationApi {
+  readonly list: Operation<Pick<Holdable, 'kind'>, NameList>;
+  readonly holders: Operation<Holdable, Holders>;
+  /** Changes the number of permits of a semaphore. Those that hold one keep it. */
+  readonly resize: Operation<Pick<Holdable, 'name'> & PermitsDto, void>;
+  /** @throws ProblemError `held` when `waitMs` is over */
+  acquire(request: AcquireRequest, options?: Pick<CallOptions, 'signal'>): Promise<Hold>;
+}
+
+const KIND: NameRule = {
+  rule: `must be one of ${HOLDING_KINDS.join(', ')}`,
+  accepts: (value) => HOLDING_KINDS.includes(value as HoldingKind),
+};
+
+/** Outlasts a leader election and the timeout at one silent platform. */
+const TTL_MS_DEFAULT = 20_000;
+
+/** The last part of the routes of a kind, and the znode below which its names are. @throws ProblemError invalid-input */
+export const pluralOf = (kind: HoldingKind): `${HoldingKind}s` => `${checkName('kind', kind, KIND)}s`;
+
+/** The valid fields of a request. Its name is checked where it is used. @throws ProblemError invalid-input */
+export function termsOf({ kind, name: _name, waitMs, ...terms }: AcquireRequest): AcquireDto & Partial<PermitsDto> {
+  const input = kind === 'semaphore' ? AcquirePermitDto : AcquireDto;
+  // A longer wait takes several requests.
+  const request = { ...terms, ttlMs: terms.ttlMs ?? TTL_MS_DEFAULT, waitMs: waitMs && Math.min(waitMs, WAIT_MS_MAX) };
+  return checkRequest({ input, names: {} }, request).input as unknown as AcquireDto;
+}
+
+/** A platform grants access by name, so it takes no path. @throws ProblemError invalid-input */
+export function nameForPlatform(name: string): string {
+  if (typeof name === 'string' && name.startsWith('/')) {
+    throw invalidField('name', 'must be a name; the path of a znode requires a direct connection');
+  }
+  return checkName('name', name, ZNODE_NAME);
+}
+
+/** The problem of a request that did not get its turn. */
+export function heldProblem({ kind, name }: Holdable, waitMs: number): ProblemError {
+  const holders =
+    kind === 'semaphore' ? `all permits of ${kind} ${name} are held` : `${kind} ${name} is held by another process`;
+  const advice =
+    waitMs === 0 ? 'send waitMs to wait in line' : `waited ${waitMs} ms; ask again, at the end of the line`;
+  return new ProblemError('held', `${holders}; ${advice}`);
+}

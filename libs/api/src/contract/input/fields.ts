@@ -1,0 +1,320 @@
+/** Decorators that declare a field of the input: what is allowed, and how the OpenAPI document shows it. One declaration, so that the two cannot differ. */
+import {
+  ArrayMaxSize,
+  ArrayMinSize,
+  IsArray,
+  IsBoolean,
+  IsIn,
+  IsInt,
+  IsNumber,
+  IsObject,
+  Matches,
+  Max,
+  Min,
+  ValidateBy,
+  ValidateIf,
+} from 'class-validator';
+import { Converted, type InputClass } from './input-fields.js';
+import { NAME, type NameRule } from './names.js';
+
+/** The release of the application, and that of its namespace's defaults. */
+const REVISION = /^\d{1,9}\.\d{1,9}$/;
+
+/** A number of milliseconds, or one with its unit. */
+const DURATION = /^(\d{1,9})(ms|s)?$/;
+
+/** Labels of one instance. */
+const LABELS_MAX = 32;
+
+/** What fields have in common. */
+export interface FieldOptions {
+  readonly description: string;
+  readonly example?: unknown;
+  /** May be left out. `null` is never the same as leaving it out. */
+  readonly optional?: boolean;
+  /** Whether the field counts, by what stands in the others; always, without this. */
+  readonly when?: (object: Readonly<Record<string, unknown>>) => boolean;
+}
+
+/** The OpenAPI schema of every field that has been declared. */
+export const fieldSchemas: {
+  readonly prototype: object;
+  readonly property: string | symbol;
+  readonly schema: object;
+}[] = [];
+
+/** Applies the decorators in this order. */
+export function allOf(...decorators: readonly PropertyDecorator[]): PropertyDecorator {
+  return (prototype, property) => decorators.forEach((decorator) => decorator(prototype, property));
+}
+
+/** A constraint of class-validator from a predicate. Of the constraints of a field, the first that fails is reported. */
+export function MustBe(validate: (value: unknown) => boolean, message: string): PropertyDecorator {
+  return ValidateBy({ name: 'mustBe', validator: { validate } }, { message });
+}
+
+const MUST_BE_OBJECT = { message: 'must be an object' };
+
+/** A name that becomes part of a znode's path. */
+export function NameField(options: FieldOptions, { accepts, lengthMax, rule }: NameRule = NAME): PropertyDecorator {
+  return field(options, { type: 'string', maxLength: lengthMax }, [MustBe(accepts, rule)]);
+}
+
+/** A revision of a configuration, as watches tell it. */
+export function RevisionField(options: FieldOptions): PropertyDecorator {
+  return field(options, { type: 'string', pattern: REVISION.source }, [
+    Matches(REVISION, { message: 'must be a revision as it was read, such as 12.3' }),
+  ]);
+}
+
+/** A text of bounded length, without NUL. */
+export function TextField(options: FieldOptions & { readonly max: number; readonly min?: number }): PropertyDecorator {
+  const { min = 0, max } = options;
+  return field(options, { type: 'string', minLength: min, maxLength: max }, [
+    MustBe(
+      (value) => typeof value === 'string' && value.length >= min && value.length <= max,
+      `must be a string of ${min} to ${max} characters`,
+    ),
+    MustBe((value) => !(value as string).includes('\0'), 'must not hold a NUL'),
+    Converted({ mayBeEmpty: min === 0 }),
+  ]);
+}
+
+/** A whole number. */
+export function IntegerField(
+  options: FieldOptions & { readonly min: number; readonly max: number },
+): PropertyDecorator {
+  const { min, max } = options;
+  return field(
+    options,
+    { type: 'integer', minimum: min, maximum: max },
+    integerRange(min, max, `must be an integer from ${min} to ${max}`),
+  );
+}
+
+/** A number. */
+export function NumberField(options: FieldOptions & { readonly min: number; readonly max: number }): PropertyDecorator {
+  const { min, max } = options;
+  const told = { message: `must be a number from ${min} to ${max}` };
+  return field(options, { type: 'number', minimum: min, maximum: max }, [
+    IsNumber({}, told),
+    Min(min, told),
+    Max(max, told),
+  ]);
+}
+
+/** A switch. */
+export function FlagField(options: FieldOptions): PropertyDecorator {
+  return field(options, { type: 'boolean' }, [IsBoolean({ message: 'must be true or false' })]);
+}
+
+/** One of a few words. */
+export function ChoiceField(options: FieldOptions & { readonly choices: readonly string[] }): PropertyDecorator {
+  const { choices } = options;
+  return field(options, { type: 'string', enum: [...choices] }, [
+    IsIn(choices, { message: `must be one of ${choices.join(', ')}` }),
+  ]);
+}
+
+/** A list of names. In a query they are written with commas between them. */
+export function NamesField(options: FieldOptions & { readonly max: number }): PropertyDecorator {
+  return field(options, { type: 'array', items: { type: 'string' }, maxItems: options.max }, [
+    IsArray({ message: 'must be a list of names' }),
+    ArrayMaxSize(options.max, { message: `must hold at most ${options.max} names` }),
+    MustBe((value) => (value as unknown[]).every(NAME.accepts), `each ${NAME.rule}`),
+  ]);
+}
+
+/** A list of texts without control characters. */
+export function TextsField(
+  options: FieldOptions & { readonly min?: number; readonly max: number; readonly lengthMax: number },
+): PropertyDecorator {
+  const { min = 0, max, lengthMax } = options;
+  return field(options, { type: 'array', items: { type: 'string' }, minItems: min, maxItems: max }, [
+    ...listSize(min, max, `must be a list of ${min} to ${max} texts`),
+    MustBe(
+      (value) => (value as unknown[]).every((text) => isPlainText(text, lengthMax)),
+      `must hold texts of 1 to ${lengthMax} characters, none of them control characters`,
+    ),
+  ]);
+}
+
+/** A list of whole numbers. */
+export function IntegersField(
+  options: FieldOptions & { readonly itemsMax: number; readonly min: number; readonly max: number },
+): PropertyDecorator {
+  const { itemsMax, max, min } = options;
+  const message = `must be a list of 1 to ${itemsMax} integers from ${min} to ${max}`;
+  const each = { each: true, message };
+  const items = { type: 'integer', minimum: min, maximum: max };
+  return field(options, { type: 'array', items, minItems: 1, maxItems: itemsMax }, [
+    ...listSize(1, itemsMax, message),
+    IsInt(each),
+    Min(min, each),
+    Max(max, each),
+  ]);
+}
+
+/** Labels in a query, `key:value`. */
+export function LabelsField(options: FieldOptions): PropertyDecorator {
+  return field(options, { type: 'array', items: { type: 'string' }, maxItems: LABELS_MAX }, [
+    MustBe(
+      (value) => Array.isArray(value) && value.length <= LABELS_MAX && value.every(isLabel),
+      `must be at most ${LABELS_MAX} of key:value with commas between them`,
+    ),
+  ]);
+}
+
+/** How large a map of texts may be. */
+export interface MapBounds {
+  readonly entriesMax: number;
+  readonly valueLengthMax: number;
+}
+
+/** Texts by key. */
+export function TextMapField(options: FieldOptions & MapBounds): PropertyDecorator {
+  const { entriesMax, valueLengthMax } = options;
+  const message = `must map at most ${entriesMax} keys of 1 to 128 characters to strings of at most ${valueLengthMax}, without NUL`;
+  return allOf(
+    field(options, { type: 'object', additionalProperties: { type: 'string' } }, [
+      IsObject({ message: 'must be an object of strings' }),
+      MustBe((value) => isTextMap(value as object, options), message),
+    ]),
+    Converted({ hasAnyKeys: true }),
+  );
+}
+
+/** Amounts from 0 on, by key. */
+export function AmountsField(options: FieldOptions & { readonly entriesMax: number }): PropertyDecorator {
+  const { entriesMax } = options;
+  const message = `must map at most ${entriesMax} keys of 1 to 128 characters to numbers from 0 on`;
+  return allOf(
+    field(options, { type: 'object', additionalProperties: { type: 'number', minimum: 0 } }, [
+      MustBe((value) => isObject(value) && isAmounts(value as object, entriesMax), message),
+    ]),
+    Converted({ hasAnyKeys: true }),
+  );
+}
+
+/** Any JSON object. */
+export function ObjectField(options: FieldOptions): PropertyDecorator {
+  return allOf(
+    field(options, { type: 'object', additionalProperties: true }, [IsObject(MUST_BE_OBJECT)]),
+    Converted({ hasAnyKeys: true }),
+  );
+}
+
+/*
+ * The type of a part is named by a function that is called `type`: by that name `@nestjs/swagger` knows that it is to be called. What
+ * is handed in has another name.
+ */
+
+/** An object with fields of its own. */
+export function PartField(part: () => InputClass, options: FieldOptions): PropertyDecorator {
+  return allOf(field(options, { type: () => part() }, [IsObject(MUST_BE_OBJECT)]), Converted({ part }));
+}
+
+/** A list of objects with fields of their own. */
+export function PartsField(
+  part: () => InputClass,
+  options: FieldOptions & { readonly min?: number; readonly max: number },
+): PropertyDecorator {
+  const { min = 0, max } = options;
+  const message = `must be a list of ${min} to ${max} objects`;
+  return allOf(
+    field(options, { type: () => part(), isArray: true, minItems: min, maxItems: max }, [
+      ...listSize(min, max, message),
+      MustBe((value) => (value as unknown[]).every(isObject), MUST_BE_OBJECT.message),
+    ]),
+    Converted({ part }),
+  );
+}
+
+/** In a query everything is text: reads a number where one is written. */
+export function FromDigits(): PropertyDecorator {
+  return FromText((value) =>
+    typeof value === 'string' && /^-?\d{1,15}(\.\d{1,6})?$/.test(value) ? Number(value) : value,
+  );
+}
+
+/** In a query everything is text: reads `true` and `false`. */
+export function FromWord(): PropertyDecorator {
+  return FromText((value) => (value === 'true' ? true : value === 'false' ? false : value));
+}
+
+/** In a query a list is written with commas, or by repeating the parameter. */
+export function FromCommas(): PropertyDecorator {
+  return FromText((value) => (typeof value === 'string' ? value.split(',') : value));
+}
+
+function isLabel(value: unknown): boolean {
+  return typeof value === 'string' && /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}:[^\p{Cc}]{0,128}$/u.test(value);
+}
+
+function isObject(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function integerRange(min: number, max: number, message: string): PropertyDecorator[] {
+  return [IsInt({ message }), Min(min, { message }), Max(max, { message })];
+}
+
+function listSize(min: number, max: number, message: string): PropertyDecorator[] {
+  return [ArrayMinSize(min, { message }), ArrayMaxSize(max, { message })];
+}
+
+function FromText(fromText: (value: unknown) => unknown): PropertyDecorator {
+  return Converted({ fromText });
+}
+
+function isTextMap(value: object, { entriesMax, valueLengthMax }: MapBounds): boolean {
+  return (
+    Object.keys(value).length <= entriesMax &&
+    Object.entries(value).every(
+      ([key, text]) => /^[^\p{Cc}]{1,128}$/u.test(key) && typeof text === 'string' && isShort(text, valueLengthMax),
+    )
+  );
+}
+
+function isAmounts(value: object, entriesMax: number): boolean {
+  const entries = Object.entries(value);
+  const isAmount = (amount: unknown): boolean => Number.isFinite(amount) && (amount as number) >= 0;
+  return entries.length <= entriesMax && entries.every(([key, amount]) => isPlainText(key, 128) && isAmount(amount));
+}
+
+function isPlainText(value: unknown, lengthMax: number): boolean {
+  return typeof value === 'string' && value.length > 0 && value.length <= lengthMax && !/\p{Cc}/u.test(value);
+}
+
+function isShort(text: string, lengthMax: number): boolean {
+  return text.length <= lengthMax && !text.includes('\0');
+}
+
+function field(options: FieldOptions, shape: object, constraints: readonly PropertyDecorator[]): PropertyDecorator {
+  const { description, example, optional = false, when } = options;
+  const required = !optional && when === undefined;
+  const shown = { ...shape, description, required, ...(example === undefined ? {} : { example }) };
+  const isChecked = (object: Readonly<Record<string, unknown>>, value: unknown): boolean =>
+    !(optional && value === undefined) && when?.(object) !== false;
+  return allOf(
+    (prototype, property) => void fieldSchemas.push({ prototype, property, schema: shown }),
+    ...(required ? [] : [ValidateIf(isChecked)]),
+    ...constraints,
+  );
+}
+
+/** A time in a query: `500ms`, `30s`, or a number of milliseconds; it is read as milliseconds. */
+export function DurationField(options: FieldOptions & { readonly max: number }): PropertyDecorator {
+  const message = `must be a duration from 0 to ${options.max} ms, such as 500ms or 30s`;
+  return allOf(
+    FromDuration(),
+    field(options, { type: 'string', pattern: DURATION.source }, integerRange(0, options.max, message)),
+  );
+}
+
+function FromDuration(): PropertyDecorator {
+  return FromText((value) => {
+    const [, count, unit] = (typeof value === 'string' ? DURATION.exec(value) : null) ?? [];
+    return count === undefined ? Number.NaN : Number(count) * (unit === 's' ? 1000 : 1);
+  });
+}

@@ -1,0 +1,52 @@
+import { getMetadataStorage } from 'class-validator';
+
+/** A class whose fields have decorators of class-validator. */
+export type InputClass<T extends object = object> = new () => T;
+
+/** How a plain value becomes the value of a field, before class-validator checks it. */
+export interface Conversion {
+  /** Reads the text of a query. */
+  readonly fromText?: (value: unknown) => unknown;
+  /** The class of a nested object, or of the items of a list. */
+  readonly part?: () => InputClass;
+  /** The keys of the object are the caller's own. */
+  readonly hasAnyKeys?: boolean;
+  /** An empty text is a value, also in proto3, where it otherwise means "not set". */
+  readonly mayBeEmpty?: boolean;
+}
+
+/** By prototype and field. */
+const conversions = new Map<object, Record<string | symbol, Conversion>>();
+const known = new Map<InputClass, ReadonlyMap<string, Conversion>>();
+
+/** Adds to the conversion of a field. */
+export function Converted(conversion: Conversion): PropertyDecorator {
+  return (prototype, property) => {
+    const own = conversions.get(prototype) ?? {};
+    conversions.set(prototype, { ...own, [property]: { ...own[property], ...conversion } });
+  };
+}
+
+/** What class-validator has recorded for a class and its ancestors. */
+export function constraintsOf(inputClass: InputClass) {
+  return getMetadataStorage().getTargetValidationMetadatas(inputClass, '', false, false);
+}
+
+/** The fields of a class, inherited ones first. */
+export function fieldsOf(inputClass: InputClass): ReadonlyMap<string, Conversion> {
+  let fields = known.get(inputClass);
+  if (fields === undefined) {
+    const prototype = inputClass.prototype as object;
+    const names = constraintsOf(inputClass)
+      .sort((a, b) => Number(a.target === inputClass) - Number(b.target === inputClass))
+      .map(({ propertyName }) => propertyName);
+    fields = new Map(names.map((name) => [name, conversionOf(prototype, name)]));
+    known.set(inputClass, fields);
+  }
+  return fields;
+}
+
+function conversionOf(prototype: object | null, name: string): Conversion {
+  if (prototype === null) return {};
+  return conversions.get(prototype)?.[name] ?? conversionOf(Object.getPrototypeOf(prototype) as object | null, name);
+}

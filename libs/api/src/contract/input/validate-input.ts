@@ -1,0 +1,122 @@
+import { nearest } from '@corral/primitives';
+import { validateSync, type ValidationError } from 'class-validator';
+import { type FieldProblem, ProblemError } from '../problem.js';
+import { passesFastPath } from './fast-path.js';
+import { type Conversion, fieldsOf, type InputClass } from './input-fields.js';
+
+/** The most problems that one answer lists. Validation stops there, so a long invalid list costs little. */
+const PROBLEMS_MAX = 50;
+/** Comparing names takes time that grows with their length. */
+const NAME_LENGTH_MAX = 64;
+const OPTIONS = { stopAtFirstError: true, forbidUnknownValues: false };
+
+type Fields = Record<string, unknown>;
+
+interface Reading {
+  readonly problems: FieldProblem[];
+  readonly isUnset: (value: unknown, field: Conversion | undefined) => boolean;
+}
+
+/**
+ * The input as an instance of its class, validated by class-validator. `prefix` stands before field names, such as `query.`.
+ * @throws ProblemError that names the invalid and the unknown fields
+ */
+export function validateInput<T extends object>(inputClass: InputClass<T>, plain: unknown, prefix = ''): T {
+  if (!isObject(plain) || Array.isArray(plain)) {
+    throw invalid([{ field: prefix === '' ? 'body' : prefix.slice(0, -1), message: 'must be an object' }]);
+  }
+  return read(inputClass, plain, prefix, (value) => value === undefined);
+}
+
+/** The same for a message of proto3, where a default value means "not set". The entries of a map count as they are. */
+export function validateMessage<T extends object>(inputClass: InputClass<T>, message: object): T {
+  return read(inputClass, message as Fields, '', isDefault);
+}
+
+function isDefault(value: unknown, field: Conversion | undefined): boolean {
+  if (value === '') return field?.mayBeEmpty !== true;
+  if (Array.isArray(value)) return value.length === 0;
+  return isObject(value) ? Object.keys(value).length === 0 : value === undefined || value === null || value === false;
+}
+
+function read<T extends object>(
+  inputClass: InputClass<T>,
+  plain: Fields,
+  prefix: string,
+  isUnset: Reading['isUnset'],
+): T {
+  const problems: FieldProblem[] = [];
+  const input = readObject(inputClass, plain, prefix, { problems, isUnset });
+  if (problems.length > 0) throw invalid(problems.slice(0, PROBLEMS_MAX));
+  return input as T;
+}
+
+/** Nested objects are converted only after their field is valid, so the bound of a list is checked before its items. */
+function readObject(inputClass: InputClass, plain: Fields, prefix: string, reading: Reading): object {
+  const { isUnset, problems } = reading;
+  const fields = fieldsOf(inputClass);
+  const input = Object.create(inputClass.prototype as object) as Fields;
+  for (const name of Object.keys(plain)) {
+    if (problems.length >= PROBLEMS_MAX) return input;
+    const field = fields.get(name);
+    if (isUnset(plain[name], field)) continue;
+    if (field === undefined) problems.push({ field: prefix + name, message: unknownField(name, [...fields.keys()]) });
+    else input[name] = field.fromText ? field.fromText(plain[name]) : plain[name];
+  }
+  if (problems.length >= PROBLEMS_MAX) return input;
+  const errors = passesFastPath(inputClass, input) ? undefined : validateSync(input, OPTIONS);
+  for (const [name, { hasAnyKeys, part }] of fields) {
+    const error = errors?.find(({ property }) => property === name);
+    const value = input[name];
+    if (error !== undefined) problems.push({ field: prefix + name, message: messageOf(error) });
+    else if (hasAnyKeys === true) checkKeys(value, prefix + name, problems);
+    else if (part !== undefined && isObject(value)) input[name] = readPart(part(), value, prefix + name, reading);
+  }
+  return input;
+}
+
+function readPart(part: InputClass, value: Fields, path: string, reading: Reading): unknown {
+  if (!Array.isArray(value)) return readObject(part, value, `${path}.`, reading);
+  return value.map((item: Fields, index) => readObject(part, item, `${path}[${index}].`, reading));
+}
+
+function messageOf({ constraints = {}, property, value }: ValidationError): string {
+  const [text = 'is invalid'] = Object.values(constraints);
+  // The default messages of class-validator begin with the name of the field.
+  const message = text.startsWith(`${property} `) ? text.slice(property.length + 1) : text;
+  return value === undefined ? `is missing: ${message}` : message;
+}
+
+function unknownField(name: string, known: readonly string[]): string {
+  const meant = nearest(name.slice(0, NAME_LENGTH_MAX), known);
+  const hint = meant === undefined ? `the fields are ${known.join(', ')}` : `did you mean ${meant}?`;
+  return known.length === 0 ? 'does not exist' : `does not exist; ${hint}`;
+}
+
+/** Keys by which an object would pass for one of another class, wherever it is copied to. */
+const RESERVED: ReadonlySet<string> = new Set(['constructor', '__proto__']);
+
+/** Nothing of ours nests as deep, and what walks an input must not run out of stack. */
+const DEPTH_MAX = 64;
+
+function checkKeys(value: unknown, path: string, problems: FieldProblem[], depth = 1): void {
+  if (!isObject(value)) return;
+  if (depth > DEPTH_MAX) {
+    problems.push({ field: path.slice(0, 128), message: `is nested deeper than ${DEPTH_MAX} levels` });
+    return;
+  }
+  for (const key of Object.keys(value)) {
+    const field = Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`;
+    if (RESERVED.has(key)) problems.push({ field, message: 'does not exist: no field can be called so' });
+    else checkKeys(value[key], field, problems, depth + 1);
+  }
+}
+
+function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null;
+}
+
+function invalid(errors: readonly FieldProblem[]): ProblemError {
+  const detail = errors.map(({ field, message }) => `${field} ${message}`).join('; ');
+  return new ProblemError('invalid-input', detail, { errors });
+}

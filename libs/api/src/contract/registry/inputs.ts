@@ -1,0 +1,213 @@
+import { ADDRESS_RULE, isAddress, isServiceName, isTag, limits, TAG_RULE } from '@corral/registry/internal';
+import { FastPath } from '../input/fast-path.js';
+import {
+  allOf,
+  ChoiceField,
+  FlagField,
+  IntegerField,
+  IntegersField,
+  MustBe,
+  NameField,
+  NumberField,
+  PartField,
+  TextField,
+  TextMapField,
+  TextsField,
+} from '../input/fields.js';
+import type { NameRule } from '../input/names.js';
+
+/** Of services and instances. */
+export const INSTANCE_NAME: NameRule = {
+  rule: `must be 1 to ${limits.textLengthMax} printable characters without a slash, and neither . nor ..`,
+  accepts: (value) => typeof value === 'string' && isServiceName(value),
+  lengthMax: limits.textLengthMax,
+};
+
+/** The field is an address that consumers can connect to. */
+export function Address(): PropertyDecorator {
+  return MustBe((value) => typeof value === 'string' && isAddress(value), ADDRESS_RULE);
+}
+
+export function TagsField(description: string): PropertyDecorator {
+  return allOf(
+    TextsField({ description, optional: true, max: limits.tagsMax, lengthMax: limits.textLengthMax }),
+    MustBe((tags) => (tags as unknown[]).every(isTag), `each ${TAG_RULE}`),
+  );
+}
+
+export function MetadataField(description: string): PropertyDecorator {
+  const bounds = { entriesMax: limits.metadataEntriesMax, valueLengthMax: limits.metadataValueLengthMax };
+  return TextMapField({ description, optional: true, ...bounds });
+}
+
+const PORT = { min: 1, max: 65_535 };
+const TEXT = { min: 1, max: limits.textLengthMax };
+
+/** An active check that platforms run. */
+export class CheckDto {
+  @ChoiceField({ description: 'Kind of check', choices: ['http', 'tcp', 'grpc'] })
+  readonly kind!: 'http' | 'tcp' | 'grpc';
+
+  @TextField({ description: 'http: request path', optional: true, ...TEXT, example: '/health' })
+  readonly path?: string;
+
+  @IntegersField({
+    description: 'http: the statuses that pass. Default: 2xx',
+    optional: true,
+    itemsMax: limits.checksInARowMax,
+    min: 100,
+    max: 599,
+    example: [200, 429],
+  })
+  readonly statuses?: readonly number[];
+
+  @TextField({ description: 'grpc: service name. Default: the whole server', optional: true, ...TEXT })
+  readonly serviceName?: string;
+
+  @IntegerField({ description: "Another port than the instance's own", optional: true, ...PORT })
+  readonly port?: number;
+
+  @FlagField({ description: 'http and grpc: over TLS', optional: true })
+  readonly tls?: boolean;
+
+  @IntegerField({
+    description: 'Interval between checks',
+    optional: true,
+    min: limits.checkIntervalMsMin,
+    max: limits.checkIntervalMsMax,
+    example: 10_000,
+  })
+  readonly intervalMs?: number;
+
+  @IntegerField({
+    description: 'Timeout of one check',
+    optional: true,
+    min: limits.checkTimeoutMsMin,
+    max: limits.checkTimeoutMsMax,
+    example: 2_000,
+  })
+  readonly timeoutMs?: number;
+
+  @IntegerField({
+    description: 'Consecutive successes to become passing',
+    optional: true,
+    min: 1,
+    max: limits.checksInARowMax,
+  })
+  readonly rise?: number;
+
+  @IntegerField({
+    description: 'Consecutive failures to become failing',
+    optional: true,
+    min: 1,
+    max: limits.checksInARowMax,
+  })
+  readonly fall?: number;
+}
+
+/** What an instance says of itself, and may change later. */
+@FastPath()
+export class InstanceFieldsDto {
+  @IntegerField({ description: 'Port', optional: true, ...PORT, example: 8080 })
+  readonly port?: number;
+
+  @IntegerField({ description: 'TLS port', optional: true, ...PORT })
+  readonly sslPort?: number;
+
+  @MetadataField('Metadata for consumers')
+  readonly metadata?: Readonly<Record<string, string>>;
+
+  @TagsField('Labels by which consumers select instances')
+  readonly tags?: readonly string[];
+
+  @TextField({ description: 'Zone', optional: true, ...TEXT, example: 'eu-1' })
+  readonly zone?: string;
+
+  @NumberField({
+    description: 'Relative share of the load. Default: 1',
+    optional: true,
+    min: 0,
+    max: limits.weightMax,
+  })
+  readonly weight?: number;
+
+  @TextField({ description: 'Application version', optional: true, ...TEXT, example: '1.4.0' })
+  readonly version?: string;
+
+  @ChoiceField({ description: 'Default: UP', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
+  readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+
+  @PartField(() => CheckDto, { description: 'A check that platforms run', optional: true })
+  readonly check?: CheckDto;
+}
+
+/** A registration that lives by its lease. */
+export class RegisterDto extends InstanceFieldsDto {
+  @NameField({ description: 'Unique in the service. Default: a random one', optional: true }, INSTANCE_NAME)
+  readonly id?: string;
+
+  @Address()
+  @TextField({ description: 'Host name or IP address that consumers connect to', ...TEXT, example: '10.0.0.7' })
+  readonly address!: string;
+
+  @IntegerField({
+    description: 'How long it stays after its last heartbeat',
+    optional: true,
+    min: limits.leaseTtlMsMin,
+    max: limits.leaseTtlMsMax,
+    example: 15_000,
+  })
+  readonly ttlMs?: number;
+}
+
+/** An instance that sends no heartbeat. */
+export class StaticInstanceDto extends InstanceFieldsDto {
+  @Address()
+  @TextField({ description: 'Host name or IP address that consumers connect to', ...TEXT, example: 'db.example.com' })
+  readonly address!: string;
+}
+
+/** What changes. */
+export class UpdateInstanceDto extends InstanceFieldsDto {
+  @Address()
+  @TextField({ description: 'Host name or IP address', optional: true, ...TEXT })
+  readonly address?: string;
+}
+
+/** What an operator changes of an instance, however it is registered. */
+export class OperatorChangeDto {
+  @ChoiceField({ description: 'Availability of the instance', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
+  readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+
+  @NumberField({
+    description: 'Relative share of the load',
+    optional: true,
+    min: 0,
+    max: limits.weightMax,
+  })
+  readonly weight?: number;
+}
+
+/** How an instance leaves in peace. */
+export class DrainDto {
+  @IntegerField({
+    description: 'How long it is shown as DRAINING before it leaves',
+    min: 0,
+    max: 3_600_000,
+    example: 10_000,
+  })
+  readonly graceMs!: number;
+}
+
+/** Which instances of a service are watched. */
+@FastPath()
+export class WatchFilterDto {
+  @TagsField('Only instances with all of these tags')
+  readonly tags?: readonly string[];
+
+  @MetadataField('Only instances with all of these metadata entries')
+  readonly metadata?: Readonly<Record<string, string>>;
+
+  @FlagField({ description: 'true: only instances that are UP and not failing their check', optional: true })
+  readonly healthy?: boolean;
+}

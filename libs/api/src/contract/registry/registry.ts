@@ -1,0 +1,95 @@
+import type { ServiceInstance, ServiceUpdate } from '@corral/registry';
+import {
+  type CallOptions,
+  checkRequest,
+  type Feature,
+  type Nothing,
+  type Operation,
+  type WatchOptions,
+} from '../operation.js';
+import type { InputClass } from '../input/input-fields.js';
+import {
+  INSTANCE_NAME,
+  OperatorChangeDto,
+  type RegisterDto,
+  StaticInstanceDto,
+  type UpdateInstanceDto,
+  type WatchFilterDto,
+} from './inputs.js';
+import type { ServiceList } from './responses.js';
+
+export interface ServiceRef {
+  readonly service: string;
+}
+
+export interface InstanceRef extends ServiceRef {
+  readonly id: string;
+}
+
+export interface RegistryOperations {
+  readonly services: Operation<Nothing, ServiceList>;
+  readonly registerStatic: Operation<InstanceRef & StaticInstanceDto, ServiceInstance>;
+  readonly deregisterStatic: Operation<InstanceRef, void>;
+  readonly changeAvailability: Operation<InstanceRef & OperatorChangeDto, ServiceInstance>;
+}
+
+/** An instance that stays registered until it leaves, and registers again after an outage. */
+export interface Registration {
+  readonly instance: ServiceInstance;
+  update(patch: UpdateInstanceDto, options?: CallOptions): Promise<void>;
+  /** Idempotent. */
+  leave(options?: CallOptions): Promise<void>;
+}
+
+export interface RegisterOptions extends CallOptions {
+  /** Called for each failed renewal of a lease. Renewals continue. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+export interface RegistryApi extends RegistryOperations {
+  instances(request: ServiceRef & WatchFilterDto, options?: CallOptions): Promise<readonly ServiceInstance[]>;
+  /** All instances, then each change. Once it has begun, it outlasts outages. */
+  watch(request: ServiceRef & WatchFilterDto, options?: WatchOptions): AsyncIterable<ServiceUpdate>;
+  /** Directly, the instance lives by the session and `ttlMs` has no effect. Remotely, it lives by a lease. */
+  register(request: ServiceRef & RegisterDto, options?: RegisterOptions): Promise<Registration>;
+}
+
+const SERVICE = '/v1/registry/services/{service}';
+
+export const REGISTRY: Feature<RegistryOperations> = {
+  name: 'registry',
+  grpcService: 'corral.registry.v1.Registry',
+  names: { service: INSTANCE_NAME, id: INSTANCE_NAME },
+  operations: {
+    services: { id: 'listServices', summary: 'List services', http: 'GET /v1/registry/services', role: 'reader' },
+    registerStatic: {
+      id: 'registerStaticInstance',
+      summary: 'Register or replace an instance that stays until it is removed',
+      http: `PUT ${SERVICE}/static-instances/{id}`,
+      input: StaticInstanceDto,
+      role: 'writer',
+      effect: 'idempotent',
+    },
+    deregisterStatic: {
+      id: 'deregisterStaticInstance',
+      summary: 'Remove a static instance',
+      http: `DELETE ${SERVICE}/static-instances/{id}`,
+      status: 204,
+      grpc: 'DeregisterStatic',
+      role: 'writer',
+    },
+    changeAvailability: {
+      id: 'changeAvailability',
+      summary: 'Override the status or weight of an instance until it registers again',
+      http: `PATCH ${SERVICE}/instances/{id}/availability`,
+      input: OperatorChangeDto,
+      role: 'writer',
+      effect: 'idempotent',
+    },
+  },
+};
+
+/** The valid fields of a request about a service, without its name. @throws ProblemError invalid-input */
+export function fieldsAbout<Input extends object>(input: InputClass<Input>, request: ServiceRef): Input {
+  return checkRequest({ input, names: { service: INSTANCE_NAME } }, request).input as Input;
+}

@@ -1,0 +1,95 @@
+import { FlagField, IntegerField, PartField, TextField, TextsField } from '../input/fields.js';
+import { WAIT_MS_MAX } from '../operation.js';
+import { KEY_LENGTH_MAX, SHARD_NAME, SHARD_NAMES, SHARDS_MAX } from './limits.js';
+
+export const MOVE_MS_DEFAULT = 10_000;
+
+/** A worker for a shard. */
+export class PinDto {
+  @TextField({ description: 'The shard', ...SHARD_NAME, example: '7' })
+  readonly shard!: string;
+
+  @TextField({ description: 'The worker', ...SHARD_NAME, example: 'worker-2' })
+  readonly worker!: string;
+
+  @TextField({ description: 'In which role. Default: any', optional: true, ...SHARD_NAME, example: 'leader' })
+  readonly role?: string;
+}
+
+/** A shard by hand. */
+export class MoveDto extends PinDto {
+  @IntegerField({
+    description: 'How long the controller may take to assign it. Default: 10000',
+    optional: true,
+    min: 1,
+    max: WAIT_MS_MAX,
+  })
+  readonly timeoutMs?: number;
+}
+
+/** Where a range of keys is divided. */
+export class SplitDto {
+  @TextField({ description: 'The shard', ...SHARD_NAME, example: '1' })
+  readonly shard!: string;
+
+  @TextField({ description: 'The lowest key of the upper part', min: 1, max: KEY_LENGTH_MAX, example: 'k' })
+  readonly at!: string;
+}
+
+/** What is to change about a group. What is left out stays as it is. */
+export class ChangeGroupDto {
+  @TextsField({ description: 'Drain these workers', optional: true, ...SHARD_NAMES, example: ['worker-2'] })
+  readonly without?: readonly string[];
+
+  @TextsField({ description: 'Give these workers shards again', optional: true, ...SHARD_NAMES })
+  readonly with?: readonly string[];
+
+  @IntegerField({
+    description: 'Another number of shards, for a group that hashes its keys',
+    optional: true,
+    min: 1,
+    max: SHARDS_MAX,
+  })
+  readonly shards?: number;
+
+  @TextsField({
+    description: 'All names, for a group whose shards have names: others are added, and those that are missing end',
+    optional: true,
+    min: 1,
+    max: SHARDS_MAX,
+    lengthMax: SHARD_NAME.max,
+  })
+  readonly names?: readonly string[];
+
+  @PartField(() => PinDto, { description: 'Have a worker have a shard as long as it can', optional: true })
+  readonly pin?: PinDto;
+
+  @TextField({ description: 'A shard that is no longer pinned', optional: true, ...SHARD_NAME })
+  readonly unpin?: string;
+
+  @PartField(() => SplitDto, { description: 'Divide a range of keys', optional: true })
+  readonly split?: SplitDto;
+
+  @TextsField({
+    description: 'Join two ranges of keys that follow each other',
+    optional: true,
+    min: 2,
+    max: 2,
+    lengthMax: SHARD_NAME.max,
+  })
+  readonly merge?: readonly [string, string];
+
+  @FlagField({ description: 'true: no worker loses a shard that it has. false: shards move again', optional: true })
+  readonly isPaused?: boolean;
+}
+
+/** The same, made. */
+export class ApplyDto extends ChangeGroupDto {
+  @TextField({
+    description: 'Of the plan that you have read: 409 if the change no longer leads to it',
+    optional: true,
+    min: 1,
+    max: 128,
+  })
+  readonly hash?: string;
+}

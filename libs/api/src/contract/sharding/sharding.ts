@@ -1,0 +1,98 @@
+import type { GroupStatus } from '@corral/sharding';
+import { FastPath } from '../input/fast-path.js';
+import { TextField } from '../input/fields.js';
+import { ZNODE_NAME } from '../input/names.js';
+import type { Feature, Nothing, Operation } from '../operation.js';
+import { ApplyDto, ChangeGroupDto, MOVE_MS_DEFAULT, MoveDto } from './change-group.js';
+import { CreateGroupDto } from './create-group.js';
+import { KEY_LENGTH_MAX } from './limits.js';
+import type { CreatedGroup, KeyOwner, PlanView, ShardGroupList } from './responses.js';
+
+export interface ShardGroupRef {
+  readonly group: string;
+}
+
+@FastPath()
+export class KeyQuery {
+  @TextField({ description: 'The key', min: 1, max: KEY_LENGTH_MAX, example: 'customer-4711' })
+  readonly key!: string;
+}
+
+export interface ShardingOperations {
+  readonly list: Operation<Nothing, ShardGroupList>;
+  readonly status: Operation<ShardGroupRef, GroupStatus>;
+  readonly create: Operation<ShardGroupRef & CreateGroupDto, CreatedGroup>;
+  readonly delete: Operation<ShardGroupRef, void>;
+  readonly plan: Operation<ShardGroupRef & ChangeGroupDto, PlanView>;
+  /** Shards move from now on, a few at a time. */
+  readonly apply: Operation<ShardGroupRef & ApplyDto, PlanView>;
+  readonly move: Operation<ShardGroupRef & MoveDto, void>;
+  /** `not-found` has the reason `no-shard` if the group exists, but none of its shards has the key. */
+  readonly findOwner: Operation<ShardGroupRef & KeyQuery, KeyOwner>;
+}
+
+export type ShardingApi = ShardingOperations;
+
+const GROUP = '/v1/sharding/{group}';
+
+export const SHARDING: Feature<ShardingOperations> = {
+  name: 'sharding',
+  grpcService: 'corral.sharding.v1.Sharding',
+  names: { group: ZNODE_NAME },
+  operations: {
+    list: { id: 'listShardGroups', summary: 'List shard groups', http: 'GET /v1/sharding', role: 'reader' },
+    status: {
+      id: 'getShardGroup',
+      summary: 'The definition, the workers with their problems, and the shards that are not served',
+      http: `GET ${GROUP}`,
+      role: 'reader',
+    },
+    create: {
+      id: 'createShardGroup',
+      summary: 'Create a group; an existing group is unchanged',
+      http: `PUT ${GROUP}`,
+      input: CreateGroupDto,
+      role: 'writer',
+    },
+    delete: {
+      id: 'deleteShardGroup',
+      summary: 'Delete a group that has no workers',
+      http: `DELETE ${GROUP}`,
+      status: 204,
+      role: 'admin',
+    },
+    plan: {
+      id: 'planShardChange',
+      summary: 'Preview a change: its moves and the resulting loads',
+      http: `POST ${GROUP}/plan`,
+      input: ChangeGroupDto,
+      role: 'reader',
+      effect: 'reads',
+    },
+    apply: {
+      id: 'applyShardChange',
+      summary: 'Apply a change; with a hash, only if the plan is still current',
+      http: `POST ${GROUP}/apply`,
+      input: ApplyDto,
+      role: 'writer',
+    },
+    move: {
+      id: 'moveShard',
+      summary: 'Move a shard once; answers when it is assigned to the worker',
+      http: `POST ${GROUP}/move`,
+      status: 204,
+      input: MoveDto,
+      role: 'writer',
+      waitMs: ({ timeoutMs = MOVE_MS_DEFAULT }) => timeoutMs,
+      isCancellable: true,
+    },
+    findOwner: {
+      id: 'findShardOwner',
+      summary: 'Get the shard and owner of a key',
+      http: `GET ${GROUP}/owner`,
+      grpc: 'FindOwner',
+      input: KeyQuery,
+      role: 'reader',
+    },
+  },
+};

@@ -1,0 +1,189 @@
+import {
+  ConfigStore,
+  type ConfigStoreOptions,
+  type DocumentChange,
+  type ReleaseRequest,
+  type RolloutSpec,
+  type Scope,
+} from '@corral/live-config';
+import { CALLER, documentId, trafficTargetValidators, valueAt } from '@corral/live-config/internal';
+import type { Registry } from '@corral/registry';
+import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
+import { configProblem } from '../contract/config/config-problem.js';
+import type { DocumentOperations } from '../contract/config/documents.js';
+import type { NamespaceOperations } from '../contract/config/namespaces.js';
+import type { ChangeDto, CheckReleaseDto, ReleaseNoteDto } from '../contract/config/release-inputs.js';
+import type { ReleaseOperations } from '../contract/config/releases.js';
+import type { RolloutOperations } from '../contract/config/rollouts.js';
+import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
+import { invalidField, ProblemError } from '../contract/problem.js';
+import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
+
+/** Records what the history of releases does not show. */
+type Recorder = <T>(scope: Scope, call: DirectCall, text: string, result: T) => T;
+
+export function configOperations(
+  { journal }: Pick<DirectParts, 'journal'>,
+  store: ConfigStore,
+): Implementation<ConfigOperations> {
+  const recorded: Recorder = ({ namespace, application = DEFAULTS }, { actor }, text, result) => {
+    journal.record({ kind: 'application', name: `${namespace}/${application}`, text }, actor.name);
+    return result;
+  };
+  return {
+    ...documents(store, recorded),
+    ...releases(store, recorded),
+    ...rollouts(store),
+    ...namespaces(store, recorded),
+  };
+}
+
+export function directConfig(
+  parts: DirectParts,
+  actor: Actor,
+  registry: Registry,
+  options: Pick<ConfigStoreOptions, 'keys' | 'logger'>,
+): Omit<ConfigApi, 'subscribe'> {
+  const store = new ConfigStore(parts.client, { ...options, applicationValidators: trafficTargetValidators(registry) });
+  const calls = new DirectCalls(parts.client, actor, configProblem);
+  return {
+    ...calls.operations(CONFIG, configOperations(parts, store)),
+    effective: (request, call) =>
+      calls.run('getEffectiveConfig', call, (signal) =>
+        store.effective(scopeOf(request), { profiles: request.profiles, signal }),
+      ),
+  };
+}
+
+const documents = (store: ConfigStore, recorded: Recorder): Implementation<DocumentOperations> => ({
+  namespaces: async (_request, { signal }) => ({ namespaces: await store.listNamespaces({ signal }) }),
+  applications: async ({ namespace, withRemoved }, { signal }) => ({
+    applications: await store.listApplications(namespace, { withRemoved, signal }),
+  }),
+  documents: async ({ release, ...scope }, { signal }) => ({
+    documents: await store.listDocuments(scope, { release, signal }),
+  }),
+  document: ({ name, profile, release, ...scope }, { signal }) =>
+    store.getDocument(scope, { name, profile }, { release, signal }),
+  revealValue: async ({ path, profiles, ...scope }, call) => {
+    const { values } = await store.effective(applicationOf(scope), { profiles, decrypt: true, signal: call.signal });
+    const value = valueAt(values, path);
+    if (value === undefined) throw new ProblemError('not-found', `there is no value at ${path}`);
+    return recorded(scope, call, `revealed ${path}`, { value });
+  },
+  revealDocument: async ({ name, profile, release, ...scope }, call) => {
+    const document = await store.getDocument(
+      scope,
+      { name, profile },
+      { release, decrypt: 'marked', signal: call.signal },
+    );
+    return recorded(scope, call, `revealed document ${documentId({ name, profile })}`, document);
+  },
+  schema: async ({ name, ...scope }, { signal }) => (await store.getSchema(scope, name, { signal })) as boolean,
+  setSchema: (request, call) => store.setSchema(scopeOf(request), request.name, request.schema, noteOf(request, call)),
+  removeSchema: ({ name, ...scope }, call) => store.setSchema(scope, name, undefined, noteOf({}, call)),
+});
+
+const releases = (store: ConfigStore, recorded: Recorder): Implementation<ReleaseOperations> => ({
+  publish: ({ rollout, source, strategy, wait, ...request }, call) => {
+    const { signal, ...note } = noteOf(request, call);
+    return store.publish(
+      { ...contentOf(request), ...note, rollout: rollout as RolloutSpec, source, strategy },
+      { wait, signal },
+    );
+  },
+  check: (request, { signal }) => store.check(contentOf(request), { signal }),
+  preflight: ({ defaults, timeoutMs, ...request }, { signal }) =>
+    store.preflight(contentOf(request), { defaults: defaults?.map(changeOf), timeoutMs, signal }),
+  history: async ({ before, limit, ...scope }, { signal }) => ({
+    releases: await store.history(scope, { before, limit, signal }),
+  }),
+  release: ({ release, ...scope }, { signal }) => store.release(scope, release, { signal }),
+  acknowledgement: ({ release, ...scope }, { signal }) => store.acknowledgement(scope, release, { signal }),
+  diff: ({ from, to, ...scope }, { signal }) => store.diff(scope, from, to, { signal }),
+  rollback: ({ release, rollout, strategy, wait, withSchemas, ...request }, call) =>
+    store.rollback(scopeOf(request), release, {
+      ...noteOf(request, call),
+      rollout: rollout as RolloutSpec,
+      strategy,
+      wait,
+      withSchemas,
+    }),
+  emergencyRollback: async ({ author, reason, release, wait, ...scope }, call) => {
+    const options = { author: call.actor.authorOf(author), signal: call.signal, wait };
+    const result = await store.emergencyRollback(scope, release, reason, options);
+    return recorded(scope, call, `made an emergency rollback to release ${release}`, result);
+  },
+  remove: (request, call) => store.remove(scopeOf(request), { ...noteOf(request, call), force: request.force }),
+});
+
+const rollouts = (store: ConfigStore): Implementation<RolloutOperations> => ({
+  rollouts: async (_request, { signal }) => ({ rollouts: await store.rollouts({ signal }) }),
+  status: (scope, { signal }) => store.status(scope, { signal }),
+  subscribers: async (scope, { signal }) => {
+    const [{ release, rollout }, all] = await Promise.all([
+      store.status(scope, { signal }),
+      store.subscribers(scope, { signal }),
+    ]);
+    const own = scope.application === undefined ? 'defaultsRelease' : 'release';
+    const expected = new Set([release, rollout?.release]);
+    return { release, subscribers: all.map((one) => ({ ...one, lags: !expected.has(one[own]) })) };
+  },
+  promote: ({ release, stage, ...scope }, { signal }) => store.promote(scope, { release, stage, signal }),
+  abort: ({ reason, ...scope }, { signal }) => store.abort(scope, reason, { signal }),
+});
+
+const namespaces = (store: ConfigStore, recorded: Recorder): Implementation<NamespaceOperations> => ({
+  plan: async (request, { signal }) => {
+    const scopes = request.scopes.map(({ documents: desired, ...scope }, i) => ({
+      ...scope,
+      documents: desired.map(changeOf).map((change) => {
+        if (change.delete === true) throw invalidField(`scopes[${i}].documents`, 'must not delete; use prune');
+        return change;
+      }),
+    }));
+    return store.plan({ ...request, scopes }, { signal });
+  },
+  policy: ({ namespace }, { signal }) => store.policy(namespace, { signal }),
+  setPolicy: async ({ namespace, ...policy }, call) => {
+    const { requireApproval, requiredStrategy = 'none' } = policy;
+    const text = `set the policy: approval ${requireApproval ? 'required' : 'off'}, required strategy ${requiredStrategy}`;
+    return recorded({ namespace }, call, text, await store.setPolicy(namespace, policy, { signal: call.signal }));
+  },
+  approvals: async ({ namespace }, { signal }) => ({ approvals: await store.approvals.list(namespace, { signal }) }),
+  approval: ({ id, namespace }, { signal }) => store.approvals.get(namespace, id, { signal }),
+  approve: async ({ id, namespace }, call) =>
+    recorded({ namespace }, call, `approved ${id}`, await store.approvals.approve(namespace, id, onBehalfOf(call))),
+  reject: async ({ id, namespace, reason }, call) =>
+    recorded(
+      { namespace },
+      call,
+      `rejected ${id}`,
+      await store.approvals.reject(namespace, id, reason, onBehalfOf(call)),
+    ),
+});
+
+const scopeOf = ({ namespace, application }: Scope): Scope => ({ namespace, application });
+
+function changeOf({ profile, name, format, content, encrypted, delete: isDeleted }: ChangeDto): DocumentChange {
+  const key = profile === undefined ? { name } : { profile, name };
+  if (isDeleted === true || format === undefined || content === undefined) return { ...key, delete: true };
+  return { ...key, format, content, encrypted };
+}
+
+function contentOf({ changes, schemas = {}, ...scope }: Scope & CheckReleaseDto): ReleaseRequest {
+  const bound = Object.entries(schemas).map(([name, schema]) => [name, schema ?? undefined] as const);
+  return { scope: scopeOf(scope), changes: changes.map(changeOf), schemas: Object.fromEntries(bound) };
+}
+
+function noteOf(
+  { author, comment, expectedRelease, fence }: ReleaseNoteDto,
+  call: DirectCall,
+): ReleaseNoteDto & Pick<DirectCall, 'signal'> {
+  return { author: call.actor.authorOf(author), comment, expectedRelease, fence, ...onBehalfOf(call) };
+}
+
+/** Without it, a proposal or an approval through a platform would count as the platform's own. */
+export function onBehalfOf({ actor, signal }: DirectCall): Pick<DirectCall, 'signal'> {
+  return { signal, ...(actor.identity !== undefined && { [CALLER]: actor.identity }) };
+}

@@ -1,0 +1,125 @@
+/** Locks, semaphores and elections are where the recipes look for them too. */
+import { CallTimeoutError, type Client, isConnected } from '@corral/client';
+import { Election, ForeignZnodeError, type Grant, GrantLostError, Mutex, Semaphore } from '@corral/recipes';
+import { CONFIRMATIONS_PER_INTERVAL, readContenders, TooManyLeasesError } from '@corral/recipes/internal';
+import {
+  type AcquireRequest,
+  type CoordinationApi,
+  heldProblem,
+  type Hold,
+  type Holdable,
+  type HoldingKind,
+  PermitsDto,
+  pluralOf,
+  termsOf,
+} from '../contract/coordination/coordination.js';
+import type { ContenderInfo } from '../contract/coordination/responses.js';
+import { validateInput } from '../contract/input/validate-input.js';
+import { invalidField, ProblemError } from '../contract/problem.js';
+import { type Actor, DirectCalls } from './calls.js';
+import { namesBelow } from './names-below.js';
+import { TRY_AGAIN } from './problems.js';
+
+export function directCoordination(client: Client, actor: Actor): CoordinationApi {
+  const calls = new DirectCalls(client, actor, coordinationProblem);
+  return {
+    list: ({ kind }, options) =>
+      calls.run('list', options, async (signal) => ({ names: await namesBelow(client, `/${pluralOf(kind)}`, signal) })),
+    holders: (holdable, options) =>
+      calls.run('holders', options, async (signal) => {
+        const lists = await Promise.all(
+          contenderLists(holdable).map((path) => readContenders(client, path, { signal })),
+        );
+        return divideContenders(holdable.kind, lists);
+      }),
+    resize: ({ name, ...size }, options) =>
+      calls.run('resizeSemaphore', options, (signal) => {
+        const { permits } = validateInput(PermitsDto, size);
+        return new Semaphore(client, znodeOf({ kind: 'semaphore', name }), { permits }).resize(permits, { signal });
+      }),
+    acquire: (request, options) =>
+      calls.run('acquire', options, async (signal) => {
+        termsOf(request);
+        return holdOf(client, await obtainGrant(client, request, signal));
+      }),
+  };
+}
+
+/** The znode below which the contenders are. @throws ProblemError invalid-input */
+export function znodeOf({ kind, name }: Holdable): string {
+  if (typeof name !== 'string' || name === '') throw invalidField('name', 'must not be empty');
+  return name.startsWith('/') ? name : `/${pluralOf(kind)}/${name}`;
+}
+
+/** The znodes whose children are contenders. */
+export function contenderLists(holdable: Holdable): string[] {
+  const path = znodeOf(holdable);
+  return holdable.kind === 'semaphore' ? [`${path}/leases`, `${path}/locks`] : [path];
+}
+
+/** Who of the contenders in these lists holds, and who waits. */
+export function divideContenders<Contender extends ContenderInfo>(
+  kind: HoldingKind,
+  [first = [], waiting = []]: readonly (readonly Contender[])[],
+): { readonly holders: readonly Contender[]; readonly waiting: readonly Contender[] } {
+  if (kind !== 'semaphore') return { holders: first.slice(0, 1), waiting: first.slice(1) };
+  // The first that waits asks for a permit already.
+  const [next] = waiting;
+  const last = first.at(-1);
+  const isWaiting = next !== undefined && last?.id === next.id && last.token > next.token;
+  return { holders: isWaiting ? first.slice(0, -1) : first, waiting };
+}
+
+/** @throws ProblemError `held` when `waitMs` is over */
+export async function obtainGrant(
+  client: Client,
+  request: AcquireRequest,
+  signal: AbortSignal | undefined,
+): Promise<Grant> {
+  const { id, kind, permits = 1, waitMs } = request;
+  const path = znodeOf(request);
+  const recipe =
+    kind === 'election'
+      ? new Election(client, path, { id })
+      : kind === 'lock'
+        ? new Mutex(client, path, { id })
+        : new Semaphore(client, path, { id, permits });
+  if (waitMs === 0) {
+    const grant = await (recipe instanceof Election ? recipe.tryCampaign({ signal }) : recipe.tryAcquire({ signal }));
+    if (grant === undefined) throw heldProblem(request, waitMs);
+    return grant;
+  }
+  try {
+    const call = { signal, timeoutMs: waitMs };
+    return await (recipe instanceof Election ? recipe.campaign(call) : recipe.acquire(call));
+  } catch (error) {
+    throw error instanceof CallTimeoutError && isConnected(client.state) ? heldProblem(request, waitMs!) : error;
+  }
+}
+
+function holdOf(client: Client, grant: Grant): Hold {
+  const { lifetime } = client;
+  return {
+    fence: grant.fence,
+    signal: grant.signal,
+    confirm: async (signal) => ({
+      heldUntilMs: await lifetime.confirm({ signal }),
+      lifetimeMs: client.sessionTimeoutMs,
+      // As often as the grant itself, or a watchdog would stop the work in outages that the grant outlasts.
+      againInMs: lifetime.confirmIntervalMs / CONFIRMATIONS_PER_INTERVAL,
+    }),
+    release: () => grant.release(),
+  };
+}
+
+export function coordinationProblem(error: unknown): ProblemError | undefined {
+  const cause = { cause: error };
+  if (error instanceof ForeignZnodeError)
+    return new ProblemError('conflict', `${error.message}. Use another name, or delete it`, cause);
+  if (error instanceof TooManyLeasesError) return new ProblemError('too-many-requests', error.message, cause);
+  if (!(error instanceof GrantLostError)) return undefined;
+  return new ProblemError('ensemble-away', 'the session with the ensemble was lost; acquire again', {
+    ...TRY_AGAIN,
+    ...cause,
+  });
+}

@@ -1,0 +1,49 @@
+import type { Client } from '@corral/client';
+import { logWarnings } from '@corral/client/internal';
+import type { KeyRing } from '@corral/live-config';
+import type { Logger } from '@corral/primitives';
+import { Journal } from '@corral/recipes/internal';
+import type { Registry, RegistryOptions } from '@corral/registry';
+import type { Api } from '../contract/api.js';
+import type { ConfigApi } from '../contract/config/config.js';
+import { lazyFeature } from '../lazy-feature.js';
+import { localAuthor } from '../local-author.js';
+import type { Actor } from './calls.js';
+
+export interface DirectOptions extends Pick<RegistryOptions, 'onBadInstance' | 'region'> {
+  /** For the journal and for histories. Default: `user@host`. */
+  readonly author?: string | undefined;
+  /** Encrypts and decrypts secrets in configuration. */
+  readonly keys?: KeyRing | undefined;
+  readonly logger?: Logger | undefined;
+}
+
+/** The API on a session with the ensemble. The ensemble's ACLs are its only access control. */
+export function directApi(
+  client: Client,
+  { author = localAuthor(), keys, logger, ...registryOptions }: DirectOptions = {},
+): Api {
+  const actor: Actor = { name: author, authorOf: (given) => given ?? author };
+  const journal = new Journal(client, (error) =>
+    (logger ?? logWarnings)('warn', 'the change was made, but is missing from the journal', { error }),
+  );
+  const parts = { client, journal };
+  let opened: Promise<Registry> | undefined;
+  const registry = (): Promise<Registry> =>
+    (opened ??= import('./registry.js').then(({ openRegistry }) =>
+      openRegistry(client, { ...registryOptions, logger }),
+    ));
+  const subscribe: ConfigApi['subscribe'] = async (scope, options) =>
+    (await import('./subscription.js')).subscribeDirect(client, scope, { keys, logger, ...options });
+  return {
+    registry: lazyFeature(async () => (await import('./registry.js')).directRegistry(parts, actor, await registry())),
+    config: lazyFeature(
+      async () => (await import('./config.js')).directConfig(parts, actor, await registry(), { keys, logger }),
+      { subscribe },
+    ),
+    failover: lazyFeature(async () => (await import('./failover.js')).directFailover(parts, actor)),
+    sharding: lazyFeature(async () => (await import('./sharding.js')).directSharding(parts, actor)),
+    coordination: lazyFeature(async () => (await import('./coordination.js')).directCoordination(client, actor)),
+    close: async () => void (await Promise.all([journal.flush(), opened?.then((open) => open.close())])),
+  };
+}

@@ -1,0 +1,84 @@
+import { CallTimeoutError, isConnected } from '@corral/client';
+import { Failover, type GroupStatus, SwitchoverRejectedError } from '@corral/failover';
+import {
+  FAILOVER,
+  type FailoverApi,
+  type FailoverOperations,
+  SWITCHOVER_MS_DEFAULT,
+} from '../contract/failover/failover.js';
+import { checkName, ZNODE_NAME } from '../contract/input/names.js';
+import { invalidField, ProblemError } from '../contract/problem.js';
+import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
+
+type Operations = Implementation<FailoverOperations>;
+
+export function failoverOperations({ client, journal }: DirectParts): Operations {
+  const groups = new Failover(client);
+  const change = async (
+    name: string,
+    { actor, signal }: DirectCall,
+    text: string,
+    write: () => Promise<void>,
+  ): Promise<void> => {
+    existingGroup(await groups.status(name, { signal }));
+    await write();
+    journal.record({ kind: 'failover-group', name, text }, actor.name);
+  };
+  const replace =
+    (isForced: boolean): Operations['switchover'] =>
+    async ({ acceptDataLoss, askedBy, group, timeoutMs = SWITCHOVER_MS_DEFAULT, to }, { actor, signal }) => {
+      if (acceptDataLoss === true && !isForced) throw invalidField('acceptDataLoss', 'requires a forced failover');
+      existingGroup(await groups.status(group, { signal, timeoutMs }));
+      const options = { askedBy: actor.authorOf(askedBy), timeoutMs, signal, to };
+      try {
+        return await (isForced
+          ? groups.failover(group, { ...options, acceptDataLoss })
+          : groups.switchover(group, options));
+      } catch (error) {
+        if (!(error instanceof CallTimeoutError) || !isConnected(client.state)) throw error;
+        const detail = `no other candidate of ${group} is active after ${timeoutMs} ms; the request is withdrawn`;
+        throw new ProblemError('conflict', detail, { cause: error });
+      }
+    };
+  return {
+    list: async (_request, { signal }) => ({ groups: await groups.groups({ signal }) }),
+    switchover: replace(false),
+    failover: replace(true),
+    pause: ({ group }, call) =>
+      change(group, call, 'paused automatic failover', () =>
+        groups.pause(group, { askedBy: call.actor.authorOf(undefined), signal: call.signal }),
+      ),
+    resume: ({ group }, call) =>
+      change(group, call, 'resumed automatic failover', () => groups.resume(group, { signal: call.signal })),
+    confirmFenced: ({ group }, call) =>
+      change(group, call, 'confirmed that the old active is fenced', () =>
+        groups.confirmFenced(group, { signal: call.signal }),
+      ),
+  };
+}
+
+export function directFailover(parts: DirectParts, actor: Actor): FailoverApi {
+  const groups = new Failover(parts.client);
+  const calls = new DirectCalls(parts.client, actor, failoverProblem);
+  return {
+    ...calls.operations(FAILOVER, failoverOperations(parts)),
+    status: ({ group }, options) =>
+      calls.run('getFailoverGroup', options, async (signal) =>
+        existingGroup(await groups.status(checkName('group', group, ZNODE_NAME), { signal })),
+      ),
+    watch: ({ group }, { onStale, signal } = {}) =>
+      calls.watch(onStale, () => groups.watch(checkName('group', group, ZNODE_NAME), { signal })),
+  };
+}
+
+/** A group exists from its first candidate on. @throws ProblemError not-found */
+export function existingGroup<Status extends Omit<GroupStatus, 'stale'>>(status: Status): Status {
+  if (status.candidates.length + status.transitions.length > 0) return status;
+  throw new ProblemError('not-found', `there is no failover group ${status.group}; its first candidate makes it`);
+}
+
+export function failoverProblem(error: unknown): ProblemError | undefined {
+  return error instanceof SwitchoverRejectedError
+    ? new ProblemError('conflict', error.message, { cause: error })
+    : undefined;
+}

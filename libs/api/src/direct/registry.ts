@@ -1,0 +1,111 @@
+import type { Client } from '@corral/client';
+import { unlessAborted } from '@corral/client/internal';
+import {
+  InstanceExistsError,
+  InvalidInstanceError,
+  LeaseNotFoundError,
+  Registry,
+  RegistryClosedError,
+  RegistryError,
+  type RegistryOptions,
+} from '@corral/registry';
+import { changeAvailability } from '@corral/registry/internal';
+import { validateInput } from '../contract/input/validate-input.js';
+import { invalidField, ProblemError } from '../contract/problem.js';
+import { RegisterDto, UpdateInstanceDto, WatchFilterDto } from '../contract/registry/inputs.js';
+import {
+  fieldsAbout,
+  type InstanceRef,
+  REGISTRY,
+  type RegistryApi,
+  type RegistryOperations,
+} from '../contract/registry/registry.js';
+import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
+
+export const openRegistry = (client: Client, options: RegistryOptions): Registry => new Registry(client, options);
+
+export function registryOperations(
+  { client, journal }: DirectParts,
+  registry: Registry,
+): Implementation<RegistryOperations> {
+  /** Resolves when later reads show the change. If that takes too long, the change was made all the same. */
+  const changed = async ({ id, service }: InstanceRef, { actor, signal }: DirectCall, verb: string): Promise<void> => {
+    journal.record({ kind: 'service', name: service, text: `${verb} static instance ${id}` }, actor.name);
+    await unlessAborted(registry.caughtUp(service, id), signal).catch(() => undefined);
+  };
+  return {
+    services: async (_request, { signal }) => ({ services: await registry.services({ signal }) }),
+    registerStatic: async (spec, call) => {
+      const instance = await registry.registerStatic(spec, { signal: call.signal });
+      await changed(instance, call, 'registered');
+      return instance;
+    },
+    deregisterStatic: async (which, call) => {
+      if (!(await registry.deregisterStatic(which.service, which.id, { signal: call.signal }))) throw noInstance(which);
+      await changed(which, call, 'deregistered');
+    },
+    changeAvailability: async ({ id, service, ...change }, { actor, signal }) => {
+      const changing = changeAvailability(client, registry, { id, service }, change, (act) =>
+        journal.record(act, actor.name),
+      );
+      if (!(await unlessAborted(changing, signal))) throw noInstance({ id, service });
+      const view = registry.view(service);
+      try {
+        await view.ready({ signal });
+        const instance = await unlessAborted(registry.caughtUp(service, id), signal);
+        if (instance === undefined) throw new ProblemError('not-found', `instance ${id} of ${service} has just left`);
+        return instance;
+      } finally {
+        view.close();
+      }
+    },
+  };
+}
+
+export function directRegistry(parts: DirectParts, actor: Actor, registry: Registry): RegistryApi {
+  const calls = new DirectCalls(parts.client, actor, registryProblem);
+  return {
+    ...calls.operations(REGISTRY, registryOperations(parts, registry)),
+    instances: (request, options) =>
+      calls.run('listInstances', options, (signal) =>
+        registry.instances(request.service, { filter: fieldsAbout(WatchFilterDto, request), signal }),
+      ),
+    watch: (request, { onStale, signal } = {}) =>
+      calls.watch(onStale, () => {
+        const filter = fieldsAbout(WatchFilterDto, request);
+        return registry.watch(request.service, {
+          filter: Object.keys(filter).length === 0 ? undefined : filter,
+          signal,
+        });
+      }),
+    register: (request, { onError: _onError, ...options } = {}) =>
+      calls.run('registerInstance', options, async (signal) => {
+        const { ttlMs: _ttlMs, ...fields } = fieldsAbout(RegisterDto, request);
+        const registration = await registry.register({ ...fields, service: request.service }, { signal });
+        return {
+          get instance() {
+            return registration.instance;
+          },
+          update: (patch, call) =>
+            calls.run('updateInstance', call, (limit) =>
+              registration.update({ ...validateInput(UpdateInstanceDto, patch) }, { signal: limit }),
+            ),
+          leave: (call) => calls.run('deregisterInstance', call, (limit) => unlessAborted(registration.leave(), limit)),
+        };
+      }),
+  };
+}
+
+export function noInstance({ id, service }: InstanceRef): ProblemError {
+  return new ProblemError('not-found', `service ${service} has no instance ${id}`);
+}
+
+export function registryProblem(error: unknown): ProblemError | undefined {
+  if (!(error instanceof RegistryError)) return undefined;
+  const cause = { cause: error };
+  if (error instanceof InvalidInstanceError) return invalidField(error.field, error.reason, error);
+  if (error instanceof InstanceExistsError) return new ProblemError('conflict', error.message, cause);
+  if (error instanceof LeaseNotFoundError) return new ProblemError('not-found', error.message, cause);
+  if (error instanceof RegistryClosedError) return new ProblemError('stopping', error.message, cause);
+  return new ProblemError('ensemble-refused', error.message, cause);
+}

@@ -1,0 +1,64 @@
+import type { Scope } from '@corral/live-config';
+import {
+  checkProfiledScope,
+  type EffectiveConfig,
+  levelsOf,
+  mergeLevels,
+  type StoredDocument,
+} from '@corral/live-config/internal';
+import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
+import { SCOPE_PATH } from '../contract/config/scope.js';
+import type { CallOptions } from '../contract/operation.js';
+import { configProblem } from '../contract/config/config-problem.js';
+import type { Connection } from './connection.js';
+import { remoteOperations } from './operations.js';
+
+export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe'> {
+  const { platform, request } = connection;
+  const config = remoteOperations(connection, CONFIG);
+  return {
+    ...config,
+    // The platform's own merge decrypts secrets or masks them, so the documents are merged here.
+    effective: async ({ profiles: asked, ...scope }, options) => {
+      const { application, namespace, profiles } = checked(() => checkProfiledScope(scope, asked));
+      if (platform.acceptsStale) {
+        // Without the ensemble, a platform has that merge, but no stored documents.
+        const input = { ...options, path: { namespace, application }, query: { profiles, secrets: 'masked' } } as const;
+        const { defaultsRelease, documents, release, values } = await request('get', `${SCOPE_PATH}/effective`, input);
+        const byName = new Map(documents.map((document) => [document.name, document]));
+        if (platform.hasAcceptedStale)
+          return { release, defaultsRelease, values, documents: byName } as EffectiveConfig;
+      }
+      const defaults = await readRelease(config, { namespace }, profiles, options);
+      const own = await readRelease(config, { namespace, application }, profiles, options);
+      const merged = mergeLevels([levelsOf(defaults.documents), levelsOf(own.documents)], profiles);
+      return { release: own.release, defaultsRelease: defaults.release, ...merged };
+    },
+  };
+}
+
+function checked<T>(check: () => T): T {
+  try {
+    return check();
+  } catch (error) {
+    throw configProblem(error) ?? error;
+  }
+}
+
+/** The documents of the current release that these profiles see, as stored. All are of one release, whatever is published meanwhile. */
+export async function readRelease(
+  config: ConfigOperations,
+  scope: Scope,
+  profiles: readonly string[],
+  options?: CallOptions,
+): Promise<{ release: number; documents: StoredDocument[] }> {
+  const { release } = await config.status(scope, options);
+  const documents: StoredDocument[] = [];
+  for (const { name, profile } of release === 0
+    ? []
+    : (await config.documents({ ...scope, release }, options)).documents) {
+    if (profile === undefined || profiles.includes(profile))
+      documents.push(await config.document({ ...scope, name, profile, release }, options));
+  }
+  return { release, documents };
+}

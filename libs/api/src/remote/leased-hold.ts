@@ -1,0 +1,108 @@
+import { once } from 'node:events';
+import type { Fence } from '@corral/client';
+import { linkSignals } from '@corral/client/internal';
+import { type Hold, type Holdable, pluralOf } from '../contract/coordination/coordination.js';
+import type { HeldLease } from '../contract/coordination/responses.js';
+import { isTransient, ProblemError } from '../contract/problem.js';
+import type { Connection } from './connection.js';
+
+/** Also the timeout at each platform, so that one that hangs leaves time for the others. */
+const HEARTBEAT_MS_MAX = 3000;
+const RETRY_MS = 250;
+/** The signal aborts this part of the lease early, because the clocks of two hosts run at different rates. */
+const MARGIN = 0.05;
+
+/** A lock, a permit or a leadership that is kept by renewing its lease. */
+export class LeasedHold implements Hold {
+  readonly fence: Fence;
+  readonly #connection: Connection;
+  readonly #route: '/v1/locks/{name}/leases/{leaseId}';
+  readonly #lease: {
+    readonly path: { readonly name: string; readonly leaseId: string };
+    readonly idempotent: true;
+    readonly timeoutMs: number;
+  };
+  readonly #lifetimeMs: number;
+  readonly #ended = new AbortController();
+  readonly #renewals = new EventTarget();
+  #heldUntilMs = 0;
+  #confirmedMs: number | undefined;
+  #expiry: unknown;
+
+  constructor(connection: Connection, { kind, name }: Holdable, { fence, heartbeatEveryMs, leaseId }: HeldLease) {
+    this.fence = fence;
+    this.#connection = connection;
+    this.#route = `/v1/${pluralOf(kind) as 'locks'}/{name}/leases/{leaseId}`;
+    this.#lease = {
+      path: { name, leaseId },
+      idempotent: true,
+      timeoutMs: Math.min(HEARTBEAT_MS_MAX, heartbeatEveryMs),
+    };
+    this.#lifetimeMs = 3 * heartbeatEveryMs;
+  }
+
+  get signal(): AbortSignal {
+    return this.#ended.signal;
+  }
+
+  /** After a wait in line the age of the lease is unknown, so it is renewed first. */
+  async start(signal: AbortSignal | undefined): Promise<void> {
+    try {
+      await this.#renew(signal);
+    } catch (error) {
+      await this.release().catch(() => undefined);
+      throw error;
+    }
+    void this.#keep();
+  }
+
+  /** Resolves at once if there was a renewal since the last call, and otherwise with the next one. */
+  async confirm(signal: AbortSignal): ReturnType<Hold['confirm']> {
+    const linked = linkSignals(signal, this.signal);
+    try {
+      linked.signal.throwIfAborted();
+      if (this.#confirmedMs === this.#heldUntilMs) await once(this.#renewals, 'renewed', { signal: linked.signal });
+    } finally {
+      linked.release();
+    }
+    this.#confirmedMs = this.#heldUntilMs;
+    return { heldUntilMs: this.#heldUntilMs, lifetimeMs: this.#lifetimeMs, againInMs: 0 };
+  }
+
+  async release(): Promise<void> {
+    this.#end(new ProblemError('fenced', `${this.fence.path} was released`));
+    await this.#connection.request('delete', this.#route, this.#lease);
+  }
+
+  async #keep(): Promise<void> {
+    for (let pauseMs = this.#lease.timeoutMs; !this.signal.aborted;) {
+      try {
+        await this.#connection.clock.sleep(pauseMs, this.signal);
+        await this.#renew(this.signal);
+        pauseMs = this.#lease.timeoutMs;
+      } catch (error) {
+        if (!isTransient(error)) this.#end(error);
+        pauseMs = RETRY_MS;
+      }
+    }
+  }
+
+  /** Counts from before the request: the platform may have renewed the lease at any moment since. */
+  async #renew(signal: AbortSignal | undefined): Promise<void> {
+    const { clock, request } = this.#connection;
+    const askedAtMs = clock.nowMs();
+    const { ttlMs } = await request('put', `${this.#route}/heartbeat`, { ...this.#lease, signal });
+    this.signal.throwIfAborted();
+    this.#heldUntilMs = askedAtMs + ttlMs;
+    const expire = (): void =>
+      this.#end(new ProblemError('fenced', `lost ${this.fence.path}: no platform renewed its lease in time`));
+    clock.clearTimeout(this.#expiry);
+    this.#expiry = clock.setTimeout(expire, Math.max(0, this.#heldUntilMs - MARGIN * this.#lifetimeMs - clock.nowMs()));
+    this.#renewals.dispatchEvent(new Event('renewed'));
+  }
+
+  #end(reason: unknown): void {
+    this.#connection.clock.clearTimeout(this.#expiry);
+    this.#ended.abort(reason);
+  }
+}

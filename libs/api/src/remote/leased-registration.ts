@@ -1,0 +1,122 @@
+import { unlessAborted } from '@corral/client/internal';
+import type { ServiceInstance } from '@corral/registry';
+import { validateInput } from '../contract/input/validate-input.js';
+import type { CallOptions } from '../contract/operation.js';
+import { isProblem, ProblemError, unlessMissing } from '../contract/problem.js';
+import { type RegisterDto, UpdateInstanceDto } from '../contract/registry/inputs.js';
+import type { InstanceRef, RegisterOptions, Registration } from '../contract/registry/registry.js';
+import type { LeaseView } from '../contract/registry/responses.js';
+import type { Connection } from './connection.js';
+
+const INSTANCES = '/v1/registry/services/{service}/instances';
+const RETRY_MS = 1000;
+/**
+ * The timeout of a heartbeat, in intervals. A platform waits one default interval for the ensemble before it names that as the cause. Two
+ * would leave no time to move from a platform that hangs before the lease ends.
+ */
+const TIMEOUT_INTERVALS = 1.3;
+
+interface OwnLease extends CallOptions {
+  readonly path: InstanceRef;
+  readonly query: { readonly leaseId: string };
+  readonly idempotent: true;
+}
+
+/** Renews a lease, and registers again under the same id if the lease has ended during an outage. */
+export class LeasedRegistration implements Registration {
+  readonly #connection: Connection;
+  readonly #service: string;
+  readonly #left = new AbortController();
+  /** What the instance says of itself, with every change that a platform has accepted. */
+  #fields: RegisterDto;
+  #view!: LeaseView;
+  /** A heartbeat and an update may both find that the lease has ended. */
+  #registering: Promise<void> | undefined;
+
+  constructor(connection: Connection, service: string, fields: RegisterDto) {
+    this.#connection = connection;
+    this.#service = service;
+    this.#fields = fields;
+  }
+
+  get instance(): ServiceInstance {
+    return this.#view.instance;
+  }
+
+  /** Aborts when `leave` is called. */
+  get left(): AbortSignal {
+    return this.#left.signal;
+  }
+
+  async start(options: CallOptions, onError: RegisterOptions['onError']): Promise<void> {
+    await this.#register(options);
+    void this.#renew(onError);
+  }
+
+  async update(patch: UpdateInstanceDto, options?: CallOptions): Promise<void> {
+    const body = { ...validateInput(UpdateInstanceDto, patch) };
+    await this.#withLease(options, async (own) => {
+      const view = await this.#connection.request('patch', `${INSTANCES}/{id}`, { ...own, body });
+      this.#fields = { ...this.#fields, ...body };
+      // A heartbeat may have registered the instance anew, without this change.
+      if (view.lease.leaseId !== this.#view.lease.leaseId) return this.update(patch, options);
+      this.#view = view;
+    });
+  }
+
+  async leave(options?: CallOptions): Promise<void> {
+    this.#left.abort();
+    await unlessAborted(Promise.allSettled([this.#registering]), options?.signal);
+    await this.#connection.request('delete', `${INSTANCES}/{id}`, this.#own(options)).catch((error: unknown) => {
+      // After a conflict, the id is another process's.
+      if (!isProblem(error, 'conflict')) unlessMissing(error);
+    });
+  }
+
+  async #register(options: CallOptions): Promise<void> {
+    const input = { ...options, path: { service: this.#service }, body: this.#fields };
+    // With an id, a repeated request replaces its own first attempt.
+    this.#view = await this.#connection.request('post', INSTANCES, {
+      ...input,
+      idempotent: this.#fields.id !== undefined,
+    });
+    this.#fields = { ...this.#fields, id: this.#view.instance.id };
+  }
+
+  async #renew(onError: RegisterOptions['onError']): Promise<void> {
+    const { clock, request } = this.#connection;
+    const { signal } = this.#left;
+    for (let isFailing = false; !signal.aborted;) {
+      try {
+        await clock.sleep(Math.min(this.#view.lease.heartbeatEveryMs, isFailing ? RETRY_MS : Infinity), signal);
+        await this.#withLease({ signal }, (own) => request('put', `${INSTANCES}/{id}/heartbeat`, own));
+        isFailing = false;
+      } catch (error) {
+        if (!signal.aborted) onError?.(error);
+        isFailing = true;
+      }
+    }
+  }
+
+  /** Repeats the request once with a new lease. */
+  async #withLease(options: CallOptions | undefined, send: (own: OwnLease) => Promise<unknown>): Promise<void> {
+    const { leaseId } = this.#view.lease;
+    try {
+      if (!this.left.aborted) return void (await send(this.#own(options)));
+    } catch (error) {
+      if (!isProblem(error, 'not-found')) throw error;
+    }
+    if (this.left.aborted) throw new ProblemError('stopping', 'the registration is closed');
+    // Without a signal: `leave` must learn the new lease to end it.
+    if (this.#view.lease.leaseId === leaseId)
+      this.#registering ??= this.#register({}).finally(() => (this.#registering = undefined));
+    await unlessAborted(Promise.resolve(this.#registering), options?.signal);
+    await send(this.#own(options));
+  }
+
+  #own({ signal, timeoutMs }: CallOptions = {}): OwnLease {
+    const { heartbeatEveryMs, leaseId } = this.#view.lease;
+    const limit = { signal, timeoutMs: timeoutMs ?? Math.round(heartbeatEveryMs * TIMEOUT_INTERVALS) };
+    return { path: { service: this.#service, id: this.instance.id }, query: { leaseId }, idempotent: true, ...limit };
+  }
+}

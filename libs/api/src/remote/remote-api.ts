@@ -1,0 +1,38 @@
+import { HostClock } from '@corral/client/internal';
+import type { PlatformClient } from '@corral/platform-client';
+import type { Api } from '../contract/api.js';
+import type { ConfigApi } from '../contract/config/config.js';
+import { isTransient } from '../contract/problem.js';
+import type { Registration } from '../contract/registry/registry.js';
+import { lazyFeature } from '../lazy-feature.js';
+import { localAuthor } from '../local-author.js';
+import { Connection, remoteProblem } from './connection.js';
+
+export interface RemoteOptions {
+  /** Recorded with changes, in addition to the name of the token. Default: `user@host`. */
+  readonly author?: string | undefined;
+  /** For tests. Default: the clock of this process. */
+  readonly clock?: HostClock | undefined;
+  /** For jitter, from 0 to 1. */
+  readonly random?: (() => number) | undefined;
+}
+
+/** The API through platforms. It renews its leases and locks, and resumes its watches at any of them. */
+export function remoteApi(platform: PlatformClient, options: RemoteOptions = {}): Api {
+  const { author = localAuthor(), clock = HostClock.system, random = Math.random } = options;
+  const connection = new Connection(platform, clock, random, author);
+  const registrations = new Set<Registration>();
+  const subscribe: ConfigApi['subscribe'] = async (scope, subscribing) => {
+    const host = { clock, random, isTransient: (error: unknown) => isTransient(remoteProblem(error) ?? error) };
+    return (await import('./subscription.js')).subscribeRemote(platform, host, scope, subscribing ?? {});
+  };
+  return {
+    registry: lazyFeature(async () => (await import('./registry.js')).remoteRegistry(connection, registrations)),
+    config: lazyFeature(async () => (await import('./config.js')).remoteConfig(connection), { subscribe }),
+    failover: lazyFeature(async () => (await import('./failover.js')).remoteFailover(connection)),
+    sharding: lazyFeature(async () => (await import('./sharding.js')).remoteSharding(connection)),
+    coordination: lazyFeature(async () => (await import('./coordination.js')).remoteCoordination(connection)),
+    // If no platform answers, the leases expire.
+    close: async () => void (await Promise.allSettled([...registrations].map((each) => each.leave()))),
+  };
+}
