@@ -36,4 +36,4 @@ export type {
   SearchMatches,
 } from './features/admin/overview/dto/overview-response.dto.js';
 export type { IdentityStatus } from './features/identity/dto/identity-response.dto.js';
-export type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/mesh-status.dto.js';
+export type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';

@@ -31,7 +31,7 @@ import type { IdentityStatus } from './features/identity/dto/identity-response.d
 import type { InstanceEvents } from './features/registry/dto/summary-response.dto.js';
 import type { StopAnswer } from './features/stops/may-stop.js';
 import type { TargetGroup } from './protocols/prometheus/target-group.js';
-import type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/mesh-status.dto.js';
+import type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
 
 // An augmentation, because the transport must not import the features.
 declare module './transport/http/openapi/response.decorators.js' {

@@ -5,15 +5,15 @@ import { ConfigModule } from '../../features/config/config.module.js';
 import { FailoverModule } from '../../features/failover/failover.module.js';
 import { IdentityModule } from '../../features/identity/identity.module.js';
 import { RegistryModule } from '../../features/registry/registry.module.js';
-import { DelayedProxies } from './delayed-proxies.js';
-import { IdentitySecrets } from './identity-secrets.js';
-import { MeshGroups } from './mesh-groups.js';
-import { MeshReleases } from './mesh-releases.js';
-import { MeshServices } from './mesh-services.js';
-import { MeshStatusController } from './mesh-status.controller.js';
-import { MeshStatusService } from './mesh-status.service.js';
+import { DelayedProxies } from './stream/delayed-proxies.js';
+import { IdentitySecrets } from './secrets/identity-secrets.js';
+import { MeshGroups } from './endpoints/mesh-groups.js';
+import { MeshReleases } from './resources/mesh-releases.js';
+import { MeshServices } from './endpoints/mesh-services.js';
+import { MeshStatusController } from './status/mesh-status.controller.js';
+import { MeshStatusService } from './status/mesh-status.service.js';
 import { MeshService } from './mesh.service.js';
-import { SecretSources } from './proxy-secrets.js';
+import { SecretSources } from './secrets/proxy-secrets.js';
 import { XdsGrpcController } from './xds.grpc-controller.js';
 
 /** What the proxies of a service mesh are told. */

@@ -12,21 +12,21 @@ import { type Caller, ownerOf } from '../../core/security/access.js';
 import { authorize, authorizeReader } from '../../core/security/authorize.js';
 import { ConfigFeed } from '../../features/config/subscriptions/config-feed.js';
 import { ConfigFeeds } from '../../features/config/subscriptions/config-feeds.js';
-import { AnswerPace } from './answer-pace.js';
-import { DelayedProxies } from './delayed-proxies.js';
-import { MeshGroups } from './mesh-groups.js';
-import { MeshRelease } from './mesh-release.js';
-import { MeshReleases } from './mesh-releases.js';
-import { MeshServices } from './mesh-services.js';
-import { ProxyMessages } from './proxy-messages.js';
-import type { DiscoveryMessage } from './proxy-request.js';
-import { ProxyResources } from './proxy-resources.js';
-import { NO_SECRETS, SecretSources } from './proxy-secrets.js';
-import { ProxyStream } from './proxy-stream.js';
-import { factsOf, ProxySubscriber } from './proxy-subscriber.js';
-import type { Proxy } from './proxy.js';
-import type { DiscoveryVariant } from './resource-encoder.js';
-import { VisibleServices } from './visible-services.js';
+import { AnswerPace } from './stream/answer-pace.js';
+import { DelayedProxies } from './stream/delayed-proxies.js';
+import { MeshGroups } from './endpoints/mesh-groups.js';
+import { MeshRelease } from './resources/mesh-release.js';
+import { MeshReleases } from './resources/mesh-releases.js';
+import { MeshServices } from './endpoints/mesh-services.js';
+import { ProxyMessages } from './stream/proxy-messages.js';
+import type { DiscoveryMessage } from './stream/proxy-request.js';
+import { ProxyResources } from './proxy/proxy-resources.js';
+import { NO_SECRETS, SecretSources } from './secrets/proxy-secrets.js';
+import { ProxyStream } from './stream/proxy-stream.js';
+import { factsOf, ProxySubscriber } from './proxy/proxy-subscriber.js';
+import type { Proxy } from './proxy/proxy.js';
+import type { DiscoveryVariant } from './resources/resource-encoder.js';
+import { VisibleServices } from './endpoints/visible-services.js';
 
 /** The stream of a proxy that has sent its first message. */
 export interface ProxyConnection {

@@ -5,10 +5,10 @@ import { TokenInFirstMessage } from '../../transport/grpc/grpc.guard.js';
 import { firstMessage } from '../../transport/grpc/stream-aborts.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { MeshService, type ProxyConnection } from './mesh.service.js';
-import { ProxyMessages } from './proxy-messages.js';
-import type { DiscoveryMessage } from './proxy-request.js';
-import { authorizationIn, proxyOf } from './proxy.js';
-import type { DiscoveryVariant } from './resource-encoder.js';
+import { ProxyMessages } from './stream/proxy-messages.js';
+import type { DiscoveryMessage } from './stream/proxy-request.js';
+import { authorizationIn, proxyOf } from './proxy/proxy.js';
+import type { DiscoveryVariant } from './resources/resource-encoder.js';
 
 const SERVICE = 'envoy.service.discovery.v3.AggregatedDiscoveryService';
 

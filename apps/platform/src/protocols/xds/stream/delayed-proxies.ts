@@ -1,10 +1,10 @@
 import { HostClock } from '@corral/client/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
-import { LOG } from '../../core/core.tokens.js';
-import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
+import { LOG } from '../../../core/core.tokens.js';
+import { PlatformMetrics } from '../../../core/metrics/platform-metrics.js';
 import type { DiscoveryMessage } from './proxy-request.js';
-import type { Proxy } from './proxy.js';
+import type { Proxy } from '../proxy/proxy.js';
 
 /** Longer errors of proxies are cut in the log. */
 const ERROR_LENGTH_MAX = 200;

@@ -2,8 +2,8 @@ import { unpooled } from '@corral/client/internal';
 import { type Message, type ResourceType, typeUrlOf, type VersionedResource } from '@corral/mesh';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
 import { createHash } from 'node:crypto';
-import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
-import { PROTO_OPTIONS } from '../../transport/grpc/proto-files.js';
+import { encodeAnswer } from '../../../transport/grpc/encoded-messages.js';
+import { PROTO_OPTIONS } from '../../../transport/grpc/proto-files.js';
 
 /** The messages of resources, and what they have in an `Any`. */
 const RESOURCE_FILES = [

@@ -11,7 +11,7 @@ import {
   type ServiceTraffic,
 } from '@corral/mesh';
 import { meshInstance, type Reach, reachOf } from './mesh-instances.js';
-import { EncodedResource } from './resource-encoder.js';
+import { EncodedResource } from '../resources/resource-encoder.js';
 
 /** Who is told of changes in the registry. */
 export interface ServicesListener {

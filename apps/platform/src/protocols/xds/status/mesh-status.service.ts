@@ -2,12 +2,12 @@ import { ConfigStore } from '@corral/live-config';
 import { type Ack, loadTrafficCheck, SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { inboundPolicy, securityOf } from '@corral/mesh';
 import { Injectable } from '@nestjs/common';
-import { Ensemble } from '../../core/ensemble/ensemble.js';
-import type { Call } from '../../core/operations/call.js';
-import { Operation } from '../../core/operations/operation.decorator.js';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import type { Call } from '../../../core/operations/call.js';
+import { Operation } from '../../../core/operations/operation.decorator.js';
 import type { MeshStatus, ProxyStatus } from './mesh-status.dto.js';
-import { SecretSources } from './proxy-secrets.js';
-import type { ProxyFacts } from './proxy-subscriber.js';
+import { SecretSources } from '../secrets/proxy-secrets.js';
+import type { ProxyFacts } from '../proxy/proxy-subscriber.js';
 
 /** Reports on the mesh from the ensemble, so that every platform also lists the proxies of the others. */
 @Injectable()

@@ -2,9 +2,9 @@ import { Failover } from '@corral/failover';
 import { clusterTarget, loadAssignment } from '@corral/mesh';
 import type { ServiceInstance } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
-import { endpointsOf } from '../dns/group-records.js';
+import { endpointsOf } from '../../dns/group-records.js';
 import { type ActiveAddress, activeInstance } from './mesh-instances.js';
-import { EncodedResource } from './resource-encoder.js';
+import { EncodedResource } from '../resources/resource-encoder.js';
 
 /** A proxy that leads to the active of a group. */
 export interface GroupListener {

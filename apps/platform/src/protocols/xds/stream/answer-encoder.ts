@@ -1,7 +1,7 @@
 import { type ProxyAnswer, typeUrlOf } from '@corral/mesh';
 import { createHash } from 'node:crypto';
-import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
-import { DISCOVERY_METHODS, type DiscoveryVariant, type EncodedResource } from './resource-encoder.js';
+import { encodeAnswer } from '../../../transport/grpc/encoded-messages.js';
+import { DISCOVERY_METHODS, type DiscoveryVariant, type EncodedResource } from '../resources/resource-encoder.js';
 
 const VERSION_LENGTH = 16;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { proxyRequest } from './proxy-request.js';
+import { proxyRequest } from '../stream/proxy-request.js';
 import { proxyOf } from './proxy.js';
 
 const TYPE_URL = 'type.googleapis.com/envoy.config.cluster.v3.Cluster';

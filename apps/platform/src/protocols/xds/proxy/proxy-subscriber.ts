@@ -5,10 +5,10 @@ import type {
   SubscriberRegistration,
 } from '@corral/live-config/internal';
 import type { Reader } from '@corral/mesh';
-import type { Ensemble } from '../../core/ensemble/ensemble.js';
-import { problemOf } from '../../core/errors/problem-of.js';
-import { acknowledgementOf } from '../../features/config/subscriptions/hosted-watch.js';
-import type { ProxySecrets } from './proxy-secrets.js';
+import type { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { problemOf } from '../../../core/errors/problem-of.js';
+import { acknowledgementOf } from '../../../features/config/subscriptions/hosted-watch.js';
+import type { ProxySecrets } from '../secrets/proxy-secrets.js';
 import type { Proxy } from './proxy.js';
 
 const RETRY_MS = 2_000;

@@ -4,15 +4,15 @@ import { CertificateAuthority, type IssuedCertificate, renewalDelayMs } from '@c
 import { describeError } from '@corral/primitives';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
-import { LOG } from '../../core/core.tokens.js';
-import { Ensemble } from '../../core/ensemble/ensemble.js';
-import type { Caller } from '../../core/security/access.js';
-import { authorize } from '../../core/security/authorize.js';
-import { IDENTITY_DISABLED } from '../../features/identity/identity.service.js';
-import { TrustDomain } from '../../features/identity/trust-domain.js';
+import { LOG } from '../../../core/core.tokens.js';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import type { Caller } from '../../../core/security/access.js';
+import { authorize } from '../../../core/security/authorize.js';
+import { IDENTITY_DISABLED } from '../../../features/identity/identity.service.js';
+import { TrustDomain } from '../../../features/identity/trust-domain.js';
 import { NO_SECRETS, type ProxySecrets, SecretSources } from './proxy-secrets.js';
-import type { Proxy } from './proxy.js';
-import { EncodedResource } from './resource-encoder.js';
+import type { Proxy } from '../proxy/proxy.js';
+import { EncodedResource } from '../resources/resource-encoder.js';
 
 const IDENTITY = 'corral:identity';
 const TRUST = 'corral:trust';

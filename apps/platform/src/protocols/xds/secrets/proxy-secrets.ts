@@ -1,6 +1,6 @@
-import type { Caller } from '../../core/security/access.js';
-import type { Proxy } from './proxy.js';
-import type { EncodedResource } from './resource-encoder.js';
+import type { Caller } from '../../../core/security/access.js';
+import type { Proxy } from '../proxy/proxy.js';
+import type { EncodedResource } from '../resources/resource-encoder.js';
 
 /** The secrets of one stream. */
 export interface ProxySecrets {

@@ -14,15 +14,15 @@ import {
   upstreamListener,
   upstreamListenerName,
 } from '@corral/mesh';
-import { GrpcRoutes } from './grpc-routes.js';
-import type { MeshGroup } from './mesh-groups.js';
-import { prefersMutualTls } from './mesh-instances.js';
-import type { MeshRelease } from './mesh-release.js';
-import { type MeshServices, noEndpoints } from './mesh-services.js';
-import { NO_SECRETS, type ProxySecrets } from './proxy-secrets.js';
+import { GrpcRoutes } from '../resources/grpc-routes.js';
+import type { MeshGroup } from '../endpoints/mesh-groups.js';
+import { prefersMutualTls } from '../endpoints/mesh-instances.js';
+import type { MeshRelease } from '../resources/mesh-release.js';
+import { type MeshServices, noEndpoints } from '../endpoints/mesh-services.js';
+import { NO_SECRETS, type ProxySecrets } from '../secrets/proxy-secrets.js';
 import type { Proxy, Upstream } from './proxy.js';
-import { EncodedResource } from './resource-encoder.js';
-import type { VisibleServices } from './visible-services.js';
+import { EncodedResource } from '../resources/resource-encoder.js';
+import type { VisibleServices } from '../endpoints/visible-services.js';
 
 /** What one proxy can get: by its release, its zone, its identity, and the services that it may read. */
 export class ProxyResources implements ResourceSource<EncodedResource> {

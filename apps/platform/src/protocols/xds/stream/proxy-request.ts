@@ -1,6 +1,6 @@
 import { invalidField } from '@corral/api/internal';
 import { type ProxyRequest, resourceTypeOf } from '@corral/mesh';
-import type { NodeMessage } from './proxy.js';
+import type { NodeMessage } from '../proxy/proxy.js';
 
 /** `DiscoveryRequest` and `DeltaDiscoveryRequest`; each has some of the fields. */
 export interface DiscoveryMessage {

@@ -1,9 +1,9 @@
 import { Controller, Get, Param, Req } from '@nestjs/common';
-import { NamePipe } from '../../core/input/name.pipe.js';
-import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
-import type { HttpRequest } from '../../transport/http/exchange.js';
-import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
-import { Serves } from '../../transport/serves.decorator.js';
+import { NamePipe } from '../../../core/input/name.pipe.js';
+import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
+import type { HttpRequest } from '../../../transport/http/exchange.js';
+import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
+import { Serves } from '../../../transport/serves.decorator.js';
 import type { MeshStatus } from './mesh-status.dto.js';
 import { MeshStatusService } from './mesh-status.service.js';
 
