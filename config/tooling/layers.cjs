@@ -110,7 +110,6 @@ const layers = {
       'registry',
       'live-config',
       'failover',
-      'platform-client',
       'api',
       'server-kit',
     ],

@@ -1,6 +1,4 @@
 /** For Corral's own packages: it may change in any release. */
-export { subscribeDirect } from './direct/subscription.js';
-export { subscribeRemote } from './remote/subscription.js';
 export * from './contract/config/config.js';
 export * from './contract/config/config-problem.js';
 export * from './contract/config/documents.js';

@@ -335,6 +335,17 @@ describe('corral run', () => {
     });
   });
 
+  it('keeps its local copy, with encrypted secrets, when it switches from --server to --url', async () => {
+    await release({ state: 'one', ...SECRET });
+    const flags = `--config ${scope} --local-copy ${file('copy')}`;
+    expect(await stage.exitOf(run('ensemble', `${flags} --once --file ${file('json')}`))).toBe(0);
+    await stage.withoutServers('platform', async () => {
+      const switched = run('platform', `${flags} --env --key-file ${stage.keyFile} -- app ${PORTS.a}`);
+      await stage.until('it runs', () => switched.processes.length > 0);
+      expect(stateOf(switched)).toBe('one hunter2');
+    });
+  });
+
   it('stops if its token may not register', async () => {
     const denied = stage.start(
       'platform',

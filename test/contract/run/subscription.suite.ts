@@ -1,9 +1,14 @@
 /** The same rules of a subscription, with the ensemble and with platforms as its source. */
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { ConfigSubscribeOptions, ConfigSubscriptionHandle, SubscribedConfig } from '@corral/api';
-import { subscribeDirect, subscribeRemote } from '@corral/api/internal';
+import {
+  type ConfigSubscribeOptions,
+  type ConfigSubscriptionHandle,
+  directApi,
+  remoteApi,
+  type SubscribedConfig,
+} from '@corral/api';
 import { ConfigStore, publish, type PublishDocumentOptions } from '@corral/live-config';
-import { PlatformClient, PlatformUnreachableError } from '@corral/platform-client';
+import { PlatformClient } from '@corral/platform-client';
 import { silentLogger } from '@corral/primitives';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
@@ -35,14 +40,14 @@ export function subscriptionSuite(stage: CliStage): void {
 
   async function open(via: Via, options: ConfigSubscribeOptions, token: string): Promise<ConfigSubscriptionHandle> {
     const host = stage.newHost();
-    if (via === 'ensemble') return subscribeDirect(stage.newClient(host), scope, { keys: stage.keys, ...options });
+    if (via === 'ensemble')
+      return directApi(stage.newClient(host), { keys: stage.keys }).config.subscribe(scope, options);
     const { clock, random } = host;
     const platform = new PlatformClient({
       ...{ urls: stage.platforms.map(({ url }) => url), token, timers: clock, random },
       createConnection: ({ host: address, port }) => stage.cluster.network.connect(host, { address, port }),
     });
-    const isTransient = (error: unknown): boolean => error instanceof PlatformUnreachableError;
-    return subscribeRemote(platform, { clock, random, isTransient }, scope, options);
+    return remoteApi(platform, { clock, random }).config.subscribe(scope, options);
   }
 
   /** The value `state` decides: `invalid` fails the validation, `bad` fails to apply, and `slow` waits until it is superseded. */
@@ -129,6 +134,11 @@ export function subscriptionSuite(stage: CliStage): void {
       },
     );
 
+    it('names an invalid option', async () => {
+      const problem = { kind: 'invalid-input', extras: { errors: [{ field: 'instanceId' }] } };
+      await expect(subscribe(via, { instanceId: 'a/b' })).rejects.toMatchObject(problem);
+    });
+
     it('applies one release at a time, and skips to the newest', async () => {
       await release('one');
       const { tried } = await subscribe(via);
@@ -173,9 +183,10 @@ export function subscriptionSuite(stage: CliStage): void {
       await saveCopy(via);
       await release('bad');
       const without = await subscribe(via, { instanceId: 'b' });
-      await expect(startOf(without)).rejects.toThrow(
-        `no configuration of ${scope} is acceptable: release 2: bad with "***"`,
-      );
+      await expect(startOf(without)).rejects.toMatchObject({
+        kind: 'not-valid-configuration',
+        message: expect.stringContaining(`no configuration of ${scope} is acceptable: release 2: bad with "***"`),
+      });
       await stage.result(without.handle.close());
       const config = await startOf(await subscribe(via, { localCopy: { directory } }));
       expect([config.source, config.values]).toEqual(['local-copy', { state: 'one', login: 'hunter2' }]);

@@ -1,6 +1,6 @@
-import type { Client } from '@corral/client';
+import type { Api } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
-import type { PlatformClient } from '@corral/platform-client';
+import type { KeyRing } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
 import type { InstanceSpec } from '@corral/registry';
@@ -15,10 +15,6 @@ export interface RunHost {
   /** Sends an empty POST. @throws an error with the answer, unless its status is 2xx */
   readonly httpPost: (url: string, signal: AbortSignal) => Promise<void>;
 }
-
-/** It need not be connected yet. */
-export type Connection =
-  { readonly client: Client; readonly keyFile?: string | undefined } | { readonly platform: PlatformClient };
 
 export type FileFormat = 'json' | 'yaml' | 'properties' | 'dotenv';
 
@@ -70,7 +66,10 @@ export interface Timing {
 
 export interface RunOptions {
   readonly host: RunHost;
-  readonly connection: Connection;
+  /** Its servers need not be reachable yet. */
+  readonly api: Api;
+  /** For secrets that come from the ensemble, or from its local copy. */
+  readonly keys?: KeyRing | undefined;
   /** Absent for a sidecar. */
   readonly command?: readonly string[] | undefined;
   readonly companions?: readonly Companion[] | undefined;
@@ -103,4 +102,4 @@ export interface RunOptions {
 }
 
 /** What a command line says about a run. */
-export type RunSettings = Omit<RunOptions, 'connection' | 'host' | 'logger'>;
+export type RunSettings = Omit<RunOptions, 'api' | 'host' | 'keys' | 'logger'>;

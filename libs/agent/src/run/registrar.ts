@@ -1,7 +1,7 @@
+import { isTransient, type Registration, type RegistryApi } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import type { InstanceStatus } from '@corral/registry';
-import type { InstanceWriter } from './backend.js';
+import type { InstanceSpec, InstanceStatus } from '@corral/registry';
 import { pause } from './waiting.js';
 
 const RETRY_MS = 1000;
@@ -10,8 +10,8 @@ const SETTLE_MS_MAX = 5000;
 
 export interface RegistrarParts {
   readonly clock: HostClock;
-  readonly writer: InstanceWriter;
-  readonly isTransient: (error: unknown) => boolean;
+  readonly registry: Pick<RegistryApi, 'register'>;
+  readonly instance: InstanceSpec;
   /** Called if the first registration is denied or invalid. */
   readonly onDenied: (error: unknown) => void;
   readonly logger: Logger;
@@ -27,6 +27,9 @@ export class Registrar {
   #settled = new AbortController();
   #wanted: InstanceStatus | undefined;
   #written: InstanceStatus | undefined;
+  #registration: Registration | undefined;
+  /** A registration that has begun to leave cannot be updated, even if leaving has failed. */
+  #isLeaving = false;
 
   constructor(parts: RegistrarParts) {
     this.#parts = parts;
@@ -53,20 +56,22 @@ export class Registrar {
     const removed = this.set(undefined);
     if (this.isRegistered) await removed;
     this.#closed.abort();
+    // If it is still there, only its renewal must end.
+    this.#registration?.leave({ signal: this.#closed.signal }).catch(() => undefined);
   }
 
   async #reconcile(): Promise<void> {
-    const { isTransient, logger, onDenied, writer } = this.#parts;
+    const { logger, onDenied } = this.#parts;
     const { signal } = this.#closed;
     let hasRegistered = false;
     let isFailing = false;
     for (;;) {
-      await pause(this.#parts.clock, isFailing ? RETRY_MS : (writer.renewMs ?? Infinity), this.#changed.signal, signal);
+      await pause(this.#parts.clock, isFailing ? RETRY_MS : Infinity, this.#changed.signal, signal);
       if (signal.aborted) return;
       this.#changed = new AbortController();
       const status = this.#wanted;
       try {
-        await (status === undefined ? writer.remove(signal) : writer.write(status, signal));
+        await this.#write(status, signal);
         if (status !== this.#written) logger('info', status ? 'registered' : 'deregistered', { status });
         this.#written = status;
         hasRegistered ||= status !== undefined;
@@ -79,5 +84,19 @@ export class Registrar {
       }
       if (status === this.#wanted) this.#settled.abort();
     }
+  }
+
+  async #write(status: InstanceStatus | undefined, signal: AbortSignal): Promise<void> {
+    const { instance, logger, registry } = this.#parts;
+    if (status === undefined) {
+      this.#isLeaving = true;
+      await this.#registration?.leave({ signal });
+      this.#registration = undefined;
+    } else if (this.#registration === undefined || this.#isLeaving) {
+      const onError = (error: unknown): void =>
+        logger('warn', 'failed to renew the registration, will retry', { error });
+      this.#registration = await registry.register({ ...instance, status }, { onError, signal });
+      this.#isLeaving = false;
+    } else await this.#registration.update({ status }, { signal });
   }
 }

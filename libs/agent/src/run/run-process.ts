@@ -1,7 +1,6 @@
 import type { Probe } from '@corral/probes';
 import { constants } from 'node:os';
 import { FORWARDED_SIGNALS } from '../process/signals.js';
-import type { Backend } from './backend.js';
 import { messageOf, RunFailedError } from './errors.js';
 import type { Companion, RunOptions } from './options.js';
 
@@ -20,10 +19,9 @@ export async function runProcess(options: RunOptions): Promise<number> {
       options.logger('warn', 'cannot reap orphaned processes as PID 1; install koffi beside Corral, or use an init');
     }
     const { Run } = await import('./run.js');
-    const backend = await backendOf(options);
     const stop = early.find((signal) => signal === 'SIGTERM' || signal === 'SIGINT');
     if (stop !== undefined) return 128 + constants.signals[stop];
-    const run = new Run({ ...options, check: withCompanions(options.check, options.companions ?? []) }, backend);
+    const run = new Run({ ...options, check: withCompanions(options.check, options.companions ?? []) });
     handle = (signal) => run.onSignal(signal);
     return await run.toEnd();
   } catch (error) {
@@ -31,14 +29,6 @@ export async function runProcess(options: RunOptions): Promise<number> {
   } finally {
     stopHandling();
   }
-}
-
-async function backendOf({ connection, host, logger, region }: RunOptions): Promise<Backend> {
-  if ('platform' in connection) {
-    return (await import('./backends/platform-backend.js')).platformBackend(connection.platform, host, logger);
-  }
-  const { ensembleBackend } = await import('./backends/ensemble-backend.js');
-  return ensembleBackend(connection.client, connection.keyFile, logger, region);
 }
 
 function withCompanions(check: Probe | undefined, companions: readonly Companion[]): Probe | undefined {

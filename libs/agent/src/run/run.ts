@@ -4,7 +4,6 @@ import { constants } from 'node:os';
 import type { StartedProcess } from '../process/processes.js';
 import { isKeyboardSignal } from '../process/signals.js';
 import type { ProcessExit } from '../process/supervised-process.js';
-import type { Backend } from './backend.js';
 import { Delivery } from './delivery.js';
 import { messageOf, RunFailedError } from './errors.js';
 import type { Companion, ConfigSpec, RunOptions } from './options.js';
@@ -15,6 +14,7 @@ import { Program } from './program.js';
 import { Registrar } from './registrar.js';
 import { deliverTo, type Release } from './release.js';
 import { staggerByLock } from './stagger.js';
+import { stalenessLog } from './staleness-log.js';
 import { pause, within } from './waiting.js';
 
 const NO_RELEASE: Release = { revision: '0.0', values: {}, documents: {} };
@@ -24,7 +24,7 @@ const COMPANION_POLL_MS = 100;
 /** The life cycle of one `corral run`: start, wait for a reason to stop, shut down gracefully. */
 export class Run {
   readonly #options: RunOptions;
-  readonly #backend: Backend;
+  readonly #onStale: (isStale: boolean) => void;
   readonly #clock: HostClock;
   readonly #sharesTerminal: boolean;
   readonly #stopping = new AbortController();
@@ -40,9 +40,9 @@ export class Run {
   #isStarted = false;
   #isInterrupted = false;
 
-  constructor(options: RunOptions, backend: Backend) {
+  constructor(options: RunOptions) {
     this.#options = options;
-    this.#backend = backend;
+    this.#onStale = stalenessLog(options.logger);
     this.#clock = options.host.clock;
     this.#sharesTerminal = options.host.processes.isForegroundJob();
   }
@@ -95,7 +95,7 @@ export class Run {
     const started = this.#subscription?.started() ?? delivery.apply(NO_RELEASE, new AbortController().signal);
     this.#isStarted = await within(this.#clock, config ? timing.waitMs : Infinity, started, signal);
     if (!this.#isStarted && !delivery.hasBegun && !signal.aborted) {
-      const cause = this.#backend.outage ?? 'the servers did not answer';
+      const cause = this.#subscription?.outage ?? 'the servers did not answer';
       const copy =
         localCopy === undefined ? 'use --local-copy to start during an outage' : 'there is no usable local copy';
       throw new Error(`got no configuration within ${timing.waitMs} ms: ${cause}; ${copy}`);
@@ -110,24 +110,23 @@ export class Run {
     { application, namespace, ...subscriber }: ConfigSpec,
     delivery: Delivery,
   ): Promise<ConfigSubscriptionHandle> {
-    const { localCopy: directory, logger, once: stableOnly } = this.#options;
+    const { api, keys, localCopy: directory, logger, once: stableOnly } = this.#options;
     const localCopy = directory === undefined ? undefined : { directory };
-    return this.#backend.subscribe(
+    return api.config.subscribe(
       { namespace, application },
-      { ...subscriber, ...deliverTo(delivery, logger), localCopy, logger, stableOnly },
+      { ...subscriber, ...deliverTo(delivery, logger), keys, localCopy, logger, onStale: this.#onStale, stableOnly },
     );
   }
 
   async #assemble(): Promise<Delivery> {
     const options = this.#options;
-    const backend = this.#backend;
-    const { check, config, instance, logger, once } = options;
+    const { api, check, config, instance, logger, once } = options;
     this.#registrar =
       instance &&
       new Registrar({
         clock: this.#clock,
-        writer: await backend.instanceWriter(instance),
-        isTransient: (error) => backend.isTransient(error),
+        registry: api.registry,
+        instance,
         onDenied: (error) => this.#fail(new RunFailedError(`failed to register: ${messageOf(error)}`)),
         logger: (level, message, fields) => {
           const { address, id, port, service } = instance;
@@ -147,13 +146,13 @@ export class Run {
       keepsOutput: !once && (config !== undefined || options.files.length > 0),
       onExit: (exit) => this.#onExit(exit),
     }));
-    this.#discovery = new Discovery(backend, options, () => delivery.refresh());
+    this.#discovery = new Discovery(options, this.#onStale, () => delivery.refresh());
     const group = instance?.service ?? (config && `${config.namespace}.${config.application}`) ?? 'unnamed';
     const delivery: Delivery = new Delivery({
       options,
       outputs: await Outputs.load(options, this.#discovery),
       program,
-      stagger: staggerByLock(backend, `restart.${group}`, options),
+      stagger: staggerByLock(`restart.${group}`, options),
       stopping: this.#stopping.signal,
       drained: this.#drained.signal,
     });

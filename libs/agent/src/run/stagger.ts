@@ -1,4 +1,4 @@
-import type { Backend } from './backend.js';
+import { isTransient } from '@corral/api';
 import type { RunOptions } from './options.js';
 import { pause, within } from './waiting.js';
 
@@ -10,19 +10,16 @@ const RELEASE_MS_MAX = 5000;
 export type Stagger = (signal: AbortSignal) => Promise<() => Promise<unknown>>;
 
 export const staggerByLock =
-  (
-    backend: Pick<Backend, 'isTransient' | 'lock'>,
-    name: string,
-    { host: { clock, random }, logger }: Pick<RunOptions, 'host' | 'logger'>,
-  ): Stagger =>
+  (name: string, { api, host: { clock, random }, logger }: Pick<RunOptions, 'api' | 'host' | 'logger'>): Stagger =>
   async (signal) => {
     for (;;) {
       try {
-        const release = await backend.lock(name, signal);
-        return () => within(clock, RELEASE_MS_MAX, release()).catch(() => false);
+        // A lost lock only lets two restarts overlap.
+        const hold = await api.coordination.acquire({ kind: 'lock', name }, { signal });
+        return () => within(clock, RELEASE_MS_MAX, hold.release()).catch(() => false);
       } catch (error) {
         signal.throwIfAborted();
-        const isDenied = !backend.isTransient(error);
+        const isDenied = !isTransient(error);
         if (isDenied) logger('warn', 'failed to take the restart lock; waiting at random', { lock: name, error });
         await pause(clock, isDenied ? random() * RANDOM_DELAY_MS_MAX : RETRY_MS, signal);
         signal.throwIfAborted();

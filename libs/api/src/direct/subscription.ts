@@ -1,31 +1,31 @@
 import { type Client, isConnected } from '@corral/client';
 import { onAbort } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
-import { EnsembleSource, hostOf, SubscriptionMachine } from '@corral/live-config/internal';
-import { settingsOf } from '../contract/config/subscription-settings.js';
+import { EnsembleSource, hostOf } from '@corral/live-config/internal';
+import { startSubscription } from '../contract/config/subscription-start.js';
 import type { ConfigSubscribeOptions, ConfigSubscriptionHandle } from '../contract/config/subscription.js';
 
 const STABLE_ONLY = { isStableOnly: true, masksSecrets: false };
 
-/** Subscribes in the ensemble. The client need not be connected yet. @throws InvalidInputError | TooLargeError naming the option */
+/** Subscribes in the ensemble. The client need not be connected yet. @throws ProblemError naming the option */
 export function subscribeDirect(
   client: Client,
   scope: Scope | string,
-  options: ConfigSubscribeOptions & { readonly root?: string | undefined } = {},
+  options: ConfigSubscribeOptions,
 ): ConfigSubscriptionHandle {
   const { onStale, stableOnly } = options;
-  const settings = settingsOf(hostOf(client), scope, options);
   const view = stableOnly === true ? STABLE_ONLY : undefined;
-  const machine = new SubscriptionMachine(
-    settings,
-    (subscriber) => new EnsembleSource(client, subscriber, settings, view),
+  const subscription = startSubscription(
+    hostOf(client),
+    scope,
+    options,
+    (subscriber, settings) => new EnsembleSource(client, subscriber, settings, view),
   );
-  if (onStale !== undefined) {
-    onAbort(
-      machine.closed,
-      client.onState((state) => state === 'closed' || onStale(!isConnected(state))),
-    );
-    onAbort(machine.starting, () => machine.closed.aborted || onStale(!isConnected(client.state)));
-  }
-  return machine.start();
+  const tell = (): void => {
+    if (!subscription.closed.aborted) onStale?.(!isConnected(client.state));
+  };
+  onAbort(subscription.closed, client.onState(tell));
+  // A start without a quorum comes with no change of the connection.
+  onAbort(subscription.starting, tell);
+  return subscription;
 }

@@ -2,11 +2,10 @@ import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
-import { isTransient } from '../contract/problem.js';
 import type { Registration } from '../contract/registry/registry.js';
 import { lazyFeature } from '../lazy-feature.js';
 import { localAuthor } from '../local-author.js';
-import { Connection, remoteProblem } from './connection.js';
+import { Connection } from './connection.js';
 
 export interface RemoteOptions {
   /** Recorded with changes, in addition to the name of the token. Default: `user@host`. */
@@ -22,10 +21,8 @@ export function remoteApi(platform: PlatformClient, options: RemoteOptions = {})
   const { author = localAuthor(), clock = HostClock.system, random = Math.random } = options;
   const connection = new Connection(platform, clock, random, author);
   const registrations = new Set<Registration>();
-  const subscribe: ConfigApi['subscribe'] = async (scope, subscribing) => {
-    const host = { clock, random, isTransient: (error: unknown) => isTransient(remoteProblem(error) ?? error) };
-    return (await import('./subscription.js')).subscribeRemote(platform, host, scope, subscribing ?? {});
-  };
+  const subscribe: ConfigApi['subscribe'] = async (scope, subscribing = {}) =>
+    (await import('./subscription.js')).subscribeRemote(connection, scope, subscribing);
   return {
     registry: lazyFeature(async () => (await import('./registry.js')).remoteRegistry(connection, registrations)),
     config: lazyFeature(async () => (await import('./config.js')).remoteConfig(connection), { subscribe }),

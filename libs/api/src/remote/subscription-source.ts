@@ -17,6 +17,8 @@ import {
 } from '@corral/live-config/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import { isDeepStrictEqual } from 'node:util';
+import { isTransient } from '../contract/problem.js';
+import { remoteProblem } from './connection.js';
 
 const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
 const RETRY_MS = 1000;
@@ -28,7 +30,6 @@ const LIVE: Origin = { source: 'ensemble' };
 export interface PlatformSourceParts {
   readonly platform: Pick<PlatformClient, 'events' | 'request'>;
   readonly settings: SubscriptionSettings;
-  readonly isTransient: (error: unknown) => boolean;
   readonly onStale: ((isStale: boolean) => void) | undefined;
 }
 
@@ -117,7 +118,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   async close(): Promise<void> {}
 
   async #watch(): Promise<void> {
-    const { isTransient, platform, settings } = this.#parts;
+    const { platform, settings } = this.#parts;
     const { acknowledge, clock, logger, random } = settings;
     const signal = this.#subscriber.closed;
     const query = { profiles: this.#profiles, ...this.#identity, ...(acknowledge && { acknowledge }) };
@@ -135,7 +136,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
         })) {
           this.#received(data as EffectiveState);
         }
-      } catch (error) {
+      } catch (cause) {
+        const error = remoteProblem(cause) ?? cause;
         // A rejected token is no outage.
         if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });

@@ -1,4 +1,6 @@
-import { type Connection, RunFailedError, type RunOptions, runProcess, type RunSettings } from '@corral/agent/internal';
+import { RunFailedError, runProcess, type RunSettings } from '@corral/agent/internal';
+import { type Api, directApi, remoteApi } from '@corral/api';
+import type { KeyRing } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import { hostname } from 'node:os';
 import { CommandFailedError, UsageError } from '../../command.js';
@@ -25,10 +27,16 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
   if (settings.instance !== undefined) (await import('./check-instance.js')).checkInstance(settings.instance);
   const host = hostOf(flags);
   const logger = hostLogger(host, 'run');
-  return withConnection(flags, urls, logger, async (connection) => {
-    const options: RunOptions = { ...settings, connection, host, logger };
+  const isDirect = urls === undefined;
+  // A platform has its own keys, but a local copy may have come from the ensemble.
+  const usesKeys = settings.config !== undefined && (isDirect || settings.localCopy !== undefined);
+  if (flags.keyFile !== undefined && !usesKeys) {
+    throw new UsageError('--key-file requires --server or --local-copy: a platform has its own keys');
+  }
+  return withApi(flags, urls, logger, async (api) => {
     try {
-      return await runProcess(options);
+      const keys = usesKeys ? await keysOf(flags) : undefined;
+      return await runProcess({ ...settings, api, host, keys, logger });
     } catch (error) {
       if (!(error instanceof RunFailedError)) throw error;
       throw new CommandFailedError(error.message, { cause: error, exitCode: error.exitCode });
@@ -36,22 +44,31 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
   });
 }
 
+/** @throws RunFailedError */
+async function keysOf({ keyFile }: RunFlags): Promise<KeyRing | undefined> {
+  const { KeyRing } = await import('./key-ring.js');
+  try {
+    return keyFile === undefined ? KeyRing.fromEnvironment(process.env) : await KeyRing.fromFile(keyFile);
+  } catch (error) {
+    throw new RunFailedError((error as Error).message);
+  }
+}
+
 /** Unlike other commands it does not wait for a connection: a process must be able to start during an outage. */
-async function withConnection(
+async function withApi(
   flags: RunFlags,
   urls: readonly string[] | undefined,
   logger: Logger,
-  run: (connection: Connection) => Promise<number>,
+  run: (api: Api) => Promise<number>,
 ): Promise<number> {
   if (urls !== undefined) {
-    if (flags.keyFile !== undefined) throw new UsageError('--key-file requires --server: a platform has its own keys');
     const { withPlatform } = await import('../../platform/with-platform.js');
-    return withPlatform(urls, flags, (platform) => run({ platform }));
+    return withPlatform(urls, flags, (platform) => run(remoteApi(platform, hostOf(flags))));
   }
   const { startClient } = await import('./start-client.js');
   const client = startClient(flags, logger);
   try {
-    return await run({ client, keyFile: flags.keyFile });
+    return await run(directApi(client, { logger, region: flags.region }));
   } finally {
     await client.close();
   }

@@ -1,19 +1,29 @@
+import { isTransient } from '@corral/api';
+import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { FileCopy, LocalCopy } from '@corral/recipes/internal';
+import type { ServiceInstance } from '@corral/registry';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type ActiveCandidate, type Backend, type ListedInstance, LOCAL_COPY_AFTER_MS } from '../backend.js';
 import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import { pause } from '../waiting.js';
 
 const RETRY_MS = 1000;
+/** How long a start waits for the servers before it uses the local copy. */
+const LOCAL_COPY_AFTER_MS = 3000;
 /** A release can choose the names. */
 const WATCHES_MAX = 1000;
 
 /** `services/pricing` or `groups/orders-db`. */
 export type Subject = `${'services' | 'groups'}/${string}`;
 
+export type ListedInstance = Pick<
+  ServiceInstance,
+  'id' | 'address' | 'port' | 'sslPort' | 'zone' | 'version' | 'weight' | 'metadata' | 'status' | 'health'
+> & { readonly tags?: readonly string[] | undefined };
+
+type DiscoveryOptions = Pick<RunOptions, 'api' | 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>;
 type Views = Partial<Record<Subject, unknown>>;
 
 interface Watch {
@@ -26,21 +36,17 @@ interface Watch {
 
 /** Watches the services and groups that templates use, and keeps a local copy of them. */
 export class Discovery {
-  readonly #backend: Pick<Backend, 'active' | 'instances' | 'isTransient' | 'outage'>;
-  readonly #options: Pick<RunOptions, 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>;
+  readonly #options: DiscoveryOptions;
+  readonly #onStale: (isStale: boolean) => void;
   readonly #onChange: () => void;
   readonly #copy: LocalCopy<Views> | undefined;
   readonly #watches = new Map<Subject, Watch>();
   #saved: Promise<Views | undefined> | undefined;
   #isClosed = false;
 
-  constructor(
-    backend: Pick<Backend, 'active' | 'instances' | 'isTransient' | 'outage'>,
-    options: Pick<RunOptions, 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>,
-    onChange: () => void,
-  ) {
+  constructor(options: DiscoveryOptions, onStale: (isStale: boolean) => void, onChange: () => void) {
     const { host, localCopy, logger } = options;
-    this.#backend = backend;
+    this.#onStale = onStale;
     this.#options = options;
     this.#onChange = onChange;
     if (localCopy === undefined) return;
@@ -78,7 +84,7 @@ export class Discovery {
     }
     if (watch.value !== undefined) return;
     this.#stop(subject);
-    throw new Error(`failed to read ${subject}: ${watch.error ?? this.#backend.outage ?? 'no answer'}`);
+    throw new Error(`failed to read ${subject}: ${watch.error ?? 'the servers did not answer'}`);
   }
 
   keepOnly(used: ReadonlySet<Subject>): void {
@@ -113,19 +119,33 @@ export class Discovery {
     const name = subject.slice(subject.indexOf('/') + 1);
     while (!signal.aborted) {
       try {
-        if (subject.startsWith('groups/')) {
-          for await (const active of this.#backend.active(name, signal)) this.#set(watch, groupView(active));
-        } else
-          for await (const all of this.#backend.instances(name, signal))
-            this.#set(watch, serviceView(all, this.#options.region));
+        await (subject.startsWith('groups/') ? this.#followGroup(name, watch) : this.#followService(name, watch));
       } catch (error) {
         if (signal.aborted) return;
         const isNews = watch.error === undefined && watch.value !== undefined;
         if (isNews) this.#options.logger('warn', 'failed to watch; keeping the last state', { of: subject, error });
         watch.error = messageOf(error);
-        if (!this.#backend.isTransient(error)) watch.answered.abort();
+        if (!isTransient(error)) watch.answered.abort();
       }
       await pause(this.#options.host.clock, RETRY_MS * (0.5 + this.#options.host.random()), signal);
+    }
+  }
+
+  async #followGroup(group: string, watch: Watch): Promise<void> {
+    for await (const { active, stale } of this.#options.api.failover.watch({ group }, { signal: watch.end.signal })) {
+      if (!stale || watch.value === undefined) this.#set(watch, groupView(active));
+    }
+  }
+
+  async #followService(service: string, watch: Watch): Promise<void> {
+    const { api, region } = this.#options;
+    const known = new Map<string, ListedInstance>();
+    for await (const update of api.registry.watch({ service }, { onStale: this.#onStale, signal: watch.end.signal })) {
+      if (update.kind === 'full') known.clear();
+      else for (const id of update.removed) known.delete(id);
+      const written = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
+      for (const instance of written) known.set(instance.id, instance);
+      this.#set(watch, serviceView([...known.values()], region));
     }
   }
 
@@ -162,6 +182,6 @@ function nearest(instances: ListedInstance[], region: string | undefined): Liste
   return own.length > 0 ? own : instances;
 }
 
-const groupView = (active: ActiveCandidate | undefined): object => ({
+const groupView = (active: GroupStatus['active']): object => ({
   active: active === undefined ? null : { id: active.id, address: active.address, token: active.token },
 });

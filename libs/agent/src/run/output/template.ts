@@ -1,6 +1,6 @@
 import { AssignTag, type Context, Liquid, toValue, type Value } from 'liquidjs';
-import type { ListedInstance } from '../backend.js';
 import { messageOf } from '../errors.js';
+import type { ListedInstance } from './discovery.js';
 import { dotenvValue, nginxString, propertiesText, shellWord } from './escaping.js';
 
 /** A template controls loops, and a release their length. */

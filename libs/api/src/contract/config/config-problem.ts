@@ -1,5 +1,6 @@
 import {
   ApprovalRequiredError,
+  ConfigNotReadyError,
   ConflictError,
   ForbiddenError,
   ForeignSubscriberError,
@@ -36,6 +37,8 @@ export function configProblem(error: unknown): ProblemError | undefined {
     }));
     return new ProblemError('not-valid-configuration', error.message, { errors, cause: error });
   }
+  if (error instanceof ConfigNotReadyError)
+    return new ProblemError('not-valid-configuration', error.message, { cause: error });
   if (error instanceof ConflictError) {
     const rollout = error instanceof RolloutActiveError ? { rolloutRelease: error.rolloutRelease } : {};
     const members = { currentRelease: error.current, documents: error.documents, ...rollout };

@@ -1,2 +1,0 @@
-export { subscribeDirect } from '@corral/api/internal';
-export { KeyRing } from '@corral/live-config';

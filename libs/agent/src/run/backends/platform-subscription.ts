@@ -1,1 +1,0 @@
-export { subscribeRemote } from '@corral/api/internal';

@@ -1,0 +1,45 @@
+import { HostClock } from '@corral/client/internal';
+import type { PlatformClient } from '@corral/platform-client';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { Connection } from './connection.js';
+import { LeasedRegistration } from './leased-registration.js';
+
+type Request = (method: string, path: string, input: { timeoutMs: number }) => Promise<unknown>;
+
+const instance = { id: 'p1', address: '127.0.0.7' };
+
+async function register(request: Request): Promise<LeasedRegistration> {
+  const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
+  const registration = new LeasedRegistration(connection, 'pricing', instance);
+  await registration.start({}, undefined);
+  return registration;
+}
+
+beforeEach(() => void jest.useFakeTimers());
+afterEach(() => void jest.useRealTimers());
+
+it('keeps the lease alive while an overloaded platform delays a change of status', async () => {
+  let heartbeats = 0;
+  const registration = await register(async (method) => {
+    if (method === 'put') heartbeats += 1;
+    if (method === 'patch') await new Promise((_, reject) => setTimeout(reject, 10_000, new Error('overloaded')));
+    return { instance, lease: { leaseId: 'lease', heartbeatEveryMs: 3_000 } };
+  });
+  const failure = registration.update({ status: 'UP' }).catch((error: Error) => error.message);
+  await jest.advanceTimersByTimeAsync(10_000);
+  expect([await failure, heartbeats]).toEqual(['overloaded', 3]);
+});
+
+it('waits for a platform to report that the ensemble is unreachable, but leaves time to try another', async () => {
+  const lease = { leaseId: 'lease', ttlMs: 15_000, heartbeatEveryMs: 5_000 };
+  // With the slot in which it shares deadlines.
+  const PLATFORM_WAIT_MS = 5_100;
+  let timeoutMs = 0;
+  await register(async (method, _path, input) => {
+    if (method === 'put') timeoutMs = input.timeoutMs;
+    return { instance, lease };
+  });
+  await jest.advanceTimersByTimeAsync(lease.heartbeatEveryMs);
+  expect(timeoutMs).toBeGreaterThan(PLATFORM_WAIT_MS + 1000);
+  expect(lease.heartbeatEveryMs + timeoutMs).toBeLessThan(lease.ttlMs - 3000);
+});
