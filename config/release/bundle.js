@@ -16,6 +16,9 @@ const HIDDEN_IMPORTS = [
   [/createRequire\(import\.meta\.url\)(?=\('[^']+'\))/g, 'require'],
 ];
 
+/** Importing a module of these has no effect, so a command loads only the modules that it uses, not all that an entry point exports. */
+const WITHOUT_SIDE_EFFECTS = /\/libs\/(?:api|failover|live-config|recipes|registry)\/dist\//;
+
 /** A file that a module finds beside itself. */
 const FILE_BESIDE = /new URL\('(\.[^']+)', import\.meta\.url\)/g;
 
@@ -42,6 +45,15 @@ const reflectMetadataFirst = {
   name: 'reflect-metadata-first',
   transform(code, id) {
     return id.endsWith('/@peculiar/x509/build/index.js') ? { code: `import 'reflect-metadata';\n${code}` } : null;
+  },
+};
+
+/** The CommonJS build, which Nest requires on demand, would bring every validator into `corral run`: 600 kB, mostly for phone numbers. */
+const onlyUsedValidators = {
+  name: 'only-used-validators',
+  resolveId(source, importer) {
+    if (source !== 'class-validator' || importer.includes('/node_modules/')) return null;
+    return this.resolve('class-validator/esm2015/index.js', importer);
   },
 };
 
@@ -83,7 +95,8 @@ export async function bundleCommand(into, programs = {}) {
     input: { corral: join(ROOT, 'apps/cli/dist/main.js'), index: join(ROOT, 'apps/cli/dist/index.js'), ...programs },
     platform: 'node',
     external: NATIVE_PACKAGES,
-    plugins: [showHiddenImports, reflectMetadataFirst, filesBeside(copied)],
+    treeshake: { moduleSideEffects: [{ test: WITHOUT_SIDE_EFFECTS, sideEffects: false }] },
+    plugins: [showHiddenImports, reflectMetadataFirst, onlyUsedValidators, filesBeside(copied)],
     // Nest imports what few of its users have installed.
     onLog: (level, log, handle) => {
       if (!['UNRESOLVED_IMPORT', 'INEFFECTIVE_DYNAMIC_IMPORT'].includes(log.code)) handle(level, log);
