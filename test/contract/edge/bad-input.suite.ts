@@ -45,7 +45,7 @@ const cases: readonly Case[] = [
     'POST',
     `${APP}/releases`,
     { changes: [change], rollout: { stages: [{ select: {}, soakMs: 0 }] } },
-    'rollout.stages[0].select.',
+    'rollout.stages[0].select',
   ],
   [
     'POST',

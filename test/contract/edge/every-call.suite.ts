@@ -41,7 +41,7 @@ const workerFields = {
 /** Right messages; each wrong one differs from its in one field. */
 const samples = {
   Target: target,
-  WatchRequest: { target, revision: '1.0', service: 'web', tags: ['a'], metadata: { team: 'a' } },
+  WatchRequest: { target, revision: '1.0', service: 'web', healthy: true, tags: ['a'], metadata: { team: 'a' } },
   SubscribeRequest: { target, revision: '1.0', applied: { revision: '1.0', error: '' } },
   Applied: { revision: '1.0', error: '' },
   Change: change,

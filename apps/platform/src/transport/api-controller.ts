@@ -1,4 +1,11 @@
-import { type DeclaredOperation, type Feature, nameInPath, operationsOf } from '@corral/api/internal';
+import {
+  type DeclaredOperation,
+  type Feature,
+  nameInPath,
+  operationsOf,
+  TextField,
+  validateMessage,
+} from '@corral/api/internal';
 import {
   Body,
   Controller,
@@ -87,10 +94,16 @@ function httpHandler(feature: string, operation: DeclaredOperation): Handler {
   };
 }
 
+/** A message that a method shares with a watch has this field, and the method ignores it. */
+class WatchFields {
+  @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
+  readonly revision?: string;
+}
+
 function grpcHandler(service: string, operation: DeclaredOperation): Handler {
   return {
-    // A message that is shared with a watch has its `revision`.
-    handle({ revision: _revision, ...message }: Fields, call: GrpcCall) {
+    async handle({ revision, ...message }: Fields, call: GrpcCall) {
+      validateMessage(WatchFields, { revision });
       return this.service.runMessage(call, operation.name, message);
     },
     parameters: [

@@ -97,7 +97,12 @@ export class ProblemError extends Error {
 
 /** A problem with one field. */
 export function invalidField(field: string, message: string, cause?: unknown): ProblemError {
-  return new ProblemError('invalid-input', `${field} ${message}`, { errors: [{ field, message }], cause });
+  return invalidFields([{ field, message }], cause);
+}
+
+export function invalidFields(errors: readonly FieldProblem[], cause?: unknown): ProblemError {
+  const detail = errors.map(({ field, message }) => `${field} ${message}`).join('; ');
+  return new ProblemError('invalid-input', detail, { errors, cause });
 }
 
 /** Whether the error is a problem of one of these kinds. */

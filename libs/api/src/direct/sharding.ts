@@ -114,7 +114,9 @@ async function findOwner(
 /** `shard` is the one that the definition of the group has for the key. @throws ProblemError not-found */
 export function keyOwnerIn(map: ShardMap, group: string, key: string, shard: string | undefined): KeyOwner {
   if (shard === undefined)
-    throw new ProblemError('not-found', `no shard of ${group} has the key ${key}`, { members: { reason: 'no-shard' } });
+    throw new ProblemError('not-found', `no shard of group ${group} has the key ${key}`, {
+      members: { reason: 'no-shard' },
+    });
   const first = map.ownerOf(key);
   if (first === undefined) return { key, shard, owners: [] };
   const owners = map.ownersOf(first.shard).filter(({ keys }) => isSameKeys(keys, first.keys));

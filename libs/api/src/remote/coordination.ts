@@ -31,7 +31,7 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
       await request('put', '/v1/semaphores/{name}/permits', { ...options, ...input });
     },
     acquire: async (wanted, { signal } = {}) => {
-      const hold = new LeasedHold(connection, wanted, await leaseOf(connection, wanted, signal));
+      const hold = new LeasedHold(connection, wanted, termsOf(wanted).ttlMs, await leaseOf(connection, wanted, signal));
       await hold.start(signal);
       return hold;
     },

@@ -26,10 +26,16 @@ export class LeasedHold implements Hold {
   readonly #ended = new AbortController();
   readonly #renewals = new EventTarget();
   #heldUntilMs = 0;
+  #renewAtMs = 0;
   #confirmedMs: number | undefined;
   #expiry: unknown;
 
-  constructor(connection: Connection, { kind, name }: Holdable, { fence, heartbeatEveryMs, leaseId }: HeldLease) {
+  constructor(
+    connection: Connection,
+    { kind, name }: Holdable,
+    ttlMs: number,
+    { fence, heartbeatEveryMs, leaseId }: HeldLease,
+  ) {
     this.fence = fence;
     this.#connection = connection;
     this.#route = `/v1/${pluralOf(kind) as 'locks'}/{name}/leases/{leaseId}`;
@@ -38,7 +44,7 @@ export class LeasedHold implements Hold {
       idempotent: true,
       timeoutMs: Math.min(HEARTBEAT_MS_MAX, heartbeatEveryMs),
     };
-    this.#lifetimeMs = 3 * heartbeatEveryMs;
+    this.#lifetimeMs = ttlMs;
   }
 
   get signal(): AbortSignal {
@@ -75,14 +81,14 @@ export class LeasedHold implements Hold {
   }
 
   async #keep(): Promise<void> {
-    for (let pauseMs = this.#lease.timeoutMs; !this.signal.aborted;) {
+    const { clock } = this.#connection;
+    while (!this.signal.aborted) {
       try {
-        await this.#connection.clock.sleep(pauseMs, this.signal);
+        await clock.sleep(Math.max(0, this.#renewAtMs - clock.nowMs()), this.signal);
         await this.#renew(this.signal);
-        pauseMs = this.#lease.timeoutMs;
       } catch (error) {
         if (!isTransient(error)) this.#end(error);
-        pauseMs = RETRY_MS;
+        this.#renewAtMs = clock.nowMs() + RETRY_MS;
       }
     }
   }
@@ -94,6 +100,7 @@ export class LeasedHold implements Hold {
     const { ttlMs } = await request('put', `${this.#route}/heartbeat`, { ...this.#lease, signal });
     this.signal.throwIfAborted();
     this.#heldUntilMs = askedAtMs + ttlMs;
+    this.#renewAtMs = this.#heldUntilMs - this.#lifetimeMs + this.#lease.timeoutMs;
     const expire = (): void =>
       this.#end(new ProblemError('fenced', `lost ${this.fence.path}: no platform renewed its lease in time`));
     clock.clearTimeout(this.#expiry);

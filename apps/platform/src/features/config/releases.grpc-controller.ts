@@ -1,4 +1,5 @@
-import { CONFIG, StageDto } from '@corral/api/internal';
+import { isProblem } from '@corral/api';
+import { CONFIG, invalidFields, StageDto } from '@corral/api/internal';
 import type { ReleaseResult } from '@corral/live-config';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
@@ -24,7 +25,9 @@ export class ReleasesGrpcController {
     @Ctx() call: GrpcCall,
   ): Promise<proto.PublishResponse> {
     const rollout = message.rollout && { stages: message.rollout.stages?.map(stageOf) };
-    return publishResponseOf(await this.config.runMessage(call, 'publish', { ...message, rollout }));
+    return publishResponseOf(
+      await this.config.runMessage(call, 'publish', { ...message, rollout }).catch(withoutSelect),
+    );
   }
 
   @GrpcMethod(SERVICE, 'WatchRollout')
@@ -53,6 +56,13 @@ export class ReleasesGrpcController {
 
 const stageOf = ({ labels, manual, percent, ...stage }: proto.Stage): StageDto =>
   ({ ...stage, select: { labels, percent }, promote: manual === true ? 'manual' : undefined }) as StageDto;
+
+/** A `Stage` has the fields of the selector itself. */
+function withoutSelect(error: unknown): never {
+  const errors = isProblem(error, 'invalid-input') ? error.extras.errors : undefined;
+  if (errors?.some(({ field }) => field.includes('.select')) !== true) throw error;
+  throw invalidFields(errors.map(({ field, message }) => ({ field: field.replace('.select', ''), message })));
+}
 
 function publishResponseOf({
   acknowledgement: report,

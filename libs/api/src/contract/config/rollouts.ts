@@ -10,6 +10,7 @@ import {
   PartsField,
   TextField,
 } from '../input/fields.js';
+import { NAME } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
 import type { RolloutList, SubscriberList } from './responses.js';
 import { RELEASE_MAX, type Scope, SCOPE_PATH } from './scope.js';
@@ -18,7 +19,7 @@ const DAY_MS = 86_400_000;
 
 /** Whom a stage of a gradual release reaches: by labels, by a percentage, or by both. */
 export class StageSelectDto {
-  @MustBe(isLabelSelection, 'must map at most 32 labels to a string or a list of strings')
+  @MustBe(isLabelSelection, 'must map at most 32 names of labels to a string or a list of strings')
   @ObjectField({
     description: 'Instances with these labels; for each, one value or a list of them',
     example: { zone: ['eu'] },
@@ -148,8 +149,10 @@ export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
 
 function isLabelSelection(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
-  const selections = Object.values(value) as unknown[];
-  return selections.length <= 32 && selections.every(isOneOrSeveral);
+  const selections = Object.entries(value);
+  return (
+    selections.length <= 32 && selections.every(([label, values]) => NAME.accepts(label) && isOneOrSeveral(values))
+  );
 }
 
 function isOneOrSeveral(value: unknown): boolean {

@@ -35,7 +35,7 @@ export const ZNODE_NAME: NameRule = {
 
 /** @throws ProblemError invalid-input */
 export function checkName<T>(field: string, value: T, { accepts, rule }: NameRule): T {
-  if (!accepts(value)) throw invalidField(field, rule);
+  if (!accepts(value)) throw invalidField(field, value === undefined ? `is missing: ${rule}` : rule);
   return value;
 }
 

@@ -1,6 +1,6 @@
 import { nearest } from '@corral/primitives';
 import { validateSync, type ValidationError } from 'class-validator';
-import { type FieldProblem, ProblemError } from '../problem.js';
+import { type FieldProblem, invalidFields } from '../problem.js';
 import { passesFastPath } from './fast-path.js';
 import { type Conversion, fieldsOf, type InputClass } from './input-fields.js';
 
@@ -23,7 +23,7 @@ interface Reading {
  */
 export function validateInput<T extends object>(inputClass: InputClass<T>, plain: unknown, prefix = ''): T {
   if (!isObject(plain) || Array.isArray(plain)) {
-    throw invalid([{ field: prefix === '' ? 'body' : prefix.slice(0, -1), message: 'must be an object' }]);
+    throw invalidFields([{ field: prefix === '' ? 'body' : prefix.slice(0, -1), message: 'must be an object' }]);
   }
   return read(inputClass, plain, prefix, (value) => value === undefined);
 }
@@ -47,7 +47,7 @@ function read<T extends object>(
 ): T {
   const problems: FieldProblem[] = [];
   const input = readObject(inputClass, plain, prefix, { problems, isUnset });
-  if (problems.length > 0) throw invalid(problems.slice(0, PROBLEMS_MAX));
+  if (problems.length > 0) throw invalidFields(problems.slice(0, PROBLEMS_MAX));
   return input as T;
 }
 
@@ -114,9 +114,4 @@ function checkKeys(value: unknown, path: string, problems: FieldProblem[], depth
 
 function isObject(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null;
-}
-
-function invalid(errors: readonly FieldProblem[]): ProblemError {
-  const detail = errors.map(({ field, message }) => `${field} ${message}`).join('; ');
-  return new ProblemError('invalid-input', detail, { errors });
 }
