@@ -16,7 +16,7 @@ const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.ts$';
 const NEST_USERS = [
-  '^(apps/|libs/nest/|libs/server-kit/|test/e2e/nest/|test/smoke/|test/bench/peers/)',
+  '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/e2e/nest/|test/smoke/|test/bench/peers/)',
   // Its X.509 library requires reflect-metadata.
   '^libs/identity/src/x509\\.ts$',
 ];
@@ -73,12 +73,24 @@ const platformRules = platformRows.map((row, index) => ({
   to: { path: '^apps/platform/src/', pathNot: `^apps/platform/src/${anyOf(platformRows.slice(index))}/` },
 }));
 
+/** In libs/api, `direct/` and `remote/` both import `contract/`, and never each other. */
+const apiRules = Object.entries({ contract: 'direct|remote', direct: 'remote', remote: 'direct' }).map(
+  ([folder, others]) => ({
+    name: `api-${folder}`,
+    comment: `libs/api/src/${folder} must not import ${others}; see docs/architecture.md.`,
+    severity: 'error',
+    from: { path: `^libs/api/src/${folder}/`, pathNot: testCode },
+    to: { path: `^libs/api/src/(${others})/` },
+  }),
+);
+
 module.exports = {
   forbidden: [
     ...layerRules,
     ...npmRules,
     ...typeRules,
     ...platformRules,
+    ...apiRules,
     {
       name: 'pure-means-pure',
       comment: 'A pure package imports pure packages: nothing of Node, nothing from npm.',

@@ -103,10 +103,11 @@ export function checkRequest(
   validate: (inputClass: InputClass, plain: object) => object = validateInput,
 ): { readonly names: Fields; readonly input: Fields } {
   const plain: Fields = { ...request };
-  const names: Fields = {};
-  for (const [field, rule] of Object.entries(rules)) {
-    if (checkName(field, plain[field], rule) !== undefined) names[field] = plain[field];
-    plain[field] = undefined;
-  }
-  return { names, input: { ...validate(inputClass, plain) } };
+  const fields = Object.keys(rules);
+  // In this order, as for an HTTP request.
+  const input = {
+    ...validate(inputClass, { ...plain, ...Object.fromEntries(fields.map((field) => [field, undefined])) }),
+  };
+  const given = fields.filter((field) => checkName(field, plain[field], rules[field]!) !== undefined);
+  return { names: Object.fromEntries(given.map((field) => [field, plain[field]])), input };
 }

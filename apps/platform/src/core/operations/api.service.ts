@@ -40,7 +40,7 @@ export abstract class ApiService<Operations> {
   }
 
   /** Validates a gRPC message that has the fields of the request, and runs the operation. */
-  runMessage<Name extends keyof Operations & string>(
+  async runMessage<Name extends keyof Operations & string>(
     call: Call,
     name: Name,
     message: object,

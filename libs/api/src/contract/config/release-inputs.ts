@@ -67,12 +67,12 @@ export class ReleaseNoteDto {
     description: 'Author, recorded in addition to the token name',
     optional: true,
     min: 1,
-    max: 256,
+    max: limits.commentLengthMax,
     example: 'ada',
   })
   readonly author?: string;
 
-  @TextField({ description: 'Reason', optional: true, max: 2048, example: 'Autumn sale' })
+  @TextField({ description: 'Reason', optional: true, max: limits.commentLengthMax, example: 'Autumn sale' })
   readonly comment?: string;
 
   @IntegerField({
@@ -203,10 +203,20 @@ export class RollbackDto extends ReleaseNoteDto {
 }
 
 export class EmergencyRollbackDto {
-  @TextField({ description: 'Reason, kept in the history', min: 1, max: 2048, example: 'checkout is down' })
+  @TextField({
+    description: 'Reason, kept in the history',
+    min: 1,
+    max: limits.commentLengthMax,
+    example: 'checkout is down',
+  })
   readonly reason!: string;
 
-  @TextField({ description: 'Author, recorded in addition to the token name', optional: true, min: 1, max: 256 })
+  @TextField({
+    description: 'Author, recorded in addition to the token name',
+    optional: true,
+    min: 1,
+    max: limits.commentLengthMax,
+  })
   readonly author?: string;
 
   @PartField(() => WaitDto, { description: 'Waits until subscribers have applied it', optional: true })
@@ -219,12 +229,12 @@ export class RemovalQuery {
     description: 'Author, recorded in addition to the token name',
     optional: true,
     min: 1,
-    max: 256,
+    max: limits.commentLengthMax,
     example: 'ada',
   })
   readonly author?: string;
 
-  @TextField({ description: 'Reason', optional: true, max: 2048, example: 'Replaced by pricing-2' })
+  @TextField({ description: 'Reason', optional: true, max: limits.commentLengthMax, example: 'Replaced by pricing-2' })
   readonly comment?: string;
 
   @FromDigits()

@@ -15,8 +15,6 @@ import type { Feature, Nothing, Operation } from '../operation.js';
 import type { RolloutList, SubscriberList } from './responses.js';
 import { RELEASE_MAX, type Scope, SCOPE_PATH } from './scope.js';
 
-const DAY_MS = 86_400_000;
-
 /** Whom a stage of a gradual release reaches: by labels, by a percentage, or by both. */
 export class StageSelectDto {
   @MustBe(isLabelSelection, 'must map at most 32 names of labels to a string or a list of strings')
@@ -48,7 +46,7 @@ export class StageDto {
   @IntegerField({
     description: 'Minimum duration of the stage',
     min: 0,
-    max: 30 * DAY_MS,
+    max: Number.MAX_SAFE_INTEGER,
     example: 60_000,
   })
   readonly soakMs!: number;
@@ -56,7 +54,12 @@ export class StageDto {
   @NameField({ description: 'A gate that must pass: `applied`, or one that the platform names', optional: true })
   readonly gate?: string;
 
-  @IntegerField({ description: 'How long an undecided gate is waited for', optional: true, min: 0, max: 30 * DAY_MS })
+  @IntegerField({
+    description: 'How long an undecided gate is waited for',
+    optional: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+  })
   readonly gateTimeoutMs?: number;
 
   @ChoiceField({

@@ -14,7 +14,7 @@ export interface ReleaseRef extends Scope {
 
 /** The word that stands for a namespace's own documents where an application could. No name begins with `_`. */
 export const DEFAULTS = '_defaults';
-export const RELEASE_MAX = 1_000_000_000;
+export const RELEASE_MAX = 0xffff_ffff;
 /** A release reads, validates and writes. */
 export const RELEASE_WORK_MS = 10_000;
 
@@ -29,7 +29,7 @@ export const APPLICATION: NameRule = {
 
 export const RELEASE: NameRule = {
   rule: 'must be a whole number',
-  accepts: (value) => Number.isInteger(value) && (value as number) >= 0 && (value as number) < 1e10,
+  accepts: (value) => Number.isInteger(value) && (value as number) >= 0 && (value as number) <= RELEASE_MAX,
   isNumber: true,
 };
 

@@ -10,8 +10,7 @@ import {
 } from '../input/fields.js';
 import { DIMENSIONS_MAX, KEY_LENGTH_MAX, SHARD_NAME, SHARD_NAMES, SHARDS_MAX } from './limits.js';
 
-const DAY_MS = 86_400_000;
-const COUNT = { optional: true, min: 1, max: SHARDS_MAX };
+const COUNT = { optional: true, min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /** How many hand-offs may be under way at once. */
 export class HandoffsDto {
@@ -29,7 +28,7 @@ export class HandoffsDto {
 export class CreateGroupDto {
   @IntegerField({
     description: 'How many shards, over which keys are spread by their hash. Or say names or splitAt',
-    when: ({ names, splitAt }) => names === undefined && splitAt === undefined,
+    when: ({ names, shards, splitAt }) => shards !== undefined || (names === undefined && splitAt === undefined),
     min: 1,
     max: SHARDS_MAX,
     example: 64,
@@ -102,7 +101,7 @@ export class CreateGroupDto {
     description: 'How long a worker that is away keeps its shards. Default: 0',
     optional: true,
     min: 0,
-    max: DAY_MS,
+    max: Number.MAX_SAFE_INTEGER,
     example: 30_000,
   })
   readonly patienceMs?: number;

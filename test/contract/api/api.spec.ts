@@ -1,0 +1,3 @@
+import './every-operation.suite.js';
+import './handles.suite.js';
+import './same-everywhere.suite.js';

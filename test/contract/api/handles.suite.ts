@@ -1,0 +1,213 @@
+/** What lasts beyond one request: registrations, watches and locks, and reads that a platform answers from memory. */
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { Api } from '@corral/api';
+import type { Body } from '../support/http-api.js';
+import { ApiStage } from './api-stage.js';
+
+const web = { service: 'shop-web' };
+const lock = { kind: 'lock', name: 'shop-report' } as const;
+
+let stage: ApiStage;
+let ended: AbortController;
+
+function collect<T>(states: AsyncIterable<T>): T[] {
+  const seen: T[] = [];
+  void (async () => {
+    for await (const state of states) seen.push(state);
+  })();
+  return seen;
+}
+
+const listed = async (): Promise<Body[]> => {
+  const api = stage.api('direct');
+  return [...(await stage.wait(api.registry.instances(web).finally(() => api.close())))];
+};
+
+function eachStage(): void {
+  beforeEach(async () => {
+    ended = new AbortController();
+    stage = await new ApiStage().start();
+  });
+  afterEach(async () => {
+    ended.abort();
+    await stage.stop();
+  });
+}
+
+describe.each(['direct', 'remote'] as const)('the %s API', (way) => {
+  let api: Api;
+  eachStage();
+  beforeEach(() => void (api = stage.api(way)));
+
+  it('keeps an instance registered, shows healthy ones to a watch, and removes it on close', async () => {
+    const seen = collect(api.registry.watch({ ...web, healthy: true }, { signal: ended.signal }));
+    await stage.sleep(100);
+    const registration = await stage.wait(
+      api.registry.register({ ...web, address: '127.0.9.1', metadata: { team: 'a:b' } }),
+    );
+    await stage.sleep(60_000);
+    const { id } = registration.instance;
+    expect(await stage.wait(api.registry.instances({ ...web, metadata: { team: 'a:b' } }))).toMatchObject([{ id }]);
+
+    await expect(stage.wait(registration.update({ port: 0 }))).rejects.toMatchObject({ kind: 'invalid-input' });
+    await stage.wait(registration.update({ status: 'DOWN' }));
+    await stage.sleep(100);
+    expect(await listed()).toMatchObject([{ id, status: 'DOWN' }]);
+    expect(seen).toMatchObject([{ kind: 'full', instances: [] }, { added: [{ id }] }, { removed: [id] }]);
+    await stage.wait(api.close());
+    await stage.sleep(100);
+    expect(await listed()).toEqual([]);
+  });
+
+  it('holds a lock until it is released, and queues others', async () => {
+    const hold = await stage.wait(api.coordination.acquire({ ...lock, id: 'first' }));
+    const other = stage.api(way === 'direct' ? 'remote' : 'direct');
+    for (const waitMs of [0, 2000]) {
+      await expect(stage.wait(api.coordination.acquire({ ...lock, waitMs }))).rejects.toMatchObject({ kind: 'held' });
+    }
+    const next = other.coordination.acquire({ ...lock, id: 'second' });
+    await stage.sleep(120_000);
+    expect(hold.signal.aborted).toBe(false);
+    expect(await stage.wait(api.coordination.list({ kind: 'lock' }))).toEqual({ names: ['shop-report'] });
+    expect(await stage.wait(api.coordination.holders(lock))).toMatchObject({
+      holders: [{ id: 'first' }],
+      waiting: [{ id: 'second' }],
+    });
+
+    await stage.wait(hold.release());
+    expect(hold.signal.aborted).toBe(true);
+    expect((await stage.wait(next)).fence.token).toBeGreaterThan(hold.fence.token);
+    await stage.wait((await next).release());
+  });
+
+  it('resizes a semaphore', async () => {
+    const permit = { kind: 'semaphore', name: 'shop-imports', permits: 1, waitMs: 0 } as const;
+    const first = await stage.wait(api.coordination.acquire(permit));
+    await expect(stage.wait(api.coordination.acquire(permit))).rejects.toMatchObject({ kind: 'held' });
+    await stage.wait(api.coordination.resize({ name: permit.name, permits: 2 }));
+    const second = await stage.wait(api.coordination.acquire(permit));
+    await stage.wait(Promise.all([first.release(), second.release()]));
+  });
+
+  it('shows a failover group, and follows it from before its first candidate', async () => {
+    const group = { group: 'shop-db' };
+    await expect(stage.wait(api.failover.status(group))).rejects.toMatchObject({ kind: 'not-found' });
+    const seen = collect(api.failover.watch(group, { signal: ended.signal }));
+    await stage.startCandidates();
+    const status = await stage.wait(api.failover.status(group));
+    expect(status).toMatchObject({ active: { id: 'a' }, candidates: [{ id: 'a' }, { id: 'b' }], stale: false });
+    expect(seen.at(-1)).toEqual(status);
+  });
+
+  it('merges a configuration without decrypting it, and decrypts it for a subscriber', async () => {
+    const publish = (application: string | undefined, content: string) =>
+      stage.wait(
+        api.config.publish({ namespace: 'shop', application, changes: [{ name: 'main', format: 'yaml', content }] }),
+      );
+    await publish(undefined, 'a: 1\nb: 1');
+    await publish('cart', 'b: "{encrypt}s3cret"');
+    const { values } = await stage.wait(api.config.effective({ namespace: 'shop', application: 'cart' }));
+    expect(values).toEqual({ a: 1, b: expect.stringContaining('aes-gcm') });
+    await expect(stage.wait(api.config.effective({ namespace: 'shop' }))).rejects.toMatchObject({
+      kind: 'invalid-input',
+    });
+
+    const subscription = await stage.wait(api.config.subscribe('shop/cart'));
+    expect((await stage.wait(subscription.started())).values).toEqual({ a: 1, b: 's3cret' });
+    await stage.wait(subscription.close());
+  });
+});
+
+describe('the remote API', () => {
+  let api: Api;
+  eachStage();
+  beforeEach(() => void (api = stage.api('remote')));
+
+  it('moves its instance, its lock and its watch to the other platform', async () => {
+    const errors: unknown[] = [];
+    const { instance } = await stage.wait(
+      api.registry.register({ ...web, address: '127.0.9.1' }, { onError: (error) => errors.push(error) }),
+    );
+    const hold = await stage.wait(api.coordination.acquire(lock));
+    const seen = collect(api.registry.watch(web, { signal: ended.signal }));
+    await stage.sleep(1000);
+    await stage.platforms[0]!.stop('SIGKILL');
+    await stage.sleep(90_000);
+
+    expect([hold.signal.aborted, errors]).toEqual([false, []]);
+    expect(await listed()).toMatchObject([{ id: instance.id, lease: instance.lease }]);
+    await stage.wait(api.registry.registerStatic({ ...web, id: 'late', address: '127.0.9.2' }));
+    await stage.sleep(100);
+    expect(seen.at(-1)).toMatchObject({ added: [{ id: 'late' }] });
+    await stage.wait(Promise.all([hold.release(), api.close()]));
+  });
+
+  it('gives up a lock before another process gets it, and registers again with its last status, after it was cut off', async () => {
+    const registration = await stage.wait(api.registry.register({ ...web, address: '127.0.9.1' }));
+    await stage.wait(registration.update({ status: 'DRAINING' }));
+    const hold = await stage.wait(api.coordination.acquire(lock));
+    const stale: boolean[] = [];
+    const seen = collect(api.registry.watch(web, { signal: ended.signal, onStale: (isStale) => stale.push(isStale) }));
+    await stage.sleep(1000);
+
+    stage.cluster.cutOff(stage.cluster.caller, 'everything');
+    const wasGivenUp = stage
+      .api('direct')
+      .coordination.acquire(lock)
+      .then(() => hold.signal.aborted);
+    await stage.sleep(120_000);
+    expect(await stage.wait(wasGivenUp)).toBe(true);
+    expect([await listed(), stale.at(-1)]).toEqual([[], true]);
+
+    stage.cluster.heal(stage.cluster.caller);
+    await stage.sleep(30_000);
+    expect(await listed()).toMatchObject([{ id: registration.instance.id, status: 'DRAINING' }]);
+    expect(stale.at(-1)).toBe(false);
+    expect(JSON.stringify(seen.at(-1))).toContain(registration.instance.lease!.leaseId);
+    await stage.wait(api.close());
+  });
+
+  it('fails a first call and a first watch when no platform answers', async () => {
+    for (const platform of stage.platforms) await platform.stop('SIGKILL');
+    await expect(stage.wait(api.registry.services())).rejects.toMatchObject({ kind: 'unreachable' });
+    const first = api.registry.watch(web)[Symbol.asyncIterator]().next();
+    await expect(stage.wait(first)).rejects.toMatchObject({ kind: 'unreachable' });
+  });
+});
+
+describe('a platform', () => {
+  eachStage();
+
+  it('filters a gRPC watch by health', async () => {
+    const api = stage.api('direct');
+    const set = (id: string, status: 'UP' | 'DOWN') =>
+      stage.wait(api.registry.registerStatic({ ...web, id, address: '127.0.9.1', status }));
+    await set('up', 'UP');
+    await set('down', 'DOWN');
+    const grpc = stage.grpc(
+      stage.platforms[0]!.grpcAddress,
+      'corral/registry/v1/registry.proto',
+      'corral.registry.v1.Registry',
+      'team',
+    );
+    const watch = grpc.open('Watch', { ...web, healthy: true });
+    expect((await watch.next()).full.instances).toMatchObject([{ id: 'up' }]);
+    await set('up', 'DOWN');
+    expect((await watch.next()).delta).toMatchObject({ added: [], removed: ['up'] });
+    await set('down', 'UP');
+    expect((await watch.next()).delta).toMatchObject({ added: [{ id: 'down' }] });
+    watch.cancel();
+    grpc.close();
+  });
+
+  it('gives every operation a readable id of its own', async () => {
+    const { paths } = (await stage.http(stage.platforms[0]!.url).get('/openapi.json')).body;
+    const ids = Object.values<Body>(paths).flatMap((methods) =>
+      Object.values<Body>(methods).map(({ operationId }) => operationId),
+    );
+    expect(ids).toContain('registerInstance');
+    expect(
+      ids.filter((id, i) => !/^[a-z][A-Za-z]+$/.test(id) || id.includes('Controller') || ids.indexOf(id) !== i),
+    ).toEqual([]);
+  });
+});

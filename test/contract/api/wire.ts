@@ -1,0 +1,120 @@
+/** The operations of `Api` as programs in other languages call them: by their routes, and by the .proto files. */
+import { ProblemError } from '@corral/api';
+import { CONFIG, FAILOVER, operationsOf, REGISTRY, SHARDING } from '@corral/api/internal';
+import { type GrpcApi, problemIn } from '../support/grpc-client.js';
+import type { Body, HttpApi } from '../support/http-api.js';
+
+export type Send = (name: string, request: Body) => Promise<Body>;
+
+export const OPERATIONS = new Map(
+  [CONFIG, FAILOVER, REGISTRY, SHARDING].flatMap((feature) =>
+    operationsOf<object>(feature).map((operation) => [`${feature.name}.${operation.name}`, operation] as const),
+  ),
+);
+
+/** A transport names a field by its place in the message. */
+function problemOf({ detail, errors, type, ...members }: Body): ProblemError {
+  const fields = errors?.map((each: Body) => ({ ...each, field: each.field.replace(/^(query|instance)\./, '') }));
+  return new ProblemError(type.replace('urn:corral:problem:', ''), detail, { errors: fields, members });
+}
+
+export function overHttp(http: HttpApi): Send {
+  return async (name, request) => {
+    const { hasBody, input: inputClass, method, names, path } = OPERATIONS.get(name)!;
+    const input = Object.entries(request).filter(([field, value]) => !(field in names) && value !== undefined);
+    const target = path.replaceAll(/\{(\w+)\}/g, (_all, field: string) => {
+      const { alias } = names[field]!;
+      return alias && request[field] === alias.value ? alias.inPath : encodeURIComponent(request[field]);
+    });
+    const query = hasBody ? '' : `?${new URLSearchParams(input as [string, string][]).toString()}`;
+    const { body, status } = await http.send(
+      method,
+      target + query,
+      hasBody && inputClass ? Object.fromEntries(input) : undefined,
+    );
+    if (status >= 400) throw problemOf(body);
+    return status === 204 ? undefined : body;
+  };
+}
+
+interface GrpcCall {
+  readonly method: string;
+  readonly message?: (request: Body) => object;
+  /** The part of the result that the response has, from the result and from the response. */
+  readonly shared?: readonly [(result: Body) => unknown, (response: Body) => unknown];
+}
+
+const pick =
+  (...fields: string[]) =>
+  (value: Body) =>
+    Object.fromEntries(fields.map((field) => [field, value[field]]));
+const both = (of: (value: Body) => unknown) => [of, of] as const;
+const stageOf = ({ promote, select, ...stage }: Body) => ({ ...stage, ...select, manual: promote === 'manual' });
+const transition = both(pick('from', 'to', 'cause', 'askedBy'));
+
+export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
+  'config.publish': {
+    method: 'Publish',
+    message: (request) => ({ ...request, rollout: request.rollout && { stages: request.rollout.stages.map(stageOf) } }),
+    shared: [
+      ({ release }) => ({ release: release.release, staged: release.staged === true }),
+      pick('release', 'staged'),
+    ],
+  },
+  'config.promote': {
+    method: 'Promote',
+    message: (request) => ({ ...request, stage: request.stage === undefined ? undefined : request.stage + 1 }),
+    shared: both(pick('release')),
+  },
+  'config.abort': { method: 'Abort', shared: both(pick('release')) },
+  'config.remove': { method: 'Remove', shared: [({ removal }) => removal.release, ({ release }) => release] },
+  'registry.registerStatic': {
+    method: 'RegisterStatic',
+    message: (instance) => ({ instance }),
+    shared: [
+      pick('id', 'address', 'port', 'status', 'weight'),
+      ({ instance }) => pick('id', 'address', 'port', 'status', 'weight')(instance),
+    ],
+  },
+  'registry.deregisterStatic': { method: 'DeregisterStatic' },
+  'failover.switchover': { method: 'Switchover', shared: transition },
+  'failover.failover': {
+    method: 'Switchover',
+    message: (request) => ({ ...request, force: true }),
+    shared: transition,
+  },
+  'failover.pause': { method: 'Pause' },
+  'failover.resume': { method: 'Resume' },
+  'failover.confirmFenced': { method: 'ConfirmFenced' },
+  'sharding.findOwner': {
+    method: 'FindOwner',
+    shared: both(({ key, owners, shard }) => ({ key, shard, owners: owners.map(pick('instance', 'role')) })),
+  },
+};
+
+/** Marks a request that no message can hold, such as one with an unknown field. It goes over HTTP. */
+export const NOT_A_MESSAGE = Symbol('not a message');
+
+export const usesGrpc = (name: string, request: Body): boolean =>
+  name in GRPC_CALLS && !(NOT_A_MESSAGE in request) && request.schemas === undefined;
+
+/** The part of a result that a gRPC response has too. */
+export const sharedPart = (name: string, result: unknown): unknown => GRPC_CALLS[name]!.shared?.[0](result);
+
+/** Resolves with the shared part of the result for a call that has a gRPC method. Others go over HTTP. */
+export function overGrpc(http: Send, open: (file: string, service: string) => GrpcApi): Send {
+  const clients = new Map<string, GrpcApi>();
+  return async (name, request) => {
+    if (!usesGrpc(name, request)) return http(name, request);
+    const { message = (same: Body) => same, method, shared } = GRPC_CALLS[name]!;
+    const { grpcService, name: feature } = [CONFIG, FAILOVER, REGISTRY, SHARDING].find((each) =>
+      name.startsWith(each.name),
+    )!;
+    if (!clients.has(feature)) clients.set(feature, open(`corral/${feature}/v1/${feature}.proto`, grpcService));
+    const response = await clients
+      .get(feature)!
+      .call(method, message(request))
+      .catch((error: unknown) => Promise.reject(problemOf(problemIn(error))));
+    return shared?.[1](response);
+  };
+}
