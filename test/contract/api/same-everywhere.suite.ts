@@ -17,16 +17,24 @@ const comparable = (value: unknown): unknown =>
     JSON.stringify(value, (key, part: unknown) => (/(?:[aA]t|[sS]ince)Ms$|^token$|TimeUTC$/.test(key) ? 0 : part)),
   );
 
+/** Compressed records of releases, which hold a random id and a time. They are compared decoded. */
+const RELEASE_RECORD = /\/(?:current|releases(?:\/\d+)?)$/;
+
 async function treeOf(stage: ApiStage): Promise<Record<string, unknown>> {
+  const { client } = stage;
   const tree: Record<string, unknown> = {};
   for (const root of ROOTS) {
-    for (const path of Object.keys(await stage.wait(stage.everything(root)))) {
-      const data = Buffer.from((await stage.wait(stage.client.get(path))).data ?? []).toString('latin1');
-      // Protected and sequential names are drawn anew.
+    for (const path of Object.keys(await stage.everything(root))) {
+      const data = Buffer.from((await client.get(path)).data ?? []).toString();
+      // Protected names are drawn anew.
       const name = path.replace(/_c_[^/]*?(\d{10})?$/, 'own$1');
-      tree[name] = data.replaceAll(/("\w*(?:[aA]tMs|[sS]inceMs|[tT]oken|TimeUTC)":)\d+/g, '$10');
+      tree[name] =
+        RELEASE_RECORD.test(path) || data.replaceAll(/("\w*(?:[aA]tMs|[sS]inceMs|[tT]oken|TimeUTC)":)\d+/g, '$10');
     }
   }
+  const store = new ConfigStore(client);
+  for (const scope of ['shop', 'shop/cart'])
+    tree[scope] = comparable([await store.status(scope), await store.history(scope, { limit: 200 })]);
   return tree;
 }
 
@@ -55,7 +63,7 @@ async function run(way: Way | 'library'): Promise<{ outcomes: Outcome[]; tree: o
       await stage.sleep(50);
     }
     await stage.sleep(1000);
-    return { outcomes, tree: await treeOf(stage) };
+    return { outcomes, tree: await stage.wait(treeOf(stage)) };
   } finally {
     await stage.stop();
   }
