@@ -1,14 +1,16 @@
 /** Validate single values. Each function returns the value, or throws an `InvalidOptionError` that names the option and what is allowed. */
 import { isUint8Array } from 'node:util/types';
 import type { Acl } from '@corral/model';
-import { optionChecker } from '@corral/primitives';
+import { kindOf, optionChecker, valueChecks } from '@corral/primitives';
 import { InvalidOptionError } from './errors/connection-errors.js';
 import type { AuthInfo } from './session/credentials.js';
 
 const INT_MAX = 0x7fff_ffff;
 
+const errorOf = (option: string, problem: string): Error => new InvalidOptionError(option, problem);
+
 /** Options with known names: an unknown one would have no effect. */
-export const checkOptionNames = optionChecker((option, problem) => new InvalidOptionError(option, problem));
+export const checkOptionNames = optionChecker(errorOf);
 
 /** A client, and neither its address nor the promise of one. */
 export function checkClient<T extends object>(client: T): T {
@@ -24,18 +26,16 @@ export function checkClient<T extends object>(client: T): T {
   );
 }
 
-/** A positive 32-bit integer. */
-export function checkPositive(option: string, value: number): number {
-  if (Number.isInteger(value) && value > 0 && value <= INT_MAX) return value;
-  throw new InvalidOptionError(option, `${String(value)} is not a whole number from 1 to ${INT_MAX}`);
-}
+export const {
+  callable: checkFunction,
+  flag: checkFlag,
+  number: checkNumber,
+  oneOf: checkOneOf,
+  whole: checkWhole,
+} = valueChecks(errorOf);
 
-/** An integer within inclusive bounds. */
-export function checkWhole(option: string, value: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  const bounds = max === Number.MAX_SAFE_INTEGER ? `from ${min} on` : `from ${min} to ${max}`;
-  throw new InvalidOptionError(option, `must be a whole number ${bounds}, not ${String(value)}`);
-}
+/** A positive 32-bit integer, which is also the longest delay of a timer. */
+export const checkPositive = (option: string, value: unknown): number => checkWhole(option, value, 1, INT_MAX);
 
 /** An expected version; -1 or `undefined` for any. Others are negative after 2^31 changes. */
 export function checkVersion(value: number | undefined): number {
@@ -65,15 +65,4 @@ export function checkCredential(option: string, value: AuthInfo): AuthInfo {
     option,
     'must be { scheme: string, data: text or bytes }, such as digest and user:password',
   );
-}
-
-export function checkFunction<T>(option: string, value: T): T {
-  if (typeof value === 'function') return value;
-  throw new InvalidOptionError(option, `must be a function, not ${kindOf(value)}`);
-}
-
-/** The kind of value, for error messages. */
-export function kindOf(value: unknown): string {
-  if (value === null) return 'null';
-  return Array.isArray(value) ? 'a list' : typeof value;
 }

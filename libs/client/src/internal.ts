@@ -11,7 +11,16 @@ export {
   SIGNAL_OPTION,
   withinTimeout,
 } from './call-options.js';
-export { checkClient, checkFunction, checkOptionNames, checkPositive, checkWhole } from './check-option.js';
+export {
+  checkClient,
+  checkFlag,
+  checkFunction,
+  checkNumber,
+  checkOneOf,
+  checkOptionNames,
+  checkPositive,
+  checkWhole,
+} from './check-option.js';
 export { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS, socketTransport } from './options.js';
 export { logWarnings } from './log-warnings.js';
 export { endSession, readSessions, readWatchers } from './operations/session-administration.js';

@@ -65,7 +65,7 @@ describe('invalid input from untyped code', () => {
     [
       'a strange change',
       () => client.multi([any({ type: 'put', path: '/a' })]),
-      'type: must be one of create, set, delete, check, not put',
+      'type: must be one of create, set, delete, check, not "put"',
     ],
     [
       'a text for the options',
@@ -113,7 +113,10 @@ describe('invalid input from untyped code', () => {
       /^timeoutMs: there is no such option; write it in the second argument of Client\.connect$/,
     ],
     [{ servers: 'a:1' }, /^servers: there is no such option; write connect$/],
-    [{ connect: 'a:1', sessionTimeoutMs: '5s' }, /^sessionTimeoutMs: 5s is not a whole number from 1 to 2147483647$/],
+    [
+      { connect: 'a:1', sessionTimeoutMs: '5s' },
+      /^sessionTimeoutMs: must be a whole number from 1 to 2147483647, not "5s"$/,
+    ],
     [{ connect: 'a:1', auth: { scheme: 'digest' } }, /^auth: must be a list or a text, not object$/],
     [{ connect: 'a:1', auth: 'secret' }, /^auth: must have lines of a scheme and its data/],
     [{ connect: 'a:1', auth: [{ scheme: 'digest' }] }, /^auth.0: must be \{ scheme: string, data: text or bytes \}/],

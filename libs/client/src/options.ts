@@ -1,14 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { type Acl, OPEN_ACL } from '@corral/model';
-import type { KnownNames, Logger, OptionNames } from '@corral/primitives';
+import { kindOf, type KnownNames, type Logger, type OptionNames } from '@corral/primitives';
 import {
   checkAcl,
   checkCredential,
   checkFunction,
   checkOptionNames,
   checkPositive as positive,
-  kindOf,
 } from './check-option.js';
 import { InvalidOptionError } from './errors/connection-errors.js';
 import { logWarnings } from './log-warnings.js';

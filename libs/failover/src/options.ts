@@ -1,5 +1,12 @@
 import { InvalidOptionError, type Logger } from '@corral/client';
-import { checkOptionNames, checkWhole, logWarnings, type OptionNames } from '@corral/client/internal';
+import {
+  checkFunction,
+  checkOneOf,
+  checkOptionNames,
+  checkWhole,
+  logWarnings,
+  type OptionNames,
+} from '@corral/client/internal';
 import { pathFault } from '@corral/model';
 import type { FailoverPolicy } from './decision/decide.js';
 import type { FlappingPolicy } from './decision/quarantine.js';
@@ -140,11 +147,9 @@ export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () 
     quarantineMsMax = 3_600_000,
     windowMs = 600_000,
   } = checkOptionNames(options.flapping ?? {}, FLAPPING);
-  if (!['wait', 'manual', 'proceed'].includes(onFailure)) {
-    throw new InvalidOptionError('fencing.onFailure', `must be wait, manual or proceed, not ${String(onFailure)}`);
-  }
+  checkOneOf('fencing.onFailure', onFailure, ['wait', 'manual', 'proceed']);
   if (address !== undefined && typeof address !== 'string') throw new InvalidOptionError('address', 'must be a string');
-  checkHook('fence', fence);
+  if (fence !== undefined) checkFunction('fence', fence);
   const { priority = 0 } = options;
   if (!Number.isFinite(priority)) throw new InvalidOptionError('priority', `must be a number, not ${String(priority)}`);
   return {
@@ -186,11 +191,8 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
   const needed: (keyof Lifecycle)[] = ['promote', 'demote'];
   if (synchronousCount > 0 || lagMax !== undefined) needed.push('detach', 'follow', 'inspect');
   if (synchronousCount > 0) needed.push('setStandbys');
-  const missing = needed.find((step) => typeof lifecycle?.[step] !== 'function');
-  if (missing !== undefined) throw new InvalidOptionError(`lifecycle.${missing}`, 'must be a function');
-  if (lagMax !== undefined && !(Number.isSafeInteger(lagMax) && lagMax >= 0)) {
-    throw new InvalidOptionError('replication.lagMax', `must be a whole number from 0, not ${String(lagMax)}`);
-  }
+  for (const step of needed) checkFunction(`lifecycle.${step}`, lifecycle?.[step]);
+  if (lagMax !== undefined) checkWhole('replication.lagMax', lagMax, 0);
   if (!acknowledges && neverPromote !== true) {
     throw new InvalidOptionError('replication.acknowledges', 'can be false only with neverPromote');
   }
@@ -212,9 +214,8 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
 
 function resolveHealthCheck(check: HealthCheck): Required<HealthCheck> {
   const { fall = 3, intervalMs = 2000, probe, rise = 2, timeoutMs = 1000 } = checkOptionNames(check, HEALTH_CHECK);
-  if (typeof probe !== 'function') throw new InvalidOptionError('healthCheck.probe', 'must be a function');
   return {
-    probe,
+    probe: checkFunction('healthCheck.probe', probe),
     intervalMs: whole('healthCheck.intervalMs', intervalMs),
     timeoutMs: whole('healthCheck.timeoutMs', timeoutMs),
     rise: whole('healthCheck.rise', rise),
@@ -243,10 +244,6 @@ function checkName(option: string, name: string): string {
     typeof name === 'string' && !name.includes('/') ? pathFault(`/${name}`) : 'it is not a string, or has a slash';
   if (fault === undefined && name !== '') return name;
   throw new InvalidOptionError(option, `must be a name such as orders-db: ${fault ?? 'it is empty'}`);
-}
-
-function checkHook(option: string, hook: unknown): void {
-  if (hook !== undefined && typeof hook !== 'function') throw new InvalidOptionError(option, 'must be a function');
 }
 
 function whole(option: string, value: number, min = 1): number {

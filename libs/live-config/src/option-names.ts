@@ -10,5 +10,5 @@ export const checkOptionNames: <Options extends object>(
   known: OptionNames<Options>,
   above?: string,
 ) => Options = optionChecker(
-  (option, problem) => new InvalidInputError(option, problem.startsWith('must') ? problem : `is unknown: ${problem}`),
+  (option, problem, isUnknown) => new InvalidInputError(option, isUnknown ? `is unknown: ${problem}` : problem),
 );

@@ -1,5 +1,5 @@
 import { type Client, type ClientOptions, InvalidOptionError } from '@corral/client';
-import { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS, checkOptionNames } from '@corral/client/internal';
+import { checkOptionNames, checkWhole, CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS } from '@corral/client/internal';
 import type { SubscriptionOptions } from '@corral/live-config';
 import { SUBSCRIBE_OPTIONS } from '@corral/live-config/internal';
 import type { OptionNames } from '@corral/primitives';
@@ -84,11 +84,8 @@ export function checkCorralOptions(options: CorralOptions): CorralOptions {
   checkOptionNames(requireOptions(options), { ...FOREIGN_CLIENT_OPTIONS, service: 'registerService', ...OPTIONS });
   if (options.config !== undefined) checkOptionNames(options.config, CONFIG_OPTIONS, 'config');
   const { shutdownTimeoutMs: timeoutMs = 0 } = options;
-  if (Number.isInteger(timeoutMs) && timeoutMs >= 0 && timeoutMs <= TIMER_MS_MAX) return options;
-  throw new InvalidOptionError(
-    'shutdownTimeoutMs',
-    `must be a whole number from 0 to ${TIMER_MS_MAX}, not ${JSON.stringify(timeoutMs)}`,
-  );
+  checkWhole('shutdownTimeoutMs', timeoutMs, 0, TIMER_MS_MAX);
+  return options;
 }
 
 /** The token of a function from the given options to those in force. Tests override it. */

@@ -4,6 +4,16 @@ export interface BackoffLimits {
   readonly maxMs: number;
 }
 
+/** The delay after `doublings` earlier failures, without jitter. */
+export function backoffMs(doublings: number, { minMs, maxMs }: BackoffLimits): number {
+  return Math.min(minMs * 2 ** doublings, maxMs);
+}
+
+/** Spreads a delay over a range of its multiples, so that those who failed together do not return together. `draw` is from 0 to 1. */
+export function jitteredMs(ms: number, draw: number, from = 0.5, to = 1): number {
+  return ms * (from + draw * (to - from));
+}
+
 /** Exponential backoff with jitter: delays double from `minMs` to `maxMs`, and each is shortened at random by up to a half. */
 export class Backoff {
   readonly #limits: BackoffLimits;
@@ -18,10 +28,9 @@ export class Backoff {
 
   /** Counts a failed attempt. Returns how long to wait before the next one. */
   nextDelayMs(): number {
-    const { minMs, maxMs } = this.#limits;
-    const delayMs = Math.min(minMs * 2 ** this.#failures, maxMs);
+    const delayMs = backoffMs(this.#failures, this.#limits);
     this.#failures += 1;
-    return delayMs * (0.5 + this.#random() / 2);
+    return jitteredMs(delayMs, this.#random());
   }
 
   /** An attempt succeeded: the next delay is `minMs` again. */

@@ -1,6 +1,6 @@
 export { assert, InvariantBrokenError } from './assert.js';
 export type { Audit, AuditEvent } from './audit.js';
-export { Backoff, type BackoffLimits } from './backoff.js';
+export { Backoff, type BackoffLimits, backoffMs, jitteredMs } from './backoff.js';
 export { readInt32, readLong, writeInt32, writeLong } from './big-endian.js';
 export { type BrowserHeaders, isForeignWrite, isOwnHost } from './browser-requests.js';
 export { ConfigurationError, type ConfigurationProblem } from './configuration-error.js';
@@ -49,6 +49,7 @@ export {
   type OptionNames,
   unknownOption,
 } from './unknown-option.js';
+export { kindOf, shownValue, type ValueChecks, valueChecks } from './value-checks.js';
 export { type SpanPlace, writeTraceOf } from './write-trace.js';
 export * from './deprecated.js';
 export { type Key, keyText } from './key-text.js';

@@ -29,7 +29,7 @@ export type OptionChecker = <Options extends object | undefined>(
 ) => Options;
 
 /** The check of option names, throwing a package's own error. */
-export function optionChecker(errorOf: (option: string, problem: string) => Error): OptionChecker {
+export function optionChecker(errorOf: (option: string, problem: string, isUnknown?: true) => Error): OptionChecker {
   return (options, known, above = '') => {
     if (options === undefined) return options;
     if (typeof options !== 'object' || options === null) {
@@ -47,6 +47,7 @@ export function optionChecker(errorOf: (option: string, problem: string) => Erro
     throw errorOf(
       above === '' ? fault.option : `${above}${above.endsWith(' ') ? '' : '.'}${fault.option}`,
       fault.problem,
+      true,
     );
   };
 }

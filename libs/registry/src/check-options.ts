@@ -1,8 +1,9 @@
 /** Validates the options of the registry's classes once, when they are created, and fills in the defaults. */
 import { pathFault } from '@corral/model';
+import { kindOf, shownValue } from '@corral/primitives';
 import { EJECTION_DEFAULTS } from './balancing/ejection.js';
 import type { EjectionOptions, PlainStrategy, Strategy } from './balancing/strategy.js';
-import { given, kindOf, number, oneOf, record, shown, text, whole } from './check-value.js';
+import { given, number, oneOf, record, text, whole } from './check-value.js';
 import { InvalidInstanceError } from './errors.js';
 import { checkOptionNames, FILTER_FIELDS, POOL_OPTIONS } from './option-names.js';
 import { SELF_PRESERVATION_DEFAULTS, type SelfPreservationOptions } from './self-preservation/self-preservation.js';
@@ -78,7 +79,7 @@ function checkStrategy(field: string, value: unknown): Strategy {
     default:
       throw new InvalidInstanceError(
         field,
-        `must be one of ${STRATEGIES}, not ${kind === undefined ? shown(value) : `{ kind: ${shown(kind)} }`}`,
+        `must be one of ${STRATEGIES}, not ${kind === undefined ? shownValue(value) : `{ kind: ${shownValue(kind)} }`}`,
       );
   }
 }
@@ -117,7 +118,7 @@ export function checkRoot(field: string, path: unknown): string {
   if (typeof path !== 'string') throw new InvalidInstanceError(field, `must be a path, not ${kindOf(path)}`);
   const fault = path === '/' ? 'it is the root of the tree' : pathFault(path);
   if (fault === undefined) return path;
-  throw new InvalidInstanceError(field, `must be a path such as /services, not ${shown(path)}: ${fault}`);
+  throw new InvalidInstanceError(field, `must be a path such as /services, not ${shownValue(path)}: ${fault}`);
 }
 
 /** What stands in the payload. @throws InvalidInstanceError */

@@ -11,6 +11,7 @@ export {
   isTag,
   TAG_RULE,
 } from './instance/check-instance.js';
+export { whole as checkWholeField } from './check-value.js';
 export { checkFilter } from './check-options.js';
 export { FilteredUpdates } from './watch/filtered-updates.js';
 export { InstanceCopies } from './local-copy/instance-copies.js';

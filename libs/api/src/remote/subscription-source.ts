@@ -16,6 +16,7 @@ import {
   withoutEncrypted,
 } from '@corral/live-config/internal';
 import type { PlatformClient } from '@corral/platform-client';
+import { jitteredMs } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import { isTransient } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
@@ -142,7 +143,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
         if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
         this.outage = errorText(error);
-        await pause(clock, RETRY_MS * (0.5 + random()), signal);
+        await pause(clock, jitteredMs(RETRY_MS, random(), 0.5, 1.5), signal);
       }
     }
   }

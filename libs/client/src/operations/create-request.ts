@@ -1,9 +1,9 @@
+import { kindOf } from '@corral/primitives';
 import { isUint8Array } from 'node:util/types';
 import { CreateFlag, type CreateRequest, type MultiOperation, OpCode, type Stat, TTL_MS_MAX } from '@corral/model';
 import type { Fence, FencedCallOptions } from '../call-options.js';
 import type { Context } from '../context.js';
 import { InvalidOptionError } from '../errors/connection-errors.js';
-import { kindOf } from '../check-option.js';
 import { UnimplementedError } from '../errors/server-errors.js';
 import { sendOneFenced } from './fenced-write.js';
 import * as operations from './operations.js';

@@ -1,7 +1,7 @@
 import { ErrorCode, type MultiOperation, OpCode } from '@corral/model';
+import { kindOf } from '@corral/primitives';
 import type { MultiResult } from '@corral/wire';
 import type { CallOptions, Fence } from '../call-options.js';
-import { kindOf } from '../check-option.js';
 import type { Context } from '../context.js';
 import { InvalidOptionError } from '../errors/connection-errors.js';
 import { errorOfCode } from '../errors/error-of-code.js';

@@ -1,10 +1,9 @@
 import { type Acl, ErrorCode, type MultiOperation as WireOperation, OpCode, type Stat } from '@corral/model';
 import type { MultiReadResult as WireReadResult, MultiResult as WireResult } from '@corral/wire';
 import type { OptionNames } from '@corral/primitives';
-import { checkOptionNames, checkVersion } from '../check-option.js';
+import { checkOneOf, checkOptionNames, checkVersion } from '../check-option.js';
 import { type CallOptions, FENCED_CALL_OPTIONS, type FencedCallOptions } from '../call-options.js';
 import type { Context } from '../context.js';
-import { InvalidOptionError } from '../errors/connection-errors.js';
 import { errorOfCode } from '../errors/error-of-code.js';
 import { NoNodeError, ServerError, UnimplementedError } from '../errors/server-errors.js';
 import {
@@ -105,10 +104,7 @@ function multiError(index: number, code: ErrorCode, change: MultiOperation | und
 
 function encode(context: Context, change: MultiOperation): WireOperation {
   const fields = CHANGE_FIELDS[change.type];
-  if (fields === undefined) {
-    const types = Object.keys(CHANGE_FIELDS).join(', ');
-    throw new InvalidOptionError('type', `must be one of ${types}, not ${String(change.type)}`);
-  }
+  if (fields === undefined) checkOneOf('type', change.type, Object.keys(CHANGE_FIELDS));
   checkOptionNames(change, fields);
   switch (change.type) {
     case 'create':

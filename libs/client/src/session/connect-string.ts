@@ -1,5 +1,5 @@
 import { pathFault, ROOT_PATH } from '@corral/model';
-import { kindOf } from '../check-option.js';
+import { kindOf } from '@corral/primitives';
 import { InvalidOptionError } from '../errors/connection-errors.js';
 import type { HostAddress } from '../ports/transport.js';
 

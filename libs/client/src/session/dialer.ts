@@ -5,7 +5,7 @@ import type { ClientSettings } from '../options.js';
 import type { HostAddress } from '../ports/transport.js';
 import { formatHost } from './connect-string.js';
 import { HostRotation } from './host-rotation.js';
-import { type BackoffLimits, NO_SESSION } from '@corral/primitives';
+import { type BackoffLimits, backoffMs, NO_SESSION } from '@corral/primitives';
 import { ServerConnection, type ServerConnectionListener } from './server-connection.js';
 
 /** Far below a session timeout, so that a server that is back is found in time. */
@@ -51,8 +51,8 @@ export class Dialer {
   /** A new session has to reach the disk first: with a constant time, a client would never connect to an ensemble whose disks are slower. */
   #newSessionMs(address: HostAddress): number {
     const { connectTimeoutMs, sessionTimeoutMs } = this.#settings;
-    const longerMs = connectTimeoutMs * 2 ** (this.#timeouts.get(formatHost(address)) ?? 0);
-    return Math.max(connectTimeoutMs, Math.min(longerMs, sessionTimeoutMs));
+    const limits = { minMs: connectTimeoutMs, maxMs: Math.max(connectTimeoutMs, sessionTimeoutMs) };
+    return backoffMs(this.#timeouts.get(formatHost(address)) ?? 0, limits);
   }
 
   /** All servers, that of the last failed attempt at the end. */

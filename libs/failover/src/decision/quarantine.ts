@@ -1,3 +1,4 @@
+import { backoffMs } from '@corral/primitives';
 import type { Transition, TransitionCause } from './group-state.js';
 
 /** When a group fails over too often. */
@@ -24,7 +25,8 @@ export function quarantineEndMs(transitions: readonly Transition[], policy: Flap
     if (!AUTOMATIC.has(cause)) continue;
     inRow = activeAtMs <= calmAtMs ? inRow + 1 : 1;
     const beyond = inRow - policy.failoversMax;
-    if (beyond >= 0) endMs = activeAtMs + Math.min(policy.quarantineMs * 2 ** beyond, policy.quarantineMsMax);
+    if (beyond >= 0)
+      endMs = activeAtMs + backoffMs(beyond, { minMs: policy.quarantineMs, maxMs: policy.quarantineMsMax });
     calmAtMs = Math.max(activeAtMs, endMs) + policy.windowMs;
   }
   return endMs;

@@ -1,3 +1,4 @@
+import { checkFlag } from '../check-value.js';
 import { InvalidInputError, TooLargeError } from '../errors.js';
 import { checkName } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
@@ -31,7 +32,7 @@ export function checkPolicy(policy: Partial<NamespacePolicy>, gates?: readonly s
     requiredStrategy,
     strategies = {},
   } = checkOptionNames(objectAt('policy', policy), names);
-  if (typeof requireApproval !== 'boolean') throw new InvalidInputError('requireApproval', 'must be true or false');
+  checkFlag('requireApproval', requireApproval);
   const entries = Object.entries(objectAt('strategies', strategies));
   if (entries.length > STRATEGIES_MAX) throw new TooLargeError('number of strategies', entries.length, STRATEGIES_MAX);
   const checked = Object.fromEntries(

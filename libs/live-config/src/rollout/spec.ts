@@ -1,3 +1,4 @@
+import { checkNumber } from '../check-value.js';
 import { InvalidInputError, TooLargeError } from '../errors.js';
 import { limits } from '../limits.js';
 import { checkName } from '../names.js';
@@ -79,8 +80,8 @@ export function objectAt<T>(field: string, value: T): T {
 function checkStage(given: StageSpec, field: string, gates: readonly string[] | undefined): StageSpec {
   // A stage that was copied from a status may have `requestedPercent`, which describes only that rollout.
   const { requestedPercent: _requested, ...stage } = checkOptionNames(objectAt(field, given), STAGE, field);
-  checkDuration(`${field}.soakMs`, stage.soakMs);
-  if (stage.gateTimeoutMs !== undefined) checkDuration(`${field}.gateTimeoutMs`, stage.gateTimeoutMs);
+  checkNumber(`${field}.soakMs`, stage.soakMs, 0);
+  if (stage.gateTimeoutMs !== undefined) checkNumber(`${field}.gateTimeoutMs`, stage.gateTimeoutMs, 0);
   if (stage.name !== undefined) checkName(`${field}.name`, stage.name);
   if (stage.gate !== undefined) checkName(`${field}.gate`, stage.gate);
   if (stage.gate !== undefined && gates?.includes(stage.gate) === false) {
@@ -114,10 +115,4 @@ function checkSelector(select: Partial<ByLabels & ByPercent> | undefined, field:
     }
   }
   return percent === undefined ? { labels } : { labels, percent };
-}
-
-function checkDuration(field: string, ms: unknown): void {
-  if (typeof ms !== 'number' || !Number.isFinite(ms) || ms < 0) {
-    throw new InvalidInputError(field, 'must be a number of milliseconds, 0 or more');
-  }
 }

@@ -1,9 +1,9 @@
 /** The options of a `ConfigStore` and its calls, checked. Each function throws an `InvalidInputError` that names the option. */
 import type { OptionNames } from '@corral/primitives';
+import { checkWhole } from '../check-value.js';
 import { clockOf, toClock } from '../clock.js';
 import type { DocumentDelete, DocumentWrite } from '../documents.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
-import { InvalidInputError } from '../errors.js';
 import { checkText } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
 import { withTrafficCheck } from '../traffic/traffic-documents.js';
@@ -74,9 +74,7 @@ export function checkStoreOptions(client: ConfigClient, options: ConfigStoreOpti
   checkOptionNames(options, STORE_OPTIONS);
   const { author = 'unknown', clock = clockOf(client), keys, releasesRetained = RELEASES_RETAINED, root } = options;
   const { applicationValidators = new Map<string, never>(), logger = () => undefined, validators = [] } = options;
-  if (!Number.isInteger(releasesRetained) || releasesRetained < 1) {
-    throw new InvalidInputError('releasesRetained', 'must be a whole number, 1 or more');
-  }
+  checkWhole('releasesRetained', releasesRetained, 1);
   return {
     author: checkText('author', author),
     clock: toClock(clock),

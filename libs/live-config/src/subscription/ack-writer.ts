@@ -1,6 +1,6 @@
 import type { Clock } from '../clock.js';
 import { ErrorCode } from '@corral/model';
-import { Backoff, type Logger } from '@corral/primitives';
+import { Backoff, jitteredMs, type Logger } from '@corral/primitives';
 import { type ConfigClient, hasCode, withSignal } from '../ensemble/client-port.js';
 import { ensureZnode } from '../ensemble/ensure-znodes.js';
 import { type AckData, encodeAck } from '../layout/ack.js';
@@ -76,7 +76,7 @@ export class AckWriter {
   }
 
   #checkLater(): void {
-    this.#cancelCheck = this.#in.clock.after(CHECK_MS * (0.5 + this.#in.random()), () => {
+    this.#cancelCheck = this.#in.clock.after(jitteredMs(CHECK_MS, this.#in.random(), 0.5, 1.5), () => {
       void this.#check().finally(() => {
         if (!this.#abort.signal.aborted) this.#checkLater();
       });
@@ -115,7 +115,7 @@ export class AckWriter {
 
   /** Not at once either: while a release is still on its way to others, reports would only stand in its way. */
   #delayMs(): number {
-    return this.#in.spreadMs * (0.4 + 0.6 * this.#in.random());
+    return jitteredMs(this.#in.spreadMs, this.#in.random(), 0.4);
   }
 
   #isLost(): boolean {

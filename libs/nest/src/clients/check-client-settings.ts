@@ -1,5 +1,4 @@
-import { checkOptionNames } from '@corral/client/internal';
-import { InvalidOptionError } from '@corral/client';
+import { checkFunction, checkOptionNames, checkPositive } from '@corral/client/internal';
 import type { Key, OptionNames } from '@corral/primitives';
 import type { PoolOptions, ServiceInstance } from '@corral/registry';
 import type { TcpOptions } from './tcp-link.js';
@@ -40,29 +39,11 @@ const SETTINGS: OptionNames<ServiceClientSettings & PoolOptions> = {
 /** The settings before validation. */
 type Checked = Readonly<Partial<Record<(typeof NUMBERS | typeof FUNCTIONS)[number], unknown>>>;
 
-/** The longest delay of a timer. */
-const WHOLE_MAX = 0x7fff_ffff;
-
 /** @throws InvalidOptionError with the setting and what is allowed */
 export function checkClientSettings<T extends Checked>(service: string, settings: T): T {
-  checkOptionNames(settings, SETTINGS, `the client of ${service}: `);
-  for (const name of NUMBERS) {
-    const value = settings[name];
-    if (value === undefined || isCount(value)) continue;
-    throw wrong(service, name, `must be a whole number from 1 to ${WHOLE_MAX}, not ${JSON.stringify(value)}`);
-  }
-  for (const name of FUNCTIONS) {
-    const value = settings[name];
-    if (value === undefined || typeof value === 'function') continue;
-    throw wrong(service, name, `must be a function, not ${typeof value}`);
-  }
+  const above = `the client of ${service}: `;
+  checkOptionNames(settings, SETTINGS, above);
+  for (const name of NUMBERS) if (settings[name] !== undefined) checkPositive(above + name, settings[name]);
+  for (const name of FUNCTIONS) if (settings[name] !== undefined) checkFunction(above + name, settings[name]);
   return settings;
-}
-
-function isCount(value: unknown): boolean {
-  return typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= WHOLE_MAX;
-}
-
-function wrong(service: string, name: string, reason: string): InvalidOptionError {
-  return new InvalidOptionError(`the client of ${service}: ${name}`, reason);
 }

@@ -1,7 +1,13 @@
 import { checkOptionNames } from '@corral/client/internal';
 import type { OptionNames } from '@corral/primitives';
 import { InvalidInstanceError } from '@corral/registry';
-import { checkInstanceFields, checkInstanceSpec, FOREIGN_INSTANCE_FIELDS, limits } from '@corral/registry/internal';
+import {
+  checkInstanceFields,
+  checkInstanceSpec,
+  checkWholeField,
+  FOREIGN_INSTANCE_FIELDS,
+  limits,
+} from '@corral/registry/internal';
 import type { ServiceOptions } from './service-options.js';
 
 const OPTIONS: OptionNames<ServiceOptions> = {
@@ -44,16 +50,11 @@ export function checkServiceOptions(options: ServiceOptions): ServiceOptions {
   try {
     checkInstanceFields(spec);
     checkInstanceSpec({ ...spec, service: name, address, port });
-    checkWhole('drainGraceMs', drainGraceMs, 0, limits.drainGraceMsMax);
-    checkWhole('leaveTimeoutMs', leaveTimeoutMs, 1, limits.durationMsMax);
+    if (drainGraceMs !== undefined) checkWholeField('drainGraceMs', drainGraceMs, 0, limits.drainGraceMsMax);
+    if (leaveTimeoutMs !== undefined) checkWholeField('leaveTimeoutMs', leaveTimeoutMs, 1, limits.durationMsMax);
   } catch (error) {
     if (!(error instanceof InvalidInstanceError)) throw error;
     throw new InvalidInstanceError(`registerService.${error.field === 'service' ? 'name' : error.field}`, error.reason);
   }
   return options;
-}
-
-function checkWhole(field: string, value: number | undefined, min: number, max: number): void {
-  if (value === undefined || (Number.isInteger(value) && value >= min && value <= max)) return;
-  throw new InvalidInstanceError(field, `must be a whole number from ${min} to ${max}, not ${String(value)}`);
 }

@@ -1,6 +1,6 @@
 import { type Client, ClientClosedError, type Fence, FencedError, NoNodeError } from '@corral/client';
 import { childPath, nodeName, parentPath } from '@corral/model';
-import { encodeRecord } from '@corral/primitives';
+import { backoffMs, encodeRecord } from '@corral/primitives';
 import { ZnodeCodec } from '../shared-value/codec.js';
 import type { Grant } from '../grant/grant.js';
 import { pause } from '../pause.js';
@@ -121,7 +121,7 @@ async function handle<Command, Answer>(
     }
     if (attempt < attemptsMax) {
       await write({ status: 'waiting', attempt, error });
-      await pause(client, RETRY_MS * 2 ** (attempt - 1), signal);
+      await pause(client, backoffMs(attempt - 1, { minMs: RETRY_MS, maxMs: Infinity }), signal);
     }
   }
   await write({ status: 'failed', attempt, error: error ?? 'the process of the member ended during the attempt' });

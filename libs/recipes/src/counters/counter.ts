@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { type CallOptions, type Client, InvalidOptionError, type Znode } from '@corral/client';
-import { checkOptionNames, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { type CallOptions, type Client, type Znode } from '@corral/client';
+import { checkOneOf, checkOptionNames, type OptionNames, withinTimeout } from '@corral/client/internal';
 import { checkPlace } from '../check-path.js';
 import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
 import { type FindWrite, readLatest, updateZnode } from '../update-znode.js';
@@ -49,10 +49,7 @@ export class Counter {
     this.#sizeBytes = layout === undefined ? LONG_SIZE_BYTES : LAYOUTS[layout];
     this.#marksMax = layout === undefined ? MARKS_MAX : 0;
     this.#max = layout === 'shared-count' ? INT_MAX : Number.MAX_SAFE_INTEGER;
-    if (this.#sizeBytes === undefined) {
-      const allowed = Object.keys(LAYOUTS).join(', ');
-      throw new InvalidOptionError('layout', `must be one of ${allowed}, not ${String(layout)}`);
-    }
+    if (this.#sizeBytes === undefined) checkOneOf('layout', layout, Object.keys(LAYOUTS));
   }
 
   /** The number now, with all changes that were acknowledged to any process. @throws ForeignZnodeError, CallTimeoutError, the signal's reason */

@@ -1,6 +1,7 @@
-import { type CallOptions, type Client, FencedError, InvalidOptionError } from '@corral/client';
+import { type CallOptions, type Client, FencedError } from '@corral/client';
 import {
   checkFunction,
+  checkOneOf,
   checkOptionNames,
   type OptionNames,
   SIGNAL_OPTION,
@@ -56,13 +57,8 @@ export class Election {
     this.path = checkPlace(client, path);
     this.id = contenderId(options);
     this.#client = client;
+    checkOneOf('layout', layout, Object.keys(PREFIXES));
     const prefix = PREFIXES[layout];
-    if (prefix === undefined) {
-      throw new InvalidOptionError(
-        'layout',
-        `must be one of ${Object.keys(PREFIXES).join(', ')}, not ${String(layout)}`,
-      );
-    }
     this.#queue = new ContenderQueue(client, { path, prefix, data: this.id });
   }
 

@@ -1,5 +1,12 @@
-import { type CallOptions, type Client, InvalidOptionError } from '@corral/client';
-import { CALL_OPTIONS, checkFunction, checkOptionNames, checkWhole, type OptionNames } from '@corral/client/internal';
+import { type CallOptions, type Client } from '@corral/client';
+import {
+  CALL_OPTIONS,
+  checkFunction,
+  checkNumber,
+  checkOptionNames,
+  checkWhole,
+  type OptionNames,
+} from '@corral/client/internal';
 import { MessageQueue, QUEUE_OPTIONS, type QueueOptions } from './message-queue.js';
 
 const PRIORITY = 100;
@@ -81,12 +88,7 @@ export class DelayQueue extends MessageQueue<DelayOptions> {
   }
 
   protected prefixOf({ delayMs = 0 }: DelayOptions): string {
-    // Text would be appended to the time instead of added to it.
-    const isText = typeof delayMs === 'string';
-    if (isText || !(delayMs >= 0 && delayMs <= DELAY_MS_MAX)) {
-      const given = isText ? JSON.stringify(delayMs) : String(delayMs);
-      throw new InvalidOptionError('delayMs', `must be a number from 0 to ${DELAY_MS_MAX}, not ${given}`);
-    }
+    checkNumber('delayMs', delayMs, 0, DELAY_MS_MAX);
     return `entry-${String(Math.ceil(this.#clock() + delayMs)).padStart(DUE_DIGITS, '0')}-`;
   }
 

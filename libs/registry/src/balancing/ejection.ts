@@ -1,3 +1,4 @@
+import { backoffMs } from '@corral/primitives';
 import type { EjectionOptions } from './strategy.js';
 
 /** What applies by default. */
@@ -88,7 +89,7 @@ export class Ejector {
 
   #restMs(ejections: number): number {
     const { baseMs, maxMs } = this.#options;
-    return Math.min(maxMs, baseMs * 2 ** (ejections - 1));
+    return backoffMs(ejections - 1, { minMs: baseMs, maxMs });
   }
 
   #recordOf(id: string, nowMs: number): Record {

@@ -1,5 +1,6 @@
 import { pathFault } from '@corral/model';
-import { flag, given, kindOf, number, oneOf, optional, record, shown, text, whole } from '../check-value.js';
+import { kindOf, shownValue } from '@corral/primitives';
+import { flag, given, number, oneOf, optional, record, text, whole } from '../check-value.js';
 import { InvalidInstanceError } from '../errors.js';
 import { checkAddress } from './check-address.js';
 import { limits } from './limits.js';
@@ -96,7 +97,7 @@ export function checkTags(value: unknown, field = 'tags'): string[] {
     throw new InvalidInstanceError(field, `has ${value.length} entries; at most ${limits.tagsMax} are allowed`);
   }
   const index = value.findIndex((tag) => !isTag(tag));
-  if (index >= 0) throw new InvalidInstanceError(`${field}.${index}`, `${TAG_RULE}, not ${shown(value[index])}`);
+  if (index >= 0) throw new InvalidInstanceError(`${field}.${index}`, `${TAG_RULE}, not ${shownValue(value[index])}`);
   return [...new Set(value as string[])];
 }
 
@@ -160,7 +161,7 @@ function check(value: unknown, instance: InstanceSpec): HealthCheckSpec {
         ...given('serviceName', spec['serviceName'], (each) => text('check.serviceName', each)),
       };
     default:
-      throw new InvalidInstanceError('check.kind', `must be one of http, tcp, grpc, not ${shown(spec['kind'])}`);
+      throw new InvalidInstanceError('check.kind', `must be one of http, tcp, grpc, not ${shownValue(spec['kind'])}`);
   }
 }
 

@@ -1,5 +1,5 @@
 import { decodeRecord, encodeRecord } from '@corral/primitives';
-import { InvalidInstanceError } from '../errors.js';
+import { whole } from '../check-value.js';
 import type { InstancePatch, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { newInstance, specOf } from '../registration/new-instance.js';
@@ -83,7 +83,5 @@ export function leaseOf(leaseId: string, { instance, ttlMs }: LeaseRecord): Leas
 
 /** How long a lease may be. @throws InvalidInstanceError */
 export function checkTtl(ttlMs: number): void {
-  const { leaseTtlMsMin: min, leaseTtlMsMax: max } = limits;
-  if (Number.isInteger(ttlMs) && ttlMs >= min && ttlMs <= max) return;
-  throw new InvalidInstanceError('ttlMs', `must be a whole number from ${min} to ${max}, not ${String(ttlMs)}`);
+  whole('ttlMs', ttlMs, limits.leaseTtlMsMin, limits.leaseTtlMsMax);
 }

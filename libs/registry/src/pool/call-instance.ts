@@ -1,6 +1,7 @@
 import type { Timers } from '@corral/client';
 import { unlessAborted, withinTimeout } from '@corral/client/internal';
-import { kindOf, whole } from '../check-value.js';
+import { kindOf } from '@corral/primitives';
+import { whole } from '../check-value.js';
 import { CallFailedError, type FailedAttempt, InvalidInstanceError, NoInstanceError } from '../errors.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';

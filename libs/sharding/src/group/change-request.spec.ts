@@ -63,7 +63,7 @@ describe('a request', () => {
     [{ pin: { shard: '1', worker: 'w1', role: 'leader' } }, 'pin.role: must be online, not leader'],
     [{ pin: { shard: '1', worker: 'w1', rol: 'online' } as Pin }, 'rol: there is no such option; did you mean role?'],
     [{ unpin: '9' }, 'unpin: must be a shard of the group, not 9'],
-    [{ isPaused: 'no' as unknown as boolean }, 'isPaused: must be true or false, not no'],
+    [{ isPaused: 'no' as unknown as boolean }, 'isPaused: must be true or false, not "no"'],
     [{ shards: 8 }, 'as the shards are ranges of keys: split or merge them'],
     [{ split: { shard: '1', at: 'a' } }, 'must be above "g", and below "n", not "a"'],
     [{ split: { shard: '2', at: 'n' } }, 'must be above "n", not "n"'],

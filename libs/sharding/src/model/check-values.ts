@@ -1,5 +1,6 @@
 /** Validate single options. An `InvalidOptionError` names the option and what is allowed. */
 import { InvalidOptionError } from '@corral/client';
+import { checkFlag as checkGivenFlag, checkNumber } from '@corral/client/internal';
 import type { Amounts } from './group.js';
 
 /** @throws InvalidOptionError */
@@ -12,8 +13,7 @@ export function checkAmounts(option: string, amounts: Amounts): void {
 
 /** @throws InvalidOptionError */
 export function checkAmount(option: string, amount: number): void {
-  if (Number.isFinite(amount) && amount >= 0) return;
-  throw new InvalidOptionError(option, `must be a number from 0 on, not ${String(amount)}`);
+  checkNumber(option, amount, 0);
 }
 
 /** @throws InvalidOptionError */
@@ -24,6 +24,5 @@ export function checkTexts(option: string, texts: readonly string[]): void {
 
 /** `'no'` would be taken for true. @throws InvalidOptionError */
 export function checkFlag(option: string, flag: boolean | undefined): void {
-  if (flag === undefined || typeof flag === 'boolean') return;
-  throw new InvalidOptionError(option, `must be true or false, not ${String(flag)}`);
+  if (flag !== undefined) checkGivenFlag(option, flag);
 }

@@ -1,6 +1,6 @@
 import { type Client, ClientClosedError } from '@corral/client';
 import { linkSignals, pause } from '@corral/client/internal';
-import { describeError, type Logger } from '@corral/primitives';
+import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
 import { Election, type Grant } from '@corral/recipes';
 import { inBatches } from '../../core/in-batches.js';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
@@ -25,8 +25,8 @@ export interface WebhookParts {
   readonly logger: Logger;
 }
 
-const backoffMs = (failureCount: number, maxMs: number, random: number): number =>
-  Math.min(maxMs, POLL_MS * 2 ** (failureCount - 1)) * (0.75 + random / 4);
+const retryDelayMs = (failureCount: number, maxMs: number, random: number): number =>
+  jitteredMs(backoffMs(failureCount - 1, { minMs: POLL_MS, maxMs }), random, 0.75);
 
 /** Delivers the events of one webhook at least once. Of the platforms that have it, the elected one does. */
 export class Webhook implements Worker {
@@ -127,9 +127,9 @@ export class Webhook implements Worker {
         } else {
           retries.set(name, {
             count: count + 1,
-            dueAtMs: timers.nowMs() + backoffMs(count + 1, RETRY_MS_MAX, host.random()),
+            dueAtMs: timers.nowMs() + retryDelayMs(count + 1, RETRY_MS_MAX, host.random()),
           });
-          await this.#pause(backoffMs((failuresInARow += 1), REST_MS_MAX, host.random()), signal);
+          await this.#pause(retryDelayMs((failuresInARow += 1), REST_MS_MAX, host.random()), signal);
         }
       }
       await this.#pause(POLL_MS, signal);

@@ -1,6 +1,7 @@
 import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../../background/offload.js';
 import { Pace } from '../../background/pace.js';
 import type { TimeBudget } from '../../background/run-in-background.js';
+import { checkFlag, checkOneOf } from '../../check-value.js';
 import { type DocumentChange, type DocumentWrite, SOURCE_FORMATS } from '../../documents.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import type { EncryptableDocument } from '../../encryption/encrypted-document.js';
@@ -97,15 +98,13 @@ function checkWrite(
   field: string,
 ): Required<Pick<DocumentWrite, 'format' | 'content'>> & { encrypted: boolean } {
   const { format, content, encrypted = false } = change;
-  if (!SOURCE_FORMATS.includes(format)) {
-    throw new InvalidInputError(`${field}.format`, `must be one of ${SOURCE_FORMATS.join(', ')}`);
-  }
+  checkOneOf(`${field}.format`, format, SOURCE_FORMATS);
   if (typeof content !== 'string') throw new InvalidInputError(`${field}.content`, 'must be a string');
   const sizeBytes = Buffer.byteLength(content);
   if (sizeBytes > limits.documentBytesMax) {
     throw new TooLargeError(`size of ${field}.content in bytes`, sizeBytes, limits.documentBytesMax);
   }
-  if (typeof encrypted !== 'boolean') throw new InvalidInputError(`${field}.encrypted`, 'must be true or false');
+  checkFlag(`${field}.encrypted`, encrypted);
   return { format, content, encrypted };
 }
 

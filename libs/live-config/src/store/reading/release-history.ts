@@ -1,10 +1,10 @@
 import type { CallOptions } from '@corral/client';
 import { diffInBackground } from '../../background/offload.js';
+import { checkWhole } from '../../check-value.js';
 import type { ReleaseDiff } from '../../diff/documents.js';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { InvalidInputError } from '../../errors.js';
 import { releaseOfName } from '../../layout/paths.js';
 import { describeRecord } from '../../layout/record.js';
 import type { Scope } from '../../names.js';
@@ -35,9 +35,7 @@ export class ReleaseHistory {
 
   /** Newest first. One that is being rolled out, or was rolled back, is among them. */
   async list(scope: Scope, { limit = LIMIT_DEFAULT, before, signal }: HistoryOptions): Promise<ReleaseInfo[]> {
-    if (!Number.isInteger(limit) || limit < 1 || limit > LIMIT_MAX) {
-      throw new InvalidInputError('limit', `must be a whole number from 1 to ${LIMIT_MAX}`);
-    }
+    checkWhole('limit', limit, 1, LIMIT_MAX);
     if (before !== undefined) checkRelease('before', before);
     const names = await childrenOf(this.#client, this.#reader.paths(scope).releases, signal);
     const numbers = names.flatMap((name) => releaseOfName(name) ?? []);
@@ -82,7 +80,5 @@ export class ReleaseHistory {
 
 /** A number that a release can have; 0 is before the first. @throws InvalidInputError */
 export function checkRelease(field: string, release: number): number {
-  if (!Number.isSafeInteger(release) || release < 0)
-    throw new InvalidInputError(field, 'must be a whole number, 0 or more');
-  return release;
+  return checkWhole(field, release, 0);
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '@corral/primitives';
 import { InvalidInputError } from '../../errors.js';
 import { type Clock, pause } from '../../clock.js';
 import type { ConfigClient } from '../../ensemble/client-port.js';
@@ -57,7 +58,7 @@ export class Subscribers {
   ): Promise<AcknowledgementReport> {
     const deadlineMs = this.#clock.nowMs() + timeoutMs;
     const settled = new Map<string, SubscriberInfo>();
-    for (let pollMs = POLL_MS_MIN; ; pollMs = Math.min(POLL_MS_MAX, pollMs * 2)) {
+    for (let polls = 0; ; polls += 1) {
       const names = await this.#names(scope, signal);
       const open = names.filter((name) => settled.get(name) === undefined);
       const read = await readAcks(this.#client, open, signal);
@@ -68,7 +69,7 @@ export class Subscribers {
       if (report.reached || report.laggingCount === 0) return report;
       const leftMs = deadlineMs - this.#clock.nowMs();
       if (leftMs <= 0) return report;
-      await pause(this.#clock, Math.min(pollMs, leftMs), signal);
+      await pause(this.#clock, backoffMs(polls, { minMs: POLL_MS_MIN, maxMs: Math.min(POLL_MS_MAX, leftMs) }), signal);
       signal?.throwIfAborted();
     }
   }
