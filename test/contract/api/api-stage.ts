@@ -81,7 +81,7 @@ export class ApiStage extends VirtualStage {
     for (const id of ['a', 'b']) {
       clients.push(this.connectClient());
       new FailoverGroup(clients.at(-1)!, 'shop-db', { id, address: `${id}:5432` })
-        .run(({ signal }) => new Promise((end) => signal.addEventListener('abort', () => end())))
+        .run(({ signal }) => new Promise<void>((end) => signal.addEventListener('abort', () => end())))
         .catch(() => undefined);
       await this.sleep(1000);
     }

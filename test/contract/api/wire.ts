@@ -1,12 +1,12 @@
 /** The operations of `Api` as programs in other languages call them: by their routes, and by the .proto files. */
 import { ProblemError } from '@corral/api';
-import { CONFIG, FAILOVER, operationsOf, REGISTRY, SHARDING } from '@corral/api/internal';
+import { CONFIG, type DeclaredOperation, FAILOVER, operationsOf, REGISTRY, SHARDING } from '@corral/api/internal';
 import { type GrpcApi, problemIn } from '../support/grpc-client.js';
 import type { Body, HttpApi } from '../support/http-api.js';
 
 export type Send = (name: string, request: Body) => Promise<Body>;
 
-export const OPERATIONS = new Map(
+export const OPERATIONS = new Map<string, DeclaredOperation>(
   [CONFIG, FAILOVER, REGISTRY, SHARDING].flatMap((feature) =>
     operationsOf<object>(feature).map((operation) => [`${feature.name}.${operation.name}`, operation] as const),
   ),

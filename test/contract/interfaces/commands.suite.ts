@@ -14,6 +14,19 @@ export function commandsSuite(stage: InterfaceStage): void {
     const text = (line: string): Promise<string> => stage.outputOf(line.split(' '), environment());
     const json = async (line: string): Promise<Body> => JSON.parse(await text(`${line} -o json`));
 
+    it('warns of a new application or namespace whose name is like another', async () => {
+      const warningOf = async (scope: string) =>
+        (await stage.corral(['config', 'set', scope, 'n=1'], environment())).stderr;
+      const namespace = `typos-of-the-${way}`;
+      await warningOf(`${namespace}/pricing`);
+      expect(await warningOf(`${namespace}/princing`)).toBe(
+        `corral: ${namespace}/princing is new; did you mean ${namespace}/pricing?\n`,
+      );
+      expect(await warningOf(`${namespace}/princing`)).toBe('');
+      expect(await warningOf(`${namespace}/search`)).toBe('');
+      expect(await warningOf(`${namespace}s/pricing`)).toContain(`did you mean ${namespace}/pricing?`);
+    });
+
     it('edits, reads, rolls back and removes configuration', async () => {
       const scope = `${way}/web`;
       await text(`config set ${way} region=eu`);
