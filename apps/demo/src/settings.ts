@@ -40,7 +40,9 @@ function ensembleOf(): ConnectOptions {
     return options;
   } catch (error) {
     if (!(error instanceof InvalidOptionError)) throw error;
-    throw new DemoError(error.message.replace(/^connect/, 'CORRAL_SERVER'), { cause: error });
+    throw new DemoError(`${error.option === 'connect' ? 'CORRAL_SERVER' : error.option}: ${error.problem}`, {
+      cause: error,
+    });
   }
 }
 

@@ -21,6 +21,7 @@ export {
   checkPositive,
   checkWhole,
 } from './check-option.js';
+export { tlsMessageOf } from './errors/tls-error.js';
 export { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS, socketTransport } from './options.js';
 export { logWarnings } from './log-warnings.js';
 export { endSession, readSessions, readWatchers } from './operations/session-administration.js';

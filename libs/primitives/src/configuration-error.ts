@@ -8,6 +8,8 @@ export interface ConfigurationProblem {
   readonly key: string;
   /** Names the value and what is allowed. */
   readonly sentence: string;
+  /** Of the system error behind it, such as `EACCES`. */
+  readonly code?: string | undefined;
 }
 
 /** The configuration is invalid. The message has a line for every problem, not only for the first. */

@@ -41,7 +41,7 @@ export {
   type SessionId,
   sessionIdOf,
 } from './session-id.js';
-export { errorCodeOf, describeSystemError } from './system-error.js';
+export { errorCodeOf, describeSystemError, systemCodeIn } from './system-error.js';
 export {
   type KnownNames,
   type OptionChecker,

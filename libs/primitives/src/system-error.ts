@@ -6,6 +6,14 @@ export function errorCodeOf(error: unknown): string | undefined {
   return typeof error.code === 'string' ? error.code : undefined;
 }
 
+/** The code of the system error that is this error or one of its causes. */
+export function systemCodeIn(error: unknown): string | undefined {
+  const code = errorCodeOf(error);
+  if (code !== undefined && /^E[A-Z]+$/.test(code)) return code;
+  const { cause } = Object(error) as ErrorOptions;
+  return cause === undefined ? undefined : systemCodeIn(cause);
+}
+
 interface ErrorLocation {
   readonly port?: number;
   readonly address?: string;

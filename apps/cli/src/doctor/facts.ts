@@ -54,6 +54,8 @@ export interface FaultFacts {
   readonly where: string;
   /** Names the file, and what is allowed. It quotes no secret. */
   readonly cause: string;
+  /** Of the system error behind it, such as `EACCES`. */
+  readonly code?: string | undefined;
   readonly effect: 'no-start' | 'no-login' | 'no-audit' | 'no-access';
 }
 

@@ -1,10 +1,10 @@
 import { CallTimeoutError, Client, type ClientOptions, InvalidOptionError } from '@corral/client';
 import { errorCodeOf } from '@corral/primitives';
-import { CommandFailedError, UsageError } from '../command.js';
+import { CommandFailedError } from '../command.js';
 import { hostOf } from '../host/system-host.js';
 import { connectOptionsOf } from './connect-options.js';
 import type { ConnectionOptions } from './connection-options.js';
-import { inWords } from './errors-in-words.js';
+import { inWords, usageErrorOf } from './errors-in-words.js';
 
 const CONNECT_TIMEOUT_MS = 5000;
 /** After this time, the user is told what the command waits for. */
@@ -58,7 +58,7 @@ async function connect(options: ConnectionOptions): Promise<Client> {
     return client;
   } catch (error) {
     await client?.close();
-    if (error instanceof InvalidOptionError) throw new UsageError(error.message.replace(/^connect/, '--server'));
+    if (error instanceof InvalidOptionError) throw usageErrorOf(error);
     if (!(error instanceof CallTimeoutError)) throw inWords(error);
     throw new CommandFailedError(whyNoAnswer(target, error), { cause: error });
   }

@@ -12,7 +12,10 @@ import {
   SessionExpiredError,
   TlsError,
 } from '@corral/client';
+import { tlsMessageOf } from '@corral/client/internal';
 import { CommandFailedError, UsageError } from '../command.js';
+
+const TLS_FLAGS = { ca: '--ca-file', certificate: '--cert-file', all: '--ca-file' };
 
 /** Errors whose messages are complete for a user. */
 const COMPLETE = [
@@ -40,16 +43,13 @@ export function inWords(error: unknown): unknown {
       cause: error,
     });
   }
-  if (error instanceof TlsError) return new CommandFailedError(withFlags(error.message), { cause: error });
+  if (error instanceof TlsError) return new CommandFailedError(tlsMessageOf(error, TLS_FLAGS), { cause: error });
   // Its package is slow to load, and few commands need it.
   const isForeignZnode = error instanceof Error && error.name === 'ForeignZnodeError';
   const isComplete = isForeignZnode || COMPLETE.some((known) => error instanceof known);
   return isComplete ? new CommandFailedError((error as Error).message, { cause: error }) : error;
 }
 
-/** Names the options of the command instead of those of the library. */
-const withFlags = (message: string): string =>
-  message
-    .replace('tls.cert, with its tls.key', '--cert-file')
-    .replace('tls.ca', '--ca-file')
-    .replace('leave tls out', 'leave --ca-file out');
+/** An invalid option of the client, with the flag in place of the option `connect`. */
+export const usageErrorOf = ({ option, problem }: InvalidOptionError): UsageError =>
+  new UsageError(`${option === 'connect' ? '--server' : option}: ${problem}`);

@@ -1,5 +1,11 @@
 import { loadTlsFiles } from '@corral/net';
-import { ConfigurationError, type ConfigurationProblem, describeError, silentLogger } from '@corral/primitives';
+import {
+  ConfigurationError,
+  type ConfigurationProblem,
+  describeError,
+  silentLogger,
+  systemCodeIn,
+} from '@corral/primitives';
 import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
 import { quorumTlsOf } from '../configuration/tls-problems.js';
 import type { TlsSettings } from '../configuration/tls-settings.js';
@@ -31,7 +37,7 @@ export async function checkMemberFiles(config: CoordinatorConfig): Promise<void>
     try {
       await read();
     } catch (error) {
-      problems.push({ key, sentence: describeError(error) });
+      problems.push({ key, sentence: describeError(error), code: systemCodeIn(error) });
     }
   }
   if (problems.length > 0) throw new ConfigurationError(config.file ?? 'defaults', problems);

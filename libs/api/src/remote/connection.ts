@@ -6,6 +6,7 @@ import {
   PlatformUnreachableError,
   UnknownOutcomeError,
 } from '@corral/platform-client';
+import { jitteredMs } from '@corral/primitives';
 import type { WatchOptions } from '../contract/operation.js';
 import { invalidField, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
 
@@ -47,7 +48,7 @@ export class Connection {
         const problem = remoteProblem(error) ?? error;
         if (!hasBegun || !isTransient(problem)) throw problem;
         mark(true);
-        await this.clock.sleep(WATCH_RETRY_MS * (0.5 + this.random()), signal).catch(() => undefined);
+        await this.clock.sleep(jitteredMs(WATCH_RETRY_MS, this.random(), 0.5, 1.5), signal).catch(() => undefined);
       }
     }
   }

@@ -5,9 +5,10 @@ import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 const ANSWER_BYTES_MAX = 1024 * 1024;
 const TIMEOUT_MS = 3_000;
 
-/** The answer to a four-letter word, or the reason why there is none: `no answer in …` is that of a server that stands still. */
+/** The answer to a four-letter word, or the reason why there is none. A frozen server accepts the connection, but does not answer. */
 export type WordReply =
-  { readonly kind: 'answer'; readonly text: string } | { readonly kind: 'silent'; readonly reason: string };
+  | { readonly kind: 'answer'; readonly text: string }
+  | { readonly kind: 'silent'; readonly reason: string; readonly isFrozen?: true };
 
 /** Sends a four-letter word to a server, by TLS if there are options for it. */
 export function sendFourLetterWord(
@@ -21,12 +22,12 @@ export function sendFourLetterWord(
     const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port, servername, ...tls });
     const chunks: Buffer[] = [];
     let sizeBytes = 0;
-    const fail = (reason: string): void => {
+    const fail = (reason: string, isFrozen = false): void => {
       socket.destroy();
-      resolve({ kind: 'silent', reason });
+      resolve({ kind: 'silent', reason, ...(isFrozen && { isFrozen }) });
     };
     socket.setTimeout(TIMEOUT_MS, () => {
-      fail(`${socket.connecting ? 'no connection' : 'no answer'} in ${String(TIMEOUT_MS)} ms`);
+      fail(`${socket.connecting ? 'no connection' : 'no answer'} in ${String(TIMEOUT_MS)} ms`, !socket.connecting);
     });
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => socket.write(word));
     socket.on('error', (error: NodeJS.ErrnoException) => {

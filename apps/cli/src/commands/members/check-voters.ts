@@ -24,7 +24,7 @@ export async function checkVoters(
     if (address?.port === undefined) return false;
     const reply = await sendFourLetterWord(address.host, address.port, 'srvr', tls);
     // One that has ended is known to the leader. One whose port cannot be reached from here may be well.
-    return reply.kind === 'silent' && reply.reason.startsWith('no answer');
+    return reply.kind === 'silent' && reply.isFrozen === true;
   };
   const voters = after.filter(({ role }) => role === 'participant');
   const answers = await Promise.all(voters.map(isSilent));

@@ -1,5 +1,5 @@
 import { InvalidOptionError } from '@corral/client';
-import { Exit, UsageError } from '../../command.js';
+import { Exit } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import type { Facts } from '../../doctor/facts.js';
@@ -8,6 +8,7 @@ import { judge } from '../../doctor/rules/judge.js';
 import { surveyDefaults, surveyFile, surveyServers } from '../../doctor/survey/survey.js';
 import { connectOptionsOf, namesServer } from '../../ensemble/connect-options.js';
 import { connected, type ConnectionOptions } from '../../ensemble/connection-options.js';
+import { usageErrorOf } from '../../ensemble/errors-in-words.js';
 import { outputOption, show } from '../../output/output-option.js';
 
 const DESCRIPTION = `Check for security and reliability problems. With a file, checks that local
@@ -41,7 +42,7 @@ async function survey(file: string | undefined, options: ConnectionOptions): Pro
     if (file !== undefined) return await surveyFile(file, own);
     return await (namesServer(options) ? surveyServers(connect, own) : surveyDefaults(own));
   } catch (error) {
-    if (error instanceof InvalidOptionError) throw new UsageError(error.message.replace(/^connect/, '--server'));
+    if (error instanceof InvalidOptionError) throw usageErrorOf(error);
     throw error;
   }
 }

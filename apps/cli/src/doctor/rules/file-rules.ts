@@ -4,8 +4,8 @@ import type { Finding } from '../finding.js';
 const DAY_MS = 86_400_000;
 const RENEWAL_DAYS = 30;
 
-const UNREADABLE = /\bE(?:ACCES|PERM)\b|permission denied/i;
-const MISSING = /\bE(?:NOENT|ISDIR|NOTDIR)\b/;
+const UNREADABLE = ['EACCES', 'EPERM'];
+const MISSING = ['ENOENT', 'EISDIR', 'ENOTDIR'];
 
 const EFFECTS: Readonly<Record<FaultFacts['effect'], string>> = {
   'no-start': 'The server cannot start',
@@ -17,17 +17,17 @@ const GRANT_ACCESS = 'restore the credentials, or add their identity to the admi
 
 /** Settings and files that a server cannot use. */
 export function judgeFaults({ faults }: Facts): Finding[] {
-  return faults.map(({ cause, effect, where }) => ({
+  return faults.map(({ cause, code, effect, where }) => ({
     severity: 'problem',
     where,
     why: `${EFFECTS[effect]}: ${cause}`,
-    fix: effect === 'no-access' ? GRANT_ACCESS : remedyOf(cause),
+    fix: effect === 'no-access' ? GRANT_ACCESS : remedyOf(code),
   }));
 }
 
-function remedyOf(cause: string): string {
-  if (UNREADABLE.test(cause)) return "let the server's user read the file, and run corral doctor as that user";
-  if (MISSING.test(cause)) return 'restore the file, or correct its path in the setting';
+function remedyOf(code = ''): string {
+  if (UNREADABLE.includes(code)) return "let the server's user read the file, and run corral doctor as that user";
+  if (MISSING.includes(code)) return 'restore the file, or correct its path in the setting';
   return 'correct the file or the setting, or restore the file from a backup';
 }
 

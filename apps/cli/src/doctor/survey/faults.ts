@@ -1,5 +1,5 @@
 import { readTokenFile } from '@corral/platform/internal';
-import { ConfigurationError, describeError } from '@corral/primitives';
+import { ConfigurationError, describeError, systemCodeIn } from '@corral/primitives';
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { FaultFacts } from '../facts.js';
@@ -7,10 +7,10 @@ import type { FaultFacts } from '../facts.js';
 /** What a loader or a check of files has found. `file` is the configuration. Other errors are thrown again. */
 export function faultsIn(error: unknown, file: string): FaultFacts[] {
   if (!(error instanceof ConfigurationError)) throw error;
-  return error.problems.map(({ key, line, place = file, sentence }) => {
+  return error.problems.map(({ code = systemCodeIn(error), key, line, place = file, sentence }) => {
     const setting = [place === file ? '' : place, key].filter((part) => part !== '').join(': ');
     const where = place === file && line !== undefined ? `${file}:${line}` : file;
-    return { where: setting === '' ? where : `${where} (${setting})`, cause: sentence, effect: 'no-start' };
+    return { where: setting === '' ? where : `${where} (${setting})`, cause: sentence, code, effect: 'no-start' };
   });
 }
 
@@ -37,7 +37,14 @@ export function tokenFileFaults(tokenFile: string | undefined, file: string): Fa
     if (tokenFile !== undefined) readTokenFile(tokenFile);
     return [];
   } catch (error) {
-    return [{ where: `${file} (security.tokenFile)`, cause: describeError(error), effect: 'no-start' }];
+    return [
+      {
+        where: `${file} (security.tokenFile)`,
+        cause: describeError(error),
+        code: systemCodeIn(error),
+        effect: 'no-start',
+      },
+    ];
   }
 }
 
@@ -51,7 +58,14 @@ export function auditDirectoryFaults(directory: string | undefined, where: strin
     accessSync(`${nearest}/`, constants.W_OK | constants.X_OK);
     return [];
   } catch (error) {
-    return [{ where, cause: `${directory} is not writable: ${describeError(error)}`, effect: 'no-audit' }];
+    return [
+      {
+        where,
+        cause: `${directory} is not writable: ${describeError(error)}`,
+        code: systemCodeIn(error),
+        effect: 'no-audit',
+      },
+    ];
   }
 }
 
@@ -61,19 +75,21 @@ export function issuerKeyFaults(tokenFile: string): FaultFacts[] {
   return issuers.flatMap(({ issuer, keysFile }) => {
     const fault = keysFile === undefined ? undefined : keySetFault(keysFile);
     if (fault === undefined) return [];
-    const cause = `the tokens of ${issuer} are rejected: ${fault}`;
-    return [{ where: `${tokenFile} (keysFile)`, cause, effect: 'no-login' }];
+    const cause = `the tokens of ${issuer} are rejected: ${fault.cause}`;
+    return [{ where: `${tokenFile} (keysFile)`, cause, code: fault.code, effect: 'no-login' }];
   });
 }
 
-function keySetFault(file: string): string | undefined {
+function keySetFault(file: string): Pick<FaultFacts, 'cause' | 'code'> | undefined {
   let text: string;
   try {
     text = readFileSync(file, 'utf8');
   } catch (error) {
-    return `failed to read ${file}: ${describeError(error)}`;
+    return { cause: `failed to read ${file}: ${describeError(error)}`, code: systemCodeIn(error) };
   }
   // The parser's message would quote the file, which may be a secret.
   const keys = ifUsable(() => (JSON.parse(text) as { readonly keys?: unknown }).keys);
-  return Array.isArray(keys) && keys.length > 0 ? undefined : `${file} has no keys; allowed: a JSON Web Key Set`;
+  return Array.isArray(keys) && keys.length > 0
+    ? undefined
+    : { cause: `${file} has no keys; allowed: a JSON Web Key Set` };
 }

@@ -1,4 +1,4 @@
-import { ConfigurationError, type ConfigurationProblem, describeError } from '@corral/primitives';
+import { ConfigurationError, type ConfigurationProblem, describeError, systemCodeIn } from '@corral/primitives';
 import type { PlatformConfig } from './load-platform-configuration.js';
 
 /** Where secrets or certificates come from, and what reads them as the platform does. */
@@ -70,7 +70,7 @@ export async function checkPlatformFiles(config: PlatformConfig): Promise<void> 
     try {
       await read(config);
     } catch (error) {
-      problems.push({ place: setting, key: '', sentence: describeError(error) });
+      problems.push({ place: setting, key: '', sentence: describeError(error), code: systemCodeIn(error) });
     }
   }
   if (problems.length > 0) throw new ConfigurationError('platform', problems);

@@ -14,6 +14,8 @@ export interface MemberAnswer extends MemberAddress {
   /** Why there is no report. */
   readonly problem?: string;
   readonly isReached: boolean;
+  /** Its port is unknown, or it does not allow `srvr`. */
+  readonly isUnaskable?: boolean;
 }
 
 /** Asks every member of the ensemble how it is, also while there is no quorum. */
@@ -52,12 +54,12 @@ async function askMember(
   address: MemberAddress,
   tls: ConnectionOptions | undefined,
 ): Promise<MemberAnswer> {
-  if (address.port === undefined) return { ...address, isReached: true, problem: UNKNOWN_PORT };
+  if (address.port === undefined) return { ...address, isReached: true, isUnaskable: true, problem: UNKNOWN_PORT };
   const answer = await host.askMember(address.host, address.port, 'srvr', tls);
   if (answer.kind === 'silent') return { ...address, isReached: false, problem: `does not answer: ${answer.reason}` };
   const report = readServerReport(answer.text);
   return report === undefined
-    ? { ...address, isReached: true, problem: problemIn(answer.text) }
+    ? { ...address, isReached: true, isUnaskable: NOT_ALLOWED.test(answer.text), problem: problemIn(answer.text) }
     : { ...address, isReached: true, report };
 }
 
@@ -80,9 +82,9 @@ export function viewsOf(answers: readonly MemberAnswer[]): readonly MemberView[]
   const leader = reports.find(({ state }) => state === 'leader');
   const newest = leader?.zxid ?? reports.reduce((max, { zxid }) => (zxid > max ? zxid : max), 0n);
   return answers.map((answer) => {
-    const { id, isReached, problem, report } = answer;
+    const { id, problem, report } = answer;
     const member = { ...(id === undefined ? {} : { id }), address: addressOf(answer) };
-    if (report === undefined) return { ...member, state: stateWithoutReport(isReached, problem), problem: problem! };
+    if (report === undefined) return { ...member, state: stateWithoutReport(answer), problem: problem! };
     const { connections, outstandingRequests, state, version, zxid, znodes } = report;
     const lag = lagBehind(newest, zxid);
     return {
@@ -92,7 +94,7 @@ export function viewsOf(answers: readonly MemberAnswer[]): readonly MemberView[]
   });
 }
 
-function stateWithoutReport(isReached: boolean, problem = ''): MemberView['state'] {
+function stateWithoutReport({ isReached, isUnaskable }: MemberAnswer): MemberView['state'] {
   if (!isReached) return 'unreachable';
-  return problem === UNKNOWN_PORT || problem.includes('whitelist') ? 'unknown' : 'looking';
+  return isUnaskable === true ? 'unknown' : 'looking';
 }

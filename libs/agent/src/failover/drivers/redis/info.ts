@@ -1,6 +1,13 @@
 /** Nothing can listen on port 0, so a replica of this address is read-only and receives nothing. */
 export const NOWHERE = '127.0.0.1 0';
 
+/** Redis has answered a command with an error, or with something unexpected. */
+export class RedisReplyError extends Error {
+  constructor(command: string, reply: string) {
+    super(`Redis answered ${command} with: ${reply}`);
+  }
+}
+
 /** What `INFO` says. */
 export interface RedisInfo {
   readonly runId: string;
@@ -36,7 +43,7 @@ export interface RedisInfo {
 export function parseInfo(text: string): RedisInfo {
   const fields = new Map([...text.matchAll(/^(\w+):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
   const get = (name: string): string => fields.get(name) ?? '';
-  if (get('run_id') === '') throw new Error(`Redis answered INFO with: ${text.slice(0, 200)}`);
+  if (get('run_id') === '') throw new RedisReplyError('INFO', text.slice(0, 200));
   const secondOffset = BigInt(get('second_repl_offset'));
   return {
     runId: get('run_id'),

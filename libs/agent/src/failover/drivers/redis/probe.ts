@@ -5,7 +5,7 @@ import type { Finding } from '../../findings.js';
 import { NOWHERE } from './info.js';
 import { type Profile, readProfile } from './profile.js';
 import { compare } from './readiness.js';
-import { isDenied, type RedisCli } from './redis-cli.js';
+import { isDenied, isRejected, type RedisCli } from './redis-cli.js';
 import { restartFindings } from './restart-findings.js';
 import type { RedisServer } from './server.js';
 
@@ -69,7 +69,7 @@ export class Probe {
     } catch (error) {
       if (isDenied(error)) return [{ kind: 'unready', text: DENIED }];
       const { message } = error as Error;
-      if (!/max number of clients|NOPERM|Redis answered/.test(message)) throw error;
+      if (!isRejected(error)) throw error;
       return [
         {
           kind: 'unready',

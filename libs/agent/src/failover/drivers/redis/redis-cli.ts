@@ -3,7 +3,7 @@ import { PasswordFile } from '../../password-file.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
 import { type Dialect, ToolSession } from '../../tools/tool-session.js';
-import { parseInfo, type RedisInfo } from './info.js';
+import { parseInfo, type RedisInfo, RedisReplyError } from './info.js';
 import type { RedisOptions } from './options.js';
 
 /** The reply to almost every command while a script has run for longer than `busy-reply-threshold`. */
@@ -17,6 +17,8 @@ const DIALECT: Dialect = {
 const says = (error: unknown, pattern: RegExp): boolean => pattern.test((error as Error).message);
 export const isDenied = (error: unknown): boolean => says(error, /WRONGPASS|NOAUTH|called without any password/);
 export const isRefused = (error: unknown): boolean => says(error, /Connection refused/);
+export const isRejected = (error: unknown): boolean =>
+  error instanceof RedisReplyError || says(error, /max number of clients|NOPERM/);
 const isBusy = (error: unknown): boolean => (error as Error).message.includes(BUSY);
 
 const quote = (word: string): string =>
@@ -109,13 +111,13 @@ export class RedisCli {
   /** @throws unless the reply is OK */
   async run(command: readonly string[], signal: AbortSignal): Promise<void> {
     const reply = await this.call(command, signal);
-    if (!reply.startsWith('OK')) throw new Error(`Redis answered ${command[0] ?? ''} with: ${reply}`);
+    if (!reply.startsWith('OK')) throw new RedisReplyError(command[0] ?? '', reply);
   }
 
   /** @throws if the reply is an error */
   async lines(command: readonly string[], signal: AbortSignal): Promise<string[]> {
     const reply = await this.call(command, signal);
-    if (reply.startsWith('ERR ')) throw new Error(`Redis answered ${command.slice(0, 2).join(' ')} with: ${reply}`);
+    if (reply.startsWith('ERR ')) throw new RedisReplyError(command.slice(0, 2).join(' '), reply);
     return reply === '' ? [] : reply.split('\n');
   }
 
