@@ -3,7 +3,7 @@ import { pathFault } from '@corral/model';
 import { kindOf, shownValue } from '@corral/primitives';
 import { EJECTION_DEFAULTS } from './balancing/ejection.js';
 import type { EjectionOptions, PlainStrategy, Strategy } from './balancing/strategy.js';
-import { given, number, oneOf, record, text, whole } from './check-value.js';
+import { flag, given, number, oneOf, record, text, whole } from './check-value.js';
 import { InvalidInstanceError } from './errors.js';
 import { checkOptionNames, FILTER_FIELDS, POOL_OPTIONS } from './option-names.js';
 import { SELF_PRESERVATION_DEFAULTS, type SelfPreservationOptions } from './self-preservation/self-preservation.js';
@@ -41,10 +41,7 @@ export function checkFilter(filter: InstanceFilter | undefined): InstanceFilter 
     ...given('metadata', filter.metadata, (metadata) => checkMetadata(metadata, 'filter.metadata')),
     ...given('zone', filter.zone, (zone) => text('filter.zone', zone)),
     ...given('version', filter.version, (version) => text('filter.version', version)),
-    ...given('healthy', filter.healthy, (healthy) => {
-      if (typeof healthy === 'boolean') return healthy;
-      throw new InvalidInstanceError('filter.healthy', `must be true or false, not ${shown(healthy)}`);
-    }),
+    ...given('healthy', filter.healthy, (healthy) => flag('filter.healthy', healthy)),
   };
 }
 
