@@ -285,6 +285,20 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     });
   });
 
+  it('logs the beginning and the end of an outage once', async () => {
+    await release({ state: 'one' });
+    const a = serve(via, 'a', `--config ${scope} ${templateFlags(`{{ services.${name}.size }}`)} --reload none`);
+    await allRun(1);
+    const count = (text: string): number => a.stderr.split(text).length - 1;
+    await stage.withoutEnsemble(async () => {
+      await stage.pass(40_000);
+      expect([count('may be stale'), count('current again')]).toEqual([1, 0]);
+      expect(count('failed to renew')).toBe(via === 'platform' ? 1 : 0);
+    });
+    await stage.pass(30_000);
+    expect([count('may be stale'), count('current again')]).toEqual([1, 1]);
+  });
+
   it('gives up after --wait without servers and without a local copy', async () => {
     await stage.withoutServers(via, async () => {
       const a = serve(via, 'a', `--config ${scope} --env --wait 7000`);

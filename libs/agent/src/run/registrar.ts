@@ -5,6 +5,8 @@ import type { InstanceSpec, InstanceStatus } from '@corral/registry';
 import { pause } from './waiting.js';
 
 const RETRY_MS = 1000;
+/** During an outage, a renewal fails every second. */
+const WARNING_INTERVAL_MS = 60_000;
 /** During an outage, the end of the session or lease removes the instance. */
 const SETTLE_MS_MAX = 5000;
 
@@ -30,6 +32,7 @@ export class Registrar {
   #registration: Registration | undefined;
   /** A registration that has begun to leave cannot be updated, even if leaving has failed. */
   #isLeaving = false;
+  #warnedAtMs = -Infinity;
 
   constructor(parts: RegistrarParts) {
     this.#parts = parts;
@@ -87,16 +90,22 @@ export class Registrar {
   }
 
   async #write(status: InstanceStatus | undefined, signal: AbortSignal): Promise<void> {
-    const { instance, logger, registry } = this.#parts;
+    const { instance, registry } = this.#parts;
     if (status === undefined) {
       this.#isLeaving = true;
       await this.#registration?.leave({ signal });
       this.#registration = undefined;
     } else if (this.#registration === undefined || this.#isLeaving) {
-      const onError = (error: unknown): void =>
-        logger('warn', 'failed to renew the registration, will retry', { error });
+      const onError = (error: unknown): void => this.#renewalFailed(error);
       this.#registration = await registry.register({ ...instance, status }, { onError, signal });
       this.#isLeaving = false;
     } else await this.#registration.update({ status }, { signal });
+  }
+
+  #renewalFailed(error: unknown): void {
+    const { clock, logger } = this.#parts;
+    if (clock.nowMs() - this.#warnedAtMs < WARNING_INTERVAL_MS) return;
+    this.#warnedAtMs = clock.nowMs();
+    logger('warn', 'failed to renew the registration, will retry', { error });
   }
 }

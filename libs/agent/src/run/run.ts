@@ -14,7 +14,7 @@ import { Program } from './program.js';
 import { Registrar } from './registrar.js';
 import { deliverTo, type Release } from './release.js';
 import { staggerByLock } from './stagger.js';
-import { stalenessLog } from './staleness-log.js';
+import { StalenessLog } from './staleness-log.js';
 import { pause, within } from './waiting.js';
 
 const NO_RELEASE: Release = { revision: '0.0', values: {}, documents: {} };
@@ -24,7 +24,7 @@ const COMPANION_POLL_MS = 100;
 /** The life cycle of one `corral run`: start, wait for a reason to stop, shut down gracefully. */
 export class Run {
   readonly #options: RunOptions;
-  readonly #onStale: (isStale: boolean) => void;
+  readonly #staleness: StalenessLog;
   readonly #clock: HostClock;
   readonly #sharesTerminal: boolean;
   readonly #stopping = new AbortController();
@@ -42,7 +42,7 @@ export class Run {
 
   constructor(options: RunOptions) {
     this.#options = options;
-    this.#onStale = stalenessLog(options.logger);
+    this.#staleness = new StalenessLog(options.logger);
     this.#clock = options.host.clock;
     this.#sharesTerminal = options.host.processes.isForegroundJob();
   }
@@ -114,7 +114,15 @@ export class Run {
     const localCopy = directory === undefined ? undefined : { directory };
     return api.config.subscribe(
       { namespace, application },
-      { ...subscriber, ...deliverTo(delivery, logger), keys, localCopy, logger, onStale: this.#onStale, stableOnly },
+      {
+        ...subscriber,
+        ...deliverTo(delivery, logger),
+        keys,
+        localCopy,
+        logger,
+        onStale: this.#staleness.listener(this.#stopping.signal),
+        stableOnly,
+      },
     );
   }
 
@@ -146,7 +154,7 @@ export class Run {
       keepsOutput: !once && (config !== undefined || options.files.length > 0),
       onExit: (exit) => this.#onExit(exit),
     }));
-    this.#discovery = new Discovery(options, this.#onStale, () => delivery.refresh());
+    this.#discovery = new Discovery(options, this.#staleness, () => delivery.refresh());
     const group = instance?.service ?? (config && `${config.namespace}.${config.application}`) ?? 'unnamed';
     const delivery: Delivery = new Delivery({
       options,

@@ -1,12 +1,25 @@
 import type { Logger } from '@corral/primitives';
 
-/** Takes what each source says of its data, and logs only the changes. */
-export function stalenessLog(logger: Logger): (isStale: boolean) => void {
-  let wasStale = false;
-  return (isStale) => {
-    if (isStale === wasStale) return;
-    wasStale = isStale;
-    if (isStale) logger('warn', 'configuration and instances may be stale: the ensemble is unreachable');
-    else logger('info', 'configuration and instances are current again');
-  };
+/** Logs when the first watch of a run turns stale, and when the last one is current again. */
+export class StalenessLog {
+  readonly #logger: Logger;
+  readonly #stale = new Set<AbortSignal>();
+  #wasStale = false;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** The option `onStale` of one watch, which counts until its own signal aborts. */
+  listener(signal: AbortSignal): (isStale: boolean) => void {
+    return (isStale) => {
+      if (isStale) this.#stale.add(signal);
+      else this.#stale.delete(signal);
+      for (const each of this.#stale) if (each.aborted) this.#stale.delete(each);
+      if (this.#stale.size > 0 === this.#wasStale || signal.aborted) return;
+      this.#wasStale = !this.#wasStale;
+      if (this.#wasStale) this.#logger('warn', 'configuration and instances may be stale: the ensemble is unreachable');
+      else this.#logger('info', 'configuration and instances are current again');
+    };
+  }
 }

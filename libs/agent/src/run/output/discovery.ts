@@ -1,4 +1,4 @@
-import { isTransient } from '@corral/api';
+import { isTransient, type WatchOptions } from '@corral/api';
 import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { FileCopy, LocalCopy } from '@corral/recipes/internal';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
+import type { StalenessLog } from '../staleness-log.js';
 import { pause } from '../waiting.js';
 
 const RETRY_MS = 1000;
@@ -37,16 +38,16 @@ interface Watch {
 /** Watches the services and groups that templates use, and keeps a local copy of them. */
 export class Discovery {
   readonly #options: DiscoveryOptions;
-  readonly #onStale: (isStale: boolean) => void;
+  readonly #staleness: StalenessLog;
   readonly #onChange: () => void;
   readonly #copy: LocalCopy<Views> | undefined;
   readonly #watches = new Map<Subject, Watch>();
   #saved: Promise<Views | undefined> | undefined;
   #isClosed = false;
 
-  constructor(options: DiscoveryOptions, onStale: (isStale: boolean) => void, onChange: () => void) {
+  constructor(options: DiscoveryOptions, staleness: StalenessLog, onChange: () => void) {
     const { host, localCopy, logger } = options;
-    this.#onStale = onStale;
+    this.#staleness = staleness;
     this.#options = options;
     this.#onChange = onChange;
     if (localCopy === undefined) return;
@@ -117,9 +118,12 @@ export class Discovery {
   async #follow(subject: Subject, watch: Watch): Promise<void> {
     const { signal } = watch.end;
     const name = subject.slice(subject.indexOf('/') + 1);
+    const options = { onStale: this.#staleness.listener(signal), signal };
     while (!signal.aborted) {
       try {
-        await (subject.startsWith('groups/') ? this.#followGroup(name, watch) : this.#followService(name, watch));
+        await (subject.startsWith('groups/')
+          ? this.#followGroup(name, watch, options)
+          : this.#followService(name, watch, options));
       } catch (error) {
         if (signal.aborted) return;
         const isNews = watch.error === undefined && watch.value !== undefined;
@@ -131,16 +135,16 @@ export class Discovery {
     }
   }
 
-  async #followGroup(group: string, watch: Watch): Promise<void> {
-    for await (const { active, stale } of this.#options.api.failover.watch({ group }, { signal: watch.end.signal })) {
+  async #followGroup(group: string, watch: Watch, options: WatchOptions): Promise<void> {
+    for await (const { active, stale } of this.#options.api.failover.watch({ group }, options)) {
       if (!stale || watch.value === undefined) this.#set(watch, groupView(active));
     }
   }
 
-  async #followService(service: string, watch: Watch): Promise<void> {
+  async #followService(service: string, watch: Watch, options: WatchOptions): Promise<void> {
     const { api, region } = this.#options;
     const known = new Map<string, ListedInstance>();
-    for await (const update of api.registry.watch({ service }, { onStale: this.#onStale, signal: watch.end.signal })) {
+    for await (const update of api.registry.watch({ service }, options)) {
       if (update.kind === 'full') known.clear();
       else for (const id of update.removed) known.delete(id);
       const written = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
