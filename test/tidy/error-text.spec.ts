@@ -1,9 +1,7 @@
 /** No source file branches on, or rewrites, the text of Corral's own errors: give the error a code or a field instead. */
 import { expect, it } from '@jest/globals';
-import { execFileSync } from 'node:child_process';
 import ts from 'typescript';
-import { repositoryRoot } from '../harness/repository.js';
-import { readText } from './repository.js';
+import { filesBelow, readText } from './repository.js';
 
 /** The files that may, each with whose text it reads. */
 const ALLOWED: Readonly<Record<string, string>> = {
@@ -67,10 +65,9 @@ it.each([
 });
 
 it("only the text of other programs' errors is read", () => {
-  const patterns = ['apps/*/src/*.ts', 'apps/*/src/*.tsx', 'libs/*/src/*.ts', ':!*.spec.*', ':!*.fake.*'];
-  const files = execFileSync('git', ['ls-files', '--', ...patterns], { cwd: repositoryRoot(), encoding: 'utf8' })
-    .trim()
-    .split('\n');
+  const files = ['apps', 'libs']
+    .flatMap((folder) => filesBelow(folder))
+    .filter((file) => /^\w+\/[^/]+\/src\/.*(?<!\.spec|\.fake)\.tsx?$/.test(file));
   const findingsOf = (file: string): string[] => findingsIn(file, readText(file));
   expect(files.filter((file) => !(file in ALLOWED)).flatMap(findingsOf)).toEqual([]);
   expect(Object.keys(ALLOWED).filter((file) => findingsOf(file).length === 0)).toEqual([]);

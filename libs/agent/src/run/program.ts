@@ -36,6 +36,7 @@ export class Program {
   readonly #parts: ProgramParts;
   readonly #clock: HostClock;
   #process: StartedProcess | undefined;
+  #exitOnTrial: ProcessExit | undefined;
   /** Aborts when the process exits. */
   #alive = new AbortController();
   /** While set, an exit is a result of the change, and does not end the run. */
@@ -139,6 +140,7 @@ export class Program {
       const askedMs = this.#clock.nowMs();
       const failure = await this.failure(signal);
       signal.throwIfAborted();
+      this.#exitOnTrial = this.exit;
       if (this.exit !== undefined) throw await this.errorWith(this.exit.description);
       const output = this.#process?.output.text ?? '';
       const reported =
@@ -152,6 +154,11 @@ export class Program {
       if (failure !== undefined && askedMs - startedMs >= minHealthyMs) await whileFailing?.();
       await pause(this.#clock, POLL_MS, signal, this.#alive.signal);
     }
+  }
+
+  /** Whether the process has failed its trial by exiting, instead of being stopped after it. */
+  get hasExitedOnTrial(): boolean {
+    return this.exit !== undefined && this.exit === this.#exitOnTrial;
   }
 
   /** An error that ends with what the process has printed since its start or last reload. */

@@ -55,7 +55,7 @@ export class Run {
     } catch (error) {
       const exit = this.#program?.exit;
       // A process that was stopped for being unhealthy did not choose its exit code.
-      const isOwnExit = exit !== undefined && messageOf(error).includes(exit.description);
+      const isOwnExit = exit !== undefined && this.#program?.hasExitedOnTrial === true;
       this.#fail(new RunFailedError(messageOf(error), isOwnExit ? exit.code : undefined));
     }
     if (this.#program?.exit !== undefined || (once && command === undefined)) this.#stopping.abort();

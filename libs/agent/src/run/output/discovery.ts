@@ -1,6 +1,6 @@
 import { isTransient, type WatchOptions } from '@corral/api';
 import type { GroupStatus } from '@corral/failover';
-import { decodeRecord, encodeRecord } from '@corral/primitives';
+import { decodeRecord, encodeRecord, jitteredMs } from '@corral/primitives';
 import { FileCopy, LocalCopy } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { join } from 'node:path';
@@ -131,7 +131,7 @@ export class Discovery {
         watch.error = messageOf(error);
         if (!isTransient(error)) watch.answered.abort();
       }
-      await pause(this.#options.host.clock, RETRY_MS * (0.5 + this.#options.host.random()), signal);
+      await pause(this.#options.host.clock, jitteredMs(RETRY_MS, this.#options.host.random(), 0.5, 1.5), signal);
     }
   }
 
