@@ -1,6 +1,6 @@
 /** Reads ZooKeeper's own configuration file. */
 import { judgeApacheKey } from './apache-keys.js';
-import { type ConfigurationProblem, nearest } from '@corral/primitives';
+import { type ConfigurationProblem, nearest, systemCodeIn } from '@corral/primitives';
 import { type CoordinatorSettings, settingsByZooCfgKey } from './coordinator-settings.js';
 import { type Ensemble, isEnsembleKey, parseEnsembleLines } from './ensemble-lines.js';
 import type { ConfigurationRemark, FileValue, FileValues } from './file-values.js';
@@ -88,7 +88,12 @@ function readEnsemble({ file, properties, readText, problems }: EnsembleSource):
       all = [...own, ...parseProperties(text).filter((property) => isEnsembleKey(property.key))];
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      problems.push({ key: dynamic.key, line: dynamic.line, sentence: `cannot be read: ${reason}` });
+      problems.push({
+        key: dynamic.key,
+        line: dynamic.line,
+        sentence: `cannot be read: ${reason}`,
+        code: systemCodeIn(error),
+      });
     }
   }
   const { ensemble, unreadable } = parseEnsembleLines(all, versionOf(dynamic?.value));

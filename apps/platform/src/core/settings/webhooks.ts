@@ -1,6 +1,6 @@
 /** The group `platform.webhooks` of a corral.yaml. */
 import { NAME_PATTERN } from '@corral/live-config/internal';
-import type { ConfigurationProblem } from '@corral/primitives';
+import { type ConfigurationProblem, systemCodeIn } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 
 export const EVENT_TYPES = [
@@ -58,8 +58,9 @@ export function readWebhooks(
     const sentence = NAME_PATTERN.test(name)
       ? problemOf(spec)
       : 'is not a valid name; allowed: letters, digits, ".", "_" and "-"';
-    if (sentence === undefined) webhooks.set(name, spec as WebhookSpec);
-    else problems.push({ place, key: `platform.webhooks.${name}`, sentence });
+    const problem = sentence === undefined ? secretProblemOf(spec as WebhookSpec) : { sentence };
+    if (problem === undefined) webhooks.set(name, spec as WebhookSpec);
+    else problems.push({ place, key: `platform.webhooks.${name}`, ...problem });
   }
   return { webhooks, problems };
 }
@@ -79,11 +80,15 @@ function problemOf(spec: unknown): string | undefined {
   if (!isListOf(namespaces, (name) => NAME_PATTERN.test(name)))
     return `namespaces is ${JSON.stringify(namespaces)}; allowed: a list of names`;
   if (typeof secretFile !== 'string') return 'secretFile is missing; allowed: a file with a line whsec_<base64>';
+  return undefined;
+}
+
+function secretProblemOf({ secretFile }: WebhookSpec): Omit<ConfigurationProblem, 'key'> | undefined {
   try {
     readSecrets(secretFile);
     return undefined;
   } catch (error) {
-    return `secretFile cannot be used: ${(error as Error).message}`;
+    return { sentence: `secretFile cannot be used: ${(error as Error).message}`, code: systemCodeIn(error) };
   }
 }
 
