@@ -1,6 +1,6 @@
 /** What a secured platform and `corral run` of a release have stored is used by today's, after a restart of everything. */
 import { randomBytes, X509Certificate } from 'node:crypto';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -101,6 +101,11 @@ export function platformDataSuite(built: () => BuiltRelease): void {
       const instance = { address: '127.0.0.1', port: 5432, tags: ['primary'] };
       expect(await send('ann', 'PUT', 'registry/services/db/static-instances/a', instance)).toMatchObject({ ok: true });
       expect((await releasePort(80)).status).toBe(201);
+      // During an upgrade, today's command meets the earlier platform.
+      mkdirSync(join(directory, 'folder/cart'), { recursive: true });
+      writeFileSync(join(directory, 'folder/cart/main.yaml'), 'port: 1');
+      await corral(TODAY, 'config apply folder --namespace prod', 'bob');
+      await corral(TODAY, 'config set prod/cart port=2 --wait', 'bob');
       expect((await send('ann', 'PUT', 'config/namespaces/prod/policy', POLICY)).status).toBe(200);
       proposal = ((await (await releasePort(81)).json()) as { approval: string }).approval;
       await Promise.all([

@@ -26,6 +26,8 @@ export interface RequestOptions {
   readonly timeoutMs?: number | undefined;
   /** Whether the request may be repeated after a lost answer. Default: only for `get`. */
   readonly idempotent?: boolean | undefined;
+  /** Called before the request resolves: whether the response is only the last known state, which requires `acceptStale`. */
+  readonly onStale?: ((isStale: boolean) => void) | undefined;
 }
 
 export interface WatchOptions {
@@ -86,6 +88,7 @@ export class PlatformClient {
     };
     return this.#atAnyPlatform(exchange, async (response) => {
       const text = await textOf(response);
+      input.onStale?.(response.headers['x-corral-stale'] !== undefined);
       if (response.statusCode === 204) return undefined as ResponseOf<M, P>;
       if (response.headers['content-type']?.includes('json') !== true) throw notAPlatform(response);
       return JSON.parse(text) as ResponseOf<M, P>;

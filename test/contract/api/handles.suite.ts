@@ -1,6 +1,6 @@
 /** What lasts beyond one request: registrations, watches and locks, and reads that a platform answers from memory. */
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Api } from '@corral/api';
+import { type Api, remoteApi } from '@corral/api';
 import type { Body } from '../support/http-api.js';
 import { ApiStage } from './api-stage.js';
 
@@ -165,6 +165,24 @@ describe('the remote API', () => {
     expect(stale.at(-1)).toBe(false);
     expect(JSON.stringify(seen.at(-1))).toContain(registration.instance.lease!.leaseId);
     await stage.wait(api.close());
+  });
+
+  it("reads a platform's last known configuration only during an outage, if the client accepts that", async () => {
+    const cart = { namespace: 'shop', application: 'cart' };
+    await stage.wait(
+      api.config.publish({ ...cart, changes: [{ name: 'main', format: 'yaml', content: 'a: "{encrypt}x"' }] }),
+    );
+    const [platform] = stage.platforms;
+    const client = stage.platformClient({ urls: [platform!.url], token: 'team', acceptStale: true });
+    const read = async () => (await stage.wait(remoteApi(client).config.effective(cart))).values['a'];
+    expect(await read()).toContain('aes-gcm');
+    platform!.simulated.cutOff();
+    await stage.sleep(30_000);
+    expect(await read()).toBe('{encrypted}');
+    platform!.simulated.heal();
+    await stage.sleep(30_000);
+    expect(await read()).toContain('aes-gcm');
+    client.close();
   });
 
   it('fails a first call and a first watch when no platform answers', async () => {

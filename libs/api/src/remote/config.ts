@@ -1,12 +1,14 @@
 import type { Scope } from '@corral/live-config';
 import {
   checkProfiledScope,
+  checkWait,
   type EffectiveConfig,
   levelsOf,
   mergeLevels,
   type StoredDocument,
 } from '@corral/live-config/internal';
 import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
+import type { PublishDto } from '../contract/config/release-inputs.js';
 import { SCOPE_PATH } from '../contract/config/scope.js';
 import type { CallOptions } from '../contract/operation.js';
 import { configProblem } from '../contract/config/config-problem.js';
@@ -15,7 +17,7 @@ import { remoteOperations } from './operations.js';
 
 export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe'> {
   const { platform, request } = connection;
-  const config = remoteOperations(connection, CONFIG);
+  const config = remoteOperations(connection, CONFIG, forEarlierPlatforms);
   return {
     ...config,
     // The platform's own merge decrypts secrets or masks them, so the documents are merged here.
@@ -23,17 +25,32 @@ export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe
       const { application, namespace, profiles } = checked(() => checkProfiledScope(scope, asked));
       if (platform.acceptsStale) {
         // Without the ensemble, a platform has that merge, but no stored documents.
-        const input = { ...options, path: { namespace, application }, query: { profiles, secrets: 'masked' } } as const;
+        let isStale = false;
+        const onStale = (value: boolean): void => void (isStale = value);
+        const input = {
+          ...options,
+          onStale,
+          path: { namespace, application },
+          query: { profiles, secrets: 'masked' },
+        } as const;
         const { defaultsRelease, documents, release, values } = await request('get', `${SCOPE_PATH}/effective`, input);
         const byName = new Map(documents.map((document) => [document.name, document]));
-        if (platform.hasAcceptedStale)
-          return { release, defaultsRelease, values, documents: byName } as EffectiveConfig;
+        if (isStale) return { release, defaultsRelease, values, documents: byName } as EffectiveConfig;
       }
       const defaults = await readRelease(config, { namespace }, profiles, options);
       const own = await readRelease(config, { namespace, application }, profiles, options);
       const merged = mergeLevels([levelsOf(defaults.documents), levelsOf(own.documents)], profiles);
       return { release: own.release, defaultsRelease: defaults.release, ...merged };
     },
+  };
+}
+
+/** Platforms of release 14f5a8b7 have no defaults for `wait`, and require the admin role for empty `schemas` too. */
+function forEarlierPlatforms({ schemas, wait, ...input }: Pick<PublishDto, 'schemas' | 'wait'>): object {
+  return {
+    ...input,
+    schemas: Object.keys(schemas ?? {}).length === 0 ? undefined : schemas,
+    wait: wait && checkWait(wait),
   };
 }
 

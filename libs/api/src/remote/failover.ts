@@ -9,11 +9,13 @@ export function remoteFailover(connection: Connection): FailoverApi {
   return {
     ...remoteOperations(connection, FAILOVER),
     status: async ({ group }, options) => {
+      let stale = false;
       const { revision: _revision, ...status } = await request('get', '/v1/failover/{group}', {
         ...options,
         path: pathOf(group),
+        onStale: (isStale) => (stale = isStale),
       });
-      return { ...status, stale: platform.hasAcceptedStale };
+      return { ...status, stale };
     },
     async *watch({ group }, options = {}) {
       const path = pathOf(group);

@@ -10,23 +10,29 @@ import type { Connection } from './connection.js';
 
 const AUTHOR_FIELDS = ['askedBy', 'author'];
 
-/** Calls the operations of a feature at their routes. */
-export function remoteOperations<Operations>(connection: Connection, feature: Feature<Operations>): Operations {
+/** Calls the operations of a feature at their routes. `toWire` may rewrite the valid fields of a request. */
+export function remoteOperations<Operations>(
+  connection: Connection,
+  feature: Feature<Operations>,
+  toWire = (input: object): object => input,
+): Operations {
   const entries = operationsOf(feature).map((operation) => [
     operation.name,
-    (request: object, options?: CallOptions) => call(connection, operation, request, options),
+    async (request: object, options?: CallOptions) => {
+      // JSON and a query would turn some invalid values into valid ones.
+      const { input, names } = checkRequest(operation, request);
+      return call(connection, operation, { input: { ...toWire(input) }, names }, options);
+    },
   ]);
   return Object.fromEntries(entries) as Operations;
 }
 
-async function call(
+function call(
   { author, request: send }: Connection,
   operation: DeclaredOperation,
-  request: object,
+  { input, names }: ReturnType<typeof checkRequest>,
   { signal, timeoutMs }: CallOptions = {},
 ): Promise<unknown> {
-  // JSON and a query would turn some invalid values into valid ones.
-  const { input, names } = checkRequest(operation, request);
   const { effect, hasBody, input: inputClass, isRead, method, path, workMs = 0 } = operation;
   for (const field of AUTHOR_FIELDS) if (inputClass && fieldsOf(inputClass).has(field)) input[field] ??= author;
   const segments = Object.entries(operation.names).map(([field, { alias }]) => [

@@ -1,4 +1,5 @@
 import { type Command, Option, type OptionValues } from '@commander-js/extra-typings';
+import { WAIT_MS_MAX } from '@corral/api/internal';
 import type { DocumentKey, ReleaseRequest, ReleaseResult, RolloutSpec } from '@corral/live-config';
 import { checkStrategy, parseContent } from '@corral/live-config/internal';
 import { Exit } from '../../command.js';
@@ -59,7 +60,7 @@ export function releasing<Args extends unknown[], Own extends OptionValues>(
 
 /** How long a release waits for its subscribers, if at all. */
 export const waitOf = ({ wait }: Pick<ReleaseOptions, 'wait'>): { readonly timeoutMs?: number } | undefined =>
-  wait === undefined ? undefined : wait === true ? {} : { timeoutMs: wait };
+  wait === undefined ? undefined : wait === true ? {} : { timeoutMs: Math.min(wait, WAIT_MS_MAX) };
 
 /** Says which release was made, and who has applied it. With `--wait`, follows its rollout. */
 export async function printRelease(
