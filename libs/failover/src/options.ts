@@ -191,7 +191,8 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
   const needed: (keyof Lifecycle)[] = ['promote', 'demote'];
   if (synchronousCount > 0 || lagMax !== undefined) needed.push('detach', 'follow', 'inspect');
   if (synchronousCount > 0) needed.push('setStandbys');
-  for (const step of needed) checkFunction(`lifecycle.${step}`, lifecycle?.[step]);
+  for (const step of needed)
+    checkFunction(`lifecycle.${step}`, Reflect.get(Object(lifecycle) as object, step) as unknown);
   if (lagMax !== undefined) checkWhole('replication.lagMax', lagMax, 0);
   if (!acknowledges && neverPromote !== true) {
     throw new InvalidOptionError('replication.acknowledges', 'can be false only with neverPromote');
