@@ -4,6 +4,7 @@ import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { InvalidInputError } from '../../errors.js';
 import { checkScope } from '../../names.js';
+import { checkRolloutSpec } from '../../rollout/spec.js';
 import { applyChanges, type Draft, type DraftBuilder, prepareChanges } from './draft.js';
 import { keepSecrets } from './keep-secrets.js';
 import { changeSchema, checkSchemaName } from './release-builders.js';
@@ -33,6 +34,8 @@ export async function releaseChanges(
   checkRequest(request, options);
   const { signal, wait } = options;
   const scope = checkScope(request.scope);
+  // Before any document is parsed, as a platform does.
+  if (request.rollout !== undefined) checkRolloutSpec(request.rollout);
   const budget = budgetOf(scope);
   const changes = await prepareChanges(request.changes, scope, keys, budget);
   const pace = new Pace();
