@@ -10,25 +10,9 @@ import type * as configInternal from '@corral/live-config/internal';
 import type * as mesh from '@corral/mesh';
 import type * as registry from '@corral/registry';
 import type * as sharding from '@corral/sharding';
-import type { Me } from './features/admin/admin.service.js';
-import type { ChangeList } from './features/admin/changes/dto/change-response.dto.js';
-import type { Liveness, Readiness } from './features/admin/health/health-response.dto.js';
-import type { EnsembleSeries, EnsembleView } from './features/admin/members/dto/members-response.dto.js';
-import type {
-  ApplicationSummaries,
-  ProblemList,
-  SearchMatches,
-} from './features/admin/overview/dto/overview-response.dto.js';
-import type { SessionPage } from './features/admin/sessions/dto/session-response.dto.js';
-import type { WatcherList } from './features/admin/sessions/dto/watchers-response.dto.js';
-import type {
-  ChildPage,
-  DescendantCount,
-  WrittenZnode,
-  ZnodeView,
-} from './features/admin/znodes/dto/znode-response.dto.js';
-import type { IdentityStatus } from './features/identity/dto/identity-response.dto.js';
-import type { InstanceEvents } from './features/registry/dto/summary-response.dto.js';
+import type * as admin from './features/admin/responses.js';
+import type { IdentityStatus } from './features/identity/identity.service.js';
+import type { InstanceEvents } from './features/registry/history/service-history.js';
 import type { StopAnswer } from './features/stops/may-stop.js';
 import type { TargetGroup } from './protocols/prometheus/target-group.js';
 import type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
@@ -38,24 +22,24 @@ declare module './transport/http/openapi/response.decorators.js' {
   interface ResponseTypes {
     AcknowledgementReport: config.AcknowledgementReport;
     ApplicationList: api.ApplicationList;
-    ApplicationSummaries: ApplicationSummaries;
+    ApplicationSummaries: admin.ApplicationSummaries;
     Approval: config.Approval;
     ApprovalDetails: config.ApprovalDetails;
     ApprovalList: api.ApprovalList;
     AuthorityStatus: identity.AuthorityStatus;
-    ChangeList: ChangeList;
+    ChangeList: admin.ChangeList;
     CheckResults: api.CheckResults;
-    ChildPage: ChildPage;
+    ChildPage: admin.ChildPage;
     CreatedShardGroup: api.CreatedGroup;
-    DescendantCount: DescendantCount;
+    DescendantCount: admin.DescendantCount;
     Document: configInternal.StoredDocument;
     DocumentChange: configInternal.DocumentChangeInfo;
     DocumentDiff: configInternal.DocumentDiff;
     DocumentInfo: configInternal.DocumentInfo;
     DocumentList: api.DocumentList;
     EffectiveConfiguration: api.EffectiveDocument;
-    Ensemble: EnsembleView;
-    EnsembleSeries: EnsembleSeries;
+    Ensemble: admin.EnsembleView;
+    EnsembleSeries: admin.EnsembleSeries;
     FailoverGroup: api.GroupView;
     FailoverGroupList: api.GroupList;
     FailoverTransition: failover.Transition;
@@ -72,8 +56,8 @@ declare module './transport/http/openapi/response.decorators.js' {
     InstanceList: api.InstanceList;
     IssuedCertificate: identity.IssuedCertificate;
     LeasedInstance: api.LeaseView;
-    Liveness: Liveness;
-    Me: Me;
+    Liveness: admin.Liveness;
+    Me: admin.Me;
     MeshAccessRule: mesh.AccessRule;
     MeshProxy: ProxyStatus;
     MeshServicePolicy: ServicePolicy;
@@ -83,9 +67,9 @@ declare module './transport/http/openapi/response.decorators.js' {
     NamespacePlan: config.NamespacePlan;
     NamespacePolicy: config.NamespacePolicy;
     PreflightReport: config.PreflightReport;
-    ProblemList: ProblemList;
+    ProblemList: admin.ProblemList;
     PrometheusTargetGroup: TargetGroup;
-    Readiness: Readiness;
+    Readiness: admin.Readiness;
     Release: config.ReleaseInfo;
     ReleaseDiff: configInternal.ReleaseDiff;
     ReleaseList: api.ReleaseList;
@@ -97,10 +81,10 @@ declare module './transport/http/openapi/response.decorators.js' {
     RolloutStage: configInternal.StageSpec;
     ScopePlan: config.ScopePlan;
     ScopeStatus: config.ScopeStatus;
-    SearchMatches: SearchMatches;
+    SearchMatches: admin.SearchMatches;
     ServiceList: api.ServiceList;
     ServiceSummaries: api.ServiceSummaries;
-    SessionPage: SessionPage;
+    SessionPage: admin.SessionPage;
     ShardAssignment: api.WorkerAssignment;
     ShardGroup: sharding.GroupStatus;
     ShardGroupList: api.ShardGroupList;
@@ -120,8 +104,8 @@ declare module './transport/http/openapi/response.decorators.js' {
     TrustBundle: identity.TrustBundle;
     UriTemplate: registry.UriSpec;
     ValueChange: configInternal.ValueChange;
-    WatcherList: WatcherList;
-    WrittenZnode: WrittenZnode;
-    Znode: ZnodeView;
+    WatcherList: admin.WatcherList;
+    WrittenZnode: admin.WrittenZnode;
+    Znode: admin.ZnodeView;
   }
 }

@@ -5,19 +5,9 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import type { Call } from '../../core/operations/call.js';
 import { anyGrant, everything, Operation } from '../../core/operations/operation.decorator.js';
-import { ANONYMOUS, type Grant, mayDo } from '../../core/security/access.js';
+import { ANONYMOUS, mayDo } from '../../core/security/access.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import type { Readiness } from './health/health-response.dto.js';
-
-/** The caller and its roles. */
-export interface Me {
-  readonly name: string;
-  /** False if authentication is off; every caller may then do everything. */
-  readonly isAuthenticated: boolean;
-  /** May look at and change znodes and sessions. */
-  readonly isAdminOfEverything: boolean;
-  readonly grants: readonly Grant[];
-}
+import type { Me, Readiness } from './responses.js';
 
 /** Covers an election, and the time until a member that is cut off becomes read-only. */
 const READY_GRACE_MS = 30_000;

@@ -3,7 +3,8 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { AdminService, type Me } from './admin.service.js';
+import { AdminService } from './admin.service.js';
+import type { Me } from './responses.js';
 
 /** So that a program offers only what its user may do. */
 @ApiTags('operation')

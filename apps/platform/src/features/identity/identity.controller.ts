@@ -4,9 +4,8 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import type { IdentityStatus } from './dto/identity-response.dto.js';
 import { RotateDto, SigningRequestDto } from './dto/identity.dto.js';
-import { IdentityService } from './identity.service.js';
+import { IdentityService, type IdentityStatus } from './identity.service.js';
 
 @ApiTags('identity')
 @Controller('v1/identity')

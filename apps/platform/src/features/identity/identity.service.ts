@@ -1,6 +1,12 @@
 import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
-import { AUTHORITIES_PATH, CertificateAuthority, type IssuedCertificate, type TrustBundle } from '@corral/identity';
+import {
+  AUTHORITIES_PATH,
+  type AuthorityStatus,
+  CertificateAuthority,
+  type IssuedCertificate,
+  type TrustBundle,
+} from '@corral/identity';
 import type { JournalAct } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -8,7 +14,6 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { Call } from '../../core/operations/call.js';
 import { anyGrant, everything, Operation } from '../../core/operations/operation.decorator.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import type { IdentityStatus } from './dto/identity-response.dto.js';
 import type { RotateDto, SigningRequestDto } from './dto/identity.dto.js';
 
 export const IDENTITY_DISABLED = 'this platform issues no certificates; set platform.identity.enabled';
@@ -18,6 +23,16 @@ const rotation = ({ force }: RotateDto): JournalAct => ({
   name: AUTHORITIES_PATH,
   text: force === true ? 'replaced the mesh CA by force' : 'began a rotation of the mesh CA',
 });
+
+export interface IdentityStatus {
+  readonly enabled: boolean;
+  readonly trustDomain: string;
+  readonly certificateLifetimeMs: number;
+  /** Oldest first; more than one during a rotation. */
+  readonly authorities: readonly AuthorityStatus[];
+  /** Why this platform cannot read the stored CA. */
+  readonly problem?: string | undefined;
+}
 
 /** The mesh's certificate authority. Only a rotation requires a quorum. */
 @Injectable()

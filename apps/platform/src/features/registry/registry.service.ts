@@ -19,10 +19,10 @@ import { anyGrant, Operation } from '../../core/operations/operation.decorator.j
 import { ownerOf, type Subject } from '../../core/security/access.js';
 import { catchUp, isAhead } from './catch-up.js';
 import { RegisterInput } from './dto/registry.input.js';
-import type { InstanceEvents } from './dto/summary-response.dto.js';
 import { HeldRegistration } from './held-registration.js';
 import { HealthRecords } from './history/health-records.js';
 import { ServiceHistories } from './history/service-histories.js';
+import type { InstanceEvents } from './history/service-history.js';
 import { SummaryFeeds } from './history/summary-feeds.js';
 import { InstanceLeases } from './instance-leases.js';
 import { RegistryFeeds, type WatchFilter } from './registry-feeds.js';

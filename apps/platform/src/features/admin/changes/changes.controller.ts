@@ -3,8 +3,8 @@ import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
+import type { ChangeList } from '../responses.js';
 import { ChangesService } from './changes.service.js';
-import type { ChangeList } from './dto/change-response.dto.js';
 import { ChangesQuery } from './dto/changes.query.js';
 
 /** What changed last. */

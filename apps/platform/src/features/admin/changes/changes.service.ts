@@ -7,7 +7,7 @@ import type { Call } from '../../../core/operations/call.js';
 import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
 import { mayDo, type Subject } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
-import type { ChangeList, ChangeView } from './dto/change-response.dto.js';
+import type { ChangeList, ChangeView } from '../responses.js';
 import { ChangesQuery } from './dto/changes.query.js';
 import { Registrations } from './registrations.js';
 

@@ -4,7 +4,7 @@ import { Injectable } from '@nestjs/common';
 import { inBatches } from '../../../core/in-batches.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RegistryFeeds } from '../../registry/registry-feeds.js';
-import type { ChangeView } from './dto/change-response.dto.js';
+import type { ChangeView } from '../responses.js';
 
 const SERVICES_MAX = 200;
 

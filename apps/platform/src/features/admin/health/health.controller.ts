@@ -3,7 +3,7 @@ import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { OpenToAll } from '../../../transport/serves.decorator.js';
 import { AdminService } from '../admin.service.js';
-import type { Liveness, Readiness } from './health-response.dto.js';
+import type { Liveness, Readiness } from '../responses.js';
 
 /** Liveness for supervisors, readiness for load balancers. */
 @ApiTags('operation')

@@ -3,7 +3,7 @@ import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
-import type { EnsembleView } from './dto/members-response.dto.js';
+import type { EnsembleView } from '../responses.js';
 import { EnsembleSurvey, viewsOf } from './ensemble-survey.js';
 
 const INTERVAL_MS = 2_000;

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { ConnectionOptions } from 'node:tls';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { Host } from '../../../core/host/host.js';
-import type { MemberView } from './dto/members-response.dto.js';
+import type { MemberView } from '../responses.js';
 import { type MemberAddress, memberAddresses } from './member-addresses.js';
 import { lagBehind, readServerReport, type ServerReport } from './server-report.js';
 

@@ -8,7 +8,7 @@ import {
   RespondsWithState,
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import type { EnsembleSeries } from './dto/members-response.dto.js';
+import type { EnsembleSeries } from '../responses.js';
 import { MembersService } from './members.service.js';
 
 /** The members of the ensemble, whichever server they run. */

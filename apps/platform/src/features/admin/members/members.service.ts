@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Call, FeedState, Follow, Wait } from '../../../core/operations/call.js';
 import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
-import type { EnsembleSeries } from './dto/members-response.dto.js';
+import type { EnsembleSeries } from '../responses.js';
 import { EnsembleFeeds } from './ensemble-feed.js';
 import { EnsembleSampler } from './ensemble-sampler.js';
 

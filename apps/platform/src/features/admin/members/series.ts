@@ -1,4 +1,4 @@
-import type { EnsembleSeries, SeriesPoint } from './dto/members-response.dto.js';
+import type { EnsembleSeries, SeriesPoint } from '../responses.js';
 
 /** How many requests each member has received since its start, by its address. */
 export type RequestCounts = ReadonlyMap<string, number>;

@@ -1,5 +1,6 @@
 /** What a member says of itself when it is asked `srvr`. */
-import type { MemberState } from './dto/members-response.dto.js';
+
+import type { MemberState } from '../responses.js';
 
 /** The figures of a member. Counters begin with its start. */
 export interface ServerReport {

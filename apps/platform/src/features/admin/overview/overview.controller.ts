@@ -3,7 +3,7 @@ import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import type { ApplicationSummaries, ProblemList, SearchMatches } from './dto/overview-response.dto.js';
+import type { ApplicationSummaries, ProblemList, SearchMatches } from '../responses.js';
 import { SearchQuery } from './dto/search.query.js';
 import { OverviewService } from './overview.service.js';
 

@@ -6,7 +6,7 @@ import { type Caller, mayDo } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
 import { subjectOf } from '../changes/changes.service.js';
-import type { ApplicationSummaries, ProblemList, SearchMatch, SearchMatches } from './dto/overview-response.dto.js';
+import type { ApplicationSummaries, ProblemList, SearchMatch, SearchMatches } from '../responses.js';
 import { SearchQuery } from './dto/search.query.js';
 import { Problems } from './problems.js';
 

@@ -8,7 +8,7 @@ import { sharedRead } from '../../../core/feeds/shared-read.js';
 import { inBatches } from '../../../core/in-batches.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { ShardingService } from '../../sharding/sharding.service.js';
-import type { ProblemView } from './dto/overview-response.dto.js';
+import type { ProblemView } from '../responses.js';
 
 const SHARED_MS = 2_000;
 

@@ -1,4 +1,4 @@
-import type { SessionPage, SessionView } from './dto/session-response.dto.js';
+import type { SessionPage, SessionView } from '../responses.js';
 
 /** What one member tells of the sessions of the ensemble, or why it does not. */
 export type MemberPage =

@@ -1,5 +1,6 @@
 /** Sessions as Apache ZooKeeper tells them, in the answers to `cons`, `dump` and `wchp`. */
-import type { ConnectionView, SessionView } from './dto/session-response.dto.js';
+
+import type { ConnectionView, SessionView } from '../responses.js';
 
 const CONNECTION = /^ ?\/(.+)\[\d+\]\((.*)\)$/;
 

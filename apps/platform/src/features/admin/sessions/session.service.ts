@@ -7,7 +7,7 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Call } from '../../../core/operations/call.js';
 import { everything, Operation } from '../../../core/operations/operation.decorator.js';
 import { addressOf, EnsembleSurvey, type MemberAnswer } from '../members/ensemble-survey.js';
-import type { SessionPage, SessionView } from './dto/session-response.dto.js';
+import type { SessionPage, SessionView } from '../responses.js';
 import { SessionsQuery } from './dto/sessions.query.js';
 import { MemberClients } from './member-clients.js';
 import { askWord, isCorral } from './member-words.js';

@@ -4,7 +4,7 @@ import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../../core/opena
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import type { SessionPage } from './dto/session-response.dto.js';
+import type { SessionPage } from '../responses.js';
 import { SESSION_ID, SESSION_ID_RULE, SessionsQuery } from './dto/sessions.query.js';
 import { SessionService } from './session.service.js';
 

@@ -3,8 +3,8 @@ import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
+import type { WatcherList } from '../responses.js';
 import { PathQuery } from '../znodes/dto/znode.dto.js';
-import type { WatcherList } from './dto/watchers-response.dto.js';
 import { WatcherService } from './watcher.service.js';
 
 /** Who watches a znode. */

@@ -2,7 +2,7 @@ import { NoNodeError } from '@corral/client';
 import { childPath, ownershipOf } from '@corral/model';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { ChildPage, ChildView } from './dto/znode-response.dto.js';
+import type { ChildPage, ChildView } from '../responses.js';
 
 /** Which children are asked for. */
 export interface ChildRange {

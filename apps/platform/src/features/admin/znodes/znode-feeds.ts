@@ -7,7 +7,7 @@ import { isUtf8 } from 'node:buffer';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
-import type { ZnodeStat, ZnodeState } from './dto/znode-response.dto.js';
+import type { ZnodeStat, ZnodeState } from '../responses.js';
 
 /** One path, whether a znode is there or not. */
 export class ZnodeFeed extends RefreshedFeed<ZnodeState> {

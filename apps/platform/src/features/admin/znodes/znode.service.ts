@@ -7,9 +7,9 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Call, FeedState, Follow } from '../../../core/operations/call.js';
 import { everything, Operation } from '../../../core/operations/operation.decorator.js';
 import { checkDeletable, checkReadable } from '../../../core/security/private-paths.js';
+import type { ChildPage, DescendantCount, WrittenZnode } from '../responses.js';
 import { ChildPages } from './child-pages.js';
 import { countBelow } from './count-below.js';
-import type { ChildPage, DescendantCount, WrittenZnode } from './dto/znode-response.dto.js';
 import {
   ChildrenQuery,
   type CreateZnodeDto,

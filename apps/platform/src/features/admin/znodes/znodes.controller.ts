@@ -7,7 +7,7 @@ import {
   RespondsWithState,
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import type { ChildPage, DescendantCount, WrittenZnode } from './dto/znode-response.dto.js';
+import type { ChildPage, DescendantCount, WrittenZnode } from '../responses.js';
 import { ChildrenQuery, CreateZnodeDto, DeleteQuery, PathQuery, SetZnodeDto } from './dto/znode.dto.js';
 import { ZnodeService } from './znode.service.js';
 

@@ -11,8 +11,8 @@ import {
   RespondsWithState,
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import type { InstanceEvents } from '../dto/summary-response.dto.js';
 import { RegistryService } from '../registry.service.js';
+import type { InstanceEvents } from './service-history.js';
 
 const SERVICE = ApiParam({ name: 'service', schema: { type: 'string' }, example: 'pricing' });
 

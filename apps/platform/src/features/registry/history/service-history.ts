@@ -11,6 +11,12 @@ export interface InstanceEvent {
 
 const EVENTS_MAX = 500;
 
+/** How the instances of a service came, changed and went. */
+export interface InstanceEvents {
+  /** Oldest first, at most 500. From before its own start, a platform knows only the registrations. */
+  readonly events: readonly InstanceEvent[];
+}
+
 /** How the instances of a service came, changed and went, as one platform saw it. */
 export class ServiceHistory {
   readonly #states = new Map<string, InstanceState>();

@@ -1,0 +1,239 @@
+import type { ConnectionState } from '@corral/client';
+import type { Grant } from '../../core/security/access.js';
+
+/** The caller and its roles. */
+export interface Me {
+  readonly name: string;
+  /** False if authentication is off; every caller may then do everything. */
+  readonly isAuthenticated: boolean;
+  /** May look at and change znodes and sessions. */
+  readonly isAdminOfEverything: boolean;
+  readonly grants: readonly Grant[];
+}
+
+/** The process answers. */
+export interface Liveness {
+  readonly status: 'live';
+}
+
+/** The platform can do its work. */
+export interface Readiness {
+  readonly status: 'ready';
+  readonly ensemble: ConnectionState;
+}
+
+/** What a member does. */
+export type MemberState =
+  'leader' | 'follower' | 'observer' | 'standalone' | 'read-only' | 'looking' | 'unreachable' | 'unknown';
+
+/** A member of the ensemble. Figures are missing while it gives none. */
+export interface MemberView {
+  readonly id?: number;
+  readonly address: string;
+  /** `read-only`: it has no quorum, or its disk failed. `looking`: it has no leader. `unknown`: see `problem`. */
+  readonly state: MemberState;
+  /** Why it reports no statistics, and the remedy. */
+  readonly problem?: string;
+  /** Transactions behind the leader. */
+  readonly lag?: number;
+  readonly zxid?: string;
+  readonly connections?: number;
+  readonly outstandingRequests?: number;
+  readonly znodes?: number;
+  readonly version?: string;
+}
+
+/** The ensemble as a platform sees it. */
+export interface EnsembleView {
+  readonly revision: string;
+  readonly members: readonly MemberView[];
+}
+
+/** The ensemble at one moment. */
+export interface SeriesPoint {
+  readonly atMs: number;
+  /** Received by all members, since the previous point. @fractional */
+  readonly requestsPerSecond?: number;
+  /** How long a `sync` took, from this platform through a member to the leader and back. @fractional */
+  readonly latencyMs?: number;
+}
+
+/** The last 15 minutes. */
+export interface EnsembleSeries {
+  readonly intervalMs: number;
+  /** Oldest first, since this platform started. */
+  readonly points: readonly SeriesPoint[];
+}
+
+/** What a change is about. */
+export type ChangedKind = 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
+
+/** Something that happened. */
+export interface ChangeView {
+  readonly atMs: number;
+  readonly kind: ChangedKind;
+  /** `namespace/application` for an application, the path for a znode. */
+  readonly name: string;
+  readonly text: string;
+  readonly by?: string;
+}
+
+/** What changed last. */
+export interface ChangeList {
+  readonly changes: readonly ChangeView[];
+}
+
+export interface ProblemView {
+  readonly kind: 'application' | 'failover-group' | 'shard-group';
+  /** `namespace/application` for an application. */
+  readonly name: string;
+  readonly text: string;
+  /** False if it affects only some subscribers, or only a future failover. */
+  readonly isCritical: boolean;
+}
+
+export interface ProblemList {
+  /** Critical ones first. */
+  readonly problems: readonly ProblemView[];
+}
+
+export interface ApplicationSummary {
+  readonly namespace: string;
+  /** `_defaults` for the namespace's defaults. */
+  readonly application: string;
+  readonly last?: {
+    readonly release: number;
+    readonly author: string;
+    readonly comment: string;
+    readonly createdAtMs: number;
+  };
+}
+
+export interface ApplicationSummaries {
+  readonly applications: readonly ApplicationSummary[];
+}
+
+export interface SearchMatch {
+  readonly kind: 'application' | 'instance';
+  /** `namespace/application` for an application, the service for an instance. */
+  readonly name: string;
+  readonly id?: string;
+  readonly address?: string;
+}
+
+export interface SearchMatches {
+  /** At most 10 of each kind. */
+  readonly matches: readonly SearchMatch[];
+}
+
+/** How data is written in JSON. */
+export type DataEncoding = 'utf8' | 'base64';
+
+/** The metadata of a znode. */
+export interface ZnodeStat {
+  readonly version: number;
+  readonly childrenVersion: number;
+  readonly aclVersion: number;
+  readonly createdAtMs: number;
+  readonly changedAtMs: number;
+  readonly createdZxid: string;
+  readonly changedZxid: string;
+  readonly childrenZxid: string;
+  readonly sizeBytes: number;
+  readonly childCount: number;
+  /** Of an ephemeral znode. */
+  readonly session?: string;
+}
+
+/** What is at a path. */
+export interface ZnodeState {
+  readonly path: string;
+  readonly stat?: ZnodeStat;
+  readonly encoding?: DataEncoding;
+  /** Absent if there is no znode. */
+  readonly data?: string;
+  /** Absent if the platform may not read it. */
+  readonly acl?: readonly string[];
+}
+
+/** The same as callers see it. */
+export interface ZnodeView extends ZnodeState {
+  readonly revision: string;
+}
+
+/** A child in a list. */
+export interface ChildView {
+  readonly name: string;
+  readonly childCount: number;
+  readonly sizeBytes: number;
+  readonly isEphemeral: boolean;
+}
+
+/** A part of the children. */
+export interface ChildPage {
+  /** With `contains`, only the children that match. */
+  readonly total: number;
+  readonly children: readonly ChildView[];
+}
+
+/** A znode that a request has written. */
+export interface WrittenZnode {
+  /** Includes the sequence number, if any. */
+  readonly path: string;
+  readonly version: number;
+}
+
+/** How many znodes are below a path. */
+export interface DescendantCount {
+  /** At any depth, without the znode itself. */
+  readonly descendants: number;
+}
+
+/** How the client of a session is connected. */
+export interface ConnectionView {
+  readonly member: string;
+  readonly address: string;
+  readonly connectedAtMs: number;
+  readonly requestCount: number;
+  readonly outstandingRequests: number;
+  /** @fractional */
+  readonly latencyMsAvg: number;
+  /** @fractional */
+  readonly latencyMsMax: number;
+  /** Only Corral members report it. */
+  readonly identities?: readonly string[];
+  /** Only Corral members report it. */
+  readonly watchCount?: number;
+}
+
+/** A session. */
+export interface SessionView {
+  readonly id: string;
+  readonly timeoutMs: number;
+  readonly ephemeralCount: number;
+  /** Only the first few paths. */
+  readonly ephemerals: readonly string[];
+  readonly connection?: ConnectionView;
+}
+
+/** A member that did not tell its sessions. */
+export interface SilentMember {
+  readonly address: string;
+  readonly problem: string;
+}
+
+/** A part of the sessions of the ensemble. */
+export interface SessionPage {
+  readonly total: number;
+  readonly sessions: readonly SessionView[];
+  readonly silent: readonly SilentMember[];
+}
+
+/** The clients that hear of changes of a znode. */
+export interface WatcherList {
+  /** Without this platform's own session. */
+  readonly total: number;
+  /** Only the first few of each member. */
+  readonly sessions: readonly string[];
+  readonly silent: readonly SilentMember[];
+}
