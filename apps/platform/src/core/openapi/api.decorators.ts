@@ -29,7 +29,6 @@ export function applyApiDecorators(swagger: SwaggerPackage): void {
 
 export const ApiFoundResponse = deferred('ApiFoundResponse');
 export const ApiHeader = deferred('ApiHeader');
-export const ApiNoContentResponse = deferred('ApiNoContentResponse');
 export const ApiOkResponse = deferred('ApiOkResponse');
 export const ApiOperation = deferred('ApiOperation');
 export const ApiParam = deferred('ApiParam');

@@ -1,20 +1,18 @@
 import type { HeldLease, HoldingKind, NameList } from '@corral/api';
 import { AcquireDto, AcquirePermitDto, PermitsDto, pluralOf, ZNODE_NAME } from '@corral/api/internal';
-import { Body, Controller, Delete, Get, HttpCode, Param, Post, Put, Query, Req, Res, type Type } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Post, Put, Query, Req, Res, type Type } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
-import { NamePipe } from '../../core/input/name.pipe.js';
-import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
+import { PathName } from '../../core/input/path-name.decorator.js';
+import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import {
   RespondsWith,
   RespondsWithEvents,
+  RespondsWithNothing,
   RespondsWithState,
 } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
-
-const HOLDABLE = new NamePipe('name', ZNODE_NAME);
-const LEASE = new NamePipe('leaseId');
 
 /** The routes of locks, semaphores or elections: who holds one, and the leases by which a caller does. */
 export function holdingController(kind: HoldingKind): Type {
@@ -40,7 +38,7 @@ export function holdingController(kind: HoldingKind): Type {
     })
     @RespondsWithState('HoldersState', 'Holders')
     async state(
-      @Param('name', HOLDABLE) name: string,
+      @PathName('name', ZNODE_NAME) name: string,
       @Query() query: LongPollQuery,
       @Res() { call }: HttpReply,
     ): Promise<void> {
@@ -55,7 +53,7 @@ export function holdingController(kind: HoldingKind): Type {
     })
     @RespondsWithEvents({ full: 'HoldersState' }, 'The state, and each change while the stream is open')
     watch(
-      @Param('name', HOLDABLE) name: string,
+      @PathName('name', ZNODE_NAME) name: string,
       @Query() { index }: LongPollQuery,
       @Res() { call }: HttpReply,
     ): Promise<void> {
@@ -67,21 +65,20 @@ export function holdingController(kind: HoldingKind): Type {
     @ApiOperation({ operationId: `renew${noun}Lease`, summary: 'Renew the lease; on 404, stop the work' })
     @RespondsWith(200, 'HeldLease', 'The caller still holds it')
     renew(
-      @Param('name', HOLDABLE) name: string,
-      @Param('leaseId', LEASE) leaseId: string,
+      @PathName('name', ZNODE_NAME) name: string,
+      @PathName('leaseId') leaseId: string,
       @Req() { call }: HttpRequest,
     ): Promise<HeldLease> {
       return this.coordination.renew(call, { kind, name }, leaseId);
     }
 
     @Delete(':name/leases/:leaseId')
-    @HttpCode(204)
     @Serves(CoordinationService, 'release')
     @ApiOperation({ operationId: `release${noun}Lease`, summary: 'Release the lease (idempotent)' })
-    @ApiNoContentResponse({ description: 'The caller does not hold it' })
+    @RespondsWithNothing('The caller does not hold it')
     release(
-      @Param('name', HOLDABLE) name: string,
-      @Param('leaseId', LEASE) leaseId: string,
+      @PathName('name', ZNODE_NAME) name: string,
+      @PathName('leaseId') leaseId: string,
       @Req() { call }: HttpRequest,
     ): Promise<void> {
       return this.coordination.release(call, { kind, name }, leaseId);
@@ -92,7 +89,7 @@ export function holdingController(kind: HoldingKind): Type {
     @ApiOperation({ operationId: `acquire${noun}Lease`, summary: 'Acquire it with a lease; with waitMs, wait for it' })
     @RespondsWith(201, 'HeldLease', 'The caller holds it')
     acquire(
-      @Param('name', HOLDABLE) name: string,
+      @PathName('name', ZNODE_NAME) name: string,
       @Body() input: AcquireDto,
       @Req() { call }: HttpRequest,
     ): Promise<HeldLease> {
@@ -111,15 +108,14 @@ export class PermitsController {
   constructor(private readonly coordination: CoordinationService) {}
 
   @Put(':name/permits')
-  @HttpCode(204)
   @Serves(CoordinationService, 'resize')
   @ApiOperation({
     operationId: 'resizeSemaphore',
     summary: 'Change how many processes may hold a permit at once; those that hold one keep it',
   })
-  @ApiNoContentResponse({ description: 'The new limit applies while the semaphore is in use' })
+  @RespondsWithNothing('The new limit applies while the semaphore is in use')
   resize(
-    @Param('name', HOLDABLE) name: string,
+    @PathName('name', ZNODE_NAME) name: string,
     @Body() { permits }: PermitsDto,
     @Req() { call }: HttpRequest,
   ): Promise<void> {

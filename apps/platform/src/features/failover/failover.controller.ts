@@ -1,14 +1,12 @@
 import { ZNODE_NAME } from '@corral/api/internal';
-import { Controller, Get, Param, Query, Res } from '@nestjs/common';
+import { Controller, Get, Query, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
-import { NamePipe } from '../../core/input/name.pipe.js';
+import { PathName } from '../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply } from '../../transport/http/exchange.js';
 import { RespondsWithEvents, RespondsWithState } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { FailoverService } from './failover.service.js';
-
-const GROUP = new NamePipe('group', ZNODE_NAME);
 
 /** The state of failover groups, from memory. */
 @ApiTags('failover')
@@ -24,7 +22,7 @@ export class FailoverController {
   })
   @RespondsWithState('FailoverGroup', 'The group')
   async status(
-    @Param('group', GROUP) group: string,
+    @PathName('group', ZNODE_NAME) group: string,
     @Query() query: LongPollQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {
@@ -39,7 +37,7 @@ export class FailoverController {
   })
   @RespondsWithEvents({ full: 'FailoverGroup' }, 'The group, and each change while the stream is open')
   watch(
-    @Param('group', GROUP) group: string,
+    @PathName('group', ZNODE_NAME) group: string,
     @Query() { index }: LongPollQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {

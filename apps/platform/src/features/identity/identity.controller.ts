@@ -1,5 +1,5 @@
 import type { IssuedCertificate, TrustBundle } from '@corral/identity';
-import { Body, Controller, Get, HttpCode, Param, Post, Req } from '@nestjs/common';
+import { Body, Controller, Get, Param, Post, Req } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
@@ -44,7 +44,6 @@ export class IdentityController {
   }
 
   @Post('rotate')
-  @HttpCode(200)
   @Serves(IdentityService, 'rotate')
   @ApiOperation({
     operationId: 'rotateCertificateAuthority',

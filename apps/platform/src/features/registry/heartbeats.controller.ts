@@ -1,5 +1,5 @@
 import type { HeartbeatsReport } from '@corral/api';
-import { Body, Controller, HttpCode, Post, Req } from '@nestjs/common';
+import { Body, Controller, Post, Req } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
@@ -14,7 +14,6 @@ export class HeartbeatsController {
   constructor(private readonly registry: RegistryService) {}
 
   @Post()
-  @HttpCode(200)
   @Serves(RegistryService, 'heartbeats')
   @ApiOperation({
     operationId: 'renewInstances',

@@ -1,6 +1,6 @@
 import { INSTANCE_NAME } from '@corral/api/internal';
-import { Controller, Get, Param, Query, Res } from '@nestjs/common';
-import { NamePipe } from '../../core/input/name.pipe.js';
+import { Controller, Get, Query, Res } from '@nestjs/common';
+import { PathName } from '../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply } from '../../transport/http/exchange.js';
 import { RespondsWithEvents, RespondsWithState } from '../../transport/http/openapi/response.decorators.js';
@@ -26,7 +26,7 @@ export class InstancesController {
   })
   @RespondsWithState('InstanceList', 'Instances')
   async list(
-    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
+    @PathName('service', INSTANCE_NAME) service: string,
     @Query() query: InstancesQuery,
     @Res() reply: HttpReply,
   ): Promise<void> {
@@ -49,8 +49,8 @@ export class InstancesController {
   @ApiOperation({ operationId: 'getInstance', summary: 'Get an instance' })
   @RespondsWithState('Instance', 'The instance')
   async one(
-    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
-    @Param('id', new NamePipe('id', INSTANCE_NAME)) id: string,
+    @PathName('service', INSTANCE_NAME) service: string,
+    @PathName('id', INSTANCE_NAME) id: string,
     @Res() { call }: HttpReply,
   ): Promise<void> {
     call.send(await this.registry.instance(call, { service, id }));
@@ -67,7 +67,7 @@ export class InstancesController {
     'All instances, then every change for as long as the stream is open',
   )
   watch(
-    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
+    @PathName('service', INSTANCE_NAME) service: string,
     @Query() query: ServiceWatchQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {

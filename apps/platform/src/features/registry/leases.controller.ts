@@ -2,11 +2,11 @@ import type { LeaseView } from '@corral/api';
 import { DrainDto, INSTANCE_NAME, RegisterDto, UpdateInstanceDto } from '@corral/api/internal';
 import type { Lease } from '@corral/registry';
 import type { RegistrationRef } from '@corral/registry/internal';
-import { Body, Controller, Delete, HttpCode, Param, Patch, Post, Put, Req, Res } from '@nestjs/common';
-import { NamePipe } from '../../core/input/name.pipe.js';
-import { ApiNoContentResponse, ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
+import { Body, Controller, Delete, Patch, Post, Put, Req, Res } from '@nestjs/common';
+import { PathName } from '../../core/input/path-name.decorator.js';
+import { ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
-import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
+import { RespondsWith, RespondsWithNothing } from '../../transport/http/openapi/response.decorators.js';
 import { sendJson } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { ApiRegistration, Registration, registrationOf } from './registration.decorator.js';
@@ -24,7 +24,7 @@ export class LeasesController {
   @ApiOperation({ operationId: 'registerInstance', summary: 'Register an instance with a lease' })
   @RespondsWith(201, 'LeasedInstance', 'The instance and its lease')
   async register(
-    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
+    @PathName('service', INSTANCE_NAME) service: string,
     @Body() input: RegisterDto,
     @Res() reply: HttpReply,
   ): Promise<LeaseView> {
@@ -57,7 +57,6 @@ export class LeasesController {
   }
 
   @Post(':id/drain')
-  @HttpCode(200)
   @Serves(RegistryService, 'drain')
   @ApiRegistration()
   @ApiOperation({ operationId: 'drainInstance', summary: 'Drain an instance and deregister it after the grace period' })
@@ -71,11 +70,10 @@ export class LeasesController {
   }
 
   @Delete(':id')
-  @HttpCode(204)
   @Serves(RegistryService, 'leave')
   @ApiRegistration()
   @ApiOperation({ operationId: 'deregisterInstance', summary: 'Deregister an instance immediately' })
-  @ApiNoContentResponse({ description: 'The instance is deregistered' })
+  @RespondsWithNothing('The instance is deregistered')
   leave(@Registration() registration: RegistrationRef, @Req() { call }: HttpRequest): Promise<void> {
     return this.registry.leave(call, registration);
   }

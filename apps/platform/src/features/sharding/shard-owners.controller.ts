@@ -1,14 +1,12 @@
 import { ZNODE_NAME } from '@corral/api/internal';
-import { Controller, Get, Param, Query, Res } from '@nestjs/common';
+import { Controller, Get, Query, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
-import { NamePipe } from '../../core/input/name.pipe.js';
+import { PathName } from '../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply } from '../../transport/http/exchange.js';
 import { RespondsWithEvents, RespondsWithState } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { ShardingService } from './sharding.service.js';
-
-const GROUP = new NamePipe('group', ZNODE_NAME);
 
 /** Who has which shard, for programs that send each message to the owner of its key. */
 @ApiTags('sharding')
@@ -24,7 +22,7 @@ export class ShardOwnersController {
   })
   @RespondsWithState('ShardOwners', 'The owners')
   async owners(
-    @Param('group', GROUP) group: string,
+    @PathName('group', ZNODE_NAME) group: string,
     @Query() query: LongPollQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {
@@ -39,7 +37,7 @@ export class ShardOwnersController {
     'The owners, then changes for as long as the stream is open',
   )
   watch(
-    @Param('group', GROUP) group: string,
+    @PathName('group', ZNODE_NAME) group: string,
     @Query() { index }: LongPollQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {

@@ -1,18 +1,19 @@
 import type { WorkerLease } from '@corral/api';
 import { ZNODE_NAME } from '@corral/api/internal';
-import { Body, Controller, Delete, Get, HttpCode, Param, Post, Put, Query, Req, Res } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Post, Put, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
-import { NamePipe } from '../../core/input/name.pipe.js';
-import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
+import { PathName } from '../../core/input/path-name.decorator.js';
+import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
-import { RespondsWith, RespondsWithEvents } from '../../transport/http/openapi/response.decorators.js';
+import {
+  RespondsWith,
+  RespondsWithEvents,
+  RespondsWithNothing,
+} from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { JoinDto, ReportDto } from './dto/worker.dto.js';
 import type { AssignmentWait } from './shard-workers.js';
 import { ShardingService } from './sharding.service.js';
-
-const GROUP = new NamePipe('group', ZNODE_NAME);
-const LEASE = new NamePipe('leaseId');
 
 /** The lease must be renewed before its time is over, also by a worker that waits. */
 const WAITS_PER_TTL = 3;
@@ -28,7 +29,7 @@ export class ShardWorkersController {
   @ApiOperation({ operationId: 'joinShardGroup', summary: 'Join the group as a worker' })
   @RespondsWith(201, 'ShardWorkerLease', 'The caller is a worker; shards come with the answers to its reports')
   join(
-    @Param('group', GROUP) group: string,
+    @PathName('group', ZNODE_NAME) group: string,
     @Body() input: JoinDto,
     @Req() { call }: HttpRequest,
   ): Promise<WorkerLease> {
@@ -43,8 +44,8 @@ export class ShardWorkersController {
   })
   @RespondsWith(200, 'ShardWorkerLease', 'The lease is renewed')
   report(
-    @Param('group', GROUP) group: string,
-    @Param('leaseId', LEASE) leaseId: string,
+    @PathName('group', ZNODE_NAME) group: string,
+    @PathName('leaseId') leaseId: string,
     @Body() { waitMs = 0, ...report }: ReportDto,
     @Req() { call }: HttpRequest,
   ): Promise<WorkerLease> {
@@ -61,8 +62,8 @@ export class ShardWorkersController {
   })
   @RespondsWithEvents({ full: 'ShardAssignment' }, 'The assignment, and each change while the stream is open')
   watch(
-    @Param('group', GROUP) group: string,
-    @Param('leaseId', LEASE) leaseId: string,
+    @PathName('group', ZNODE_NAME) group: string,
+    @PathName('leaseId') leaseId: string,
     @Query() { index }: LongPollQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {
@@ -70,13 +71,12 @@ export class ShardWorkersController {
   }
 
   @Delete(':leaseId')
-  @HttpCode(204)
   @Serves(ShardingService, 'leave')
   @ApiOperation({ operationId: 'leaveShardGroup', summary: 'Leave the group after stopping all shards (idempotent)' })
-  @ApiNoContentResponse({ description: 'The caller is not a worker' })
+  @RespondsWithNothing('The caller is not a worker')
   leave(
-    @Param('group', GROUP) group: string,
-    @Param('leaseId', LEASE) leaseId: string,
+    @PathName('group', ZNODE_NAME) group: string,
+    @PathName('leaseId') leaseId: string,
     @Req() { call }: HttpRequest,
   ): Promise<void> {
     return this.sharding.leave(call, group, leaseId);

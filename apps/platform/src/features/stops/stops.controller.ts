@@ -1,6 +1,6 @@
 import { DurationField, INSTANCE_NAME } from '@corral/api/internal';
-import { Controller, HttpCode, Param, Post, Query, Req } from '@nestjs/common';
-import { NamePipe } from '../../core/input/name.pipe.js';
+import { Controller, Post, Query, Req } from '@nestjs/common';
+import { PathName } from '../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
@@ -25,13 +25,12 @@ export class StopsController {
   constructor(private readonly stops: StopsService) {}
 
   @Post('registry/services/:service/instances/:id/may-stop')
-  @HttpCode(200)
   @Serves(StopsService, 'mayInstanceStop')
   @ApiOperation({ operationId: 'mayStopInstance', summary: 'Request approval to stop an instance' })
   @RespondsWith(200, 'StopAnswer', 'It may stop')
   askForInstance(
-    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
-    @Param('id', new NamePipe('id', INSTANCE_NAME)) id: string,
+    @PathName('service', INSTANCE_NAME) service: string,
+    @PathName('id', INSTANCE_NAME) id: string,
     @Query() { wait = 0 }: MayStopQuery,
     @Req() { call }: HttpRequest,
   ): Promise<StopAnswer> {
@@ -39,14 +38,13 @@ export class StopsController {
   }
 
   @Post('sharding/:group/workers/:id/may-stop')
-  @HttpCode(200)
   @Serves(StopsService, 'mayWorkerStop')
   @ApiTags('sharding')
   @ApiOperation({ operationId: 'mayStopWorker', summary: 'Request approval to stop a shard worker' })
   @RespondsWith(200, 'StopAnswer', 'It may stop')
   askForWorker(
-    @Param('group', new NamePipe('group')) group: string,
-    @Param('id', new NamePipe('id')) id: string,
+    @PathName('group') group: string,
+    @PathName('id') id: string,
     @Query() { wait = 0 }: MayStopQuery,
     @Req() { call }: HttpRequest,
   ): Promise<StopAnswer> {

@@ -1,8 +1,8 @@
 import { invalidField } from '@corral/api/internal';
-import { Controller, Delete, Get, HttpCode, Param, Query, Req } from '@nestjs/common';
-import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
+import { Controller, Delete, Get, Param, Query, Req } from '@nestjs/common';
+import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
-import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
+import { RespondsWith, RespondsWithNothing } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
 import type { SessionPage } from '../responses.js';
 import { SESSION_ID, SESSION_ID_RULE, SessionsQuery } from './dto/sessions.query.js';
@@ -23,10 +23,9 @@ export class SessionsController {
   }
 
   @Delete(':id')
-  @HttpCode(204)
   @Serves(SessionService, 'close')
   @ApiOperation({ operationId: 'closeSession', summary: 'Close a session and delete its ephemeral znodes' })
-  @ApiNoContentResponse({ description: 'It is closed' })
+  @RespondsWithNothing('It is closed')
   close(@Param('id') id: string, @Req() { call }: HttpRequest): Promise<void> {
     if (!SESSION_ID.test(id)) throw invalidField('id', SESSION_ID_RULE);
     return this.sessions.close(call, id);

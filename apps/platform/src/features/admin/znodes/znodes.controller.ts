@@ -1,9 +1,10 @@
-import { Body, Controller, Delete, Get, HttpCode, Post, Put, Query, Req, Res } from '@nestjs/common';
-import { ApiNoContentResponse, ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
+import { Body, Controller, Delete, Get, Post, Put, Query, Req, Res } from '@nestjs/common';
+import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../../transport/http/exchange.js';
 import {
   RespondsWith,
   RespondsWithEvents,
+  RespondsWithNothing,
   RespondsWithState,
 } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
@@ -72,10 +73,9 @@ export class ZnodesController {
   }
 
   @Delete()
-  @HttpCode(204)
   @Serves(ZnodeService, 'delete')
   @ApiOperation({ operationId: 'deleteZnode', summary: 'Delete a znode and up to the given number of descendants' })
-  @ApiNoContentResponse({ description: 'The znode is deleted' })
+  @RespondsWithNothing('The znode is deleted')
   delete(@Query() query: DeleteQuery, @Req() { call }: HttpRequest): Promise<void> {
     return this.znodes.delete(call, query);
   }

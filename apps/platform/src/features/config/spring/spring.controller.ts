@@ -1,14 +1,12 @@
 import type { SpringStates, SpringTakeover } from '@corral/api';
-import { Body, Controller, Get, HttpCode, Param, Post, Req } from '@nestjs/common';
-import { NamePipe } from '../../../core/input/name.pipe.js';
+import { Body, Controller, Get, Post, Req } from '@nestjs/common';
+import { PathName } from '../../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
 import { SpringImportDto } from './spring-import.dto.js';
 import { SpringService } from './spring.service.js';
-
-const NAMESPACE = new NamePipe('namespace');
 
 /** Spring Cloud Zookeeper's layout of a namespace. */
 @ApiTags('config')
@@ -25,12 +23,11 @@ export class SpringController {
     'SpringStates',
     'By application: the release, its znodes, how many differ still, what was left out or refused and why',
   )
-  state(@Param('namespace', NAMESPACE) namespace: string, @Req() { call }: HttpRequest): Promise<SpringStates> {
+  state(@PathName('namespace') namespace: string, @Req() { call }: HttpRequest): Promise<SpringStates> {
     return this.spring.state(call, namespace);
   }
 
   @Post('import')
-  @HttpCode(200)
   @Serves(SpringService, 'take')
   @ApiOperation({
     operationId: 'importSpring',
@@ -38,7 +35,7 @@ export class SpringController {
   })
   @RespondsWith(200, 'SpringTakeover', 'By application: imported, unchanged or failed; and what was passed over')
   take(
-    @Param('namespace', NAMESPACE) namespace: string,
+    @PathName('namespace') namespace: string,
     @Body() input: SpringImportDto,
     @Req() { call }: HttpRequest,
   ): Promise<SpringTakeover> {

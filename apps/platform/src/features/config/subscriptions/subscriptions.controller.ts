@@ -6,17 +6,19 @@ import {
   createParamDecorator,
   type ExecutionContext,
   Get,
-  HttpCode,
-  Param,
   Post,
   Query,
   Req,
   Res,
 } from '@nestjs/common';
-import { NamePipe } from '../../../core/input/name.pipe.js';
-import { ApiNoContentResponse, ApiOperation, ApiParam, ApiTags } from '../../../core/openapi/api.decorators.js';
+import { PathName } from '../../../core/input/path-name.decorator.js';
+import { ApiOperation, ApiParam, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../../transport/http/exchange.js';
-import { RespondsWithEvents, RespondsWithState } from '../../../transport/http/openapi/response.decorators.js';
+import {
+  RespondsWithEvents,
+  RespondsWithNothing,
+  RespondsWithState,
+} from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
 import type { FeedTarget } from './config-feeds.js';
 import { checkSubscriber, resumeFrom } from './hosted-watch.js';
@@ -82,17 +84,16 @@ export class SubscriptionsController {
   }
 
   @Post('subscribers/:instance/acknowledgement')
-  @HttpCode(204)
   @Serves(SubscriptionsService, 'acknowledge')
   @ApiOperation({
     operationId: 'acknowledgeRelease',
     summary: 'Acknowledge or reject a release, as an instance that watches or polls with acknowledge',
   })
   @ApiParam({ name: 'instance', schema: { type: 'string' }, example: 'pricing-1' })
-  @ApiNoContentResponse({ description: 'Recorded; publishers that wait for the release are told' })
+  @RespondsWithNothing('Recorded; publishers that wait for the release are told')
   acknowledge(
     @ScopeParam() scope: Scope,
-    @Param('instance', new NamePipe('instance')) instance: string,
+    @PathName('instance') instance: string,
     @Body() input: AcknowledgementDto,
     @Req() { call }: HttpRequest,
   ): Promise<void> {

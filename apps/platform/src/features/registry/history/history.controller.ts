@@ -1,8 +1,8 @@
 import type { CheckResults } from '@corral/api';
 import { INSTANCE_NAME } from '@corral/api/internal';
-import { Controller, Get, Param, Query, Req, Res } from '@nestjs/common';
+import { Controller, Get, Query, Req, Res } from '@nestjs/common';
 import { LongPollQuery } from '../../../core/input/long-poll.query.js';
-import { NamePipe } from '../../../core/input/name.pipe.js';
+import { PathName } from '../../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpReply, HttpRequest } from '../../../transport/http/exchange.js';
 import {
@@ -49,10 +49,7 @@ export class HistoryController {
     summary: 'Get the instance history of a service, as seen by this platform',
   })
   @RespondsWith(200, 'InstanceEvents', 'The events')
-  events(
-    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
-    @Req() { call }: HttpRequest,
-  ): Promise<InstanceEvents> {
+  events(@PathName('service', INSTANCE_NAME) service: string, @Req() { call }: HttpRequest): Promise<InstanceEvents> {
     return this.registry.events(call, service);
   }
 
@@ -61,10 +58,7 @@ export class HistoryController {
   @Serves(RegistryService, 'checks')
   @ApiOperation({ operationId: 'listCheckResults', summary: 'Get the latest health check results of a service' })
   @RespondsWith(200, 'CheckResults', 'The results')
-  checks(
-    @Param('service', new NamePipe('service', INSTANCE_NAME)) service: string,
-    @Req() { call }: HttpRequest,
-  ): Promise<CheckResults> {
+  checks(@PathName('service', INSTANCE_NAME) service: string, @Req() { call }: HttpRequest): Promise<CheckResults> {
     return this.registry.checks(call, service);
   }
 }

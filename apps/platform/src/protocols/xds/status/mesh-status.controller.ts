@@ -1,5 +1,5 @@
-import { Controller, Get, Param, Req } from '@nestjs/common';
-import { NamePipe } from '../../../core/input/name.pipe.js';
+import { Controller, Get, Req } from '@nestjs/common';
+import { PathName } from '../../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
@@ -19,10 +19,7 @@ export class MeshStatusController {
     summary: 'List the connected proxies and the authorization rules in force',
   })
   @RespondsWith(200, 'MeshStatus', 'Proxies and rules')
-  status(
-    @Param('namespace', new NamePipe('namespace')) namespace: string,
-    @Req() { call }: HttpRequest,
-  ): Promise<MeshStatus> {
+  status(@PathName('namespace') namespace: string, @Req() { call }: HttpRequest): Promise<MeshStatus> {
     return this.mesh.status(call, namespace);
   }
 }

@@ -1,5 +1,5 @@
 /** Decorators that say in the OpenAPI document what a handler answers when all is well. */
-import { applyDecorators } from '@nestjs/common';
+import { applyDecorators, HttpCode } from '@nestjs/common';
 import { ApiHeader, ApiOkResponse, ApiResponse } from '../../../core/openapi/api.decorators.js';
 
 /** The type of each named schema. The members are in `response-types.ts`. */
@@ -23,13 +23,18 @@ interface ResponseDecorator<T> {
   (target: object, key: string | symbol, handler: Handler<T | Promise<T>>): void;
 }
 
-/** The handler returns what the schema describes. */
+/** The handler answers with this status, and returns what the schema describes. */
 export function RespondsWith<Name extends SchemaName>(
   status: 200 | 201,
   name: Name,
   description: string,
 ): ResponseDecorator<ResponseTypes[Name]> {
-  return ApiResponse({ status, description, schema: schemaRef(name) });
+  return applyDecorators(HttpCode(status), ApiResponse({ status, description, schema: schemaRef(name) }));
+}
+
+/** The handler answers 204. */
+export function RespondsWithNothing(description: string): MethodDecorator {
+  return applyDecorators(HttpCode(204), ApiResponse({ status: 204, description }));
 }
 
 /** The handler returns the result of this method of `Api`, such as `failover.switchover`. The document gets its schema from the type. */
