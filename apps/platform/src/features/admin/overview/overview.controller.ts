@@ -3,16 +3,32 @@ import { ApiOperation, ApiTags } from '../../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../../transport/http/exchange.js';
 import { RespondsWith } from '../../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../../transport/serves.decorator.js';
-import type { ApplicationSummaries, ProblemList, SearchMatches } from '../responses.js';
+import { ChangesService } from '../changes/changes.service.js';
+import { ChangesQuery } from '../changes/dto/changes.query.js';
+import type { ApplicationSummaries, ChangeList, ProblemList, SearchMatches } from '../responses.js';
 import { SearchQuery } from './dto/search.query.js';
 import { OverviewService } from './overview.service.js';
 
 @ApiTags('operation')
-@Controller('v1/overview')
+@Controller('v1')
 export class OverviewController {
-  constructor(private readonly overview: OverviewService) {}
+  constructor(
+    private readonly overview: OverviewService,
+    private readonly changes: ChangesService,
+  ) {}
 
-  @Get('problems')
+  @Get('changes')
+  @Serves(ChangesService, 'list')
+  @ApiOperation({
+    operationId: 'listChanges',
+    summary: 'List recent changes: releases, registrations, failovers and administration',
+  })
+  @RespondsWith(200, 'ChangeList', 'Changes')
+  recentChanges(@Query() query: ChangesQuery, @Req() { call }: HttpRequest): Promise<ChangeList> {
+    return this.changes.list(call, query);
+  }
+
+  @Get('overview/problems')
   @Serves(OverviewService, 'problems')
   @ApiOperation({
     operationId: 'listProblems',
@@ -23,7 +39,7 @@ export class OverviewController {
     return this.overview.problems(call);
   }
 
-  @Get('applications')
+  @Get('overview/applications')
   @Serves(OverviewService, 'applications')
   @ApiOperation({
     operationId: 'listApplicationSummaries',
@@ -34,7 +50,7 @@ export class OverviewController {
     return this.overview.applications(call);
   }
 
-  @Get('search')
+  @Get('overview/search')
   @Serves(OverviewService, 'search')
   @ApiOperation({ operationId: 'search', summary: 'Find applications by name, and instances by id or address' })
   @RespondsWith(200, 'SearchMatches', 'Matches')

@@ -3,13 +3,16 @@ import { ConfigModule } from '../../config/config.module.js';
 import { FailoverModule } from '../../failover/failover.module.js';
 import { RegistryModule } from '../../registry/registry.module.js';
 import { ShardingModule } from '../../sharding/sharding.module.js';
+import { ChangesService } from '../changes/changes.service.js';
+import { Registrations } from '../changes/registrations.js';
 import { OverviewController } from './overview.controller.js';
 import { OverviewService } from './overview.service.js';
 import { Problems } from './problems.js';
 
+/** Recent changes, problems and search, over all features. */
 @Module({
   imports: [ConfigModule, RegistryModule, FailoverModule, ShardingModule],
   controllers: [OverviewController],
-  providers: [Problems, OverviewService],
+  providers: [Registrations, ChangesService, Problems, OverviewService],
 })
 export class OverviewModule {}

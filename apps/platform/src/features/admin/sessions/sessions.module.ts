@@ -4,12 +4,11 @@ import { MemberClients } from './member-clients.js';
 import { SessionService } from './session.service.js';
 import { SessionsController } from './sessions.controller.js';
 import { WatcherService } from './watcher.service.js';
-import { WatchersController } from './watchers.controller.js';
 
 /** The clients of the ensemble, for operators. */
 @Module({
   imports: [MembersModule],
-  controllers: [SessionsController, WatchersController],
+  controllers: [SessionsController],
   providers: [MemberClients, SessionService, WatcherService],
 })
 export class SessionsModule {}

@@ -1,6 +1,7 @@
 import { matchesFilter } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { Call } from '../../core/operations/call.js';
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
 import { mayDo, type Subject } from '../../core/security/access.js';
@@ -11,13 +12,19 @@ import { TargetsQuery } from './targets.query.js';
 
 const theService = (service: string): Subject => ({ kind: 'service', service });
 
-/** Prometheus's HTTP service discovery. It is answered from memory, so also while the ensemble is unreachable. */
+/** Metrics, and Prometheus's HTTP service discovery. Both are answered from memory, so also while the ensemble is unreachable. */
 @Injectable()
-export class TargetsService {
+export class PrometheusService {
   constructor(
     private readonly ensemble: Ensemble,
     private readonly services: ServiceHistories,
+    private readonly metrics: PlatformMetrics,
   ) {}
+
+  @Operation({ role: 'reader', on: anyGrant })
+  scrape(_call: Call): Promise<string> {
+    return this.metrics.scrape();
+  }
 
   /** Failing and draining instances are included: their `up` is what alerts need. */
   @Operation({ role: 'reader', on: ({ services }: TargetsQuery) => services?.map(theService) ?? anyGrant() })
