@@ -1,3 +1,4 @@
+import type { OnApplicationShutdown } from '@nestjs/common';
 import type { Ensemble } from '../ensemble/ensemble.js';
 import { type Closeable, FeedPool } from './feed-pool.js';
 
@@ -13,7 +14,7 @@ export interface DrivenFeed extends Closeable {
 }
 
 /** The feeds of one kind that clients of this platform read or watch, by their keys. */
-export class RefreshedFeeds<F extends DrivenFeed> {
+export class RefreshedFeeds<F extends DrivenFeed> implements OnApplicationShutdown {
   readonly #ensemble: Ensemble;
   readonly #pool: FeedPool<F>;
 
@@ -37,7 +38,7 @@ export class RefreshedFeeds<F extends DrivenFeed> {
     });
   }
 
-  close(): void {
+  onApplicationShutdown(): void {
     this.#pool.close();
   }
 }

@@ -33,7 +33,6 @@ import { holdingController, PermitsController } from './holding.controller.js';
 export class CoordinationModule implements OnApplicationBootstrap, OnApplicationShutdown {
   constructor(
     private readonly leases: GrantLeases,
-    private readonly feeds: HoldersFeeds,
     metrics: PlatformMetrics,
   ) {
     metrics.gauge('grant_leases', 'Leases on locks, semaphores and elections, at all platforms.', () => leases.size);
@@ -50,7 +49,6 @@ export class CoordinationModule implements OnApplicationBootstrap, OnApplication
   }
 
   onApplicationShutdown(): void {
-    this.feeds.close();
     this.leases.stop();
   }
 }

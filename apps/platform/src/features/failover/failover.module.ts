@@ -1,6 +1,6 @@
 import { FAILOVER } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
-import { Module, type OnApplicationShutdown } from '@nestjs/common';
+import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { apiController } from '../../transport/api-controller.js';
 import { FailoverController } from './failover.controller.js';
@@ -18,10 +18,4 @@ import { GroupFeeds } from './group-feeds.js';
   ],
   exports: [Failover, GroupFeeds],
 })
-export class FailoverModule implements OnApplicationShutdown {
-  constructor(private readonly feeds: GroupFeeds) {}
-
-  onApplicationShutdown(): void {
-    this.feeds.close();
-  }
-}
+export class FailoverModule {}

@@ -107,7 +107,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
 
   @Operation({ role: 'reader', on: anyGrant })
   summary({ caller }: Call, wait?: Wait): Promise<FeedState> {
-    return this.summaries.during(caller, async (feed) => {
+    return this.summaries.duringSummary(caller, async (feed) => {
       await wait?.(feed);
       return { event: feed.event!, isCurrent: this.ensemble.isConnected };
     });
@@ -115,7 +115,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
 
   @Operation({ role: 'reader', on: anyGrant })
   watchSummary({ caller }: Call, follow: Follow): Promise<void> {
-    return this.summaries.during(caller, follow);
+    return this.summaries.duringSummary(caller, follow);
   }
 
   @Operation({ role: 'reader', on: theService })

@@ -1,7 +1,7 @@
 import { SHARDING } from '@corral/api/internal';
 import { GrantLeases } from '@corral/recipes/internal';
 import { LeasedWorkers } from '@corral/sharding/internal';
-import { Module, type OnApplicationShutdown } from '@nestjs/common';
+import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { apiController } from '../../transport/api-controller.js';
 import { CoordinationModule } from '../coordination/coordination.module.js';
@@ -39,14 +39,4 @@ import { ShardingService } from './sharding.service.js';
   ],
   exports: [ShardingService],
 })
-export class ShardingModule implements OnApplicationShutdown {
-  constructor(
-    private readonly owners: OwnersFeeds,
-    private readonly assignments: AssignmentFeeds,
-  ) {}
-
-  onApplicationShutdown(): void {
-    this.owners.close();
-    this.assignments.close();
-  }
-}
+export class ShardingModule {}

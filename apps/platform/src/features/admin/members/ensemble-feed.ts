@@ -1,5 +1,5 @@
 import type { HostClock } from '@corral/client/internal';
-import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
@@ -37,18 +37,12 @@ class EnsembleFeed extends RefreshedFeed<State> {
 
 /** The one feed about the ensemble; it rests while no caller reads it. */
 @Injectable()
-export class EnsembleFeeds implements OnApplicationShutdown {
-  readonly #feeds: RefreshedFeeds<EnsembleFeed>;
-
+export class EnsembleFeeds extends RefreshedFeeds<EnsembleFeed> {
   constructor(ensemble: Ensemble, survey: EnsembleSurvey) {
-    this.#feeds = new RefreshedFeeds(ensemble, () => new EnsembleFeed(survey, ensemble.clock));
+    super(ensemble, () => new EnsembleFeed(survey, ensemble.clock));
   }
 
-  during<T>(use: (feed: EnsembleFeed) => Promise<T>): Promise<T> {
-    return this.#feeds.during(ONLY, use);
-  }
-
-  onApplicationShutdown(): void {
-    this.#feeds.close();
+  duringMembers<T>(use: (feed: EnsembleFeed) => Promise<T>): Promise<T> {
+    return this.during(ONLY, use);
   }
 }

@@ -17,7 +17,7 @@ export class MembersService {
 
   @Operation({ role: 'reader', on: anyGrant })
   state(_call: Call, wait?: Wait): Promise<FeedState> {
-    return this.feeds.during(async (feed) => {
+    return this.feeds.duringMembers(async (feed) => {
       await wait?.(feed);
       return { event: feed.event!, isCurrent: this.ensemble.isConnected };
     });
@@ -25,7 +25,7 @@ export class MembersService {
 
   @Operation({ role: 'reader', on: anyGrant })
   watch(_call: Call, follow: Follow): Promise<void> {
-    return this.feeds.during(follow);
+    return this.feeds.duringMembers(follow);
   }
 
   @Operation({ role: 'reader', on: anyGrant })

@@ -2,7 +2,7 @@ import { ProblemError } from '@corral/api';
 import { type Client, NoAuthError, NoNodeError, type Stat, type Znode } from '@corral/client';
 import { type Acl, formatAcl, ownershipOf } from '@corral/model';
 import { formatSessionId, formatZxid } from '@corral/primitives';
-import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { isUtf8 } from 'node:buffer';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
@@ -71,12 +71,8 @@ const FEEDS_MAX = 200;
 
 /** The znodes that callers of this platform look at. */
 @Injectable()
-export class ZnodeFeeds extends RefreshedFeeds<ZnodeFeed> implements OnApplicationShutdown {
+export class ZnodeFeeds extends RefreshedFeeds<ZnodeFeed> {
   constructor(ensemble: Ensemble) {
     super(ensemble, (path) => new ZnodeFeed(ensemble.client, path), FEEDS_MAX);
-  }
-
-  onApplicationShutdown(): void {
-    this.close();
   }
 }

@@ -1,6 +1,6 @@
 import type { ServiceSummaries } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
-import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
@@ -55,11 +55,9 @@ async function* changesOf(histories: ServiceHistories, clock: HostClock, signal:
 
 /** All services in figures, as callers with the same grants see them. */
 @Injectable()
-export class SummaryFeeds implements OnApplicationShutdown {
-  readonly #feeds: RefreshedFeeds<SummaryFeed>;
-
+export class SummaryFeeds extends RefreshedFeeds<SummaryFeed> {
   constructor(ensemble: Ensemble, histories: ServiceHistories) {
-    this.#feeds = new RefreshedFeeds(ensemble, (key) => {
+    super(ensemble, (key) => {
       const caller: Caller = { name: '', grants: (JSON.parse(key) as string[]).map(grantOf) };
       return new SummaryFeed(histories, ensemble.clock, (service) =>
         mayDo(caller, 'reader', { kind: 'service', service }),
@@ -67,13 +65,9 @@ export class SummaryFeeds implements OnApplicationShutdown {
     });
   }
 
-  during<T>({ grants }: Caller, use: (feed: SummaryFeed) => Promise<T>): Promise<T> {
+  duringSummary<T>({ grants }: Caller, use: (feed: SummaryFeed) => Promise<T>): Promise<T> {
     const prefixes = new Set(grants.flatMap(({ services }) => services ?? []));
-    return this.#feeds.during(JSON.stringify([...prefixes].sort()), use);
-  }
-
-  onApplicationShutdown(): void {
-    this.#feeds.close();
+    return this.during(JSON.stringify([...prefixes].sort()), use);
   }
 }
 
