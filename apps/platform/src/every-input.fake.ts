@@ -38,6 +38,7 @@ import {
   UpdateInstanceDto,
   WaitDto,
 } from '@corral/api/internal';
+import { GroupStateInput } from './core/input/group.input.js';
 import { ChangesQuery } from './features/admin/changes/dto/changes.query.js';
 import { SessionsQuery } from './features/admin/sessions/dto/sessions.query.js';
 import {
@@ -58,7 +59,6 @@ import {
   TargetInput,
 } from './features/config/subscriptions/inputs.js';
 import { AcquireInput, HoldersInput, LeaseInput } from './features/coordination/dto/coordination.input.js';
-import { GroupInput } from './features/failover/dto/failover.input.js';
 import { RotateDto, SigningRequestDto } from './features/identity/dto/identity.dto.js';
 import { HeartbeatDto, HeartbeatsDto } from './features/registry/dto/heartbeats.dto.js';
 import { InstancesQuery } from './features/registry/dto/instances.query.js';
@@ -69,7 +69,7 @@ import {
   RegisterStaticInput,
   ServiceWatchInput,
 } from './features/registry/dto/registry.input.js';
-import { JoinInput, OwnersInput, ReportInput, WorkerInput } from './features/sharding/dto/sharding.input.js';
+import { JoinInput, ReportInput, WorkerInput } from './features/sharding/dto/sharding.input.js';
 import { TargetsQuery } from './protocols/prometheus/targets.query.js';
 import { HeldShardDto, JoinDto, ReportDto, ShardKeysDto } from './features/sharding/dto/worker.dto.js';
 
@@ -201,7 +201,7 @@ export const everyInput: readonly InputCase[] = [
   },
   { inputClass: LeaseInput, samples: [{ kind: 'lock', name: 'report', leaseId: 'l-1' }] },
   { inputClass: HoldersInput, samples: [{ kind: 'election', name: 'billing', revision: 'a1' }] },
-  { inputClass: GroupInput, samples: [{ group: 'orders-db', revision: 'a1' }] },
+  { inputClass: GroupStateInput, samples: [{ group: 'orders-db', revision: 'a1' }] },
   {
     inputClass: CreateGroupDto,
     samples: [
@@ -224,7 +224,6 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: JoinInput, samples: [{ ...workerFields, group: 'indexer', id: 'w-1', ttlMs: 5000, waitMs: 0 }] },
   { inputClass: ReportInput, samples: [{ ...report, group: 'indexer', leaseId: 'l-1' }] },
   { inputClass: WorkerInput, samples: [{ group: 'indexer', leaseId: 'l-1' }] },
-  { inputClass: OwnersInput, samples: [{ group: 'indexer', revision: 'a1' }] },
   { inputClass: PathQuery, samples: [{ path: '/shop' }] },
   { inputClass: ChildrenQuery, samples: [{ path: '/shop', offset: '0', limit: '10', contains: 'a' }] },
   { inputClass: DeleteQuery, samples: [{ path: '/shop', version: '0', descendants: '3' }] },

@@ -1,6 +1,5 @@
 /** The gates that stages of gradual releases may name: the group `platform.gates` of a corral.yaml. */
-import { type GateSpec, NAME_PATTERN } from '@corral/live-config/internal';
-import type { ConfigurationProblem } from '@corral/primitives';
+import type { GateSpec } from '@corral/live-config/internal';
 
 const FIELDS: Readonly<Record<GateSpec['kind'], { needed: readonly string[]; more: readonly string[] }>> = {
   registry: { needed: ['service'], more: [] },
@@ -8,32 +7,7 @@ const FIELDS: Readonly<Record<GateSpec['kind'], { needed: readonly string[]; mor
   prometheus: { needed: ['url', 'query'], more: ['min', 'max'] },
 };
 
-/** Reads the group; every problem is told. */
-export function readGates(
-  group: unknown,
-  place: string,
-): { readonly gates: ReadonlyMap<string, GateSpec>; readonly problems: readonly ConfigurationProblem[] } {
-  const gates = new Map<string, GateSpec>();
-  const problems: ConfigurationProblem[] = [];
-  const refuse = (key: string, sentence: string): void => {
-    problems.push({ place, key: `platform.gates${key}`, sentence });
-  };
-  if (group === undefined || group === null) return { gates, problems };
-  if (typeof group !== 'object' || Array.isArray(group)) {
-    refuse('', 'is a group; allowed: names of gates below it');
-    return { gates, problems };
-  }
-  for (const [name, spec] of Object.entries(group)) {
-    const sentence = NAME_PATTERN.test(name)
-      ? problemOf(spec)
-      : 'is not a valid name; allowed: letters, digits, ".", "_" and "-"';
-    if (sentence === undefined) gates.set(name, spec as GateSpec);
-    else refuse(`.${name}`, sentence);
-  }
-  return { gates, problems };
-}
-
-function problemOf(spec: unknown): string | undefined {
+export function problemOfGate(spec: unknown): string | undefined {
   if (typeof spec !== 'object' || spec === null) return 'is a group; allowed: kind, and what that kind needs';
   const values = spec as Record<string, unknown>;
   const fields = Object.hasOwn(FIELDS, String(values['kind'])) ? FIELDS[values['kind'] as GateSpec['kind']] : undefined;

@@ -4,12 +4,13 @@ import type { ConnectionOptions } from 'node:tls';
 import type { GateSpec } from '@corral/live-config/internal';
 import { type Audit, ConfigurationError, type ConfigurationProblem, isLoopback } from '@corral/primitives';
 import type { Tracing } from '../tracing.js';
-import { readGates } from './gates.js';
+import { problemOfGate } from './gates.js';
+import { readNamedEntries } from './named-entries.js';
 import { PlatformSettings } from './platform-settings.js';
 import { readEnvironment } from './read-environment.js';
 import type { FileReading } from './read-file.js';
 import { settings, type WrittenValue } from './setting.js';
-import { readWebhooks, type WebhookSpec } from './webhooks.js';
+import { problemOfWebhook, type WebhookSpec } from './webhooks.js';
 
 /** The configuration of a platform: complete, validated, frozen. */
 export interface PlatformConfig extends Readonly<PlatformSettings> {
@@ -36,8 +37,9 @@ export interface ConfigurationSources {
 export async function loadPlatformConfiguration(sources: ConfigurationSources): Promise<PlatformConfig> {
   const file = await readFile(sources.file);
   const environment = readEnvironment(sources.environment);
-  const { gates, problems: gateProblems } = readGates(file.gates, sources.file ?? 'defaults');
-  const { webhooks, problems: webhookProblems } = readWebhooks(file.webhooks, sources.file ?? 'defaults');
+  const place = sources.file ?? 'defaults';
+  const gates = readNamedEntries<GateSpec>('gates', file.gates, place, problemOfGate);
+  const webhooks = readNamedEntries<WebhookSpec>('webhooks', file.webhooks, place, problemOfWebhook);
   const written: WrittenValue[] = [...file.values, ...environment.values];
   if (sources.connect !== undefined) {
     written.push({ property: 'connect', value: sources.connect, key: '--server', place: 'command line' });
@@ -47,13 +49,13 @@ export async function loadPlatformConfiguration(sources: ConfigurationSources): 
   const problems = [
     ...file.problems,
     ...environment.problems,
-    ...gateProblems,
-    ...webhookProblems,
+    ...gates.problems,
+    ...webhooks.problems,
     ...invalidValues(candidate, written),
   ];
   if (problems.length === 0) problems.push(...problemsAmong(candidate, written));
-  if (problems.length > 0) throw new ConfigurationError(sources.file ?? 'defaults', problems);
-  return Object.freeze({ ...candidate, gates, webhooks });
+  if (problems.length > 0) throw new ConfigurationError(place, problems);
+  return Object.freeze({ ...candidate, gates: gates.entries, webhooks: webhooks.entries });
 }
 
 async function readFile(file: string | undefined): Promise<FileReading> {

@@ -1,7 +1,8 @@
 /** The group `platform.webhooks` of a corral.yaml. */
 import { NAME_PATTERN } from '@corral/live-config/internal';
-import { type ConfigurationProblem, systemCodeIn } from '@corral/primitives';
+import { systemCodeIn } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
+import type { EntryProblem } from './named-entries.js';
 
 export const EVENT_TYPES = [
   'config.released',
@@ -40,32 +41,7 @@ export function readSecrets(file: string): Buffer[] {
   throw new Error(`${file} must have lines of whsec_ and ${SECRET_BYTES_MIN} to ${SECRET_BYTES_MAX} bytes in base64`);
 }
 
-/** Reads the group, and reports the first problem of each webhook. */
-export function readWebhooks(
-  group: unknown,
-  place: string,
-): { readonly webhooks: ReadonlyMap<string, WebhookSpec>; readonly problems: readonly ConfigurationProblem[] } {
-  const webhooks = new Map<string, WebhookSpec>();
-  const problems: ConfigurationProblem[] = [];
-  if (group === undefined || group === null) return { webhooks, problems };
-  if (typeof group !== 'object' || Array.isArray(group)) {
-    return {
-      webhooks,
-      problems: [{ place, key: 'platform.webhooks', sentence: 'is a group; allowed: names of webhooks below it' }],
-    };
-  }
-  for (const [name, spec] of Object.entries(group)) {
-    const sentence = NAME_PATTERN.test(name)
-      ? problemOf(spec)
-      : 'is not a valid name; allowed: letters, digits, ".", "_" and "-"';
-    const problem = sentence === undefined ? secretProblemOf(spec as WebhookSpec) : { sentence };
-    if (problem === undefined) webhooks.set(name, spec as WebhookSpec);
-    else problems.push({ place, key: `platform.webhooks.${name}`, ...problem });
-  }
-  return { webhooks, problems };
-}
-
-function problemOf(spec: unknown): string | undefined {
+export function problemOfWebhook(spec: unknown): EntryProblem | undefined {
   if (typeof spec !== 'object' || spec === null) return `is a group; allowed: ${FIELDS.join(', ')}`;
   const unknown = Object.keys(spec).find((key) => !FIELDS.includes(key));
   if (unknown !== undefined) return `${unknown} does not exist; allowed: ${FIELDS.join(', ')}`;
@@ -80,10 +56,6 @@ function problemOf(spec: unknown): string | undefined {
   if (!isListOf(namespaces, (name) => NAME_PATTERN.test(name)))
     return `namespaces is ${JSON.stringify(namespaces)}; allowed: a list of names`;
   if (typeof secretFile !== 'string') return 'secretFile is missing; allowed: a file with a line whsec_<base64>';
-  return undefined;
-}
-
-function secretProblemOf({ secretFile }: WebhookSpec): Omit<ConfigurationProblem, 'key'> | undefined {
   try {
     readSecrets(secretFile);
     return undefined;

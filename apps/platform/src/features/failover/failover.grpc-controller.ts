@@ -3,11 +3,11 @@ import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
+import { GroupStateInput } from '../../core/input/group.input.js';
 import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message, UncheckedMessage } from '../../transport/grpc/message.decorator.js';
 import { Serves, ServesOperation } from '../../transport/serves.decorator.js';
-import { GroupInput } from './dto/failover.input.js';
 import type * as proto from './dto/failover.proto-types.js';
 import { FailoverService } from './failover.service.js';
 
@@ -25,13 +25,13 @@ export class FailoverGrpcController {
 
   @GrpcMethod(SERVICE, 'Get')
   @Serves(FailoverService, 'status')
-  async get(@Message() { group }: GroupInput, @Ctx() call: GrpcCall): Promise<Buffer> {
+  async get(@Message() { group }: GroupStateInput, @Ctx() call: GrpcCall): Promise<Buffer> {
     return groupOf((await this.failover.status(call, group)).event);
   }
 
   @GrpcMethod(SERVICE, 'Watch')
   @Serves(FailoverService, 'watch')
-  watch(@Message() { group, revision }: GroupInput, @Ctx() call: GrpcCall): Promise<void> {
+  watch(@Message() { group, revision }: GroupStateInput, @Ctx() call: GrpcCall): Promise<void> {
     return this.failover.watch(call, group, call.messages(revision, groupOf));
   }
 

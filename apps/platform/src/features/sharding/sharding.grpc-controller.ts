@@ -3,11 +3,12 @@ import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
+import { GroupStateInput } from '../../core/input/group.input.js';
 import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message } from '../../transport/grpc/message.decorator.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { JoinInput, OwnersInput, ReportInput, WorkerInput } from './dto/sharding.input.js';
+import { JoinInput, ReportInput, WorkerInput } from './dto/sharding.input.js';
 import type * as proto from './dto/sharding.proto-types.js';
 import { ShardingService } from './sharding.service.js';
 
@@ -58,13 +59,13 @@ export class ShardingGrpcController {
 
   @GrpcMethod(SERVICE, 'GetOwners')
   @Serves(ShardingService, 'owners')
-  async owners(@Message() { group }: OwnersInput, @Ctx() call: GrpcCall): Promise<Buffer> {
+  async owners(@Message() { group }: GroupStateInput, @Ctx() call: GrpcCall): Promise<Buffer> {
     return ownersOf((await this.sharding.owners(call, group)).event);
   }
 
   @GrpcMethod(SERVICE, 'WatchOwners')
   @Serves(ShardingService, 'watchOwners')
-  watchOwners(@Message() { group, revision }: OwnersInput, @Ctx() call: GrpcCall): Promise<void> {
+  watchOwners(@Message() { group, revision }: GroupStateInput, @Ctx() call: GrpcCall): Promise<void> {
     return this.sharding.watchOwners(call, group, call.messages(revision, updateOf));
   }
 }

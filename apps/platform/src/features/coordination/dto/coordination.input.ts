@@ -24,27 +24,23 @@ export class AcquireInput extends AcquireDto {
   readonly permits?: number;
 }
 
-/** `HoldersRequest` */
-export class HoldersInput {
+class HoldableInput {
   @ChoiceField({ description: 'kind', choices: HOLDING_KINDS })
   readonly kind!: HoldingKind;
 
   @NameField({ description: 'name' }, ZNODE_NAME)
   readonly name!: string;
+}
 
+/** `HoldersRequest` */
+export class HoldersInput extends HoldableInput {
   @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
   readonly revision?: string;
 }
 
 /** `LeaseRequest` */
 @FastPath()
-export class LeaseInput {
-  @ChoiceField({ description: 'kind', choices: HOLDING_KINDS })
-  readonly kind!: HoldingKind;
-
-  @NameField({ description: 'name' }, ZNODE_NAME)
-  readonly name!: string;
-
+export class LeaseInput extends HoldableInput {
   @NameField({ description: 'lease_id' })
   readonly leaseId!: string;
 }

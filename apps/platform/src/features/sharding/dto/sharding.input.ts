@@ -1,5 +1,6 @@
 /** What the messages of sharding.proto must be, beyond their types. */
-import { NameField, PartsField, SHARDS_MAX, TextField, ZNODE_NAME } from '@corral/api/internal';
+import { NameField, PartsField, SHARDS_MAX, ZNODE_NAME } from '@corral/api/internal';
+import { GroupInput } from '../../../core/input/group.input.js';
 import { HeldShardDto, JoinDto, ReportFieldsDto } from './worker.dto.js';
 
 /** `JoinRequest` */
@@ -9,10 +10,7 @@ export class JoinInput extends JoinDto {
 }
 
 /** `WorkerRequest` */
-export class WorkerInput {
-  @NameField({ description: 'group' }, ZNODE_NAME)
-  readonly group!: string;
-
+export class WorkerInput extends GroupInput {
   @NameField({ description: 'lease_id' })
   readonly leaseId!: string;
 }
@@ -28,13 +26,4 @@ export class ReportInput extends ReportFieldsDto {
   /** Proto3 cannot tell an empty list from none. */
   @PartsField(() => HeldShardDto, { description: 'shards', optional: true, max: SHARDS_MAX })
   readonly shards?: readonly HeldShardDto[];
-}
-
-/** `OwnersRequest` */
-export class OwnersInput {
-  @NameField({ description: 'group' }, ZNODE_NAME)
-  readonly group!: string;
-
-  @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
-  readonly revision?: string;
 }
