@@ -23,6 +23,8 @@ export {
 } from './check-option.js';
 export { tlsMessageOf } from './errors/tls-error.js';
 export { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS, socketTransport } from './options.js';
+export { noneIfMissing, undefinedIfMissing } from './errors/if-missing.js';
+export { formatHost } from './session/connect-string.js';
 export { logWarnings } from './log-warnings.js';
 export { endSession, readSessions, readWatchers } from './operations/session-administration.js';
 export { readFamilies, readHotPaths } from './operations/read-usage.js';

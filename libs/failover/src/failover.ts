@@ -1,8 +1,9 @@
 import { type CallOptions, type Client, NodeExistsError, NoNodeError } from '@corral/client';
 import {
-  checkClient,
   CALL_OPTIONS,
+  checkClient,
   checkOptionNames,
+  noneIfMissing,
   type OptionNames,
   SIGNAL_OPTION,
   unlessAborted,
@@ -51,12 +52,7 @@ export class Failover {
 
   /** The names of all groups, sorted. */
   async groups(call?: CallOptions): Promise<string[]> {
-    try {
-      return await this.#client.children(rootOf(this.#location), call);
-    } catch (error) {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    }
+    return this.#client.children(rootOf(this.#location), call).catch(noneIfMissing);
   }
 
   /** The active now; `undefined` if no candidate is active. @throws CallTimeoutError, the signal's reason */

@@ -1,5 +1,6 @@
+import { undefinedIfMissing } from '@corral/client/internal';
 import { randomUUID } from 'node:crypto';
-import { type CallOptions, NoNodeError } from '@corral/client';
+import type { CallOptions } from '@corral/client';
 import { childPath, nodeName } from '@corral/model';
 import { foreignAncestor } from '../contenders/foreign-znode-error.js';
 import { inOrder } from '../contenders/contender-order.js';
@@ -50,11 +51,7 @@ export class SharedList<V> extends SharedCollection<V> implements Iterable<[stri
   /** The item that a push has created whose reply was lost. */
   async #find(mark: string, signal: AbortSignal | undefined): Promise<string | undefined> {
     await this.client.sync(this.path, { signal });
-    const names = await this.client.children(this.path, { signal }).catch(unlessMissing);
+    const names = await this.client.children(this.path, { signal }).catch(undefinedIfMissing);
     return names?.find((name) => name.startsWith(mark));
   }
-}
-
-function unlessMissing(error: unknown): undefined {
-  if (!(error instanceof NoNodeError)) throw error;
 }

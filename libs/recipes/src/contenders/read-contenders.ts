@@ -1,4 +1,5 @@
-import { type CallOptions, type Client, NoNodeError } from '@corral/client';
+import type { CallOptions, Client } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
 import { childPath } from '@corral/model';
 import { untilAnswered } from '../session-trouble.js';
 import { inOrder } from './contender-order.js';
@@ -22,12 +23,7 @@ export async function readContenders(client: Client, path: string, call?: CallOp
 
 /** The names of the contenders' znodes, in order. */
 export async function contenderNames(client: Client, path: string, call?: CallOptions): Promise<string[]> {
-  try {
-    return inOrder(await untilAnswered(() => client.children(path, call)));
-  } catch (error) {
-    if (error instanceof NoNodeError) return [];
-    throw error;
-  }
+  return inOrder(await untilAnswered(() => client.children(path, call)).catch(noneIfMissing));
 }
 
 /** One contender; `undefined` if it has left. */

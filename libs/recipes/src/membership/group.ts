@@ -1,5 +1,5 @@
-import { type CallOptions, type Client, NoNodeError, type Znode, type ZnodeData } from '@corral/client';
-import { withinTimeout } from '@corral/client/internal';
+import type { CallOptions, Client, Znode, ZnodeData } from '@corral/client';
+import { noneIfMissing, withinTimeout } from '@corral/client/internal';
 import { childPath, nodeName } from '@corral/model';
 import { checkPlace, pathOfId } from '../check-path.js';
 import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
@@ -78,9 +78,4 @@ function membersAmong(znodes: readonly [path: string, znode: Pick<Znode, 'data' 
   const foreign = znodes.find(([, { stat }]) => stat.ephemeralOwner === 0n);
   if (foreign !== undefined) throw new ForeignZnodeError(foreign[0], 'members are ephemeral');
   return new Map(znodes.map(([path, { data }]) => [nodeName(path), data]));
-}
-
-function noneIfMissing(error: unknown): string[] {
-  if (error instanceof NoNodeError) return [];
-  throw error;
 }

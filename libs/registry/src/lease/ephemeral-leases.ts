@@ -1,4 +1,5 @@
-import { type Client, NoAuthError, NoNodeError } from '@corral/client';
+import { type Client, NoAuthError } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
 import { NO_SESSION } from '@corral/primitives';
 import type { ServiceView } from '../watch/service-view.js';
 import { decodeLeaseRecord } from './lease-record.js';
@@ -74,9 +75,6 @@ export class EphemeralLeases {
   }
 
   #listRecords(): Promise<string[]> {
-    return this.#client.children(this.#leasesPath).catch((error: unknown) => {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    });
+    return this.#client.children(this.#leasesPath).catch(noneIfMissing);
   }
 }

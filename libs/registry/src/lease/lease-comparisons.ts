@@ -1,4 +1,5 @@
-import { type Client, NoNodeError, type Timers } from '@corral/client';
+import type { Client, Timers } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { Registry } from '../registry.js';
 import type { ServiceView } from '../watch/service-view.js';
@@ -160,10 +161,7 @@ export class LeaseComparisons {
 
   #listRecords(): Promise<string[]> {
     const { client, registry } = this.#in;
-    return client.children(registry.layout.leases).catch((error: unknown) => {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    });
+    return client.children(registry.layout.leases).catch(noneIfMissing);
   }
 }
 

@@ -1,5 +1,5 @@
-import { type CallOptions, type Client, NoNodeError, type Timers } from '@corral/client';
-import { AsyncQueue, isCurrent, linkSignals } from '@corral/client/internal';
+import type { CallOptions, Client, Timers } from '@corral/client';
+import { AsyncQueue, isCurrent, linkSignals, noneIfMissing } from '@corral/client/internal';
 import { RejoinGrace } from '../self-preservation/rejoin-grace.js';
 import type { ServicesUpdate } from './service-update.js';
 
@@ -14,12 +14,7 @@ export interface NamesParts {
 
 /** The names of all services, sorted. */
 export async function readServices(client: Client, root: string, call?: CallOptions): Promise<string[]> {
-  try {
-    return await client.children(root, call);
-  } catch (error) {
-    if (error instanceof NoNodeError) return [];
-    throw error;
-  }
+  return client.children(root, call).catch(noneIfMissing);
 }
 
 /** The names of the znodes below the root, whenever they change or become stale or current again. `closed`: the registry is. */

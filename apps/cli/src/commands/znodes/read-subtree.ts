@@ -1,4 +1,5 @@
-import { type Client, NoNodeError, type Stat } from '@corral/client';
+import type { Client, Stat } from '@corral/client';
+import { undefinedIfMissing } from '@corral/client/internal';
 import { childPath } from '@corral/model';
 import { Progress } from '../../output/progress.js';
 
@@ -44,10 +45,7 @@ export async function readSubtree(client: Client, path: string, levelsMax = Infi
 
 /** A znode may be deleted while its siblings are read. */
 function ifAny<T>(reading: Promise<T>): Promise<T | undefined> {
-  return reading.catch((error: unknown) => {
-    if (error instanceof NoNodeError) return undefined;
-    throw error;
-  });
+  return reading.catch(undefinedIfMissing);
 }
 
 /** Everything below a znode, each before what is below it. */

@@ -1,4 +1,5 @@
-import { type CallOptions, type Client, NoNodeError } from '@corral/client';
+import type { CallOptions, Client } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import type { Registry } from '@corral/registry';
 import { takesWork } from '@corral/registry/internal';
@@ -78,10 +79,7 @@ async function activesOf(
 
 /** Of the groups of which the instance is a worker. */
 async function workersOfShards(client: Client, instance: string, call: CallOptions): Promise<Facts['shards']> {
-  const groups = await client.children('/sharding', call).catch((error: unknown) => {
-    if (error instanceof NoNodeError) return [];
-    throw error;
-  });
+  const groups = await client.children('/sharding', call).catch(noneIfMissing);
   if (groups.length === 0) return new Map();
   const { ShardGroup, ShardMap } = await import('@corral/sharding');
   const { Layout } = await import('@corral/sharding/internal');

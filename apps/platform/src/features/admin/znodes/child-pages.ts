@@ -1,4 +1,4 @@
-import { NoNodeError } from '@corral/client';
+import { undefinedIfMissing } from '@corral/client/internal';
 import { childPath, ownershipOf } from '@corral/model';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
@@ -50,7 +50,7 @@ export class ChildPages {
 
   async #read(path: string, signal: AbortSignal): Promise<readonly string[]> {
     try {
-      const list = await this.ensemble.client.childrenWithStat(path, { signal }).catch(unlessMissing);
+      const list = await this.ensemble.client.childrenWithStat(path, { signal }).catch(undefinedIfMissing);
       if (list === undefined) return [];
       const { children, stat } = list;
       this.#known.delete(path);
@@ -69,9 +69,4 @@ export class ChildPages {
     const isEphemeral = ownershipOf(stat.ephemeralOwner).kind === 'ephemeral';
     return { name, childCount: stat.numChildren, sizeBytes: stat.dataLength, isEphemeral };
   }
-}
-
-function unlessMissing(error: unknown): undefined {
-  if (error instanceof NoNodeError) return undefined;
-  throw error;
 }

@@ -1,4 +1,5 @@
-import { type Client, NoNodeError } from '@corral/client';
+import type { Client } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
 import { childPath } from '@corral/model';
 
 /** Other clients get their turn between so many requests. */
@@ -10,20 +11,14 @@ const UNDER_WAY_MAX = 200;
  */
 export async function countBelow(client: Client, path: string, signal: AbortSignal): Promise<number> {
   let count = 0;
-  const open = (await client.children(path, { signal }).catch(orNone)).map((name) => childPath(path, name));
+  const open = (await client.children(path, { signal }).catch(noneIfMissing)).map((name) => childPath(path, name));
   while (open.length > 0) {
     const parents = open.splice(-UNDER_WAY_MAX);
     count += parents.length;
-    const lists = await Promise.all(parents.map((parent) => client.children(parent, { signal }).catch(orNone)));
+    const lists = await Promise.all(parents.map((parent) => client.children(parent, { signal }).catch(noneIfMissing)));
     lists.forEach((names, i) => {
       for (const name of names) open.push(childPath(parents[i]!, name));
     });
   }
   return count;
-}
-
-/** A znode that is not there has no children. */
-function orNone(error: unknown): string[] {
-  if (error instanceof NoNodeError) return [];
-  throw error;
 }
