@@ -4,6 +4,8 @@ export type {
   CheckResults,
   ContenderInfo,
   HoldersState,
+  InstanceChanges,
+  InstanceList,
   OwnerChanges,
   OwnerView,
   RolloutList,

@@ -44,7 +44,7 @@ export function schemasFromCorral(files: readonly SourceFile[]): ImportedSchema[
     const place = placeOf(path);
     if (place?.folder !== SCHEMAS) return [];
     const name = stemOf(place.file);
-    return { application: place.application, name: name === MERGED ? '*' : name, schema: parse(path, text) };
+    return { application: place.application, name: name === MERGED ? '*' : name, schema: parseSchema(path, text) };
   });
 }
 
@@ -62,7 +62,8 @@ function placeOf(path: string): Place | undefined {
   return { application: application === DEFAULTS ? undefined : application, folder: rest[0], file };
 }
 
-function parse(path: string, text: string): unknown {
+/** @throws CommandFailedError */
+export function parseSchema(path: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {

@@ -1,4 +1,5 @@
 import { Client } from '@corral/client';
+import { formatHost } from '@corral/client/internal';
 import { memberAddresses } from '@corral/platform/internal';
 import { connectOptionsOf } from './connect-options.js';
 import type { ConnectionOptions } from './connection-options.js';
@@ -37,6 +38,6 @@ export function withMemberClients<T>(
 export async function addressesOf(client: Client, connect: string): Promise<string[]> {
   const configuration = (await client.getConfig()).data.toString();
   return memberAddresses(configuration, connect).flatMap(({ host, port }) =>
-    port === undefined ? [] : `${host.includes(':') ? `[${host}]` : host}:${String(port)}`,
+    port === undefined ? [] : formatHost({ host, port }),
   );
 }

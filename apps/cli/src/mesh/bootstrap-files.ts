@@ -1,3 +1,4 @@
+import { formatHost } from '@corral/client/internal';
 import { isIPv4, isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
 import { stringify } from 'yaml';
@@ -129,7 +130,7 @@ export function envoyBootstrap(settings: BootstrapSettings): string {
 
 /** The file that `GRPC_XDS_BOOTSTRAP` names for proxyless gRPC, as JSON. */
 export function grpcBootstrap(settings: BootstrapSettings): string {
-  return grpcFile(settings, settings.platforms.map(addressOf));
+  return grpcFile(settings, settings.platforms.map(formatHost));
 }
 
 /** The same for gRPC for Node, which knows one server only, but tries all addresses of it. @throws UsageError for several host names */
@@ -142,7 +143,7 @@ export function grpcNodeBootstrap(settings: BootstrapSettings): string {
       '--platform: gRPC for Node takes several IPv4 or several IPv6 addresses, or one host name with the addresses of all platforms',
     );
   }
-  return grpcFile(settings, [`${scheme}:${platforms.map(addressOf).join()}`]);
+  return grpcFile(settings, [`${scheme}:${platforms.map(formatHost).join()}`]);
 }
 
 function grpcFile(settings: BootstrapSettings, targets: readonly string[]): string {
@@ -226,9 +227,4 @@ function tlsTo({ clientCertificateFile, platforms }: BootstrapSettings, caFile: 
     name: 'envoy.transport_sockets.tls',
     typed_config: { '@type': `type.googleapis.com/${TLS_CONTEXT}`, ...context },
   };
-}
-
-/** An IPv6 address stands in brackets. */
-function addressOf({ host, port }: HostPort): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }

@@ -57,13 +57,13 @@ function diffDocument(
     ...(profile === undefined ? {} : { profile }),
     name,
     kind: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed',
-    values: diffValues(leaves(before), leaves(after)),
+    values: diffValues(leavesIn(before), leavesIn(after)),
     // Masked afterwards, so that a secret that has changed is a line that has changed.
     text: maskTokens(unifiedDiff(before?.content ?? '', after?.content ?? '')),
   };
 }
 
-function leaves(document: DiffableDocument | undefined): Map<string, ConfigValue> {
+export function leavesIn(document: Omit<DiffableDocument, 'hash'> | undefined): Map<string, ConfigValue> {
   if (document === undefined || document.format === 'text' || isEncrypted(document.content)) return new Map();
   return new Map(leavesOf(parseContent(document.format, document.content, documentId(document))));
 }

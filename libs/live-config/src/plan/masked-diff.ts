@@ -1,11 +1,9 @@
-import { diffValues, type DocumentDiff } from '../diff/documents.js';
+import { diffValues, type DocumentDiff, leavesIn } from '../diff/documents.js';
 import { unifiedDiff } from '../diff/lines.js';
 import { type EncryptableDocument, ENCRYPT_MARK, revealDocument } from '../encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
-import { parseContent } from '../formats/parse.js';
-import { documentId, type Scope } from '../names.js';
-import { leavesOf } from '../values/json-pointer.js';
+import type { Scope } from '../names.js';
 import type { ConfigValue } from '../values/tree.js';
 
 export type StoredPair = readonly [before: EncryptableDocument | undefined, after: EncryptableDocument | undefined];
@@ -42,8 +40,3 @@ export const isSame = (a: EncryptableDocument | undefined, b: EncryptableDocumen
 
 const isSecret = (value: ConfigValue | undefined): boolean =>
   typeof value === 'string' && (value.startsWith(ENCRYPT_MARK) || isEncrypted(value));
-
-function leavesIn(document: EncryptableDocument | undefined): Map<string, ConfigValue> {
-  if (document === undefined || document.format === 'text' || isEncrypted(document.content)) return new Map();
-  return new Map(leavesOf(parseContent(document.format, document.content, documentId(document))));
-}

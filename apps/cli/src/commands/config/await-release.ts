@@ -1,7 +1,7 @@
 import type { ConfigApi } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import type { AcknowledgementReport } from '@corral/live-config';
-import { checkScope, type Clock, followRollout, type RolloutProgress } from '@corral/live-config/internal';
+import { checkScope, clockOn, followRollout, type RolloutProgress } from '@corral/live-config/internal';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import type { OutputOptions } from '../../output/output-option.js';
@@ -51,7 +51,7 @@ export async function awaitRelease(
   const failure = async (reason: string): Promise<string> => say(reason).then(() => reason);
   try {
     for await (const progress of followRollout(sourceOf(store), scope, release, {
-      clock: configClock(clock),
+      clock: clockOn(clock),
       signal,
     })) {
       const line = `${scope} ${release}: ${progressInWords(scope, progress)}`;
@@ -76,14 +76,6 @@ const sourceOf = (store: ConfigApi): Parameters<typeof followRollout>[0] => ({
   history: async (scope, { signal, ...range } = {}) => [
     ...(await store.history({ ...checkScope(scope), ...range }, { signal })).releases,
   ],
-});
-
-const configClock = (clock: HostClock): Clock => ({
-  nowMs: clock.wallClockMs,
-  after: (ms, callback) => {
-    const timer = clock.setTimeout(callback, ms);
-    return () => clock.clearTimeout(timer);
-  },
 });
 
 function progressInWords(scope: string, { applied, reason, selected, stage, stages, status }: RolloutProgress): string {

@@ -1,7 +1,8 @@
 import type { Command } from '@commander-js/extra-typings';
 import { checkScope } from '@corral/live-config/internal';
-import { CommandFailedError, UsageError } from '../../command.js';
+import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
+import { parseSchema } from '../../config-import/from-corral.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { ofScope, printRelease } from './document-options.js';
 import { readText } from './read-text.js';
@@ -32,7 +33,7 @@ export function defineSchema(parent: Command): void {
         return show(options, schema, () => [JSON.stringify(schema, undefined, 2)]);
       }
       if (file !== undefined && isDeleted === true) throw new UsageError('--delete takes no file');
-      const schema = file === undefined ? null : parse(file, await readText(file));
+      const schema = file === undefined ? null : parseSchema(file, await readText(file));
       return printRelease(
         options,
         scope,
@@ -41,12 +42,4 @@ export function defineSchema(parent: Command): void {
         ),
       );
     });
-}
-
-function parse(file: string, text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (cause) {
-    throw new CommandFailedError(`${file} must be JSON: ${(cause as Error).message}`, { cause });
-  }
 }

@@ -1,3 +1,4 @@
+import type { InstanceChanges, InstanceList } from '@corral/platform/internal';
 import type { ServiceInstance } from '@corral/registry';
 import type { LiveEvent } from '../../common/live/read-events.js';
 
@@ -8,25 +9,13 @@ export interface Instances {
   readonly byId: ReadonlyMap<string, ServiceInstance>;
 }
 
-interface FullEvent {
-  readonly preserved: boolean;
-  readonly instances: readonly ServiceInstance[];
-}
-
-interface DeltaEvent {
-  readonly preserved: boolean;
-  readonly added: readonly ServiceInstance[];
-  readonly updated: readonly ServiceInstance[];
-  readonly removed: readonly string[];
-}
-
 /** The state after an event of `v1/registry/services/{service}/watch`. */
 export function foldInstances(before: Instances | undefined, { kind, data }: LiveEvent): Instances {
   if (kind === 'full') {
-    const { instances, preserved } = data as FullEvent;
+    const { instances, preserved } = data as InstanceList;
     return { preserved, byId: new Map(instances.map((instance) => [instance.id, instance])) };
   }
-  const { preserved, added, updated, removed } = data as DeltaEvent;
+  const { preserved, added, updated, removed } = data as InstanceChanges;
   const byId = new Map(before?.byId);
   for (const instance of [...added, ...updated]) byId.set(instance.id, instance);
   for (const id of removed) byId.delete(id);

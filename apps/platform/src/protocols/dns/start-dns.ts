@@ -1,3 +1,4 @@
+import { formatHost } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import { isLoopback } from '@corral/primitives';
 import { Registry } from '@corral/registry';
@@ -54,7 +55,7 @@ export async function startDns(
     onAnswer: (transport, rcode) => metrics.dnsQuery(transport, rcode),
   });
   const { dnsAddress, dnsPort = PORT_DEFAULT } = config;
-  const place = `${dnsAddress.includes(':') ? `[${dnsAddress}]` : dnsAddress}:${dnsPort}`;
+  const place = formatHost({ host: dnsAddress, port: dnsPort });
   try {
     const port = await listen(server, dnsAddress, dnsPort);
     log.info(`DNS at ${place.replace(/\d+$/, `${port}`)} for names below ${config.dnsDomain}`);

@@ -1,3 +1,4 @@
+import { formatHost } from '@corral/client/internal';
 import type { ServiceInstance } from '@corral/registry';
 
 /** One element of the response that Prometheus expects from an `http_sd_configs` URL. */
@@ -25,5 +26,5 @@ export function targetGroupOf(instance: ServiceInstance): TargetGroup | undefine
   };
   const labels: Record<string, string> = port === undefined ? { __scheme__: 'https' } : {};
   for (const [name, value] of Object.entries(facts)) if (value !== undefined) labels[PREFIX + name] = String(value);
-  return { targets: [`${address.includes(':') ? `[${address}]` : address}:${scraped}`], labels };
+  return { targets: [formatHost({ host: address, port: scraped })], labels };
 }
