@@ -3,7 +3,7 @@ export { OutputTail } from './process/output-tail.js';
 export { killTree } from './process/process-tree.js';
 export type { Processes, StartedProcess } from './process/processes.js';
 export { FORWARDED_SIGNALS, isKeyboardSignal } from './process/signals.js';
-export type { ProcessExit, ProcessOptions } from './process/supervised-process.js';
+export type { ProcessExit } from './process/supervised-process.js';
 export { systemProcesses } from './process/system-processes.js';
 export { RunFailedError } from './run/errors.js';
 export { httpPost } from './run/http-post.js';

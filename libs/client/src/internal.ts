@@ -32,10 +32,10 @@ export { openSnapshot, readTransactions, type SnapshotStream } from './operation
 export { transferLeadership } from './operations/transfer-leadership.js';
 export { isCurrent } from './session/connection-state.js';
 export { parseCredentials } from './session/parse-credentials.js';
-export { type Deadline, withDeadline } from './deadline.js';
-export { type LinkedSignal, linkSignals, onAbort, pause, unlessAborted } from './on-abort.js';
-export { AsyncQueue, type AsyncQueueOptions } from './streams/async-queue.js';
+export { withDeadline } from './deadline.js';
+export { linkSignals, onAbort, pause, unlessAborted } from './on-abort.js';
+export { AsyncQueue } from './streams/async-queue.js';
 export { unpooled } from './unpooled.js';
-export { HostClock, type TimeSource } from './ports/host-clock.js';
+export { HostClock } from './ports/host-clock.js';
 export type { ClientHost } from './ports/client-host.js';
 export { offLoop, offLoopWork } from './ports/off-loop.js';

@@ -2,11 +2,10 @@
 export { type Clock, clockOn, pause } from './clock.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
-export { DOCUMENT_FORMATS, type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
+export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
 export { mergeLevels } from './effective.js';
 export { ENCRYPT_MARK, hasEncryptedValues } from './encryption/encrypted-document.js';
 export { decryptText, encryptText, isEncrypted, maskTokens } from './encryption/encrypted-value.js';
-export { toStoredFormat } from './formats/convert.js';
 export { parseContent, parseNewContent } from './formats/parse.js';
 export { escapePropertyKey, escapePropertyValue, propertyLines } from './formats/properties-lines.js';
 export { isCurrentRelease, lastReleaseIn, releaseCounterPaths, withLastRelease } from './layout/release-counter.js';
@@ -18,10 +17,10 @@ export { hasChanges } from './plan/planner.js';
 export { CALLER } from './policy/identity.js';
 export { checkPolicy, checkStrategy, rolloutUnder } from './policy/policy.js';
 export { followRollout, type RolloutProgress } from './rollout/progress.js';
-export { type Gate, type GateQuestion, RolloutController } from './rollout/controller.js';
+export { RolloutController } from './rollout/controller.js';
 export { createGates, gateNames, type GateSpec } from './rollout/gates.js';
-export type { StageSelector, StageSpec } from './rollout/spec.js';
-export type { GateVerdict, RolloutOutcome, RolloutState } from './rollout/state.js';
+export type { StageSpec } from './rollout/spec.js';
+export type { RolloutOutcome, RolloutState } from './rollout/state.js';
 export type { SubscriberRegistration } from './sessionless/subscriber-records.js';
 export {
   type Acknowledgement,
@@ -34,7 +33,7 @@ export { SpringMirror } from './spring/spring-mirror.js';
 export { SpringView, type SpringWriteResult } from './spring/spring-view.js';
 export { levelsOf } from './store/reading/levels.js';
 export { checkWait } from './store/subscribers/subscribers.js';
-export type { DocumentChangeInfo, DocumentInfo, Removal, SubscriberInfo } from './store/types.js';
+export type { DocumentChangeInfo, DocumentInfo, SubscriberInfo } from './store/types.js';
 export { ConfigSubscription } from './subscription/config-subscription.js';
 export { maskSecrets, withoutEncrypted } from './subscription/conceal.js';
 export { copyIn } from './subscription/copy-directory.js';
@@ -57,7 +56,6 @@ export {
   type TrafficCheck,
   trafficTargetValidators,
 } from './traffic/traffic-documents.js';
-export { type CompiledSchema, compileSchema } from './validation/json-schema.js';
 export { mergeTrees } from './values/merge.js';
 export { valueAt } from './values/look-up.js';
 export { isTree } from './values/tree.js';

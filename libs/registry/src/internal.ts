@@ -12,20 +12,17 @@ export {
   TAG_RULE,
 } from './instance/check-instance.js';
 export { whole as checkWholeField } from './check-value.js';
-export { checkFilter } from './check-options.js';
-export { FilteredUpdates } from './watch/filtered-updates.js';
-export { InstanceCopies } from './local-copy/instance-copies.js';
-export { healthRecordIn, type HealthRecord } from './health/health-record.js';
+export { healthRecordIn } from './health/health-record.js';
 export { AllServices } from './platform/all-services.js';
-export { applyOperatorChange, type OperatorChange } from './instance/operator-change.js';
+export type { OperatorChange } from './instance/operator-change.js';
 export { changeAvailability } from './lease/change-availability.js';
 export { takesWork } from './instance/instance.js';
 export { limits } from './instance/limits.js';
-export { type GrantOptions, LeaseKeeper, type LeaseKeeperOptions } from './lease/lease-keeper.js';
+export { type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
 export { isLeasedInstance } from './lease/replacement.js';
 export type { RegistrationRef } from './lease/lease-table.js';
-export { HealthChecker, type HealthCheckerOptions } from './health/health-checker.js';
+export { HealthChecker } from './health/health-checker.js';
 export { networkProbes } from './health/network-probes.js';
 export { portOf, type Probe, type Probes, type ProbeTarget } from './health/probe.js';
-export { type ProberOptions, VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';
+export { VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';
 export { checkInstanceFields, FOREIGN_INSTANCE_FIELDS } from './option-names.js';

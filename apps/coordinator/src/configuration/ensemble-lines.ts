@@ -16,9 +16,6 @@ export interface UnreadableLine {
   readonly allowed: string;
 }
 
-/** No lines at all: a member that stands alone. */
-export const NO_ENSEMBLE: Ensemble = { members: [], groups: new Map(), weights: new Map(), version: 0 };
-
 /** Tells whether a key belongs to this file's business. */
 export function isEnsembleKey(key: string): boolean {
   return /^(server|group|weight)\./.test(key);

@@ -17,8 +17,6 @@ export function isRunning(pid: number, name: RegExp): boolean {
   }
 }
 
-export const isZombie = (pid: number): boolean => /\) Z /.test(readIfExists(`/proc/${pid}/stat`) ?? '');
-
 /** Kills a process and its children, even if they are frozen. */
 export function killWithChildren(pid: number): void {
   const children = readIfExists(`/proc/${pid}/task/${pid}/children`)?.match(/\d+/g) ?? [];
