@@ -14,6 +14,8 @@ import {
 import { Serves } from '../../transport/serves.decorator.js';
 import { CoordinationService } from './coordination.service.js';
 
+const Name = PathName('name', ZNODE_NAME);
+
 /** The routes of locks, semaphores or elections: who holds one, and the leases by which a caller does. */
 export function holdingController(kind: HoldingKind): Type {
   const noun = kind[0]!.toUpperCase() + kind.slice(1);
@@ -37,11 +39,7 @@ export function holdingController(kind: HoldingKind): Type {
       summary: 'Get holders and waiters; with index, long-poll for a change',
     })
     @RespondsWithState('HoldersState', 'Holders')
-    async state(
-      @PathName('name', ZNODE_NAME) name: string,
-      @Query() query: LongPollQuery,
-      @Res() { call }: HttpReply,
-    ): Promise<void> {
+    async state(@Name name: string, @Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
       call.send(await this.coordination.holders(call, { kind, name }, call.longPoll(query)));
     }
 
@@ -52,11 +50,7 @@ export function holdingController(kind: HoldingKind): Type {
       summary: 'Server-sent events: who holds it and who waits, now and after every change',
     })
     @RespondsWithEvents({ full: 'HoldersState' }, 'The state, and each change while the stream is open')
-    watch(
-      @PathName('name', ZNODE_NAME) name: string,
-      @Query() { index }: LongPollQuery,
-      @Res() { call }: HttpReply,
-    ): Promise<void> {
+    watch(@Name name: string, @Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
       return this.coordination.watch(call, { kind, name }, call.events(index));
     }
 
@@ -64,11 +58,7 @@ export function holdingController(kind: HoldingKind): Type {
     @Serves(CoordinationService, 'renew')
     @ApiOperation({ operationId: `renew${noun}Lease`, summary: 'Renew the lease; on 404, stop the work' })
     @RespondsWith(200, 'HeldLease', 'The caller still holds it')
-    renew(
-      @PathName('name', ZNODE_NAME) name: string,
-      @PathName('leaseId') leaseId: string,
-      @Req() { call }: HttpRequest,
-    ): Promise<HeldLease> {
+    renew(@Name name: string, @PathName('leaseId') leaseId: string, @Req() { call }: HttpRequest): Promise<HeldLease> {
       return this.coordination.renew(call, { kind, name }, leaseId);
     }
 
@@ -76,11 +66,7 @@ export function holdingController(kind: HoldingKind): Type {
     @Serves(CoordinationService, 'release')
     @ApiOperation({ operationId: `release${noun}Lease`, summary: 'Release the lease (idempotent)' })
     @RespondsWithNothing('The caller does not hold it')
-    release(
-      @PathName('name', ZNODE_NAME) name: string,
-      @PathName('leaseId') leaseId: string,
-      @Req() { call }: HttpRequest,
-    ): Promise<void> {
+    release(@Name name: string, @PathName('leaseId') leaseId: string, @Req() { call }: HttpRequest): Promise<void> {
       return this.coordination.release(call, { kind, name }, leaseId);
     }
 
@@ -88,11 +74,7 @@ export function holdingController(kind: HoldingKind): Type {
     @Serves(CoordinationService, 'acquire')
     @ApiOperation({ operationId: `acquire${noun}Lease`, summary: 'Acquire it with a lease; with waitMs, wait for it' })
     @RespondsWith(201, 'HeldLease', 'The caller holds it')
-    acquire(
-      @PathName('name', ZNODE_NAME) name: string,
-      @Body() input: AcquireDto,
-      @Req() { call }: HttpRequest,
-    ): Promise<HeldLease> {
+    acquire(@Name name: string, @Body() input: AcquireDto, @Req() { call }: HttpRequest): Promise<HeldLease> {
       return this.coordination.acquire(call, { kind, name }, input);
     }
   }
@@ -114,11 +96,7 @@ export class PermitsController {
     summary: 'Change how many processes may hold a permit at once; those that hold one keep it',
   })
   @RespondsWithNothing('The new limit applies while the semaphore is in use')
-  resize(
-    @PathName('name', ZNODE_NAME) name: string,
-    @Body() { permits }: PermitsDto,
-    @Req() { call }: HttpRequest,
-  ): Promise<void> {
+  resize(@Name name: string, @Body() { permits }: PermitsDto, @Req() { call }: HttpRequest): Promise<void> {
     return this.coordination.resize(call, { kind: 'semaphore', name }, permits);
   }
 }

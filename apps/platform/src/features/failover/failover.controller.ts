@@ -8,6 +8,8 @@ import { RespondsWithEvents, RespondsWithState } from '../../transport/http/open
 import { Serves } from '../../transport/serves.decorator.js';
 import { FailoverService } from './failover.service.js';
 
+const Group = PathName('group', ZNODE_NAME);
+
 /** The state of failover groups, from memory. */
 @ApiTags('failover')
 @Controller('v1/failover')
@@ -21,11 +23,7 @@ export class FailoverController {
     summary: 'The active, the candidates and the last transitions; with index, a long poll for the next change',
   })
   @RespondsWithState('FailoverGroup', 'The group')
-  async status(
-    @PathName('group', ZNODE_NAME) group: string,
-    @Query() query: LongPollQuery,
-    @Res() { call }: HttpReply,
-  ): Promise<void> {
+  async status(@Group group: string, @Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     call.send(await this.failover.status(call, group, call.longPoll(query)));
   }
 
@@ -36,11 +34,7 @@ export class FailoverController {
     summary: 'Server-sent events: the group now, and after every change',
   })
   @RespondsWithEvents({ full: 'FailoverGroup' }, 'The group, and each change while the stream is open')
-  watch(
-    @PathName('group', ZNODE_NAME) group: string,
-    @Query() { index }: LongPollQuery,
-    @Res() { call }: HttpReply,
-  ): Promise<void> {
+  watch(@Group group: string, @Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.failover.watch(call, group, call.events(index));
   }
 }

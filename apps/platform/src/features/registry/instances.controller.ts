@@ -11,6 +11,8 @@ import { InstancesQuery, ServiceWatchQuery } from './dto/instances.query.js';
 import { filteredListBytes, isFiltered } from './instance-list.js';
 import { RegistryService } from './registry.service.js';
 
+const Service = PathName('service', INSTANCE_NAME);
+
 /** The instances of a service: now, and as they come and go. All of it is answered from memory, which one watch keeps up to date. */
 @ApiTags('registry')
 @ApiParam({ name: 'service', schema: { type: 'string' }, example: 'pricing' })
@@ -25,11 +27,7 @@ export class InstancesController {
     summary: 'List the instances of a service; with index, long-poll for a change',
   })
   @RespondsWithState('InstanceList', 'Instances')
-  async list(
-    @PathName('service', INSTANCE_NAME) service: string,
-    @Query() query: InstancesQuery,
-    @Res() reply: HttpReply,
-  ): Promise<void> {
+  async list(@Service service: string, @Query() query: InstancesQuery, @Res() reply: HttpReply): Promise<void> {
     const { feed, isConnected } = await this.registry.instances(
       reply.call,
       service,
@@ -49,7 +47,7 @@ export class InstancesController {
   @ApiOperation({ operationId: 'getInstance', summary: 'Get an instance' })
   @RespondsWithState('Instance', 'The instance')
   async one(
-    @PathName('service', INSTANCE_NAME) service: string,
+    @Service service: string,
     @PathName('id', INSTANCE_NAME) id: string,
     @Res() { call }: HttpReply,
   ): Promise<void> {
@@ -66,11 +64,7 @@ export class InstancesController {
     { full: 'InstanceList', delta: 'InstanceChanges' },
     'All instances, then every change for as long as the stream is open',
   )
-  watch(
-    @PathName('service', INSTANCE_NAME) service: string,
-    @Query() query: ServiceWatchQuery,
-    @Res() { call }: HttpReply,
-  ): Promise<void> {
+  watch(@Service service: string, @Query() query: ServiceWatchQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.registry.watch(
       call,
       service,

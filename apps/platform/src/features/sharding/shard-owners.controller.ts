@@ -8,6 +8,8 @@ import { RespondsWithEvents, RespondsWithState } from '../../transport/http/open
 import { Serves } from '../../transport/serves.decorator.js';
 import { ShardingService } from './sharding.service.js';
 
+const Group = PathName('group', ZNODE_NAME);
+
 /** Who has which shard, for programs that send each message to the owner of its key. */
 @ApiTags('sharding')
 @Controller('v1/sharding/:group')
@@ -21,11 +23,7 @@ export class ShardOwnersController {
     summary: 'The owners of all shards; with index, a long poll for the next change',
   })
   @RespondsWithState('ShardOwners', 'The owners')
-  async owners(
-    @PathName('group', ZNODE_NAME) group: string,
-    @Query() query: LongPollQuery,
-    @Res() { call }: HttpReply,
-  ): Promise<void> {
+  async owners(@Group group: string, @Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     call.send(await this.sharding.owners(call, group, call.longPoll(query)));
   }
 
@@ -36,11 +34,7 @@ export class ShardOwnersController {
     { full: 'ShardOwners', delta: 'ShardOwnerChanges' },
     'The owners, then changes for as long as the stream is open',
   )
-  watch(
-    @PathName('group', ZNODE_NAME) group: string,
-    @Query() { index }: LongPollQuery,
-    @Res() { call }: HttpReply,
-  ): Promise<void> {
+  watch(@Group group: string, @Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
     return this.sharding.watchOwners(call, group, call.events(index));
   }
 }

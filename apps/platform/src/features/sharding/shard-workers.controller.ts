@@ -15,6 +15,8 @@ import { JoinDto, ReportDto } from './dto/worker.dto.js';
 import type { AssignmentWait } from './shard-workers.js';
 import { ShardingService } from './sharding.service.js';
 
+const Group = PathName('group', ZNODE_NAME);
+
 /** The lease must be renewed before its time is over, also by a worker that waits. */
 const WAITS_PER_TTL = 3;
 
@@ -28,11 +30,7 @@ export class ShardWorkersController {
   @Serves(ShardingService, 'join')
   @ApiOperation({ operationId: 'joinShardGroup', summary: 'Join the group as a worker' })
   @RespondsWith(201, 'ShardWorkerLease', 'The caller is a worker; shards come with the answers to its reports')
-  join(
-    @PathName('group', ZNODE_NAME) group: string,
-    @Body() input: JoinDto,
-    @Req() { call }: HttpRequest,
-  ): Promise<WorkerLease> {
+  join(@Group group: string, @Body() input: JoinDto, @Req() { call }: HttpRequest): Promise<WorkerLease> {
     return this.sharding.join(call, group, input);
   }
 
@@ -44,7 +42,7 @@ export class ShardWorkersController {
   })
   @RespondsWith(200, 'ShardWorkerLease', 'The lease is renewed')
   report(
-    @PathName('group', ZNODE_NAME) group: string,
+    @Group group: string,
     @PathName('leaseId') leaseId: string,
     @Body() { waitMs = 0, ...report }: ReportDto,
     @Req() { call }: HttpRequest,
@@ -62,7 +60,7 @@ export class ShardWorkersController {
   })
   @RespondsWithEvents({ full: 'ShardAssignment' }, 'The assignment, and each change while the stream is open')
   watch(
-    @PathName('group', ZNODE_NAME) group: string,
+    @Group group: string,
     @PathName('leaseId') leaseId: string,
     @Query() { index }: LongPollQuery,
     @Res() { call }: HttpReply,
@@ -74,11 +72,7 @@ export class ShardWorkersController {
   @Serves(ShardingService, 'leave')
   @ApiOperation({ operationId: 'leaveShardGroup', summary: 'Leave the group after stopping all shards (idempotent)' })
   @RespondsWithNothing('The caller is not a worker')
-  leave(
-    @PathName('group', ZNODE_NAME) group: string,
-    @PathName('leaseId') leaseId: string,
-    @Req() { call }: HttpRequest,
-  ): Promise<void> {
+  leave(@Group group: string, @PathName('leaseId') leaseId: string, @Req() { call }: HttpRequest): Promise<void> {
     return this.sharding.leave(call, group, leaseId);
   }
 }
