@@ -2,6 +2,8 @@
 export const limits = {
   /** Characters of a namespace, application, profile or document name. */
   nameLengthMax: 128,
+  /** The highest `expectedRelease`. */
+  releaseMax: 1_000_000_000,
   /** Profiles that one subscriber may stack. */
   profilesMax: 16,
   /** Documents of one scope, all profiles together. Keeps a release's record within one znode. */

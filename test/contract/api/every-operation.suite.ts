@@ -17,19 +17,20 @@ describe.each(WAYS)('every operation, %s', (way) => {
   const call = async (name: string, request: object = {}, author: keyof typeof senders = 'team'): Promise<Body> => {
     called.add(name);
     try {
-      return await senders[author](name, request);
+      return await senders[author](name, { ...request });
     } finally {
       await stage.sleep(600);
     }
   };
-  const kindOf = async (name: string, request: object) => ((await outcomeOf(call(name, request))) as Body).kind;
+  const kindOf = async (name: string, request: object) =>
+    ((await outcomeOf(call(name, request))) as { kind?: string }).kind;
   const other = () => stage.http(stage.platforms[1]!.url, 'team');
   const stored: Send = (name, request) => overHttp(other())(name, request);
   const get = async (path: string): Promise<Body> => (await other().get(`/v1/${path}`)).body;
   const journal = async (name: string) =>
-    (await get('changes?limit=100')).changes
-      .filter((change: Body) => change.name === name)
-      .map(({ by, text }: Body) => `${by}: ${text}`);
+    ((await get('changes?limit=100')).changes as Record<string, string>[])
+      .filter((change) => change['name'] === name)
+      .map(({ by, text }) => `${by}: ${text}`);
 
   beforeAll(async () => {
     await stage.start();
@@ -141,7 +142,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
         (error: unknown) => error,
       );
       expect(problem.kind).toBe('approval-required');
-      return problem.extras.members.approval;
+      return problem.extras.members.approval as string;
     };
     const rejected = await propose('n: 7');
     await call('config.reject', { namespace, id: rejected, reason: 'no' }, 'colleague');
@@ -164,7 +165,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
 
   it('registers, drains and removes a static instance', async () => {
     const which = { service: 'shop-db', id: 'primary one' };
-    const listed = async () => (await get('registry/services/shop-db/instances')).instances;
+    const listed = async () => (await get('registry/services/shop-db/instances')).instances as unknown;
     await call('registry.registerStatic', { ...which, address: '127.0.9.1', port: 5432, tags: ['sql'] });
     expect(await call('registry.services')).toEqual({ services: ['shop-db'] });
     expect(await call('registry.changeAvailability', { ...which, status: 'DRAINING' })).toMatchObject({

@@ -219,10 +219,11 @@ describe('a platform', () => {
   });
 
   it('gives every operation a readable id of its own', async () => {
-    const { paths } = (await stage.http(stage.platforms[0]!.url).get('/openapi.json')).body;
-    const ids = Object.values<Body>(paths).flatMap((methods) =>
-      Object.values<Body>(methods).map(({ operationId }) => operationId),
-    );
+    const paths = (await stage.http(stage.platforms[0]!.url).get('/openapi.json')).body.paths as Record<
+      string,
+      Record<string, { operationId: string }>
+    >;
+    const ids = Object.values(paths).flatMap((methods) => Object.values(methods).map(({ operationId }) => operationId));
     expect(ids).toContain('registerInstance');
     expect(
       ids.filter((id, i) => !/^[a-z][A-Za-z]+$/.test(id) || id.includes('Controller') || ids.indexOf(id) !== i),

@@ -1,9 +1,8 @@
 /** Random calls on a few names, so that they meet each other. A third of them have one invalid field. */
 import fc from 'fast-check';
-import type { Body } from '../support/http-api.js';
-import { NOT_A_MESSAGE, OPERATIONS } from './wire.js';
+import { type Fields, NOT_A_MESSAGE, OPERATIONS } from './wire.js';
 
-export type Call = readonly [name: string, request: Body];
+export type Call = readonly [name: string, request: Fields];
 
 const oneOf = fc.constantFrom;
 const maybe = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined, freq: 2 });

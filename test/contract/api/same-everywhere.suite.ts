@@ -1,9 +1,8 @@
 /** The same random calls on a cluster of its own for each way: the outcomes and the znodes must be equal. */
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { configProblem } from '@corral/api/internal';
-import { ConfigStore } from '@corral/live-config';
+import { ConfigStore, type ReleaseRequest } from '@corral/live-config';
 import fc from 'fast-check';
-import type { Body } from '../support/http-api.js';
 import { ApiStage, type Outcome, outcomeOf, type Way } from './api-stage.js';
 import { anyCall, type Call } from './random-calls.js';
 import { NOT_A_MESSAGE, type Send, sharedPart, usesGrpc } from './wire.js';
@@ -47,7 +46,7 @@ function library(stage: ApiStage): Send {
       return direct(name, request);
     const { application, namespace, ...release } = request;
     return stage
-      .wait(store.publish({ scope: { namespace, application }, ...release }))
+      .wait(store.publish({ scope: { namespace, application }, ...release } as ReleaseRequest))
       .catch((error) => Promise.reject(configProblem(error)!));
   };
 }
@@ -70,13 +69,13 @@ async function run(way: Way | 'library'): Promise<{ outcomes: Outcome[]; tree: o
 }
 
 /** What of an outcome must be equal in this way. Only `remote` also has the same text in every error. */
-function essence(way: Way | 'library', [name, request]: Call, outcome: Body, isReference: boolean): unknown {
+function essence(way: Way | 'library', [name, request]: Call, outcome: Outcome, isReference: boolean): unknown {
   if (!('kind' in outcome)) {
     return isReference && way === 'grpc' && usesGrpc(name, request) ? sharedPart(name, outcome.result) : outcome.result;
   }
   if (way === 'remote') return outcome;
   if (way === 'library') return outcome.kind;
-  const fields = outcome.fields.map((field: string) => field.replace('.select', ''));
+  const fields = outcome.fields.map((field) => field.replace('.select', ''));
   // A gRPC message has no path, so its invalid names are reported together with its other fields.
   return { kind: outcome.kind, fields: isReference && way === 'grpc' ? expect.arrayContaining(fields) : fields };
 }
@@ -98,10 +97,10 @@ describe('random valid and invalid calls', () => {
     async (way) => {
       const { outcomes, tree } = await run(way);
       for (const [i, call] of CALLS.entries()) {
-        expect({ i, call, outcome: essence(way, call, outcomes[i], false) }).toEqual({
+        expect({ i, call, outcome: essence(way, call, outcomes[i]!, false) }).toEqual({
           i,
           call,
-          outcome: essence(way, call, direct.outcomes[i], true),
+          outcome: essence(way, call, direct.outcomes[i]!, true),
         });
       }
       expect(tree).toEqual(direct.tree);

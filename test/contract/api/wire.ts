@@ -1,10 +1,17 @@
 /** The operations of `Api` as programs in other languages call them: by their routes, and by the .proto files. */
-import { ProblemError } from '@corral/api';
+import { ProblemError, type ProblemKind } from '@corral/api';
 import { CONFIG, type DeclaredOperation, FAILOVER, operationsOf, REGISTRY, SHARDING } from '@corral/api/internal';
 import { type GrpcApi, problemIn } from '../support/grpc-client.js';
-import type { Body, HttpApi } from '../support/http-api.js';
+import type { HttpApi } from '../support/http-api.js';
 
-export type Send = (name: string, request: Body) => Promise<Body>;
+export type Fields = Record<string, unknown>;
+export type Send = (name: string, request: Fields) => Promise<unknown>;
+
+interface Problem {
+  type: string;
+  detail: string;
+  errors?: { field: string; message: string }[];
+}
 
 export const OPERATIONS = new Map<string, DeclaredOperation>(
   [CONFIG, FAILOVER, REGISTRY, SHARDING].flatMap((feature) =>
@@ -13,9 +20,10 @@ export const OPERATIONS = new Map<string, DeclaredOperation>(
 );
 
 /** A transport names a field by its place in the message. */
-function problemOf({ detail, errors, type, ...members }: Body): ProblemError {
-  const fields = errors?.map((each: Body) => ({ ...each, field: each.field.replace(/^(query|instance)\./, '') }));
-  return new ProblemError(type.replace('urn:corral:problem:', ''), detail, { errors: fields, members });
+function problemOf(document: unknown): ProblemError {
+  const { detail, errors, type, ...members } = document as Problem;
+  const fields = errors?.map((each) => ({ ...each, field: each.field.replace(/^(query|instance)\./, '') }));
+  return new ProblemError(type.replace('urn:corral:problem:', '') as ProblemKind, detail, { errors: fields, members });
 }
 
 export function overHttp(http: HttpApi): Send {
@@ -24,7 +32,7 @@ export function overHttp(http: HttpApi): Send {
     const input = Object.entries(request).filter(([field, value]) => !(field in names) && value !== undefined);
     const target = path.replaceAll(/\{(\w+)\}/g, (_all, field: string) => {
       const { alias } = names[field]!;
-      return alias && request[field] === alias.value ? alias.inPath : encodeURIComponent(request[field]);
+      return alias && request[field] === alias.value ? alias.inPath : encodeURIComponent(request[field] as string);
     });
     const query = hasBody ? '' : `?${new URLSearchParams(input as [string, string][]).toString()}`;
     const { body, status } = await http.send(
@@ -33,47 +41,60 @@ export function overHttp(http: HttpApi): Send {
       hasBody && inputClass ? Object.fromEntries(input) : undefined,
     );
     if (status >= 400) throw problemOf(body);
-    return status === 204 ? undefined : body;
+    return status === 204 ? undefined : (body as unknown);
   };
 }
 
 interface GrpcCall {
   readonly method: string;
-  readonly message?: (request: Body) => object;
+  readonly message?: (request: Fields) => object;
   /** The part of the result that the response has, from the result and from the response. */
-  readonly shared?: readonly [(result: Body) => unknown, (response: Body) => unknown];
+  readonly shared?: readonly [(result: Fields) => unknown, (response: Fields) => unknown];
 }
 
 const pick =
   (...fields: string[]) =>
-  (value: Body) =>
+  (value: Fields) =>
     Object.fromEntries(fields.map((field) => [field, value[field]]));
-const both = (of: (value: Body) => unknown) => [of, of] as const;
-const stageOf = ({ promote, select, ...stage }: Body) => ({ ...stage, ...select, manual: promote === 'manual' });
+const both = (of: (value: Fields) => unknown) => [of, of] as const;
+const stageOf = ({ promote, select, ...stage }: Fields) => ({
+  ...stage,
+  ...(select as Fields),
+  manual: promote === 'manual',
+});
 const transition = both(pick('from', 'to', 'cause', 'askedBy'));
 
 export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
   'config.publish': {
     method: 'Publish',
-    message: (request) => ({ ...request, rollout: request.rollout && { stages: request.rollout.stages.map(stageOf) } }),
+    message: (request) => ({
+      ...request,
+      rollout: request['rollout'] && { stages: (request['rollout'] as { stages: Fields[] }).stages.map(stageOf) },
+    }),
     shared: [
-      ({ release }) => ({ release: release.release, staged: release.staged === true }),
+      ({ release }) => pick('release', 'staged')({ staged: false, ...(release as Fields) }),
       pick('release', 'staged'),
     ],
   },
   'config.promote': {
     method: 'Promote',
-    message: (request) => ({ ...request, stage: request.stage === undefined ? undefined : request.stage + 1 }),
+    message: (request) => ({
+      ...request,
+      stage: typeof request['stage'] === 'number' ? request['stage'] + 1 : undefined,
+    }),
     shared: both(pick('release')),
   },
   'config.abort': { method: 'Abort', shared: both(pick('release')) },
-  'config.remove': { method: 'Remove', shared: [({ removal }) => removal.release, ({ release }) => release] },
+  'config.remove': {
+    method: 'Remove',
+    shared: [({ removal }) => (removal as Fields)['release'], ({ release }) => release],
+  },
   'registry.registerStatic': {
     method: 'RegisterStatic',
     message: (instance) => ({ instance }),
     shared: [
       pick('id', 'address', 'port', 'status', 'weight'),
-      ({ instance }) => pick('id', 'address', 'port', 'status', 'weight')(instance),
+      ({ instance }) => pick('id', 'address', 'port', 'status', 'weight')(instance as Fields),
     ],
   },
   'registry.deregisterStatic': { method: 'DeregisterStatic' },
@@ -88,33 +109,37 @@ export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
   'failover.confirmFenced': { method: 'ConfirmFenced' },
   'sharding.findOwner': {
     method: 'FindOwner',
-    shared: both(({ key, owners, shard }) => ({ key, shard, owners: owners.map(pick('instance', 'role')) })),
+    shared: both(({ key, owners, shard }) => ({
+      key,
+      shard,
+      owners: (owners as Fields[]).map(pick('instance', 'role')),
+    })),
   },
 };
 
 /** Marks a request that no message can hold, such as one with an unknown field. It goes over HTTP. */
 export const NOT_A_MESSAGE = Symbol('not a message');
 
-export const usesGrpc = (name: string, request: Body): boolean =>
-  name in GRPC_CALLS && !(NOT_A_MESSAGE in request) && request.schemas === undefined;
+export const usesGrpc = (name: string, request: Fields): boolean =>
+  name in GRPC_CALLS && !(NOT_A_MESSAGE in request) && request['schemas'] === undefined;
 
 /** The part of a result that a gRPC response has too. */
-export const sharedPart = (name: string, result: unknown): unknown => GRPC_CALLS[name]!.shared?.[0](result);
+export const sharedPart = (name: string, result: unknown): unknown => GRPC_CALLS[name]!.shared?.[0](result as Fields);
 
 /** Resolves with the shared part of the result for a call that has a gRPC method. Others go over HTTP. */
 export function overGrpc(http: Send, open: (file: string, service: string) => GrpcApi): Send {
   const clients = new Map<string, GrpcApi>();
   return async (name, request) => {
     if (!usesGrpc(name, request)) return http(name, request);
-    const { message = (same: Body) => same, method, shared } = GRPC_CALLS[name]!;
+    const { message = (same: Fields) => same, method, shared } = GRPC_CALLS[name]!;
     const { grpcService, name: feature } = [CONFIG, FAILOVER, REGISTRY, SHARDING].find((each) =>
       name.startsWith(each.name),
     )!;
     if (!clients.has(feature)) clients.set(feature, open(`corral/${feature}/v1/${feature}.proto`, grpcService));
-    const response = await clients
+    const response: unknown = await clients
       .get(feature)!
       .call(method, message(request))
       .catch((error: unknown) => Promise.reject(problemOf(problemIn(error))));
-    return shared?.[1](response);
+    return shared?.[1](response as Fields);
   };
 }

@@ -1,4 +1,4 @@
-import { type ConfigApi, isProblem, ProblemError, unlessMissing } from '@corral/api';
+import { type ConfigApi, isProblem, type ProblemError, unlessMissing } from '@corral/api';
 import { configProblem } from '@corral/api/internal';
 import { type DocumentKey, KeyRing, type ScopeStatus } from '@corral/live-config';
 import { checkScope, describeScope, type StoredDocument } from '@corral/live-config/internal';

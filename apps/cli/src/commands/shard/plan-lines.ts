@@ -1,5 +1,5 @@
 import type { PlanView } from '@corral/api';
-import { ChangeGroupDto } from '@corral/api/internal';
+import type { ChangeGroupDto } from '@corral/api/internal';
 import type { Plan, Replica } from '@corral/sharding';
 import { tableOf } from '../../table.js';
 

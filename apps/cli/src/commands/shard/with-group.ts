@@ -23,7 +23,7 @@ export function onGroup<Name extends GroupOperation>(
   operation: Name,
   request: RequestOf<ShardingApi[Name]>,
 ): Promise<ResultOf<ShardingApi[Name]>> {
-  const { group } = request as { readonly group: string };
+  const { group } = request;
   // A move has the time in its request, and must be able to answer after it.
   const call = { timeoutMs: operation === 'move' ? undefined : options.timeout };
   return withApi(options, ({ sharding }) =>

@@ -7,7 +7,7 @@ import {
   operationsOf,
   validateMessage,
 } from '@corral/api/internal';
-import { ANSWER_MS_MAX, Ensemble } from '../ensemble/ensemble.js';
+import { ANSWER_MS_MAX, type Ensemble } from '../ensemble/ensemble.js';
 import { mayDo, type Subject } from '../security/access.js';
 import { actorOf } from '../security/author.js';
 import { authorize, authorizeReader } from '../security/authorize.js';

@@ -10,11 +10,11 @@ import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { CoordinationGrpcController } from './coordination.grpc-controller.js';
 import { CoordinationService } from './coordination.service.js';
 import { HoldersFeeds } from './holders-feed.js';
-import { holdingController, PermitsController } from './holding.controller.js';
+import { holdingControllers, PermitsController } from './holding.controller.js';
 
 /** Locks, semaphores and elections, held by leases, for programs in any language. */
 @Module({
-  controllers: [...HOLDING_KINDS.map(holdingController), PermitsController, CoordinationGrpcController],
+  controllers: [...HOLDING_KINDS.flatMap(holdingControllers), PermitsController, CoordinationGrpcController],
   providers: [
     {
       provide: GrantLeases,

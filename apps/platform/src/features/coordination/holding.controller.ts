@@ -16,12 +16,16 @@ import { CoordinationService } from './coordination.service.js';
 
 const Name = PathName('name', ZNODE_NAME);
 
-/** The routes of locks, semaphores or elections: who holds one, and the leases by which a caller does. */
-export function holdingController(kind: HoldingKind): Type {
+/** The routes of locks, semaphores or elections. */
+export function holdingControllers(kind: HoldingKind): Type[] {
   const noun = kind[0]!.toUpperCase() + kind.slice(1);
+  return [holdersController(kind, noun), leasesController(kind, noun)];
+}
+
+function holdersController(kind: HoldingKind, noun: string): Type {
   @ApiTags(pluralOf(kind))
   @Controller(`v1/${pluralOf(kind)}`)
-  class HoldingController {
+  class HoldersController {
     constructor(private readonly coordination: CoordinationService) {}
 
     @Get()
@@ -53,6 +57,15 @@ export function holdingController(kind: HoldingKind): Type {
     watch(@Name name: string, @Query() { index }: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {
       return this.coordination.watch(call, { kind, name }, call.events(index));
     }
+  }
+  return HoldersController;
+}
+
+function leasesController(kind: HoldingKind, noun: string): Type {
+  @ApiTags(pluralOf(kind))
+  @Controller(`v1/${pluralOf(kind)}`)
+  class LeasesController {
+    constructor(private readonly coordination: CoordinationService) {}
 
     @Put(':name/leases/:leaseId/heartbeat')
     @Serves(CoordinationService, 'renew')
@@ -80,8 +93,8 @@ export function holdingController(kind: HoldingKind): Type {
   }
   // The pipe and the OpenAPI document take the class of the body from here.
   const types = [String, AcquirePermitDto, Object];
-  if (kind === 'semaphore') Reflect.defineMetadata('design:paramtypes', types, HoldingController.prototype, 'acquire');
-  return HoldingController;
+  if (kind === 'semaphore') Reflect.defineMetadata('design:paramtypes', types, LeasesController.prototype, 'acquire');
+  return LeasesController;
 }
 
 @ApiTags('semaphores')

@@ -1,4 +1,5 @@
 import type { Scope } from '@corral/live-config';
+import { limits } from '@corral/live-config/internal';
 import { NAME, type NameRule } from '../input/names.js';
 import { invalidField } from '../problem.js';
 
@@ -14,7 +15,7 @@ export interface ReleaseRef extends Scope {
 
 /** The word that stands for a namespace's own documents where an application could. No name begins with `_`. */
 export const DEFAULTS = '_defaults';
-export const RELEASE_MAX = 0xffff_ffff;
+export const RELEASE_MAX = limits.releaseMax;
 /** A release reads, validates and writes. */
 export const RELEASE_WORK_MS = 10_000;
 
@@ -29,7 +30,7 @@ export const APPLICATION: NameRule = {
 
 export const RELEASE: NameRule = {
   rule: 'must be a whole number',
-  accepts: (value) => Number.isInteger(value) && (value as number) >= 0 && (value as number) <= RELEASE_MAX,
+  accepts: (value) => Number.isInteger(value) && (value as number) >= 0 && (value as number) < 1e10,
   isNumber: true,
 };
 

@@ -1,8 +1,10 @@
 import { Pace } from '../../background/pace.js';
 import { budgetOf } from '../../background/run-in-background.js';
+import { checkWhole } from '../../check-value.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { InvalidInputError } from '../../errors.js';
+import { limits } from '../../limits.js';
 import { checkScope } from '../../names.js';
 import { checkRolloutSpec } from '../../rollout/spec.js';
 import { applyChanges, type Draft, type DraftBuilder, prepareChanges } from './draft.js';
@@ -36,6 +38,8 @@ export async function releaseChanges(
   const scope = checkScope(request.scope);
   // Before any document is parsed, as a platform does.
   if (request.rollout !== undefined) checkRolloutSpec(request.rollout);
+  if (request.expectedRelease !== undefined)
+    checkWhole('expectedRelease', request.expectedRelease, 0, limits.releaseMax);
   const budget = budgetOf(scope);
   const changes = await prepareChanges(request.changes, scope, keys, budget);
   const pace = new Pace();
