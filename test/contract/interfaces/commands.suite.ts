@@ -39,6 +39,8 @@ export function commandsSuite(stage: InterfaceStage): void {
       const schema = join(stage.home, 'schema.json');
       writeFileSync(schema, '{"properties":{"port":{"type":"integer"}}}');
       await text(`config schema ${scope} * ${schema}`);
+      writeFileSync(schema, 'null');
+      await expect(text(`config schema ${scope} * ${schema}`)).rejects.toThrow('holds null');
       await expect(text(`config set ${scope} port=http --profile eu`)).rejects.toThrow(/port.*integer/);
       await expect(text(`config get ${scope} other`)).rejects.toThrow(`there is no document other in ${scope}`);
       await text(`config rollback ${scope} 1`);

@@ -34,6 +34,8 @@ export function defineSchema(parent: Command): void {
       }
       if (file !== undefined && isDeleted === true) throw new UsageError('--delete takes no file');
       const schema = file === undefined ? null : parseSchema(file, await readText(file));
+      if (file !== undefined && schema === null)
+        throw new UsageError(`${file} holds null, which is no schema; to remove the schema, use --delete`);
       return printRelease(
         options,
         scope,

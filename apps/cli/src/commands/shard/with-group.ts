@@ -6,6 +6,11 @@ import { type PlatformOptions, viaPlatform } from '../../platform/platform-optio
 import { withApi } from '../../platform/with-api.js';
 
 const TIMEOUT_MS = 30_000;
+/** The fields of a change, as the command line knows them. */
+const ARGUMENTS = new Map([
+  ...['with', 'without', 'pin.worker'].map((field) => [field, 'the worker'] as const),
+  ...['unpin', 'pin.shard', 'split.shard'].map((field) => [field, 'the shard'] as const),
+]);
 
 /** A command about one group of shards. */
 export const ofGroup = (parent: Command, name: string, summary: string) =>
@@ -28,8 +33,10 @@ export function onGroup<Name extends GroupOperation>(
   const call = { timeoutMs: operation === 'move' ? undefined : options.timeout };
   return withApi(options, ({ sharding }) =>
     (sharding[operation](request as never, call) as Promise<ResultOf<ShardingApi[Name]>>).catch((error: unknown) => {
-      if (isProblem(error, 'invalid-input') && error.extras.errors?.[0]?.field === 'group')
-        throw new UsageError(error.message);
+      const invalid = isProblem(error, 'invalid-input') ? error.extras.errors?.[0] : undefined;
+      if (invalid?.field === 'group') throw new UsageError((error as Error).message);
+      const argument = invalid && ARGUMENTS.get(invalid.field);
+      if (argument !== undefined) throw new CommandFailedError(`${argument} ${invalid!.message}`, { cause: error });
       if (!isProblem(error, 'not-found') || error.extras.members?.reason !== undefined) throw error;
       const advice = `"corral shard list" shows them, "corral shard create ${group} 64" makes it`;
       throw new CommandFailedError(`there is no group of shards ${group}; ${advice}`, { cause: error });
