@@ -56,6 +56,7 @@ import {
   AppliedInput,
   ConfigWatchInput,
   EffectiveQuery,
+  EffectiveReadQuery,
   TargetInput,
 } from './features/config/subscriptions/inputs.js';
 import { AcquireInput, HoldersInput, LeaseInput } from './features/coordination/dto/coordination.input.js';
@@ -106,6 +107,10 @@ export interface InputCase {
 const note = { author: 'ada', comment: 'why', expectedRelease: 3 };
 const fence = { path: '/locks/report/lock-0000000001', token: 7 };
 const wait = { share: 0.95, timeoutMs: 1000 };
+const effective = [
+  { profiles: 'a,b', instance: 'i-1', labels: 'zone:eu,tier:a', acknowledge: 'true', index: '3.1', wait: '30s' },
+  { secrets: 'masked' },
+];
 const stage = { name: 'canary', select: { percent: 10 }, soakMs: 5, gate: 'up', gateTimeoutMs: 9, promote: 'manual' };
 const rollout = { stages: [stage, { select: { labels: { zone: ['eu', 'us'] } }, soakMs: 0 }] };
 const written = { profile: 'production', name: 'discount', format: 'yaml', content: 'percent: 10', encrypted: true };
@@ -171,13 +176,8 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: StageSelectDto, samples: [{ percent: 10 }, { labels: { zone: 'eu' }, percent: 50 }] },
   { inputClass: PromoteDto, samples: [{ release: 7, stage: 0 }] },
   { inputClass: AbortDto, samples: [{ reason: 'errors' }] },
-  {
-    inputClass: EffectiveQuery,
-    samples: [
-      { profiles: 'a,b', instance: 'i-1', labels: 'zone:eu,tier:a', acknowledge: 'true', index: '3.1', wait: '30s' },
-      { secrets: 'masked' },
-    ],
-  },
+  { inputClass: EffectiveQuery, samples: effective },
+  { inputClass: EffectiveReadQuery, samples: [...effective, { earlier: '2' }] },
   { inputClass: ApplicationsQuery, samples: [{ withRemoved: 'true' }] },
   { inputClass: HistoryQuery, samples: [{ limit: '10', before: '5' }] },
   { inputClass: DiffQuery, samples: [{ from: '0', to: '2' }] },

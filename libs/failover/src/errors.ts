@@ -27,7 +27,7 @@ export class NoHealthyStandbyError extends SwitchoverRejectedError {
     readonly standbys: readonly UnhealthyStandby[],
   ) {
     const problems = standbys.map(({ id, problem }) => `${id} (${problem})`).join(', ');
-    const reason = `no standby is healthy: ${problems}; a forced failover to one of them by name (--force --to ID) ignores that`;
+    const reason = `no standby is healthy: ${problems}; a failover to one of them by name (--force --to ID) ignores that`;
     super(group, standbys.length === 0 ? 'there is no other candidate; start one' : reason);
   }
 }

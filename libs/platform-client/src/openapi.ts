@@ -1561,6 +1561,7 @@ export interface operations {
         readonly labels?: readonly string[];
         readonly acknowledge?: boolean;
         readonly secrets?: 'masked';
+        readonly earlier?: number;
       };
       readonly path: { readonly application: string; readonly namespace: string };
     };

@@ -49,6 +49,8 @@ export class PlatformClient {
   readonly #transport: Transport;
   readonly #timers: PlatformTimers;
   readonly #random: () => number;
+  /** The open streams, with the URL of each. */
+  readonly #streams = new Map<IncomingMessage, string>();
   #preferred = 0;
   #hasAcceptedStale = false;
 
@@ -109,11 +111,14 @@ export class PlatformClient {
     const headers: Record<string, string> = {};
     try {
       for (;;) {
-        const stream = await this.#atAnyPlatform({ ...fixed, headers }, async (response) => {
-          if (response.headers['content-type']?.startsWith('text/event-stream') === true) return response;
-          throw notAPlatform(response.resume());
+        const stream = await this.#atAnyPlatform({ ...fixed, headers }, async (response, url) => {
+          if (response.headers['content-type']?.startsWith('text/event-stream') !== true)
+            throw notAPlatform(response.resume());
+          this.#streams.set(response, url);
+          return response;
         });
         const source = this.#preferred;
+        stream.once('close', () => this.#streams.delete(stream));
         for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source), input.onStale)) {
           if (id !== undefined) headers['last-event-id'] = id;
           yield { id, event, data: JSON.parse(data) as unknown } as EventOf<P>;
@@ -135,7 +140,10 @@ export class PlatformClient {
     return typeof token === 'function' ? checkToken(token()) : token;
   }
 
-  async #atAnyPlatform<T>(exchange: Exchange, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
+  async #atAnyPlatform<T>(
+    exchange: Exchange,
+    read: (response: IncomingMessage, url: string) => Promise<T>,
+  ): Promise<T> {
     const { isIdempotent, signal } = exchange;
     const endsAtMs = this.#timers.nowMs() + (this.#options.retryMs ?? RETRY_MS);
     for (;;) {
@@ -150,7 +158,8 @@ export class PlatformClient {
             if (current === token) throw error;
             return this.#send(url, exchange, current);
           });
-          const result = await read(response);
+          const result = await read(response, url);
+          this.#leaveSilent(failures);
           this.#preferred = this.#urls.indexOf(url);
           if (response.headers['x-corral-rebalance'] !== undefined) this.#moveFrom(this.#preferred);
           return result;
@@ -168,6 +177,14 @@ export class PlatformClient {
       const pauseMs = Math.min(...problems.map(pauseAfter));
       if (this.#timers.nowMs() + pauseMs > endsAtMs) throw problems[0];
       await this.#pause(pauseMs, signal);
+    }
+  }
+
+  /** A stream would notice only after a minute that its platform hangs, and another platform has just answered. */
+  #leaveSilent(failures: readonly { readonly url: string; readonly cause: Error }[]): void {
+    for (const { cause, url } of failures) {
+      if (cause instanceof PlatformProblemError) continue;
+      for (const [stream, source] of this.#streams) if (source === url) stream.destroy();
     }
   }
 

@@ -35,6 +35,7 @@ export class ApiStage extends VirtualStage {
   async start(platformCount = 2): Promise<this> {
     const sha256 = (name: string) => createHash('sha256').update(name).digest('hex');
     const tokens = ['team', 'colleague'].map((name) => ({ name, sha256: sha256(name), grants: [GRANT] }));
+    tokens.push({ name: 'viewer', sha256: sha256('viewer'), grants: [{ ...GRANT, role: 'viewer' }] });
     const [tokenFile, keyFile] = [join(this.#home, 'tokens.yaml'), join(this.#home, 'keys.txt')];
     writeFileSync(tokenFile, JSON.stringify({ tokens }));
     writeFileSync(keyFile, KEYS);

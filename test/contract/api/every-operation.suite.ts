@@ -233,6 +233,17 @@ describe.each(WAYS)('every operation, %s', (way) => {
     ]);
   });
 
+  it('resizes a semaphore', async () => {
+    const { coordination } = stage.api('direct');
+    const acquire = () =>
+      stage.wait(coordination.acquire({ kind: 'semaphore', name: 'shop-imports', permits: 1, waitMs: 0 }));
+    await acquire();
+    await expect(acquire()).rejects.toMatchObject({ kind: 'held' });
+    await call('coordination.resize', { name: 'shop-imports', permits: 2 });
+    await acquire();
+    expect((await get('semaphores/shop-imports')).holders).toHaveLength(2);
+  });
+
   it('has left out no operation, and no gRPC method of one', () => {
     expect([...OPERATIONS.keys()].filter((name) => !called.has(name))).toEqual([]);
     expect(

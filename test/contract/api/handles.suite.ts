@@ -80,13 +80,48 @@ describe.each(['direct', 'remote'] as const)('the %s API', (way) => {
     await stage.wait((await next).release());
   });
 
-  it('resizes a semaphore', async () => {
-    const permit = { kind: 'semaphore', name: 'shop-imports', permits: 1, waitMs: 0 } as const;
-    const first = await stage.wait(api.coordination.acquire(permit));
-    await expect(stage.wait(api.coordination.acquire(permit))).rejects.toMatchObject({ kind: 'held' });
-    await stage.wait(api.coordination.resize({ name: permit.name, permits: 2 }));
-    const second = await stage.wait(api.coordination.acquire(permit));
-    await stage.wait(Promise.all([first.release(), second.release()]));
+  it('ends its locks and subscriptions when it is closed', async () => {
+    const hold = await stage.wait(api.coordination.acquire(lock));
+    await stage.wait((await stage.wait(api.config.subscribe('shop/cart'))).started());
+    const other = stage.api('direct');
+    const subscribers = async () =>
+      (await stage.wait(other.config.subscribers({ namespace: 'shop', application: 'cart' }))).subscribers;
+    await stage.sleep(1000);
+    expect(await subscribers()).toHaveLength(1);
+    await stage.wait(api.close());
+    await stage.sleep(1000);
+    expect([hold.signal.aborted, await subscribers()]).toEqual([true, []]);
+    expect(await stage.wait(other.coordination.holders(lock))).toEqual({ holders: [], waiting: [] });
+  });
+
+  it('starts on the newest release that its validator accepts, and reports the one that it rejects', async () => {
+    const cart = { namespace: 'shop', application: 'cart' };
+    for (const content of ['n: 1', 'n: 2', 'n: 30', 'n: 40'])
+      await stage.wait(api.config.publish({ ...cart, changes: [{ name: 'main', format: 'yaml', content }] }));
+    const validate = ({ values }: { values: Record<string, unknown> }) => {
+      if ((values['n'] as number) > 9) throw new Error('n is too large');
+    };
+    const subscription = await stage.wait(api.config.subscribe('shop/cart', { validate }));
+    expect((await stage.wait(subscription.started())).values).toEqual({ n: 2 });
+    await stage.sleep(2000);
+    expect((await stage.wait(api.config.subscribers(cart))).subscribers).toMatchObject([
+      { release: 2, failed: { release: 4, error: 'n is too large' } },
+    ]);
+    await stage.wait(api.close());
+  });
+
+  it.each([0, -1, 1.5])('rejects a time limit of %p', async (timeoutMs) => {
+    const invalid = { kind: 'invalid-input', extras: { errors: [{ field: 'timeoutMs' }] } };
+    await expect(stage.wait(api.registry.services(undefined, { timeoutMs }))).rejects.toMatchObject(invalid);
+    await expect(stage.wait(api.failover.list({}, { timeoutMs }))).rejects.toMatchObject(invalid);
+  });
+
+  it('gives a validator as long as it takes', async () => {
+    const validate = () => stage.cluster.clock.sleep(45_000);
+    const subscription = await stage.wait(api.config.subscribe('shop/cart', { validate }));
+    await stage.wait(subscription.started());
+    expect(subscription.lastFailure).toBeUndefined();
+    await stage.wait(api.close());
   });
 
   it('shows a failover group, and follows it from before its first candidate', async () => {
@@ -185,6 +220,67 @@ describe('the remote API', () => {
     client.close();
   });
 
+  it('moves its watch with its heartbeats when a platform hangs', async () => {
+    await stage.wait(api.registry.register({ ...web, address: '127.0.9.1' }));
+    const seen = collect(api.registry.watch(web, { signal: ended.signal }));
+    await stage.sleep(1000);
+    stage.platforms[0]!.simulated.freeze();
+    await stage.wait(stage.api('direct').registry.registerStatic({ ...web, id: 'late', address: '127.0.9.2' }));
+    await stage.sleep(15_000);
+    expect(JSON.stringify(seen)).toContain('"late"');
+    stage.platforms[0]!.simulated.resume();
+    await stage.wait(api.close());
+  });
+
+  it('repeats a failover group when it becomes stale, and when it is current again', async () => {
+    await stage.startCandidates();
+    const seen = collect(api.failover.watch({ group: 'shop-db' }));
+    await stage.sleep(1000);
+    for (const { simulated } of stage.platforms) simulated.cutOff();
+    await stage.sleep(20_000);
+    expect(seen.at(-1)).toMatchObject({ stale: true, active: { id: 'a' } });
+    for (const { simulated } of stage.platforms) simulated.heal();
+    await stage.sleep(20_000);
+    expect(seen.at(-1)).toMatchObject({ stale: false, active: { id: 'a' } });
+    await stage.wait(api.close());
+  });
+
+  it('knows after a stall that its lock is lost, before any timer has run', async () => {
+    const host = stage.cluster.host();
+    const client = stage.platformClient({ urls: [stage.platforms[0]!.url], token: 'team' }, host);
+    const hold = await stage.wait(remoteApi(client, { clock: host.clock }).coordination.acquire(lock));
+    host.freeze();
+    await stage.sleep(19_500);
+    expect(hold.signal.aborted).toBe(true);
+    host.resume();
+    client.close();
+  });
+
+  it('never registers again with a status that it changed during an outage', async () => {
+    const registration = await stage.wait(api.registry.register({ ...web, address: '127.0.9.1' }));
+    stage.cluster.cutOff(stage.cluster.caller, 'everything');
+    await expect(stage.wait(registration.update({ status: 'DOWN' }))).rejects.toMatchObject({ kind: 'unreachable' });
+    await stage.sleep(120_000);
+    expect(await listed()).toEqual([]);
+    stage.cluster.heal(stage.cluster.caller);
+    await stage.sleep(30_000);
+    expect(await listed()).toMatchObject([{ status: 'DOWN' }]);
+    await stage.wait(api.close());
+  });
+
+  it('says when its subscription becomes stale, and when it is current again', async () => {
+    const told: boolean[] = [];
+    const subscription = await stage.wait(api.config.subscribe('shop/cart', { onStale: (is) => told.push(is) }));
+    await stage.wait(subscription.started());
+    stage.cluster.cutOff(stage.cluster.caller, 'everything');
+    await stage.sleep(120_000);
+    expect(told.at(-1)).toBe(true);
+    stage.cluster.heal(stage.cluster.caller);
+    await stage.sleep(60_000);
+    expect(told.at(-1)).toBe(false);
+    await stage.wait(api.close());
+  });
+
   it('fails a first call and a first watch when no platform answers', async () => {
     for (const platform of stage.platforms) await platform.stop('SIGKILL');
     await expect(stage.wait(api.registry.services())).rejects.toMatchObject({ kind: 'unreachable' });
@@ -216,6 +312,57 @@ describe('a platform', () => {
     expect((await watch.next()).delta).toMatchObject({ added: [{ id: 'down' }] });
     watch.cancel();
     grpc.close();
+  });
+
+  it('shows over gRPC the lock, the instances and the configuration that both APIs show', async () => {
+    const open = (name: string, service: string) =>
+      stage.grpc(
+        stage.platforms[0]!.grpcAddress,
+        `corral/${name}/v1/${name}.proto`,
+        `corral.${name}.v1.${service}`,
+        'team',
+      );
+    const clients = [
+      open('coordination', 'Coordination'),
+      open('registry', 'Registry'),
+      open('config', 'Config'),
+    ] as const;
+    const [locks, registry, config] = clients;
+    const cart = { namespace: 'shop', application: 'cart' };
+    const { fence, leaseId } = await locks.call('Acquire', { ...lock, ttlMs: 60_000, id: 'job' });
+    const stream = registry.duplex('Register');
+    stream.write({ instance: { ...web, id: 'a', address: '127.0.9.1' } });
+    await stream.next();
+    await config.call('Publish', { ...cart, changes: [{ name: 'main', format: 'yaml', content: 'n: 1' }] });
+    await stage.sleep(100);
+    for (const api of [stage.api('direct'), stage.api('remote')]) {
+      const { holders } = await stage.wait(api.coordination.holders(lock));
+      expect(holders).toMatchObject([{ id: 'job', token: fence.token }]);
+      expect(holders).toMatchObject((await locks.call('Get', lock)).holders as object[]);
+      const [{ address, id, registeredAtMs }] = (await registry.call('List', web)).instances;
+      expect(await stage.wait(api.registry.instances(web))).toMatchObject([{ address, id, registeredAtMs }]);
+      expect(JSON.stringify((await stage.wait(api.config.effective(cart))).values)).toBe(
+        (await config.call('Get', cart)).valuesJson,
+      );
+    }
+    await locks.call('Release', { ...lock, leaseId });
+    await stage.wait((await stage.wait(stage.api('remote').coordination.acquire({ ...lock, waitMs: 0 }))).release());
+    stream.cancel();
+    for (const client of clients) client.close();
+  });
+
+  it('shows an earlier configuration, and its secrets only to readers', async () => {
+    const api = stage.api('direct');
+    for (const content of ['a: "{encrypt}old"', 'a: new']) {
+      const changes = [{ name: 'main', format: 'yaml', content }] as const;
+      await stage.wait(api.config.publish({ namespace: 'shop', application: 'cart', changes }));
+    }
+    const read = (token: string, query: string) =>
+      stage.http(stage.platforms[0]!.url, token).get(`/v1/config/namespaces/shop/applications/cart/effective?${query}`);
+    expect((await read('team', 'earlier=1')).body).toMatchObject({ release: 1, values: { a: 'old' } });
+    expect((await read('viewer', 'earlier=1')).body).toMatchObject({ release: 1, values: { a: '{encrypted}' } });
+    expect((await read('team', 'earlier=2')).status).toBe(404);
+    expect((await read('team', 'earlier=1&index=2.0')).status).toBe(400);
   });
 
   it('gives every operation a readable id of its own', async () => {

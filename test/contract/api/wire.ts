@@ -1,6 +1,14 @@
 /** The operations of `Api` as programs in other languages call them: by their routes, and by the .proto files. */
 import { ProblemError, type ProblemKind } from '@corral/api';
-import { CONFIG, type DeclaredOperation, FAILOVER, operationsOf, REGISTRY, SHARDING } from '@corral/api/internal';
+import {
+  CONFIG,
+  COORDINATION,
+  type DeclaredOperation,
+  FAILOVER,
+  operationsOf,
+  REGISTRY,
+  SHARDING,
+} from '@corral/api/internal';
 import { type GrpcApi, problemIn } from '../support/grpc-client.js';
 import type { HttpApi } from '../support/http-api.js';
 
@@ -13,8 +21,10 @@ interface Problem {
   errors?: { field: string; message: string }[];
 }
 
+const FEATURES = [CONFIG, COORDINATION, FAILOVER, REGISTRY, SHARDING];
+
 export const OPERATIONS = new Map<string, DeclaredOperation>(
-  [CONFIG, FAILOVER, REGISTRY, SHARDING].flatMap((feature) =>
+  FEATURES.flatMap((feature) =>
     operationsOf<object>(feature).map((operation) => [`${feature.name}.${operation.name}`, operation] as const),
   ),
 );
@@ -132,9 +142,7 @@ export function overGrpc(http: Send, open: (file: string, service: string) => Gr
   return async (name, request) => {
     if (!usesGrpc(name, request)) return http(name, request);
     const { message = (same: Fields) => same, method, shared } = GRPC_CALLS[name]!;
-    const { grpcService, name: feature } = [CONFIG, FAILOVER, REGISTRY, SHARDING].find((each) =>
-      name.startsWith(each.name),
-    )!;
+    const { grpcService, name: feature } = FEATURES.find((each) => name.startsWith(each.name))!;
     if (!clients.has(feature)) clients.set(feature, open(`corral/${feature}/v1/${feature}.proto`, grpcService));
     const response: unknown = await clients
       .get(feature)!

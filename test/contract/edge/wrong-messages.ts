@@ -156,10 +156,13 @@ function wrongTexts(
   return [{ value: NUL, what: 'NUL' }, ...(kind === 'content' ? [] : bounds), ...(kind === 'name' ? tricks : [])];
 }
 
-function wrongNumbers({ type }: FieldDescriptor): { value: unknown; what: string }[] {
-  switch (type) {
+/** The library takes a stage of any length, and so does the platform. */
+const UNBOUNDED = ['soakMs', 'gateTimeoutMs'];
+
+function wrongNumbers(field: FieldDescriptor): { value: unknown; what: string }[] {
+  switch (field.type) {
     case 'TYPE_UINT32':
-      return [{ value: 4_294_967_295, what: 'too large' }];
+      return UNBOUNDED.includes(jsonNameOf(field)) ? [] : [{ value: 4_294_967_295, what: 'too large' }];
     case 'TYPE_DOUBLE':
       return [Number.NaN, -1, Number.POSITIVE_INFINITY].map((value) => ({ value, what: String(value) }));
     default:

@@ -92,8 +92,8 @@ export class VirtualStage extends PlatformStage {
     return new GrpcApi(address, file, service, token, { channel, wait: (answer) => this.wait(answer) });
   }
 
-  platformClient(options: PlatformClientOptions): PlatformClient {
-    const { caller, network } = this.cluster;
+  platformClient(options: PlatformClientOptions, caller = this.cluster.caller): PlatformClient {
+    const { network } = this.cluster;
     return new PlatformClient({
       ...options,
       timers: caller.clock,

@@ -41,7 +41,6 @@ export function apiController<Operations>(
   feature: Feature<Operations>,
   serviceClass: Type<ApiService<Operations>>,
 ): Type {
-  @ApiTags(feature.name)
   @Controller()
   class ApiController {
     constructor(@Inject(serviceClass) readonly service: Service) {}
@@ -68,7 +67,7 @@ export function apiController<Operations>(
 }
 
 function httpHandler(feature: string, operation: DeclaredOperation): Handler {
-  const { hasBody, id, input: inputClass, method, name, path, status = 200, summary } = operation;
+  const { hasBody, id, input: inputClass, method, name, path, status = 200, summary, tag = feature } = operation;
   const names = Object.entries(operation.names);
   return {
     async handle({ call, params }: HttpRequest, input: object | undefined) {
@@ -85,6 +84,7 @@ function httpHandler(feature: string, operation: DeclaredOperation): Handler {
       RequestMapping({ method: RequestMethod[method as 'GET'], path: path.replaceAll(/\{(\w+)\}/g, ':$1') }),
       HttpCode(status),
       ServesOperation(operation),
+      ApiTags(tag),
       ApiOperation({ operationId: id, summary }),
       ...names.map(([field, { isNumber, rule }]) =>
         ApiParam({ name: field, description: rule, schema: { type: isNumber ? 'number' : 'string' } }),

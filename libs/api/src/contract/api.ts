@@ -11,6 +11,6 @@ export interface Api {
   readonly failover: FailoverApi;
   readonly sharding: ShardingApi;
   readonly coordination: CoordinationApi;
-  /** Ends its registrations and writes the journal. The client that it was made with stays open. */
+  /** Ends its registrations, holds and subscriptions, and writes the journal. The client that it was made with stays open. */
   close(): Promise<void>;
 }

@@ -30,6 +30,8 @@ type Role = 'admin' | 'reader' | 'writer';
 export interface OperationSpec<Request = never> {
   /** In the OpenAPI document: the name of the method in generated clients. */
   readonly id: string;
+  /** Default: the name of the feature. */
+  readonly tag?: string;
   readonly summary: string;
   /** Its parameters are fields of the request. The other fields are the query of a GET or DELETE, and otherwise the body. */
   readonly http: `${'DELETE' | 'GET' | 'PATCH' | 'POST' | 'PUT'} /v1/${string}`;
@@ -59,7 +61,7 @@ export type ResultOf<Method> = Method extends Operation<never, infer Result> ? R
 
 /** The operations of one feature. */
 export interface Feature<Operations> {
-  /** Its property of `Api`, and its tag in the OpenAPI document. */
+  /** Its property of `Api`. */
   readonly name: string;
   readonly grpcService: string;
   /** The rules for path parameters. */

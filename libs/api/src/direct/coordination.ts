@@ -4,25 +4,32 @@ import { Election, ForeignZnodeError, type Grant, GrantLostError, Mutex, Semapho
 import { CONFIRMATIONS_PER_INTERVAL, readContenders, TooManyLeasesError } from '@corral/recipes/internal';
 import {
   type AcquireRequest,
+  COORDINATION,
   type CoordinationApi,
+  type CoordinationOperations,
   heldProblem,
   type Hold,
   type Holdable,
   type HoldingKind,
-  PermitsDto,
   pluralOf,
   termsOf,
 } from '../contract/coordination/coordination.js';
 import type { ContenderInfo } from '../contract/coordination/responses.js';
-import { validateInput } from '../contract/input/validate-input.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
-import { type Actor, DirectCalls } from './calls.js';
+import type { OpenHandles } from '../open-handles.js';
+import { type Actor, DirectCalls, type Implementation } from './calls.js';
 import { namesBelow } from './names-below.js';
 import { TRY_AGAIN } from './problems.js';
 
-export function directCoordination(client: Client, actor: Actor): CoordinationApi {
+export const coordinationOperations = (client: Client): Implementation<CoordinationOperations> => ({
+  resize: ({ name, permits }, { signal }) =>
+    new Semaphore(client, znodeOf({ kind: 'semaphore', name }), { permits }).resize(permits, { signal }),
+});
+
+export function directCoordination(client: Client, actor: Actor, handles: OpenHandles): CoordinationApi {
   const calls = new DirectCalls(client, actor, coordinationProblem);
   return {
+    ...calls.operations(COORDINATION, coordinationOperations(client)),
     list: ({ kind }, options) =>
       calls.run('list', options, async (signal) => ({ names: await namesBelow(client, `/${pluralOf(kind)}`, signal) })),
     holders: (holdable, options) =>
@@ -32,15 +39,12 @@ export function directCoordination(client: Client, actor: Actor): CoordinationAp
         );
         return divideContenders(holdable.kind, lists);
       }),
-    resize: ({ name, ...size }, options) =>
-      calls.run('resizeSemaphore', options, (signal) => {
-        const { permits } = validateInput(PermitsDto, size);
-        return new Semaphore(client, znodeOf({ kind: 'semaphore', name }), { permits }).resize(permits, { signal });
-      }),
     acquire: (request, options) =>
       calls.run('acquire', options, async (signal) => {
         termsOf(request);
-        return holdOf(client, await obtainGrant(client, request, signal));
+        const grant = await obtainGrant(client, request, signal);
+        handles.add(grant.signal, () => grant.release());
+        return holdOf(client, grant);
       }),
   };
 }

@@ -8,6 +8,7 @@ import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
 import { lazyFeature } from '../lazy-feature.js';
 import { localAuthor } from '../local-author.js';
+import { OpenHandles } from '../open-handles.js';
 import type { Actor } from './calls.js';
 
 export interface DirectOptions extends Pick<RegistryOptions, 'onBadInstance' | 'region'> {
@@ -28,13 +29,21 @@ export function directApi(
     (logger ?? logWarnings)('warn', 'the change was made, but is missing from the journal', { error }),
   );
   const parts = { client, journal };
+  const handles = new OpenHandles();
   let opened: Promise<Registry> | undefined;
   const registry = (): Promise<Registry> =>
     (opened ??= import('./registry.js').then(({ openRegistry }) =>
       openRegistry(client, { ...registryOptions, logger }),
     ));
-  const subscribe: ConfigApi['subscribe'] = async (scope, options) =>
-    (await import('./subscription.js')).subscribeDirect(client, scope, { keys, logger, ...options });
+  const subscribe: ConfigApi['subscribe'] = async (scope, options) => {
+    const subscription = (await import('./subscription.js')).subscribeDirect(client, scope, {
+      keys,
+      logger,
+      ...options,
+    });
+    handles.add(subscription.closed, () => subscription.close());
+    return subscription;
+  };
   return {
     registry: lazyFeature(async () => (await import('./registry.js')).directRegistry(parts, actor, await registry())),
     config: lazyFeature(
@@ -43,7 +52,10 @@ export function directApi(
     ),
     failover: lazyFeature(async () => (await import('./failover.js')).directFailover(parts, actor)),
     sharding: lazyFeature(async () => (await import('./sharding.js')).directSharding(parts, actor)),
-    coordination: lazyFeature(async () => (await import('./coordination.js')).directCoordination(client, actor)),
-    close: async () => void (await Promise.all([journal.flush(), opened?.then((open) => open.close())])),
+    coordination: lazyFeature(async () =>
+      (await import('./coordination.js')).directCoordination(client, actor, handles),
+    ),
+    close: async () =>
+      void (await Promise.all([journal.flush(), handles.close(), opened?.then((open) => open.close())])),
   };
 }

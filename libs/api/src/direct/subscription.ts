@@ -12,7 +12,7 @@ export function subscribeDirect(
   client: Client,
   scope: Scope | string,
   options: ConfigSubscribeOptions,
-): ConfigSubscriptionHandle {
+): ConfigSubscriptionHandle & { readonly closed: AbortSignal } {
   const { onStale, stableOnly } = options;
   const view = stableOnly === true ? STABLE_ONLY : undefined;
   const subscription = startSubscription(

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import { type HostClock, linkSignals } from '@corral/client/internal';
 import {
   InvalidPlatformOptionError,
   type PlatformClient,
@@ -6,15 +6,26 @@ import {
   PlatformUnreachableError,
   UnknownOutcomeError,
 } from '@corral/platform-client';
-import { jitteredMs } from '@corral/primitives';
+import { jitteredMs, valueChecks } from '@corral/primitives';
 import type { WatchOptions } from '../contract/operation.js';
 import { invalidField, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
+import { OpenHandles } from '../open-handles.js';
 
 /** The pause before a watch that no platform serves is opened again. */
 const WATCH_RETRY_MS = 500;
+const check = valueChecks(invalidField);
+
+interface Watched<Data> {
+  readonly data: Data;
+  readonly stale: boolean;
+  /** Only `stale` has changed. */
+  readonly isRepeated: boolean;
+}
 
 /** The platforms of a remote API. Its calls throw `ProblemError`, with the error of the HTTP client as the cause. */
 export class Connection {
+  readonly handles = new OpenHandles();
+
   constructor(
     readonly platform: PlatformClient,
     readonly clock: HostClock,
@@ -23,26 +34,66 @@ export class Connection {
     readonly author: string,
   ) {}
 
-  readonly request: PlatformClient['request'] = (method, path, input) =>
-    this.platform.request(method, path, input).catch((error: unknown) => {
+  readonly request: PlatformClient['request'] = async (method, path, input) => {
+    if (input.timeoutMs !== undefined) check.whole('timeoutMs', input.timeoutMs, 1, 2 ** 31 - 1);
+    return this.platform.request(method, path, input).catch((error: unknown) => {
       throw remoteProblem(error) ?? error;
     });
+  };
 
-  /** The events of a stream. An outage before the first one is an error; after that, the stream begins again with the whole state. */
+  /**
+   * The events of a stream, and the last one again when it becomes stale or current. An outage before the first event is an error;
+   * after that, the stream begins again with the whole state.
+   */
   async *watch<Event extends { readonly data: object }>(
     { onStale, signal }: WatchOptions,
-    open: (options: Required<Pick<WatchOptions, 'onStale'>> & WatchOptions) => AsyncIterable<Event>,
-  ): AsyncGenerator<Event['data'] & { readonly stale: boolean }> {
+    open: (options: Required<WatchOptions>) => AsyncIterable<Event>,
+  ): AsyncGenerator<Watched<Event['data']>> {
+    const left = new AbortController();
+    const ended = linkSignals(left.signal, this.handles.closed, signal).signal;
     let stale = false;
+    let wake = (): void => undefined;
     const mark = (isStale: boolean): void => {
       stale = isStale;
       onStale?.(isStale);
+      wake();
     };
-    for (let hasBegun = false; signal?.aborted !== true;) {
+    const events = this.#resumed(() => open({ signal: ended, onStale: mark }), ended, mark);
+    let last: Watched<Event['data']> | undefined;
+    let arrived: IteratorResult<Event> | { readonly error: unknown } | undefined;
+    const ask = (): void => {
+      arrived = undefined;
+      const arrive = (outcome: typeof arrived): void => {
+        arrived = outcome;
+        wake();
+      };
+      events.next().then(arrive, (error: unknown) => arrive({ error }));
+    };
+    try {
+      for (ask(); !ended.aborted;) {
+        if (arrived !== undefined) {
+          if ('error' in arrived) throw arrived.error;
+          if (arrived.done === true) return;
+          yield (last = { data: arrived.value.data, stale, isRepeated: false });
+          ask();
+        } else if (last !== undefined && last.stale !== stale) yield (last = { ...last, stale, isRepeated: true });
+        else await new Promise<void>((resolve) => (wake = resolve));
+      }
+    } finally {
+      left.abort();
+    }
+  }
+
+  async *#resumed<Event>(
+    open: () => AsyncIterable<Event>,
+    signal: AbortSignal,
+    mark: (isStale: boolean) => void,
+  ): AsyncGenerator<Event> {
+    for (let hasBegun = false; !signal.aborted;) {
       try {
-        for await (const { data } of open({ signal, onStale: mark })) {
+        for await (const event of open()) {
           hasBegun = true;
-          yield { ...data, stale };
+          yield event;
         }
       } catch (error) {
         const problem = remoteProblem(error) ?? error;

@@ -1,23 +1,24 @@
 import { hostname } from 'node:os';
 import {
   type AcquireRequest,
+  COORDINATION,
   type CoordinationApi,
   heldProblem,
   nameForPlatform,
-  PermitsDto,
   pluralOf,
   termsOf,
 } from '../contract/coordination/coordination.js';
 import type { HeldLease } from '../contract/coordination/responses.js';
-import { validateInput } from '../contract/input/validate-input.js';
 import { WAIT_MS_MAX } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
 import type { Connection } from './connection.js';
 import { LeasedHold } from './leased-hold.js';
+import { remoteOperations } from './operations.js';
 
 export function remoteCoordination(connection: Connection): CoordinationApi {
   const { request } = connection;
   return {
+    ...remoteOperations(connection, COORDINATION),
     list: async ({ kind }, options) => request('get', `/v1/${pluralOf(kind)}`, { ...options }),
     holders: async ({ kind, name }, options) => {
       const { holders, waiting } = await request('get', `/v1/${pluralOf(kind)}/{name}`, {
@@ -25,10 +26,6 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
         path: { name: nameForPlatform(name) },
       });
       return { holders, waiting };
-    },
-    resize: async ({ name, ...size }, options) => {
-      const input = { path: { name: nameForPlatform(name) }, body: validateInput(PermitsDto, size), idempotent: true };
-      await request('put', '/v1/semaphores/{name}/permits', { ...options, ...input });
     },
     acquire: async (wanted, { signal } = {}) => {
       const hold = new LeasedHold(connection, wanted, termsOf(wanted).ttlMs, await leaseOf(connection, wanted, signal));

@@ -22,7 +22,10 @@ export function remoteFailover(connection: Connection): FailoverApi {
       const events = connection.watch(options, (watching) =>
         platform.events('/v1/failover/{group}/watch', { ...watching, path }),
       );
-      for await (const { revision: _revision, ...status } of events) yield status;
+      for await (const { data, stale } of events) {
+        const { revision: _revision, ...status } = data;
+        yield { ...status, stale };
+      }
     },
   };
 }

@@ -1,3 +1,4 @@
+import { clockedSignal } from '@corral/recipes/internal';
 import { once } from 'node:events';
 import type { Fence } from '@corral/client';
 import { linkSignals } from '@corral/client/internal';
@@ -24,8 +25,10 @@ export class LeasedHold implements Hold {
   };
   readonly #lifetimeMs: number;
   readonly #ended = new AbortController();
+  readonly signal = clockedSignal(this.#ended, () => this.#endIfLate());
   readonly #renewals = new EventTarget();
   #heldUntilMs = 0;
+  #endsAtMs = Infinity;
   #renewAtMs = 0;
   #confirmedMs: number | undefined;
   #expiry: unknown;
@@ -47,10 +50,6 @@ export class LeasedHold implements Hold {
     this.#lifetimeMs = ttlMs;
   }
 
-  get signal(): AbortSignal {
-    return this.#ended.signal;
-  }
-
   /** After a wait in line the age of the lease is unknown, so it is renewed first. */
   async start(signal: AbortSignal | undefined): Promise<void> {
     try {
@@ -59,6 +58,7 @@ export class LeasedHold implements Hold {
       await this.release().catch(() => undefined);
       throw error;
     }
+    this.#connection.handles.add(this.signal, () => this.release());
     void this.#keep();
   }
 
@@ -101,11 +101,18 @@ export class LeasedHold implements Hold {
     this.signal.throwIfAborted();
     this.#heldUntilMs = askedAtMs + ttlMs;
     this.#renewAtMs = this.#heldUntilMs - this.#lifetimeMs + this.#lease.timeoutMs;
-    const expire = (): void =>
-      this.#end(new ProblemError('fenced', `lost ${this.fence.path}: no platform renewed its lease in time`));
+    this.#endsAtMs = this.#heldUntilMs - MARGIN * this.#lifetimeMs;
     clock.clearTimeout(this.#expiry);
-    this.#expiry = clock.setTimeout(expire, Math.max(0, this.#heldUntilMs - MARGIN * this.#lifetimeMs - clock.nowMs()));
+    this.#expiry = clock.setTimeout(() => this.#expire(), Math.max(0, this.#endsAtMs - clock.nowMs()));
     this.#renewals.dispatchEvent(new Event('renewed'));
+  }
+
+  #endIfLate(): void {
+    if (this.#connection.clock.nowMs() >= this.#endsAtMs) this.#expire();
+  }
+
+  #expire(): void {
+    this.#end(new ProblemError('fenced', `lost ${this.fence.path}: no platform renewed its lease in time`));
   }
 
   #end(reason: unknown): void {

@@ -27,7 +27,7 @@ export class LeasedRegistration implements Registration {
   readonly #connection: Connection;
   readonly #service: string;
   readonly #left = new AbortController();
-  /** What the instance says of itself, with every change that a platform has accepted. */
+  /** What the instance says of itself, with every change that no platform has rejected. */
   #fields: RegisterDto;
   #view!: LeaseView;
   /** A heartbeat and an update may both find that the lease has ended. */
@@ -55,13 +55,18 @@ export class LeasedRegistration implements Registration {
 
   async update(patch: UpdateInstanceDto, options?: CallOptions): Promise<void> {
     const body = { ...validateInput(UpdateInstanceDto, patch) };
-    await this.#withLease(options, async (own) => {
-      const view = await this.#connection.request('patch', `${INSTANCES}/{id}`, { ...own, body });
-      this.#fields = { ...this.#fields, ...body };
-      // A heartbeat may have registered the instance anew, without this change.
-      if (view.lease.leaseId !== this.#view.lease.leaseId) return this.update(patch, options);
-      this.#view = view;
-    });
+    const before = this.#fields;
+    // At once: an instance that went down during an outage must not register again as up.
+    const wanted = (this.#fields = { ...before, ...body });
+    try {
+      await this.#withLease(options, async (own) => {
+        const view = await this.#connection.request('patch', `${INSTANCES}/{id}`, { ...own, body });
+        if (view.lease.leaseId === this.#view.lease.leaseId) this.#view = view;
+      });
+    } catch (error) {
+      if (isProblem(error, 'forbidden', 'invalid-input', 'too-large') && this.#fields === wanted) this.#fields = before;
+      throw error;
+    }
   }
 
   async leave(options?: CallOptions): Promise<void> {
@@ -80,7 +85,7 @@ export class LeasedRegistration implements Registration {
       ...input,
       idempotent: this.#fields.id !== undefined,
     });
-    this.#fields = { ...this.#fields, id: this.#view.instance.id };
+    if (this.#fields.id === undefined) this.#fields = { ...this.#fields, id: this.#view.instance.id };
   }
 
   async #renew(onError: RegisterOptions['onError']): Promise<void> {
@@ -92,8 +97,9 @@ export class LeasedRegistration implements Registration {
         await this.#withLease({ signal }, (own) => request('put', `${INSTANCES}/{id}/heartbeat`, own));
         isFailing = false;
       } catch (error) {
-        if (!signal.aborted) onError?.(error);
         isFailing = true;
+        // What the listener throws is its own uncaught exception, and must not end the renewals.
+        if (!signal.aborted && onError) queueMicrotask(() => onError(error));
       }
     }
   }

@@ -1,12 +1,6 @@
 import type { ServiceInstance } from '@corral/registry';
 import { RegisterDto, WatchFilterDto } from '../contract/registry/inputs.js';
-import {
-  fieldsAbout,
-  type Registration,
-  REGISTRY,
-  type RegistryApi,
-  type ServiceRef,
-} from '../contract/registry/registry.js';
+import { fieldsAbout, REGISTRY, type RegistryApi, type ServiceRef } from '../contract/registry/registry.js';
 import type { Connection } from './connection.js';
 import { LeasedRegistration } from './leased-registration.js';
 import { remoteOperations } from './operations.js';
@@ -18,8 +12,7 @@ interface Selection {
   readonly query: Omit<WatchFilterDto, 'metadata'> & { readonly metadata: string[] | undefined };
 }
 
-/** `registrations` has those that have not left. */
-export function remoteRegistry(connection: Connection, registrations: Set<Registration>): RegistryApi {
+export function remoteRegistry(connection: Connection): RegistryApi {
   const { platform, request: send } = connection;
   return {
     ...remoteOperations(connection, REGISTRY),
@@ -27,17 +20,20 @@ export function remoteRegistry(connection: Connection, registrations: Set<Regist
       (await send('get', `${SERVICE}/instances`, { ...options, ...selectionOf(request) })).instances,
     async *watch(request, options = {}) {
       const selection = selectionOf(request);
-      for await (const update of connection.watch(options, (watching) =>
+      const updates = connection.watch(options, (watching) =>
         platform.events(`${SERVICE}/watch`, { ...watching, ...selection }),
-      )) {
-        yield 'instances' in update ? { kind: 'full', ...update } : { kind: 'delta', ...update };
+      );
+      for await (const { data, isRepeated, stale } of updates) {
+        const { guarded, preserved, revision, service } = data;
+        const state = { service, revision, preserved, guarded, stale };
+        if (isRepeated) yield { kind: 'delta', ...state, added: [], updated: [], removed: [] };
+        else yield 'instances' in data ? { kind: 'full', ...data, stale } : { kind: 'delta', ...data, stale };
       }
     },
     register: async (request, { onError, ...options } = {}) => {
       const registration = new LeasedRegistration(connection, request.service, fieldsAbout(RegisterDto, request));
       await registration.start(options, onError);
-      registrations.add(registration);
-      registration.left.addEventListener('abort', () => registrations.delete(registration));
+      connection.handles.add(registration.left, () => registration.leave());
       return registration;
     },
   };

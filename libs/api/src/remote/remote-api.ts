@@ -2,7 +2,6 @@ import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
-import type { Registration } from '../contract/registry/registry.js';
 import { lazyFeature } from '../lazy-feature.js';
 import { localAuthor } from '../local-author.js';
 import { Connection } from './connection.js';
@@ -20,16 +19,14 @@ export interface RemoteOptions {
 export function remoteApi(platform: PlatformClient, options: RemoteOptions = {}): Api {
   const { author = localAuthor(), clock = HostClock.system, random = Math.random } = options;
   const connection = new Connection(platform, clock, random, author);
-  const registrations = new Set<Registration>();
   const subscribe: ConfigApi['subscribe'] = async (scope, subscribing = {}) =>
     (await import('./subscription.js')).subscribeRemote(connection, scope, subscribing);
   return {
-    registry: lazyFeature(async () => (await import('./registry.js')).remoteRegistry(connection, registrations)),
+    registry: lazyFeature(async () => (await import('./registry.js')).remoteRegistry(connection)),
     config: lazyFeature(async () => (await import('./config.js')).remoteConfig(connection), { subscribe }),
     failover: lazyFeature(async () => (await import('./failover.js')).remoteFailover(connection)),
     sharding: lazyFeature(async () => (await import('./sharding.js')).remoteSharding(connection)),
     coordination: lazyFeature(async () => (await import('./coordination.js')).remoteCoordination(connection)),
-    // If no platform answers, the leases expire.
-    close: async () => void (await Promise.allSettled([...registrations].map((each) => each.leave()))),
+    close: () => connection.handles.close(),
   };
 }

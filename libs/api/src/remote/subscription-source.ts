@@ -6,6 +6,7 @@ import {
   type EffectiveState,
   errorText,
   isSame,
+  limits,
   type Origin,
   pause,
   type ReleaseNumbers,
@@ -82,11 +83,15 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     const rejections: SubscriptionFailure[] = [];
     const accepted = await this.#accepted(wanted, rejections);
     if (accepted !== undefined || !hasNothingToKeep) return { accepted, rejections };
-    const stable = this.#stable ?? (await this.#readStable());
-    return {
-      accepted: stable && !isSame(stable, wanted) ? await this.#accepted(stable, rejections) : undefined,
-      rejections,
-    };
+    for (let earlier = 0; earlier <= limits.earlierReleasesMax; earlier += 1) {
+      // The stable release comes first, because it is the only one that older platforms offer.
+      const state = await (earlier === 0 ? this.#readStable() : this.#read({ ...this.#identity, earlier }));
+      if (state === undefined) break;
+      const isJudged = rejections.some((rejection) => isSame(rejection, state));
+      const instead = isJudged ? undefined : await this.#accepted(state, rejections);
+      if (instead !== undefined) return { accepted: instead, rejections };
+    }
+    return { accepted: undefined, rejections };
   }
 
   async isCandidate(numbers: ReleaseNumbers): Promise<boolean> {
@@ -143,6 +148,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
         if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
         this.outage = errorText(error);
+        this.#parts.onStale?.(true);
         await pause(clock, jitteredMs(RETRY_MS, random(), 0.5, 1.5), signal);
       }
     }
@@ -177,7 +183,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   /** `undefined` if no platform answers. */
-  async #read(query: { readonly secrets?: 'masked' }): Promise<EffectiveState | undefined> {
+  async #read(query: { readonly secrets?: 'masked'; readonly earlier?: number }): Promise<EffectiveState | undefined> {
     const input = { path: this.#path, query: { profiles: this.#profiles, ...query }, timeoutMs: READ_MS_MAX };
     const read = this.#parts.platform.request('get', `${APPLICATION}/effective`, {
       ...input,

@@ -8,15 +8,17 @@ import { PlatformSource } from './subscription-source.js';
 
 /** Subscribes at platforms. None need be reachable yet. @throws ProblemError naming the option */
 export function subscribeRemote(
-  { clock, platform, random }: Connection,
+  { clock, handles, platform, random }: Connection,
   scope: Scope | string,
   options: ConfigSubscribeOptions,
 ): ConfigSubscriptionHandle {
   const host = { clock: clockOn(clock), newId: randomUUID, random };
-  return startSubscription(
+  const subscription = startSubscription(
     host,
     scope,
     options,
     (subscriber, settings) => new PlatformSource(subscriber, { platform, settings, onStale: options.onStale }),
   );
+  handles.add(subscription.closed, () => subscription.close());
+  return subscription;
 }

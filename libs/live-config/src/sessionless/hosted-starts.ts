@@ -2,17 +2,24 @@ import type { Clock } from '../clock.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
+import { NotFoundError } from '../errors.js';
 import { decodeAck } from '../layout/ack.js';
 import { ackName } from '../layout/paths.js';
 import type { ProfiledScope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
+import { earlierReleases } from '../subscription/earlier-releases.js';
 import { Listeners } from '../subscription/listeners.js';
 import { type Objection, Peers } from '../subscription/peers.js';
 import { ReleaseChooser } from '../subscription/release-chooser.js';
-import { releasesFor } from '../subscription/release-loader.js';
+import { type CurrentReleases, loadState, releasesFor } from '../subscription/release-loader.js';
 import { type ConfigSnapshot, isSame, type ReleaseNumbers } from '../subscription/types.js';
 
 export type HostedInstance = InstanceIdentity & ProfiledScope;
+
+interface Reading {
+  readonly masksSecrets: boolean;
+  readonly signal: AbortSignal;
+}
 
 export interface HostedStartsInputs {
   readonly client: ConfigClient;
@@ -38,23 +45,31 @@ export class HostedStarts {
   async fallback(
     instance: HostedInstance,
     wanted: ReleaseNumbers,
-    { masksSecrets, signal }: { readonly masksSecrets: boolean; readonly signal: AbortSignal },
+    { masksSecrets, signal }: Reading,
   ): Promise<ConfigSnapshot | undefined> {
-    const { client, clock, keys, reader } = this.#in;
-    const { application, namespace, profiles } = instance;
-    const scope = { namespace, application, profiles };
-    const { acks } = reader.paths(scope);
+    const { client, reader } = this.#in;
+    const { profiles } = instance;
+    const { acks } = reader.paths(instance);
     const peers = new Peers(client, acks, instance, signal);
     const key = JSON.stringify([acks, profiles, wanted.release, wanted.defaultsRelease]);
     const asking = this.#asking.get(key) ?? peers.objection(wanted).finally(() => this.#asking.delete(key));
     this.#asking.set(key, asking);
     if ((await asking) === undefined) return undefined;
-    const [defaults, own] = await Promise.all([reader.current({ namespace }, signal), reader.current(scope, signal)]);
-    const current = { defaults: defaults.current, own: own.current };
-    const listeners = new Listeners([], clock);
-    const chooser = new ReleaseChooser({ reader, scope, keys, listeners, peers, masksSecrets, signal });
+    const { chooser, current } = await this.#chooser(instance, { masksSecrets, signal }, peers);
     const { accepted, rejections } = await chooser.choose(current, releasesFor(current, instance), true);
     return rejections.length === 0 ? undefined : accepted?.snapshot;
+  }
+
+  /** What was in force `steps` releases ago, for a subscriber whose own validators reject everything newer. @throws NotFoundError */
+  async earlier(instance: HostedInstance, steps: number, reading: Reading): Promise<ConfigSnapshot> {
+    const { reader } = this.#in;
+    const { chooser, current } = await this.#chooser(instance, reading);
+    let left = steps;
+    for await (const releases of earlierReleases(reader, instance, releasesFor(current, instance), reading.signal)) {
+      if ((left -= 1) > 0) continue;
+      return chooser.open(await loadState(reader, instance, current, releases, reading.signal), { source: 'ensemble' });
+    }
+    throw new NotFoundError(`configuration ${steps} releases before the current one`);
   }
 
   /** Resolves when the subscriber has applied or rejected these releases, at any platform, or when its record is gone. */
@@ -66,5 +81,20 @@ export class HostedStarts {
       const ack = decodeAck(name, znode.data);
       if (isSame(ack.failed ?? ack, releases)) return;
     }
+  }
+
+  async #chooser(
+    { application, namespace, profiles }: HostedInstance,
+    { masksSecrets, signal }: Reading,
+    peers?: Peers,
+  ): Promise<{ chooser: ReleaseChooser; current: CurrentReleases }> {
+    const { clock, keys, reader } = this.#in;
+    const scope = { namespace, application, profiles };
+    const [defaults, own] = await Promise.all([reader.current({ namespace }, signal), reader.current(scope, signal)]);
+    const listeners = new Listeners([], clock);
+    return {
+      chooser: new ReleaseChooser({ reader, scope, keys, listeners, peers, masksSecrets, signal }),
+      current: { defaults: defaults.current, own: own.current },
+    };
   }
 }

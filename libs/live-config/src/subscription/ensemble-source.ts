@@ -132,7 +132,9 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   }
 
   conceal(text: string, snapshot: ConfigSnapshot): string {
-    return snapshot.masked === undefined ? text : withoutEncrypted(text, snapshot, snapshot.masked());
+    // A copy that a platform has sent does not tell its secrets from its other values.
+    const isPlain = snapshot.masked === undefined && snapshot.source !== 'local-copy';
+    return isPlain ? text : withoutEncrypted(text, snapshot, snapshot.masked?.());
   }
 
   report(): void {

@@ -13,9 +13,16 @@ export class Listeners {
   readonly #handlers = new Set<SnapshotHandler>();
   readonly #clock: Clock;
   readonly #conceal: Conceal;
+  readonly #callbackMsMax: number;
 
   /** `conceal` removes secrets from what a validator says. */
-  constructor(validators: readonly SnapshotValidator[], clock: Clock, conceal: Conceal = (text) => text) {
+  constructor(
+    validators: readonly SnapshotValidator[],
+    clock: Clock,
+    conceal: Conceal = (text) => text,
+    callbackMsMax = CALLBACK_MS_MAX,
+  ) {
+    this.#callbackMsMax = callbackMsMax;
     this.#conceal = conceal;
     this.#validators = new Set(validators);
     this.#clock = clock;
@@ -72,8 +79,10 @@ export class Listeners {
   }
 
   #inTime<T>(returned: Promise<T>): Promise<T> {
-    const late = (): Error => new Error(`did not finish within ${CALLBACK_MS_MAX} ms`);
-    return withDeadline({ timeoutMs: CALLBACK_MS_MAX, timers: timersOf(this.#clock), late }, () => returned);
+    const timeoutMs = this.#callbackMsMax;
+    if (timeoutMs === Infinity) return returned;
+    const late = (): Error => new Error(`did not finish within ${timeoutMs} ms`);
+    return withDeadline({ timeoutMs, timers: timersOf(this.#clock), late }, () => returned);
   }
 }
 

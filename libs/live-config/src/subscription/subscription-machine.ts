@@ -59,7 +59,12 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#settings = settings;
     this.#backoff = new Backoff(RETRY_LIMITS, settings.random);
     this.#schedule = new ReloadSchedule(() => this.#inTurn(() => this.#reload()), settings.debounceMs, clock);
-    this.listeners = new Listeners(settings.validators, clock, (text, snapshot) => this.#conceal(text, snapshot));
+    this.listeners = new Listeners(
+      settings.validators,
+      clock,
+      (text, snapshot) => this.#conceal(text, snapshot),
+      settings.callbackMsMax,
+    );
     this.#applier = apply && new Applier(apply);
     if (apply !== undefined) {
       this.listeners.addValidator((next) =>

@@ -49,6 +49,8 @@ export interface SubscriptionSettings extends SubscriptionHost {
   readonly localCopy: LocalCopyOptions | undefined;
   /** Whether the secrets of a release are masked in the reason for rejecting it. */
   readonly concealsSecrets?: boolean;
+  /** How long a validator or a handler may take. Default: 30000. */
+  readonly callbackMsMax?: number;
 }
 
 export interface SubscriptionHost {

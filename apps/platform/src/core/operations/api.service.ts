@@ -62,8 +62,8 @@ export abstract class ApiService<Operations> {
     const operation = this.#declared.get(name)!;
     const fields = request as Record<string, string | undefined>;
     const { isCancellable, role, viewersMayNot } = operation;
-    const named = fields[this.subject.field];
-    const subject = (call.subject = named === undefined ? anyGrant() : this.subject.of(named));
+    const { field, of } = this.subject;
+    const subject = (call.subject = field in operation.names ? of(fields[field]!) : anyGrant());
     authorize(call.caller, typeof role === 'function' ? role(fields) : role, subject);
     if (viewersMayNot !== undefined) authorizeReader(call.caller, subject, viewersMayNot);
     const method = this.operations[name] as (request: object, call: ServedCall) => Promise<ResultOf<Operations[Name]>>;

@@ -1,4 +1,4 @@
-import { HOLDING_KINDS } from '@corral/api/internal';
+import { COORDINATION, HOLDING_KINDS } from '@corral/api/internal';
 import { GrantLeases } from '@corral/recipes/internal';
 import { Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -7,14 +7,19 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
+import { apiController } from '../../transport/api-controller.js';
 import { CoordinationGrpcController } from './coordination.grpc-controller.js';
 import { CoordinationService } from './coordination.service.js';
 import { HoldersFeeds } from './holders-feed.js';
-import { holdingControllers, PermitsController } from './holding.controller.js';
+import { holdingControllers } from './holding.controller.js';
 
 /** Locks, semaphores and elections, held by leases, for programs in any language. */
 @Module({
-  controllers: [...HOLDING_KINDS.flatMap(holdingControllers), PermitsController, CoordinationGrpcController],
+  controllers: [
+    ...HOLDING_KINDS.flatMap(holdingControllers),
+    apiController(COORDINATION, CoordinationService),
+    CoordinationGrpcController,
+  ],
   providers: [
     {
       provide: GrantLeases,

@@ -1,12 +1,21 @@
 import { type HeldLease, type Holdable, type HoldingKind, type NameList, ProblemError } from '@corral/api';
-import { type AcquireDto, namesBelow, obtainGrant, pluralOf, znodeOf } from '@corral/api/internal';
-import { Semaphore } from '@corral/recipes';
+import {
+  type AcquireDto,
+  COORDINATION,
+  coordinationOperations,
+  type CoordinationOperations,
+  namesBelow,
+  obtainGrant,
+  pluralOf,
+  znodeOf,
+} from '@corral/api/internal';
 import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.js';
 import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
-import { mayDo, ownerOf, type Subject } from '../../core/security/access.js';
+import { ownerOf, type Subject } from '../../core/security/access.js';
 import { heldLeaseOf } from './held-lease.js';
 import { HoldersFeeds } from './holders-feed.js';
 
@@ -20,17 +29,22 @@ const theLock = ({ name }: Pick<Holdable, 'name'>): Subject => ({ kind: 'lock', 
 
 /** The operations on locks, semaphores and elections. */
 @Injectable()
-export class CoordinationService {
+export class CoordinationService extends ApiService<CoordinationOperations> {
+  protected readonly operations: Served<CoordinationOperations>;
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly leases: GrantLeases,
     private readonly feeds: HoldersFeeds,
-  ) {}
+  ) {
+    super(COORDINATION, ensemble, { field: 'name', of: (name) => theLock({ name }) });
+    this.operations = coordinationOperations(ensemble.client);
+  }
 
   @Operation({ role: 'reader', on: anyGrant })
-  async list({ caller }: Call, kind: HoldingKind): Promise<NameList> {
+  async list(call: Call, kind: HoldingKind): Promise<NameList> {
     const names = await namesBelow(this.ensemble.client, `/${pluralOf(kind)}`, this.ensemble.deadline());
-    return { names: names.filter((name) => mayDo(caller, 'reader', theLock({ name }))) };
+    return { names: this.readable(call, names) };
   }
 
   @Operation({ role: 'reader', on: theLock })
@@ -54,13 +68,6 @@ export class CoordinationService {
       (signal) => this.#acquire(holdable, contender, signal),
       ({ leaseId }) => void this.release(call, holdable, leaseId).catch(() => undefined),
     );
-  }
-
-  @Operation({ role: 'writer', on: theLock })
-  resize(_call: Call, holdable: Holdable, permits: number): Promise<void> {
-    return new Semaphore(this.ensemble.client, znodeOf(holdable), { permits }).resize(permits, {
-      signal: this.ensemble.deadline(),
-    });
   }
 
   /** The lease has its full time again. @throws ProblemError when it has ended */

@@ -1,5 +1,5 @@
 import type { HeldLease, HoldingKind, NameList } from '@corral/api';
-import { AcquireDto, AcquirePermitDto, PermitsDto, pluralOf, ZNODE_NAME } from '@corral/api/internal';
+import { AcquireDto, AcquirePermitDto, pluralOf, ZNODE_NAME } from '@corral/api/internal';
 import { Body, Controller, Delete, Get, Post, Put, Query, Req, Res, type Type } from '@nestjs/common';
 import { LongPollQuery } from '../../core/input/long-poll.query.js';
 import { PathName } from '../../core/input/path-name.decorator.js';
@@ -95,21 +95,4 @@ function leasesController(kind: HoldingKind, noun: string): Type {
   const types = [String, AcquirePermitDto, Object];
   if (kind === 'semaphore') Reflect.defineMetadata('design:paramtypes', types, LeasesController.prototype, 'acquire');
   return LeasesController;
-}
-
-@ApiTags('semaphores')
-@Controller('v1/semaphores')
-export class PermitsController {
-  constructor(private readonly coordination: CoordinationService) {}
-
-  @Put(':name/permits')
-  @Serves(CoordinationService, 'resize')
-  @ApiOperation({
-    operationId: 'resizeSemaphore',
-    summary: 'Change how many processes may hold a permit at once; those that hold one keep it',
-  })
-  @RespondsWithNothing('The new limit applies while the semaphore is in use')
-  resize(@Name name: string, @Body() { permits }: PermitsDto, @Req() { call }: HttpRequest): Promise<void> {
-    return this.coordination.resize(call, { kind: 'semaphore', name }, permits);
-  }
 }

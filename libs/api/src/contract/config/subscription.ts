@@ -13,7 +13,7 @@ export interface ConfigSubscribeOptions {
   readonly labels?: Readonly<Record<string, string>> | undefined;
   /** Follows the stable release, and does not count as a subscriber. */
   readonly stableOnly?: boolean | undefined;
-  /** Rejects a release by throwing. It must have no other effect, and finish within 30 s. */
+  /** Rejects a release by throwing. It must have no other effect. As `apply`, it has no time limit. */
   readonly validate?: ((config: SubscribedConfig) => void | Promise<void>) | undefined;
   /**
    * Puts a release into effect, one call at a time and without a time limit. Throwing rejects the release; the function must have undone

@@ -1,7 +1,7 @@
 import type { Fence } from '@corral/client';
 import { IntegerField, TextField } from '../input/fields.js';
 import { checkName, type NameRule, ZNODE_NAME } from '../input/names.js';
-import { type CallOptions, checkRequest, type Operation, WAIT_MS_MAX } from '../operation.js';
+import { type CallOptions, checkRequest, type Feature, type Operation, WAIT_MS_MAX } from '../operation.js';
 import { invalidField, ProblemError } from '../problem.js';
 import type { ContenderInfo, NameList } from './responses.js';
 
@@ -43,7 +43,7 @@ export class AcquireDto {
   readonly id?: string;
 }
 
-export const PERMITS = { min: 1, max: 1_000_000, example: 5 };
+export const PERMITS = { min: 1, max: 2 ** 31 - 1, example: 5 };
 
 /** How a permit is to be held. */
 export class AcquirePermitDto extends AcquireDto {
@@ -93,14 +93,35 @@ export interface Holders {
   readonly waiting: Holders['holders'];
 }
 
-export interface CoordinationApi {
-  readonly list: Operation<Pick<Holdable, 'kind'>, NameList>;
-  readonly holders: Operation<Holdable, Holders>;
+export interface CoordinationOperations {
   /** Changes the number of permits of a semaphore. Those that hold one keep it. */
   readonly resize: Operation<Pick<Holdable, 'name'> & PermitsDto, void>;
+}
+
+export interface CoordinationApi extends CoordinationOperations {
+  readonly list: Operation<Pick<Holdable, 'kind'>, NameList>;
+  readonly holders: Operation<Holdable, Holders>;
   /** @throws ProblemError `held` when `waitMs` is over */
   acquire(request: AcquireRequest, options?: Pick<CallOptions, 'signal'>): Promise<Hold>;
 }
+
+export const COORDINATION: Feature<CoordinationOperations> = {
+  name: 'coordination',
+  grpcService: 'corral.coordination.v1.Coordination',
+  names: { name: ZNODE_NAME },
+  operations: {
+    resize: {
+      id: 'resizeSemaphore',
+      tag: 'semaphores',
+      summary: 'Change how many processes may hold a permit at once; those that hold one keep it',
+      http: 'PUT /v1/semaphores/{name}/permits',
+      status: 204,
+      input: PermitsDto,
+      role: 'writer',
+      effect: 'idempotent',
+    },
+  },
+};
 
 const KIND: NameRule = {
   rule: `must be one of ${HOLDING_KINDS.join(', ')}`,

@@ -73,7 +73,12 @@ describe('the report of a member', () => {
     const address = { host: 'zk1', port: 2181 };
     const views = viewsOf([
       { ...address, isReached: false, problem: 'does not answer: ECONNREFUSED' },
-      { ...address, isReached: true, problem: 'does not allow the word srvr; add it to 4lw.commands.whitelist' },
+      {
+        ...address,
+        isReached: true,
+        isUnaskable: true,
+        problem: 'does not allow the word srvr; add it to 4lw.commands.whitelist',
+      },
       { ...address, isReached: true, problem: 'This ZooKeeper instance is not currently serving requests' },
     ]);
     expect(views.map(({ state }) => state)).toEqual(['unreachable', 'unknown', 'looking']);

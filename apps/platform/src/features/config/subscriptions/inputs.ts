@@ -3,7 +3,9 @@ import {
   FastPath,
   FlagField,
   FromCommas,
+  FromDigits,
   FromWord,
+  IntegerField,
   LabelsField,
   NameField,
   NamesField,
@@ -50,6 +52,19 @@ export class EffectiveQuery extends LongPollQuery {
     choices: ['masked'],
   })
   readonly secrets?: 'masked';
+}
+
+/** A single read may also go back in the history. */
+export class EffectiveReadQuery extends EffectiveQuery {
+  @FromDigits()
+  @IntegerField({
+    description:
+      'What was in force this many releases ago, for a start that rejects the newer ones. Not with index or acknowledge',
+    optional: true,
+    min: 1,
+    max: limits.earlierReleasesMax,
+  })
+  readonly earlier?: number;
 }
 
 /** What a subscriber made of a release. */

@@ -1,4 +1,4 @@
-import { APPLICATION, applicationOf, NAME, nameInPath } from '@corral/api/internal';
+import { APPLICATION, applicationOf, invalidField, NAME, nameInPath } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import {
   Body,
@@ -22,7 +22,7 @@ import {
 import { Serves } from '../../../transport/serves.decorator.js';
 import type { FeedTarget } from './config-feeds.js';
 import { checkSubscriber, resumeFrom } from './hosted-watch.js';
-import { AcknowledgementDto, EffectiveQuery } from './inputs.js';
+import { AcknowledgementDto, EffectiveQuery, EffectiveReadQuery } from './inputs.js';
 import { SubscriptionsService } from './subscriptions.service.js';
 
 const ScopeParam = createParamDecorator((_: unknown, context: ExecutionContext) => {
@@ -50,10 +50,15 @@ export class SubscriptionsController {
   @RespondsWithState('EffectiveConfiguration', 'Merged values and documents')
   async effective(
     @ScopeParam() scope: Scope,
-    @Query() query: EffectiveQuery,
+    @Query() query: EffectiveReadQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {
-    const { acknowledge = false, index } = query;
+    const { acknowledge = false, earlier, index } = query;
+    if (earlier !== undefined) {
+      if (acknowledge || index !== undefined)
+        throw invalidField('query.earlier', 'must not be combined with index or acknowledge');
+      return call.send(await this.config.earlier(call, targetOf(scope, query), earlier));
+    }
     if (acknowledge && index !== undefined) call.checkRoom();
     call.send(await this.config.effective(call, targetOf(scope, query), acknowledge, call.longPoll(query)));
   }

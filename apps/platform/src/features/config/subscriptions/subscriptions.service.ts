@@ -66,6 +66,13 @@ export class SubscriptionsService {
     }
   }
 
+  @Operation(READER)
+  async earlier(call: Call, target: FeedTarget, steps: number): Promise<FeedState> {
+    const reading = { masksSecrets: asSeenBy(call, target).masksSecrets === true, signal: this.ensemble.deadline() };
+    const snapshot = await this.ensemble.within(this.hosted.starts.earlier(instanceOf(target), steps, reading));
+    return { event: eventOf(snapshot), isCurrent: true };
+  }
+
   /** With `subscribing` the caller is a subscriber while it watches. */
   @Operation(READER)
   async watch(
