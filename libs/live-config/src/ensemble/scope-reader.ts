@@ -2,7 +2,7 @@ import type { Znode } from '@corral/client';
 import { checkClient } from '@corral/client/internal';
 import { IntegrityError, NotFoundError } from '../errors.js';
 import { type ContentRef, decodeContent } from '../layout/content.js';
-import { releasePath, ROOT_DEFAULT, type ScopePaths, scopePaths } from '../layout/paths.js';
+import { releaseOfName, releasePath, ROOT_DEFAULT, type ScopePaths, scopePaths } from '../layout/paths.js';
 import { decodeCurrentRelease, NEVER_RELEASED, type CurrentRelease } from '../layout/current-release.js';
 import {
   decodeRecord,
@@ -16,6 +16,7 @@ import { describeScope, type Scope } from '../names.js';
 import { type ConfigClient, withSignal } from './client-port.js';
 import { recoverCurrentRelease } from './current-release-recovery.js';
 import { recordCache, textCache } from './content-cache.js';
+import { childrenOf } from './ensure-znodes.js';
 
 /** A current release and the version that a write of it must name; no version while the znode is absent. */
 export interface CurrentZnode {
@@ -125,6 +126,12 @@ export class ScopeReader {
       if (error instanceof IntegrityError) return undefined;
       throw error;
     }
+  }
+
+  /** The numbers of the releases that have a record, newest first. */
+  async retainedReleases(scope: Scope, signal?: AbortSignal): Promise<number[]> {
+    const names = await childrenOf(this.#client, this.paths(scope).releases, signal);
+    return names.flatMap((name) => releaseOfName(name) ?? []).sort((a, b) => b - a);
   }
 
   /** The record of a release, or nothing when it is missing or damaged. */

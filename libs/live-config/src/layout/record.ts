@@ -23,6 +23,8 @@ export interface ReleaseRecord extends ReleaseOrigin {
   readonly rollbackOf?: number | undefined;
   /** Released in stages: whether all subscribers got to see it is written in the current release alone. */
   readonly isGradual?: true;
+  /** The release that was in force until a removal, if this is the first one after it. `parent` is 0 then. Absent up to 14f5a8b7. */
+  readonly removedRelease?: number;
   readonly changes: readonly DocumentChangeInfo[];
   readonly documents: readonly DocumentEntry[];
   /** JSON schemas: by document, or `*` for the merged tree. */

@@ -26,6 +26,20 @@ async function apply(scopes: DesiredScope[], { on = store, count = Infinity, pru
   return hash;
 }
 
+it('warns if the required strategy would select no running instance', async () => {
+  await apply([app('cart', 'a: 1'), app('till', 'a: 1')]);
+  const canary = { stages: [{ select: { labels: { track: 'canary' }, percent: 1 }, soakMs: 0 }] };
+  await stage.run(store.setPolicy(namespace, { strategies: { canary }, requiredStrategy: 'canary' }));
+  const warnings = async () =>
+    (await plan([app('cart', 'a: 2'), app('till', 'a: 2')])).scopes.map((scope) => scope.warnings);
+  stage.subscribe(client, { instanceId: 'plain' });
+  await stage.pass(1000);
+  expect(await warnings()).toEqual([[expect.stringContaining('label one with track=canary')], undefined]);
+  stage.subscribe(client, { instanceId: 'canary', labels: { track: 'canary' } });
+  await stage.pass(1000);
+  expect(await warnings()).toEqual([undefined, undefined]);
+});
+
 it('shows changed values and the instances that see them', async () => {
   await apply([app('cart', 'a: 1\nb: 1'), app('till', 'a: 1')]);
   const subscriptions = ['eu', 'us'].map((id) => stage.subscribe(client, { instanceId: id, profiles: [id] }));

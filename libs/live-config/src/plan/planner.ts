@@ -11,11 +11,13 @@ import { InvalidInputError, LiveConfigError } from '../errors.js';
 import { isApplicationNode } from '../layout/paths.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { checkScope, describeScope, documentId, type Scope } from '../names.js';
+import { PolicyStore } from '../policy/policy-store.js';
 import { levelDocument } from '../store/reading/levels.js';
 import type { ReleaseCheckInputs } from '../store/publishing/release-check.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
 import type { SubscriberInfo } from '../store/types.js';
 import { knownProfileSets, validateProposal } from '../validation/validate.js';
+import { withWarnings } from './plan-warnings.js';
 import { compareScope, type Comparison, type ScopeContent } from './scope-comparison.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from './types.js';
 
@@ -80,7 +82,11 @@ export class Planner {
       planOf({ ...defaults, subscribers }, STEP.defaults, errors),
       ...(await inTurns(applications, (application) => this.#planApplication(application, defaults), signal)),
     ];
-    const scopes = plans.filter(isWorthReporting).sort((a, b) => a.step - b.step);
+    const policy = await new PolicyStore(client, reader.root).read(namespace, signal);
+    const scopes = plans
+      .map((plan, i) => withWarnings(plan, policy, i === 0 ? subscribers : loaded[i]!.subscribers))
+      .filter(isWorthReporting)
+      .sort((a, b) => a.step - b.step);
     const unchanged = loaded.filter((one) => one.desired && !hasChanges(one) && one.errors.length === 0);
     return { hash: hashOf(request, loaded, keys), scopes, unchanged: unchanged.length };
   }

@@ -55,6 +55,8 @@ export interface ScopePlan {
   /** A release that is being rolled out. The differences are to that one. */
   readonly rollingOut?: number;
   readonly errors: readonly string[];
+  /** What makes the release likely to fail although it is valid. Absent if there is nothing. */
+  readonly warnings?: readonly string[];
 }
 
 export interface NamespacePlan {

@@ -23,6 +23,7 @@ import {
 import { checkOptionNames } from '../option-names.js';
 import { checkMs } from '../subscription/subscription-settings.js';
 import type { Draft } from './publishing/draft.js';
+import { withdrawalsSince } from './reading/withdrawals.js';
 import { type Candidate, Preflight, type PreflightOptions, type PreflightReport } from './subscribers/preflight.js';
 import { Planner } from '../plan/planner.js';
 import type { NamespacePlan, PlanOptions, PlanRequest } from '../plan/types.js';
@@ -95,7 +96,7 @@ export class ConfigStore {
     this.#keys = keys;
     this.#reader = reader;
     this.#documents = new DocumentReader(reader, keys);
-    this.#history = new ReleaseHistory(client, reader);
+    this.#history = new ReleaseHistory(reader);
     this.#collector = new Collector(client, reader, clock, releasesRetained);
     this.#subscribers = new Subscribers(client, reader, clock);
     this.#rollouts = new Rollouts(client, reader, clock);
@@ -267,8 +268,8 @@ export class ConfigStore {
   }
 
   /**
-   * Rolls back at once, without the approval or the strategy that the namespace requires. The history marks the release and keeps the
-   * reason. Only a release that was in force can be restored, so nothing new gets past the policy. @throws as `rollback`; ForbiddenError
+   * Rolls back at once, without the approval or the strategy that the namespace requires, and aborts a running rollout. The history
+   * marks the release and keeps the reason. Only a release that was in force can be restored, so nothing new gets past the policy. @throws as `rollback`; ForbiddenError
    */
   async emergencyRollback(
     scope: Scope | string,
@@ -280,8 +281,9 @@ export class ConfigStore {
     if (checkText('reason', reason).trim() === '') throw new InvalidInputError('reason', 'must not be empty');
     await this.#reader.sync(checked, signal);
     const old = await this.#reader.recordOf(checked, checkRelease('release', release), signal);
-    const [listed] = await this.#history.list(checked, { before: release + 1, limit: 1, signal });
-    if (listed?.release !== release || listed.withdrawn !== undefined) {
+    const { current } = await this.#reader.current(checked, signal);
+    const withdrawals = await withdrawalsSince(this.#reader, { scope: checked, current, first: release }, signal);
+    if (release === 0 || release === current.rollout?.candidate.release || withdrawals.has(release)) {
       throw new ForbiddenError(
         'an emergency rollback requires a release that was in force, and has not been withdrawn',
       );

@@ -5,7 +5,7 @@ import type { Releases } from './release-loader.js';
 
 /**
  * What was in force before these releases, newest first. Each step takes back the younger of the two releases, to the one that it was made
- * from, which skips aborted rollouts. The application's first release is the last one: before it, a program would start with nothing but
+ * from or rolled back to, which skips withdrawn releases. The application's first release is the last one: before it, a program would start with nothing but
  * defaults.
  */
 export async function* earlierReleases(
@@ -22,7 +22,8 @@ export async function* earlierReleases(
       reader.record(scopes.own, releases.own, {}, signal),
     ]);
     const younger = own.createdAtMs >= defaults.createdAtMs ? 'own' : 'defaults';
-    const { parent } = younger === 'own' ? own : defaults;
+    const { parent: replaced, rollbackOf } = younger === 'own' ? own : defaults;
+    const parent = rollbackOf ?? replaced;
     const isFirst = parent === 0 && (younger === 'own' || own.release === 0);
     if (isFirst) return;
     const ref = await reader.refOf(scopes[younger], parent, signal);

@@ -3,13 +3,14 @@ import { isConnectionLost } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ProfiledScope } from '../names.js';
+import { withdrawalsSince } from '../store/reading/withdrawals.js';
 import { earlierReleases } from './earlier-releases.js';
 import { errorText } from './listeners.js';
 import type { Objection, Peers } from './peers.js';
 import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 import type { Choice as SourceChoice, Subscriber } from './release-source.js';
 import { maskedSnapshotOf, type Origin, snapshotOf, type SubscriberState, withSecretsAhead } from './snapshot.js';
-import type { ConfigSnapshot, SnapshotSource, SubscriptionFailure } from './types.js';
+import type { ConfigSnapshot, ReleaseNumbers, SnapshotSource, SubscriptionFailure } from './types.js';
 
 /** What a `ReleaseChooser` works with. */
 export interface ReleaseChooserInputs {
@@ -65,7 +66,7 @@ export class ReleaseChooser {
       rejections: [own ?? { ...wanted, error: objection.error }],
       ...(own === undefined && crash === undefined && { isStillRejected: () => peers.isStillRejected(wanted) }),
     };
-    if (running !== undefined) {
+    if (running !== undefined && !(await this.#isWithdrawn(current, running))) {
       const fallback = {
         defaults: await reader.refOf({ namespace: scope.namespace }, running.defaultsRelease, signal),
         own: await reader.refOf(scope, running.release, signal),
@@ -76,6 +77,19 @@ export class ReleaseChooser {
     }
     const { accepted } = await this.#earlier(current, releases, []);
     return accepted && { ...verdict, accepted };
+  }
+
+  /** Instances that reject a rollback stay on what it took back. A new one must not join them. */
+  async #isWithdrawn({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<boolean> {
+    const { reader, scope, signal } = this.#in;
+    const levels = [
+      { scope: { namespace: scope.namespace }, current: defaults, first: running.defaultsRelease },
+      { scope, current: own, first: running.release },
+    ];
+    for (const level of levels) {
+      if (level.first > 0 && (await withdrawalsSince(reader, level, signal)).has(level.first)) return true;
+    }
+    return false;
   }
 
   /** A canary that is restarted after a crash would start on the candidate without its handlers, and vouch for it. */

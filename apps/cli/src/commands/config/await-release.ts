@@ -34,8 +34,9 @@ export const waitingOf = (options: ConnectionOptions & OutputOptions, wait: Wait
   clock: hostOf(options).clock,
 });
 
-export const isApplied = ({ acknowledged, subscribers }: AcknowledgementReport): boolean =>
-  acknowledged >= SHARE * subscribers;
+/** The report of a withdrawn release counts no subscriber, and is not reached. */
+export const isApplied = ({ acknowledged, reached, subscribers }: AcknowledgementReport): boolean =>
+  subscribers === 0 ? reached : acknowledged >= SHARE * subscribers;
 
 /**
  * Follows the rollout of a release, if it has one, and then waits until the subscribers have applied it. A number in `wait` limits

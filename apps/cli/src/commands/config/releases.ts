@@ -47,7 +47,7 @@ export function defineReleases(parent: Command): void {
   releasing(ofScope(parent, 'rollback', 'roll back to an earlier release'))
     .argument('<release>', 'its number', wholeNumber)
     .option('--with-schemas', 'also restore its schemas')
-    .option('--emergency <reason>', 'skip the approval and strategy that the namespace requires')
+    .option('--emergency <reason>', 'skip approval and strategy, and abort a running rollout')
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config rollback shop/web 1'] }))
     .action(async (scope, release, { comment, emergency, wait, withSchemas, ...options }) => {

@@ -3,12 +3,12 @@ import type { Clock } from '../../clock.js';
 import { ErrorCode, parentPath } from '@corral/model';
 import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
 import { prepareContents } from '../../ensemble/content-writer.js';
-import { childrenOf, ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
+import { ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
 import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
 import { ConflictError, IntegrityError, RolloutActiveError, TooLargeError } from '../../errors.js';
 import type { EncodedContent } from '../../layout/content.js';
-import { releaseOfName, releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
+import { releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
 import { inlineContents, type CurrentRelease } from '../../layout/current-release.js';
 import {
   EMPTY_RECORD,
@@ -22,7 +22,7 @@ import { limits } from '../../limits.js';
 import type { Scope } from '../../names.js';
 import { withCanary } from '../../rollout/canaries.js';
 import type { InstanceIdentity, RolloutSpec } from '../../rollout/spec.js';
-import { startRollout } from '../../rollout/state.js';
+import { abortRollout, startRollout } from '../../rollout/state.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition } from './precondition.js';
 import type { LocalView } from './read-ahead.js';
@@ -142,7 +142,7 @@ export class ReleaseWriter {
     const base = await this.#baseOf(commit, from.current);
     checkBase(commit, from.current, undefined, base);
     const draft = await commit.make(base);
-    const record = recordOf(commit, draft, base, from.current.lastRelease + 1, attempts);
+    const record = recordOf(commit, draft, { base, current: from.current }, from.current.lastRelease + 1, attempts);
     const preconditions = await validate(record, draft);
     const operations = preconditions && (await this.#operations(commit, { draft, record, from, preconditions }, view));
     return operations && { base, record, operations };
@@ -167,7 +167,7 @@ export class ReleaseWriter {
       attempts.firstBase ??= base;
       const draft = await commit.make(base);
       const release = await this.#nextRelease(scope, current, attempt, signal);
-      const record = recordOf(commit, draft, base, release, attempts);
+      const record = recordOf(commit, draft, { base, current }, release, attempts);
       const preconditions = await commit.validate(record, draft);
       if (commit.isRehearsal === true) return record;
       attempts.tried.add(release);
@@ -218,8 +218,8 @@ export class ReleaseWriter {
   ): Promise<number> {
     const lastRelease = current.lastRelease > 0 ? current.lastRelease : await this.#lastReleaseOfRoot(signal);
     if (attempt === 0) return lastRelease + 1;
-    const names = await childrenOf(this.#client, this.#reader.paths(scope).releases, signal);
-    return Math.max(lastRelease, ...names.map((name) => releaseOfName(name) ?? 0)) + 1;
+    const [newest = 0] = await this.#reader.retainedReleases(scope, signal);
+    return Math.max(lastRelease, newest) + 1;
   }
 
   /** A restore may have lost this scope with all its releases; their numbers are below the counter of the root. */
@@ -288,6 +288,7 @@ export class ReleaseWriter {
       ...writes,
       ...(commit.alsoWrite?.(record.release) ?? []),
       ...(commit.rollout === undefined ? [] : await this.#rollouts.adding(scope, signal)),
+      ...(from.current.rollout === undefined ? [] : await this.#rollouts.removing(scope, signal)),
       ...(from.current.removal === undefined ? [] : await this.#removed.removing(scope, signal)),
     ];
   }
@@ -331,7 +332,7 @@ function checkBase(
 ): void {
   const { expectedRelease, touches } = commit;
   // What would be wrong with a release can be told while it has to wait.
-  const mustWait = current.rollout !== undefined && commit.isRehearsal !== true;
+  const mustWait = current.rollout !== undefined && commit.isRehearsal !== true && commit.origin?.emergency !== true;
   if (mustWait) throw new RolloutActiveError(base.release, current.rollout.state.release);
   if (expectedRelease !== undefined && expectedRelease !== base.release) throw new ConflictError(base.release);
   if (first === undefined || first.release === base.release) return;
@@ -345,25 +346,31 @@ function checkBase(
 function recordOf(
   { author, comment, origin, rollout }: Commit,
   { documents, schemas, rollbackOf }: Draft,
-  base: ReleaseRecord,
+  { base, current: { removal } }: { readonly base: ReleaseRecord; readonly current: CurrentRelease },
   release: number,
   { id, createdAtMs }: Attempts,
 ): ReleaseRecord {
   const changes = changesBetween(base.documents, documents);
   const gradual = rollout === undefined ? {} : ({ isGradual: true } as const);
   const record = { release, parent: base.release, id, author, comment, createdAtMs, ...origin, ...gradual, changes };
-  return { ...record, ...(rollbackOf === undefined ? {} : { rollbackOf }), documents, schemas };
+  const removed = removal && { removedRelease: removal.release };
+  return { ...record, ...removed, ...(rollbackOf === undefined ? {} : { rollbackOf }), documents, schemas };
 }
 
 async function nextCurrentRelease(
   { rollout, subscribers }: Commit,
-  { stable, lastRollout }: CurrentRelease,
+  current: CurrentRelease,
   record: ReleaseRecord,
   draft: Draft,
   encoded: EncodedContent,
 ): Promise<CurrentRelease> {
   const ref: ReleaseRef = { release: record.release, record: encoded.ref };
   const inline = inlineContents([encoded, ...draft.contents]);
+  const { stable } = current;
+  // Only an emergency rollback is released during a rollout, and ends it in the same write.
+  const lastRollout = current.rollout
+    ? abortRollout(current.rollout.state, `emergency rollback: ${record.comment}`, record.createdAtMs).outcome
+    : current.lastRollout;
   const shared = { lastRelease: record.release, lastRollout, inline };
   if (rollout === undefined) return { ...shared, stable: ref, rollout: undefined };
   const state = startRollout(record.release, record.parent, rollout.stages, record.createdAtMs);

@@ -2,10 +2,7 @@ import type { CallOptions } from '@corral/client';
 import { diffInBackground } from '../../background/offload.js';
 import { checkWhole } from '../../check-value.js';
 import type { ReleaseDiff } from '../../diff/documents.js';
-import type { ConfigClient } from '../../ensemble/client-port.js';
-import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { releaseOfName } from '../../layout/paths.js';
 import { describeRecord } from '../../layout/record.js';
 import type { Scope } from '../../names.js';
 import { readDocuments } from './levels.js';
@@ -25,11 +22,9 @@ export interface HistoryOptions extends Pick<CallOptions, 'signal'> {
 
 /** The releases that are kept: who, when, why, and what differs between them. */
 export class ReleaseHistory {
-  readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
 
-  constructor(client: ConfigClient, reader: ScopeReader) {
-    this.#client = client;
+  constructor(reader: ScopeReader) {
     this.#reader = reader;
   }
 
@@ -37,9 +32,7 @@ export class ReleaseHistory {
   async list(scope: Scope, { limit = LIMIT_DEFAULT, before, signal }: HistoryOptions): Promise<ReleaseInfo[]> {
     checkWhole('limit', limit, 1, LIMIT_MAX);
     if (before !== undefined) checkRelease('before', before);
-    const names = await childrenOf(this.#client, this.#reader.paths(scope).releases, signal);
-    const numbers = names.flatMap((name) => releaseOfName(name) ?? []);
-    const newest = numbers.sort((a, b) => b - a);
+    const newest = await this.#reader.retainedReleases(scope, signal);
     const isListed = (release: number): boolean => before === undefined || release < before;
     // Newer releases than those of the page are read too: they tell which were withdrawn.
     const wanted = newest.slice(0, newest.filter((release) => !isListed(release)).length + limit);

@@ -1,28 +1,57 @@
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import type { CurrentRelease } from '../../layout/current-release.js';
 import type { ReleaseRecord } from '../../layout/record.js';
+import type { Scope } from '../../names.js';
 
-/** Why releases were taken back, by their numbers. `records` are the newest releases, newest first. */
-export function withdrawalsOf(records: readonly ReleaseRecord[], current: CurrentRelease): Map<number, string> {
-  const { stable, removal, rollout, lastRollout } = current;
+/** Why releases were taken back, by their numbers. */
+export type Withdrawals = ReadonlyMap<number, string>;
+
+/** `records` are the newest releases, newest first. */
+export function withdrawalsOf(records: readonly ReleaseRecord[], current: CurrentRelease): Withdrawals {
   const reasons = new Map<number, string>();
   /** The rollbacks that took effect, newest first. */
   const rollbacks: ReleaseRecord[] = [];
   records.forEach((record, i) => {
-    const { release, parent, isGradual, rollbackOf } = record;
-    if (release === rollout?.candidate.release) return;
-    // A release is made from the one in force, so the next one shows whether a rollout was completed.
-    const inForceAfter = records[i - 1]?.parent ?? stable?.release ?? removal?.release ?? 0;
-    if (lastRollout?.release === release ? lastRollout.outcome !== 'completed' : isGradual && inForceAfter === parent) {
-      const isLast = lastRollout?.release === release;
-      reasons.set(
-        release,
-        isLast ? `${lastRollout.outcome.replace('-', ' ')}: ${lastRollout.reason}` : 'its rollout was not completed',
-      );
-      return;
-    }
+    const { release, rollbackOf } = record;
+    if (release === current.rollout?.candidate.release) return;
+    const unfinished = whyUnfinished(record, records[i - 1], current);
+    if (unfinished !== undefined) return void reasons.set(release, unfinished);
     const undoing = rollbacks.findLast((later) => later.rollbackOf! < release);
     if (undoing !== undefined) reasons.set(release, `rolled back by release ${undoing.release}`);
     if (rollbackOf !== undefined) rollbacks.push(record);
   });
   return reasons;
+}
+
+/** A rollout counts as completed only with evidence: an emergency rollback trusts the answer. */
+function whyUnfinished(
+  { isGradual, parent, release }: ReleaseRecord,
+  next: ReleaseRecord | undefined,
+  { lastRollout, removal, stable }: CurrentRelease,
+): string | undefined {
+  if (lastRollout?.release === release) {
+    const { outcome, reason } = lastRollout;
+    return outcome === 'completed' ? undefined : `${outcome.replace('-', ' ')}: ${reason}`;
+  }
+  // A release is made from the one in force, so the next one shows whether a rollout was completed.
+  const inForceAfter = next?.removedRelease ?? next?.parent ?? stable?.release ?? removal?.release ?? 0;
+  if (isGradual !== true || inForceAfter === release) return undefined;
+  return inForceAfter === parent ? 'its rollout was not completed' : 'the outcome of its rollout is unknown';
+}
+
+/** The withdrawals among `first` and all later releases. The newest release requires no read. */
+export async function withdrawalsSince(
+  reader: ScopeReader,
+  { current, first, scope }: { readonly current: CurrentRelease; readonly first: number; readonly scope: Scope },
+  signal: AbortSignal | undefined,
+): Promise<Withdrawals> {
+  const { lastRelease, rollout, stable } = current;
+  if (first > lastRelease || (first === lastRelease && first === (rollout?.candidate ?? stable)?.release))
+    return new Map();
+  const numbers = (await reader.retainedReleases(scope, signal)).filter((each) => each >= first && each <= lastRelease);
+  const records = await Promise.all(numbers.map((release) => reader.intactRecord(scope, release, signal)));
+  return withdrawalsOf(
+    records.filter((record) => record !== undefined),
+    current,
+  );
 }

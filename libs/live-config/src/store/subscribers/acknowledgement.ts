@@ -1,6 +1,6 @@
 import { isKeyMissingText } from '../../encryption/key-missing.js';
 import { describeScope, type Scope } from '../../names.js';
-import type { RolloutOutcome } from '../../rollout/state.js';
+import type { Withdrawals } from '../reading/withdrawals.js';
 import type { AcknowledgementReport, SubscriberInfo } from '../types.js';
 
 /** Names listed in one report; the counts tell of all. */
@@ -12,14 +12,15 @@ const SUMMARY_NAMES_MAX = 3;
 /** What a subscriber made of a release. */
 export type Answer = 'acknowledged' | 'failed' | 'lagging';
 
-/** What a subscriber says of a release of a scope. Having a newer one is having it; refusing a newer one is refusing it. */
-export function answerOf(subscriber: SubscriberInfo, scope: Scope, release: number): Answer {
-  const { failed } = subscriber;
+/** What a subscriber says of a release of a scope. A newer release stands for it, unless that one was withdrawn. */
+export function answerOf(subscriber: SubscriberInfo, scope: Scope, release: number, withdrawals?: Withdrawals): Answer {
   const running = releaseOf(scope, subscriber);
-  // It could not return from a withdrawn release.
-  if (running > release && failed !== undefined && releaseOf(scope, failed) === release) return 'failed';
-  if (running >= release) return 'acknowledged';
-  return failed !== undefined && releaseOf(scope, failed) >= release ? 'failed' : 'lagging';
+  const rejected = subscriber.failed && releaseOf(scope, subscriber.failed);
+  const standsForIt = (other: number): boolean => other === release || (other > release && !withdrawals?.has(other));
+  // It could not return from a later release.
+  if (running > release && rejected === release) return 'failed';
+  if (standsForIt(running)) return 'acknowledged';
+  return rejected !== undefined && standsForIt(rejected) ? 'failed' : 'lagging';
 }
 
 /** The number that counts for a scope: that of the application, or of the defaults. */
@@ -36,12 +37,13 @@ export function reportOf(
   release: number,
   subscribers: readonly SubscriberInfo[],
   share: number,
+  withdrawals?: Withdrawals,
 ): AcknowledgementReport {
   let rollbackTo = 0;
   const lagging: string[] = [];
   const failed: { instanceId: string; error: string }[] = [];
   for (const subscriber of subscribers) {
-    const answer = answerOf(subscriber, scope, release);
+    const answer = answerOf(subscriber, scope, release, withdrawals);
     if (answer === 'lagging') lagging.push(subscriber.instanceId);
     if (answer !== 'failed') continue;
     failed.push({ instanceId: subscriber.instanceId, error: subscriber.failed!.error });
@@ -75,9 +77,9 @@ export function reportOf(
   };
 }
 
-/** The report of a release whose rollout was aborted or rolled back: no subscriber is meant to run it. */
-export function withdrawnReport(scope: Scope, { release, outcome, reason }: RolloutOutcome): AcknowledgementReport {
-  const summary = `release ${release} of ${describeScope(scope)} was ${outcome.replace('-', ' ')}: ${reason}`;
+/** The report of a withdrawn release: no subscriber is meant to run it. */
+export function withdrawnReport(scope: Scope, release: number, reason: string): AcknowledgementReport {
+  const summary = `release ${release} of ${describeScope(scope)} was ${reason}`;
   return { ...reportOf(scope, release, [], 1), summary, reached: false };
 }
 

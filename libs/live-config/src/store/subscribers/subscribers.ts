@@ -10,12 +10,19 @@ import { isApplicationNode } from '../../layout/paths.js';
 import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import type { Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
-import { answerOf, reportOf, withdrawnReport } from './acknowledgement.js';
+import { type Withdrawals, withdrawalsSince } from '../reading/withdrawals.js';
+import { releaseOf, reportOf, withdrawnReport } from './acknowledgement.js';
 import type { AcknowledgementReport, PublishWait, SubscriberInfo } from '../types.js';
 
 /** Between two looks: most answer within some tenths of a second. */
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 500;
+
+interface Question {
+  readonly scope: Scope;
+  readonly release: number;
+  readonly share: number;
+}
 
 /**
  * Knows the live subscribers and what they run with. Each keeps one ephemeral up to date; who wants to know asks, and asks again only
@@ -44,9 +51,7 @@ export class Subscribers {
 
   /** Who of those that are meant to see a release has applied it. */
   async report(scope: Scope, release: number, share: number, signal?: AbortSignal): Promise<AcknowledgementReport> {
-    const subscribers = await this.list(scope, signal);
-    const { current } = await this.#reader.current(scope, signal);
-    return reportAt(current, { scope, release, share }, subscribers);
+    return this.#reportOn({ scope, release, share }, await this.list(scope, signal), signal);
   }
 
   /** Waits until the share has applied the release, until so many have refused it that it cannot be reached, or until time is up. */
@@ -62,16 +67,30 @@ export class Subscribers {
       const names = await this.#names(scope, signal);
       const open = names.filter((name) => settled.get(name) === undefined);
       const read = await readAcks(this.#client, open, signal);
-      for (const [name, info] of read) if (answerOf(info, scope, release) === 'acknowledged') settled.set(name, info);
+      for (const [name, info] of read) if (releaseOf(scope, info) === release) settled.set(name, info);
       const live = names.flatMap((name) => settled.get(name) ?? read.get(name) ?? []);
-      const { current } = await this.#reader.current(scope, signal);
-      const report = reportAt(current, { scope, release, share }, live);
+      const report = await this.#reportOn({ scope, release, share }, live, signal);
       if (report.reached || report.laggingCount === 0) return report;
       const leftMs = deadlineMs - this.#clock.nowMs();
       if (leftMs <= 0) return report;
       await pause(this.#clock, backoffMs(polls, { minMs: POLL_MS_MIN, maxMs: Math.min(POLL_MS_MAX, leftMs) }), signal);
       signal?.throwIfAborted();
     }
+  }
+
+  async #reportOn(
+    question: Question,
+    subscribers: readonly SubscriberInfo[],
+    signal: AbortSignal | undefined,
+  ): Promise<AcknowledgementReport> {
+    const { release: first, scope } = question;
+    const { current } = await this.#reader.current(scope, signal);
+    return reportAt(
+      current,
+      await withdrawalsSince(this.#reader, { scope, current, first }, signal),
+      question,
+      subscribers,
+    );
   }
 
   /** The znodes of the subscribers. */
@@ -93,13 +112,17 @@ export class Subscribers {
 /** During a rollout only the subscribers that its stages have reached count. None is waited for once it is withdrawn. */
 function reportAt(
   current: CurrentRelease,
-  { scope, release, share }: { scope: Scope; release: number; share: number },
+  withdrawals: Withdrawals,
+  { scope, release, share }: Question,
   subscribers: readonly SubscriberInfo[],
 ): AcknowledgementReport {
   const { rollout, lastRollout } = current;
-  if (lastRollout?.release === release && lastRollout.outcome !== 'completed')
-    return withdrawnReport(scope, lastRollout);
-  if (rollout?.state.release !== release) return reportOf(scope, release, subscribers, share);
+  const withdrawn = withdrawals.get(release);
+  if (withdrawn !== undefined) {
+    const isItsRollout = lastRollout?.release === release && lastRollout.outcome !== 'completed';
+    return withdrawnReport(scope, release, isItsRollout ? withdrawn : `withdrawn: ${withdrawn}`);
+  }
+  if (rollout?.state.release !== release) return reportOf(scope, release, subscribers, share, withdrawals);
   const selected = subscribers.filter((subscriber) => releaseFor(current, subscriber)?.release === release);
   const report = reportOf(scope, release, selected, share);
   if (selected.length > 0 || subscribers.length === 0) return report;

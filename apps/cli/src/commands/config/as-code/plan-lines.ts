@@ -36,6 +36,7 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
     ),
     ...(rollingOut === undefined ? [] : [`release ${rollingOut} is being rolled out`]),
     ...(preflight === undefined ? [] : [`preflight: ${preflight.summary}`]),
+    ...(plan.warnings ?? []).map((warning) => `warning: ${warning}`),
     ...errors.map((error) => `error: ${error}`),
   ];
   return [
