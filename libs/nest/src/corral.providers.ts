@@ -7,7 +7,7 @@ import { Registry } from '@corral/registry';
 import type { Provider } from '@nestjs/common';
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server } from '@nestjs/microservices';
-import { declaredConfigs, declaredValues } from './config/config-explorer.js';
+import { declaredConfigs, declaredValues, liveValueValidators } from './config/config-explorer.js';
 import { LiveConfigService } from './config/live-config.service.js';
 import { subscribe } from './config/subscribe.js';
 import { TypedConfigs } from './config/typed-configs.js';
@@ -60,7 +60,8 @@ export const providers: Provider[] = [
       const typed = new TypedConfigs(declared, declaredValues(discovery));
       // One process has one name as an instance and as a subscriber, whose names allow fewer characters.
       const named = instanceId !== undefined && NAME_PATTERN.test(instanceId) && { instanceId };
-      const source = config && (await subscribe(client, { ...named, ...config }, typed, log, guard.signal));
+      const checks = { typed, validators: liveValueValidators(discovery) };
+      const source = config && (await subscribe(client, { ...named, ...config }, checks, log, guard.signal));
       return guard.own(new LiveConfigService(source, typed));
     },
   },

@@ -1,9 +1,11 @@
+import type { SnapshotValidator } from '@corral/live-config';
 import { Inject, Injectable, type OnModuleInit, Optional } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { StartGuard } from '../lifecycle/start-guard.js';
 import { declaredValuesOf } from './config-value.decorator.js';
 import { asDeclared, typeFault } from './declared-type.js';
 import { LiveConfigService } from './live-config.service.js';
+import { LiveValues } from './live-values.js';
 import { changeMethods } from './on-config-change.decorator.js';
 import { TypedConfig } from './typed-config.js';
 import type { DeclaredValue } from './typed-configs.js';
@@ -57,4 +59,11 @@ export function declaredValues(discovery: DiscoveryService): DeclaredValue[] {
   return [...discovery.getProviders(), ...discovery.getControllers()].flatMap(({ metatype }) =>
     declaredValuesOf((metatype?.prototype ?? {}) as object),
   );
+}
+
+/** What `withLiveValues` requires of a release. */
+export function liveValueValidators(discovery: DiscoveryService): SnapshotValidator[] {
+  return discovery
+    .getProviders()
+    .flatMap(({ instance }) => (instance instanceof LiveValues ? [instance.validate] : []));
 }

@@ -23,7 +23,7 @@ const HOST_LENGTH_MAX = 64;
 export async function subscribe(
   client: Client,
   { namespace, application, localCopy, localCopyAfterMs, readyTimeoutMs, ...options }: ConfigOptions,
-  typed: TypedConfigs,
+  { typed, validators }: { readonly typed: TypedConfigs; readonly validators: readonly SnapshotValidator[] },
   log: Logger,
   signal: AbortSignal,
 ): Promise<ConfigSubscription> {
@@ -42,7 +42,7 @@ export async function subscribe(
       ...options,
       signal,
       timeoutMs: readyTimeoutMs,
-      validators: [validate],
+      validators: [validate, ...validators],
       ...(localCopy === undefined ? {} : { localCopy: copyOptions(localCopy, localCopyAfterMs) }),
     },
   ).catch((error: unknown) => {

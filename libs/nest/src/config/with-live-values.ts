@@ -2,28 +2,41 @@ import type { DynamicModule, FactoryProvider, Provider } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { MODULE_OPTIONS_TOKEN } from '../corral-options.js';
 import { ConfigUsageError } from './config-errors.js';
-import { convert, typeOfValue } from './declared-type.js';
+import { type ConfigModuleClass, environmentOf, type EnvValidationOptions, validatedValues } from './env-validation.js';
 import { LiveConfigService } from './live-config.service.js';
-
-/** The part of `ConfigService` through which all its reads go. Corral does not depend on @nestjs/config. */
-interface Readable {
-  get(path: unknown, ...rest: unknown[]): unknown;
-}
+import { LiveValues, type Readable } from './live-values.js';
 
 /**
- * Makes `ConfigService` of @nestjs/config answer from the current release first, and from its own sources otherwise.
+ * Makes `ConfigService` of @nestjs/config answer from the current release first, and from its own sources otherwise. Live values go
+ * through the `validate` or `validationSchema` of the options, which are those of `ConfigModule.forRoot`.
  *
  * ```ts
- * imports: [withLiveValues(ConfigModule.forRoot({ isGlobal: true })), CorralModule.forRoot({ connect, config })]
+ * imports: [withLiveValues(ConfigModule, { isGlobal: true, validate }), CorralModule.forRoot({ connect, config })]
  * ```
  * @throws ConfigUsageError for another module
  */
-export async function withLiveValues(configModule: DynamicModule | Promise<DynamicModule>): Promise<DynamicModule> {
-  const definition = await configModule;
+export function withLiveValues<Options extends object>(
+  configModule: ConfigModuleClass<Options, DynamicModule>,
+  options?: Options,
+): Promise<DynamicModule>;
+/** Takes the result of `ConfigModule.forRoot`, which does not reveal its validation, so only the types of live values are checked. */
+export function withLiveValues(configModule: DynamicModule | Promise<DynamicModule>): Promise<DynamicModule>;
+export async function withLiveValues(
+  configModule: ConfigModuleClass<EnvValidationOptions, DynamicModule> | DynamicModule | Promise<DynamicModule>,
+  options: EnvValidationOptions = {},
+): Promise<DynamicModule> {
+  const isValidated = options.validate !== undefined || options.validationSchema !== undefined;
+  const isClass = 'forRoot' in configModule;
+  // Both calls begin at once: the next import may read what `forRoot` puts into `process.env`.
+  const [env, definition] = await Promise.all([
+    isClass && isValidated ? environmentOf(configModule, options) : undefined,
+    isClass ? configModule.forRoot(options) : configModule,
+  ]);
+  const values = new LiveValues(env && ((tree) => validatedValues(tree, env, options)));
   const { providers = [] } = definition;
   const original = providers.find(isConfigService);
   if (original === undefined)
-    throw new ConfigUsageError('withLiveValues requires the result of ConfigModule.forRoot()');
+    throw new ConfigUsageError('withLiveValues requires ConfigModule, or the result of ConfigModule.forRoot()');
   const live: FactoryProvider = {
     provide: original.provide,
     inject: [LiveConfigService, ...(original.inject ?? [])],
@@ -31,7 +44,7 @@ export async function withLiveValues(configModule: DynamicModule | Promise<Dynam
       if (!config.isUsed) throw new ConfigUsageError('withLiveValues requires the option config of CorralModule');
       const service = original.useFactory(...rest) as Readable | Promise<Readable>;
       // Not awaited without need: the original factory releases other consumers of the same instance.
-      return 'then' in service ? service.then((made) => overlay(made, config)) : overlay(service, config);
+      return 'then' in service ? service.then((made) => values.overlay(made, config)) : values.overlay(service, config);
     },
   };
   const check: FactoryProvider = {
@@ -39,7 +52,12 @@ export async function withLiveValues(configModule: DynamicModule | Promise<Dynam
     inject: [ModulesContainer],
     useFactory: (modules: ModulesContainer) => checkNoCycle(modules, original.provide),
   };
-  return { ...definition, providers: [...providers.map((each) => (each === original ? live : each)), check] };
+  // A value, so that the subscription finds it before it chooses the first release.
+  const validator = { provide: LiveValues, useValue: values };
+  return {
+    ...definition,
+    providers: [...providers.map((each) => (each === original ? live : each)), check, validator],
+  };
 }
 
 function isConfigService(provider: Provider): provider is FactoryProvider {
@@ -57,25 +75,4 @@ function checkNoCycle(modules: ModulesContainer, service: FactoryProvider['provi
     );
   }
   return true;
-}
-
-function overlay(service: Readable, config: LiveConfigService): Readable {
-  const get = service.get.bind(service);
-  service.get = (path, ...rest) => merged(typeof path === 'string' ? config.get(path) : undefined, get(path, ...rest));
-  return service;
-}
-
-/** A live value takes the type of the value that it replaces, for which the caller was written. */
-function merged(live: unknown, own: unknown): unknown {
-  if (live === undefined || live === null) return own;
-  if (isRecord(live) && isRecord(own)) {
-    const replaced = Object.entries(live).map(([key, value]) => [key, merged(value, own[key])] as const);
-    return { ...own, ...Object.fromEntries(replaced) };
-  }
-  const type = typeOfValue(own);
-  return (type && convert(live, type)) ?? live;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

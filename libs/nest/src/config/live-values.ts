@@ -1,0 +1,77 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ConfigSnapshot, ConfigTree } from '@corral/live-config';
+import { valueAt } from '@corral/live-config/internal';
+import type { ConfigIssue } from './config-errors.js';
+import { convert, typeFault, typeOfValue } from './declared-type.js';
+import type { LiveConfigService } from './live-config.service.js';
+
+/** The part of `ConfigService` through which all its reads go. Corral does not depend on @nestjs/config. */
+export interface Readable {
+  get(path: unknown, ...rest: unknown[]): unknown;
+}
+
+/** Paths may be built from requests, so there is a limit to how many are remembered. */
+const READS_MAX = 10_000;
+
+/** Puts the current release in front of a `ConfigService`, and rejects a release that its callers could not use. */
+export class LiveValues {
+  /** What `ConfigService` itself answered for each path that was read. The caller was written for that type. */
+  readonly #reads = new Map<string, unknown>();
+  readonly #validated = new WeakMap<ConfigTree, ConfigTree>();
+  #config: LiveConfigService | undefined;
+
+  /** `validation` is the application's own. It converts the values of a release, or throws. */
+  constructor(private readonly validation: ((values: ConfigTree) => Promise<ConfigTree>) | undefined) {}
+
+  overlay(service: Readable, config: LiveConfigService): Readable {
+    const get = service.get.bind(service);
+    this.#config = config;
+    service.get = (path, ...rest) => {
+      const own = get(path, ...rest);
+      if (typeof path !== 'string') return own;
+      if (own !== undefined && this.#reads.size < READS_MAX) this.#reads.set(path, own);
+      return merged(this.#liveAt(config.snapshot, path), own);
+    };
+    return service;
+  }
+
+  /** @throws what the application's validation throws */
+  readonly validate = async (snapshot: ConfigSnapshot): Promise<ConfigIssue[]> => {
+    if (this.validation) this.#validated.set(snapshot.values, await this.validation(snapshot.values));
+    const running = this.#config?.snapshot;
+    return [...this.#reads].flatMap(([path, own]) =>
+      typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
+    );
+  };
+
+  #liveAt({ values }: ConfigSnapshot, path: string): unknown {
+    return valueAt(this.#validated.get(values) ?? values, path);
+  }
+}
+
+/** A live value takes the type of the value that it replaces. */
+function merged(live: unknown, own: unknown): unknown {
+  if (live === undefined || live === null) return own;
+  if (isRecord(live) && isRecord(own)) {
+    const replaced = Object.entries(live).map(([key, value]) => [key, merged(value, own[key])] as const);
+    return { ...own, ...Object.fromEntries(replaced) };
+  }
+  const type = typeOfValue(own);
+  return (type && convert(live, type)) ?? live;
+}
+
+/** A value that already runs is exempt: it must not make every later release fail. */
+function typeIssues(path: string, live: unknown, own: unknown, running: unknown): ConfigIssue[] {
+  if (isDeepStrictEqual(live, running)) return [];
+  if (isRecord(live) && isRecord(own)) {
+    return Object.entries(live).flatMap(([key, value]) =>
+      typeIssues(`${path}.${key}`, value, own[key], isRecord(running) ? running[key] : undefined),
+    );
+  }
+  const message = typeFault(live, typeOfValue(own));
+  return message === undefined ? [] : [{ path, message }];
+}
+
+function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

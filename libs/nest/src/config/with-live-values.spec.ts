@@ -1,0 +1,99 @@
+import 'reflect-metadata';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { type DynamicModule, type INestApplicationContext, Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { TestCorral } from '../../testing/index.js';
+import { withLiveValues } from './with-live-values.js';
+
+type Env = Record<string, unknown>;
+
+/** The form of @nestjs/config. `test/packages` runs the real one. */
+class ConfigService {
+  constructor(private readonly values: Env) {}
+  get(path: string, fallback?: unknown): unknown {
+    return this.values[path] ?? fallback;
+  }
+}
+
+class ConfigModule {
+  static forRoot({
+    validate = (env: Env): object => env,
+  }: { validate?(this: void, env: Env): object } = {}): DynamicModule {
+    const values = { ...validate({ HOSTS: 'a,b', PORT: '80' }), database: { pool: 5 } };
+    const providers = [{ provide: ConfigService, useFactory: () => new ConfigService(values) }];
+    return { module: ConfigModule, providers, exports: [ConfigService] };
+  }
+}
+
+let corral: TestCorral;
+let app: INestApplicationContext;
+
+async function start(configModule: Promise<DynamicModule>): Promise<ConfigService> {
+  @Module({ imports: [configModule, corral.module({ config: { namespace: 'shop', application: 'web' } })] })
+  class Application {}
+  app = await NestFactory.createApplicationContext(Application, { logger: false, abortOnError: false });
+  await corral.settle();
+  return app.get(ConfigService);
+}
+
+const rejectionOf = async (values: Parameters<TestCorral['publish']>[1]) =>
+  (await corral.publish('shop/web', values)).acknowledgement?.failed[0]?.error;
+
+beforeEach(() => {
+  corral = new TestCorral();
+});
+
+afterEach(async () => {
+  await app.close();
+  await corral.close();
+});
+
+describe('a release', () => {
+  it('is rejected if a value that was read has no equivalent in its type', async () => {
+    const config = await start(withLiveValues(ConfigModule.forRoot()));
+    const read = () => [config.get('LIMIT', 100), config.get('database')];
+    read();
+    expect(await rejectionOf({ LIMIT: '200' })).toBeUndefined();
+    expect(await rejectionOf({ LIMIT: '2OO', database: { pool: 'many' } })).toBe(
+      'LIMIT: must be a number; database.pool: must be a number',
+    );
+    expect(read()).toEqual([200, { pool: 5 }]);
+  });
+
+  it('is not rejected for a value that already runs', async () => {
+    await corral.publish('shop/web', { LIMIT: 'none' });
+    const config = await start(withLiveValues(ConfigModule.forRoot()));
+    expect(config.get('LIMIT', 100)).toBe('none');
+    expect(await rejectionOf({ LIMIT: 'none', other: 1 })).toBeUndefined();
+  });
+});
+
+describe("the application's own validation", () => {
+  function validate({ HOSTS, PORT }: Env): object {
+    if (Number(PORT) > 65_535) throw new Error('PORT is too large');
+    return { HOSTS: (HOSTS as string).split(','), PORT: Number(PORT) };
+  }
+
+  it('converts and rejects live values, on top of the environment', async () => {
+    const config = await start(withLiveValues(ConfigModule, { validate }));
+    expect(await rejectionOf({ HOSTS: 'c,d', retries: 3 })).toBeUndefined();
+    expect(await rejectionOf({ PORT: 70_000 })).toBe('PORT is too large');
+    expect(['HOSTS', 'PORT', 'retries'].map((path) => config.get(path))).toEqual([['c', 'd'], 80, 3]);
+  });
+
+  it('may be a Standard Schema that takes its time', async () => {
+    const check = async ({ PORT }: Env) =>
+      Promise.resolve(
+        PORT === '0' ? { issues: [{ path: ['PORT'], message: 'is 0' }] } : { value: { PORT: `:${String(PORT)}` } },
+      );
+    const options = { validationSchema: { '~standard': { vendor: 'test', validate: check } }, validate: undefined };
+    const config = await start(withLiveValues(ConfigModule, options));
+    expect([await rejectionOf({ PORT: 0 }), await rejectionOf({ PORT: 80 })]).toEqual(['PORT: is 0', undefined]);
+    expect(config.get('PORT')).toBe(':80');
+  });
+
+  it('decides which release a start takes', async () => {
+    for (const PORT of [81, 70_000]) await corral.publish('shop/web', { PORT });
+    expect((await start(withLiveValues(ConfigModule, { validate }))).get('PORT')).toBe(81);
+  });
+});
