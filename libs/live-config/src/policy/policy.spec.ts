@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { SCOPE } from '../config-stage.fake.js';
+import { KeyRing } from '../encryption/key-ring.js';
 import { ApprovalRequiredError, ForbiddenError } from '../errors.js';
 import { client, stage, store } from '../store-stage.fake.js';
 import { CALLER } from './identity.js';
@@ -72,6 +73,25 @@ describe('required approval', () => {
       { a: 2 },
       { approvedBy: 'token:bob' },
     ]);
+  });
+
+  it('reuses a pending proposal with the same effect, whatever its source and its ciphertext', async () => {
+    await begin();
+    const keyed = stage.store(client, { keys: new KeyRing([{ id: 'k', key: Buffer.alloc(32, 1) }]) });
+    let runs = 0;
+    const apply = (content: string, by = 'ada', encrypted = false) => {
+      const changes = [{ name: 'main', format: 'yaml', content, encrypted }] as const;
+      return idOf(keyed.publish({ scope: SCOPE, changes, source: { plan: `plan-${(runs += 1)}` }, ...as(by) }));
+    };
+    const all = async () => [
+      await apply('a: "{encrypt}x"'),
+      await apply('a: "{encrypt}y"'),
+      await apply('a: "{encrypt}x"', 'bob'),
+      await apply('a: "x"'),
+      await apply('a: "x"', 'ada', true),
+    ];
+    const first = await all();
+    expect([new Set(first).size, await all()]).toEqual([5, first]);
   });
 
   it('lets only one of an approval and a rejection succeed', async () => {

@@ -1,6 +1,8 @@
 import { type Fence, type MultiOperation, ops } from '@corral/client';
 import { ErrorCode } from '@corral/model';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
+import { isDeepStrictEqual } from 'node:util';
+import type { KeyRing } from '../encryption/key-ring.js';
 import { type ConfigClient, hasCode, withSignal } from '../ensemble/client-port.js';
 import { childrenOf, ensureZnode } from '../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
@@ -12,6 +14,7 @@ import { describeScope, type Scope } from '../names.js';
 import type { Draft } from '../store/publishing/draft.js';
 import { isRace } from '../store/publishing/release-writer.js';
 import type { DocumentChangeInfo, ReleaseSource } from '../store/types.js';
+import { meaningOf } from './change-meaning.js';
 import { identitiesOf, type OnBehalfOf } from './identity.js';
 import type { RolloutChoice } from './policy.js';
 
@@ -71,10 +74,12 @@ type StoredChange = Omit<ProposedChange, 'draft'> & {
 export class ProposalStore {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
+  readonly #keys: KeyRing | undefined;
 
-  constructor(client: ConfigClient, reader: ScopeReader) {
+  constructor(client: ConfigClient, reader: ScopeReader, keys: KeyRing | undefined) {
     this.#client = client;
     this.#reader = reader;
+    this.#keys = keys;
   }
 
   /** Stores a proposal, unless the same one is pending. @throws ApprovalRequiredError with its id, always; or what prevents it */
@@ -95,6 +100,8 @@ export class ProposalStore {
     if (data.length > limits.znodeBytesMax) {
       throw new TooLargeError('size of a change that requires approval', data.length, limits.znodeBytesMax);
     }
+    const pending = await this.#findPending(summary, change, identities, signal);
+    if (pending !== undefined) throw new ApprovalRequiredError(pending, describeScope(scope));
     await this.#makeRoom(scope.namespace, signal);
     let digest = sha256(Buffer.concat([Buffer.from(JSON.stringify([scope, base, identities])), data]));
     // The same change may be proposed again after a decision, under the next id.
@@ -151,6 +158,29 @@ export class ProposalStore {
     const path = this.#path(approval.scope.namespace, approval.id);
     const data = Buffer.from(encodeRecord({ approval, identities }));
     return [ops.set(path, data, version), ops.delete(`${path}/change`, 0)];
+  }
+
+  /** The id of the proposer's pending proposal with the same effect. A pipeline repeats itself with another commit and plan. */
+  async #findPending(
+    { base, scope }: Pick<Approval, 'base' | 'scope'>,
+    change: ProposedChange,
+    identities: readonly string[],
+    signal: AbortSignal | undefined,
+  ): Promise<string | undefined> {
+    const effectOf = async ({ draft, force, rollout, strategy }: ProposedChange): Promise<string> =>
+      JSON.stringify([draft && (await meaningOf(draft, scope, this.#keys)), force, rollout, strategy]);
+    let wanted: string | undefined;
+    for (const { approval, identities: proposers } of await this.list(scope.namespace, signal)) {
+      const isOpen = approval.status === 'pending' && approval.base === base;
+      if (!isOpen || approval.scope.application !== scope.application || !isDeepStrictEqual(proposers, identities))
+        continue;
+      // It may have been decided since the list was read.
+      const proposed = await this.changeOf(approval, signal).catch((error: unknown) => {
+        if (!(error instanceof IntegrityError)) throw error;
+      });
+      if (proposed && (await effectOf(proposed)) === (wanted ??= await effectOf(change))) return approval.id;
+    }
+    return undefined;
   }
 
   async #read(path: string, signal: AbortSignal | undefined): Promise<Proposal | undefined> {

@@ -105,7 +105,7 @@ export class ConfigStore {
     this.#preflight = new Preflight(client, reader, clock, this.#subscribers);
     this.#planner = new Planner({ client, reader, keys, ...checks }, this.#subscribers);
     this.#policies = new PolicyStore(client, reader.root);
-    this.#proposals = new ProposalStore(client, reader);
+    this.#proposals = new ProposalStore(client, reader, keys);
     this.#gates = gates;
     this.#clock = clock;
     this.#author = author;
