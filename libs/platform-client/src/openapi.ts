@@ -957,6 +957,7 @@ export interface components {
       readonly instances: readonly string[];
       readonly rollingOut?: number;
       readonly errors: readonly string[];
+      readonly warnings?: readonly string[];
     };
     readonly ScopeStatus: {
       readonly scope: { readonly namespace: string; readonly application?: string };
