@@ -22,4 +22,7 @@ export {
   isIncarnation,
   PROCESS_REFERENCE_OPTIONS,
 } from './process/process-reference.js';
-export { Journal, type JournalAct } from './shared-value/journal.js';
+export { Journal, type JournalAct, type JournalEntry } from './shared-value/journal.js';
+export { appendEvent, eventWrite } from './events/append-event.js';
+export * from './events/event.js';
+export { EVENT_PATHS, prepareEvents } from './events/event-paths.js';

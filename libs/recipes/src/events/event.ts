@@ -1,0 +1,95 @@
+export const EVENT_KINDS = [
+  'instance.registered',
+  'instance.left',
+  'instance.lost',
+  'instance.replaced',
+  'instance.revoked',
+  'instance.gone',
+  'instance.draining',
+  'instance.down',
+  'instance.up',
+  'check.failing',
+  'check.warning',
+  'check.passing',
+  'check.unknown',
+  'preservation.started',
+  'preservation.ended',
+  'release.published',
+  'release.staged',
+  'release.completed',
+  'release.rejected',
+  'release.rolled_back',
+  'failover.activated',
+  'failover.candidate_joined',
+  'failover.candidate_gone',
+  'shards.moved',
+  'leader.changed',
+  'server.started',
+  'server.stopped',
+  'server.lost',
+  'evacuation.started',
+  'evacuation.completed',
+  'evacuation.blocked',
+  'evacuation.undone',
+  'operator.acted',
+  'timeline.gap',
+] as const;
+
+export type EventKind = (typeof EVENT_KINDS)[number];
+
+export const SUBJECT_KINDS = [
+  'service',
+  'application',
+  'failover-group',
+  'shard-group',
+  'host',
+  'server',
+  'znode',
+  'session',
+  'timeline',
+] as const;
+
+/** What an event is about. It decides who may read the event. */
+export interface EventSubject {
+  readonly kind: (typeof SUBJECT_KINDS)[number];
+  /** An application is `namespace/application`. `*` in a summary of several subjects. */
+  readonly name: string;
+}
+
+/** An event before it has a place in the timeline. It must hold no configuration values. */
+export interface EventDraft {
+  readonly kind: EventKind;
+  readonly subject: EventSubject;
+  /** One line for people. Programs use the other fields. */
+  readonly text: string;
+  readonly author?: string | undefined;
+  /** The id of the instance, subscriber, candidate or worker. */
+  readonly process?: string | undefined;
+  readonly incarnation?: string | undefined;
+  readonly host?: string | undefined;
+  /** Of an instance, without the port. */
+  readonly address?: string | undefined;
+  readonly reason?: string | undefined;
+  readonly release?: number | undefined;
+  /** The registered instances of the service that were up and not failing before the event. */
+  readonly healthyBefore?: number | undefined;
+  /** The same after the event. */
+  readonly healthy?: number | undefined;
+}
+
+/** One entry of the timeline. */
+export interface TimelineEvent extends EventDraft {
+  /** Its position, which is the same on every platform. Use it as a cursor. */
+  readonly id: number;
+  /** Milliseconds since 1970. Clocks differ, so only `id` gives the order. */
+  readonly atMs: number;
+  /** In the summary of a storm: how many events it stands for. */
+  readonly count?: number | undefined;
+}
+
+/** Whether a kind is `pattern`, or in the family that it names, such as `instance`. */
+export function isOfKind(kind: string, pattern: string): boolean {
+  return kind === pattern || kind.startsWith(`${pattern}.`);
+}
+
+export const isKindPattern = (pattern: string): boolean => EVENT_KINDS.some((kind) => isOfKind(kind, pattern));
