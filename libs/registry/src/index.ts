@@ -31,6 +31,7 @@ export type { SelfPreservationOptions } from './self-preservation/self-preservat
 export type * from './watch/service-update.js';
 export type { ServiceChange } from './watch/history.js';
 export type * from './types.js';
+export type * from './callers/caller.js';
 export { Registry } from './registry.js';
 export { ServiceView } from './watch/service-view.js';
 export * from './deprecated.js';
