@@ -128,14 +128,16 @@ spec:
       labels: { app: corral-platform }
       annotations: { checksum/configuration: 879611549389b3a3a73dec6cf5633607914b6865d15dc1d836c404bb3c1cfc2f }
     spec:
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        seccompProfile: { type: RuntimeDefault }
       automountServiceAccountToken: false
       enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -145,10 +147,9 @@ spec:
                   app: corral-platform
               topologyKey: kubernetes.io/hostname
             weight: 100
-      terminationGracePeriodSeconds: 30
       containers:
         - name: platform
-          image: corral:0.1.0
+          image: corral:0.2.0
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -167,6 +168,10 @@ spec:
           livenessProbe:
             tcpSocket: { port: http }
             initialDelaySeconds: 30
+          # Kubernetes stops a pod while its Service still routes to it.
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, "5"] }
           resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"256Mi"}}
           volumeMounts:
             - { name: configuration, mountPath: /conf }
@@ -195,14 +200,16 @@ spec:
       labels: { app: corral }
       annotations: { checksum/configuration: f7d2b62681bfdf0efb44884f86c0dbe071524a593bafe70585d6e0339726ab84 }
     spec:
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        seccompProfile: { type: RuntimeDefault }
       automountServiceAccountToken: false
       enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -210,10 +217,9 @@ spec:
               matchLabels:
                 app: corral
             topologyKey: kubernetes.io/hostname
-      terminationGracePeriodSeconds: 30
       containers:
         - name: member
-          image: corral:0.1.0
+          image: corral:0.2.0
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false

@@ -1,4 +1,4 @@
-image: corral:0.1.0
+image: corral:0.2.0
 
 # An odd number. docs/deploy.md says how to change it while the members serve.
 members: 3
@@ -13,12 +13,18 @@ storage:
 memberResources:
   requests: { cpu: 250m, memory: 256Mi }
   limits: { memory: 1Gi }
+# More entries for the container's env.
+memberEnv: []
 
 # HTTP and gRPC. Platforms keep no state.
 platforms: 2
 platformResources:
   requests: { cpu: 250m, memory: 256Mi }
   limits: { memory: 1Gi }
+# More entries for the container's env, such as { name: NODE_OPTIONS, value: --max-old-space-size=1536 }.
+platformEnv: []
+# How long a terminating platform keeps serving. It counts towards pods.terminationGracePeriodSeconds, by default 30.
+platformPreStopSeconds: 5
 # Any setting of `platform` in docs/settings.md, merged over the chart's own. A list replaces the chart's list. For example:
 #   auth: { oidc: { issuer: 'https://login.example.net', audience: corral } }
 #   config: { keyFile: /etc/corral-secrets/corral-keys/keys }
@@ -42,7 +48,8 @@ certificates:
   # cert-manager makes the secrets if it has an issuer, such as { kind: ClusterIssuer, name: internal }. Otherwise you do: see docs/deploy.md.
   issuer: {}
 
-# More fields for the specification of every pod, such as imagePullSecrets, nodeSelector and tolerations. affinity is added to the chart's own.
+# More fields for the specification of every pod, such as imagePullSecrets, nodeSelector and tolerations. affinity and securityContext
+# are merged with the chart's own; other fields replace them.
 pods: {}
 # Where spans are sent, as OTLP over HTTP, such as http://collector.monitoring:4318. Empty: nothing is traced.
 tracingEndpoint: ''

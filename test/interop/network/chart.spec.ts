@@ -64,6 +64,27 @@ describeWith('the chart', [needsHelm], () => {
     expect(resourceOf(text, 'Deployment', 'corral-platform')).toMatchObject(podWith({ affinity }));
   });
 
+  it('renders each field of a pod once, with the given value', () => {
+    const pods = { securityContext: { runAsUser: 2000, runAsNonRoot: false }, terminationGracePeriodSeconds: 60 };
+    const text = render('--set-json', `pods=${JSON.stringify(pods)}`);
+    expect(parseAllDocuments(text).flatMap(({ errors }) => errors)).toEqual([]);
+    const merged = podWith({ ...pods, securityContext: { ...pods.securityContext, fsGroup: 1000 } });
+    expect(resourceOf(text, 'StatefulSet', 'corral')).toMatchObject(merged);
+    expect(resourceOf(text, 'Deployment', 'corral-platform')).toMatchObject(merged);
+  });
+
+  it('sets variables, and keeps a terminating platform serving', () => {
+    const env = [{ name: 'NODE_OPTIONS', value: '--max-old-space-size=1536' }];
+    const text = render('--set-json', `platformEnv=${JSON.stringify(env)},memberEnv=${JSON.stringify(env)}`);
+    expect(resourceOf(text, 'StatefulSet', 'corral')).toMatchObject(
+      podWith({ containers: [{ env: expect.arrayContaining(env) }] }),
+    );
+    expect(resourceOf(text, 'Deployment', 'corral-platform')).toMatchObject(
+      podWith({ containers: [{ env, lifecycle: { preStop: { exec: { command: ['sleep', '5'] } } } }] }),
+    );
+    expect(render('--set', 'platformPreStopSeconds=0')).not.toContain('preStop');
+  });
+
   it('merges platform settings over its own', () => {
     const oidc = { issuer: 'https://login.example.net', audience: 'corral' };
     const text = render(

@@ -50,17 +50,22 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end }}
 
+{{/* The chart's defaults with `pods` over them. A field of securityContext that is null is left out. */}}
 {{- define "corral.pod" -}}
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 1000
-  runAsGroup: 1000
-  fsGroup: 1000
-  seccompProfile: { type: RuntimeDefault }
-automountServiceAccountToken: false
-enableServiceLinks: false
-{{- with omit (.Values.pods | default dict) "affinity" }}
-{{ toYaml . }}
+{{- $context := dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- range $key, $value := (.Values.pods).securityContext -}}
+{{- if kindIs "invalid" $value }}{{ $_ := unset $context $key }}{{ else }}{{ $_ := set $context $key $value }}{{ end -}}
+{{- end -}}
+{{- $pod := dict "securityContext" $context "automountServiceAccountToken" false "enableServiceLinks" false "terminationGracePeriodSeconds" 30 -}}
+{{- range $key, $value := omit (.Values.pods | default dict) "affinity" "securityContext" -}}
+{{- $_ := set $pod $key $value -}}
+{{- end -}}
+{{- toYaml $pod -}}
+{{- end }}
+
+{{- define "corral.env" }}
+{{- range . }}
+            - {{ toJson . }}
 {{- end }}
 {{- end }}
 

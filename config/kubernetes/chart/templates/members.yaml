@@ -44,7 +44,6 @@ spec:
       affinity:
         {{- include "corral.affinity" (list . "requiredDuringSchedulingIgnoredDuringExecution" (and .Values.memberPerNode $term)) | nindent 8 }}
       {{- end }}
-      terminationGracePeriodSeconds: 30
       containers:
         - name: member
           {{- include "corral.container" . | nindent 10 }}
@@ -62,6 +61,7 @@ spec:
             - { name: CORRAL_CA_FILE, value: /etc/corral/ca.crt }
             - { name: CORRAL_CERT_FILE, value: /etc/corral/tls-combined.pem }
             {{- include "corral.tracing" . }}
+            {{- include "corral.env" .Values.memberEnv }}
           ports:
             - { name: clients, containerPort: 2281 }
             - { name: quorum, containerPort: 2888 }

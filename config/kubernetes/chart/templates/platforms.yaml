@@ -49,14 +49,14 @@ spec:
       {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (dict "app" $name)) }}
       affinity:
         {{- include "corral.affinity" (list . "preferredDuringSchedulingIgnoredDuringExecution" (dict "weight" 100 "podAffinityTerm" $term)) | nindent 8 }}
-      terminationGracePeriodSeconds: 30
       containers:
         - name: platform
           {{- include "corral.container" . | nindent 10 }}
           args: [corral, platform, /conf/platform.yaml]
-          {{- if .Values.tracingEndpoint }}
+          {{- if or .Values.tracingEndpoint .Values.platformEnv }}
           env:
             {{- include "corral.tracing" . }}
+            {{- include "corral.env" .Values.platformEnv }}
           {{- end }}
           ports:
             - { name: http, containerPort: 8181 }
@@ -75,6 +75,12 @@ spec:
           livenessProbe:
             tcpSocket: { port: http }
             initialDelaySeconds: 30
+          {{- with ternary .Values.platformPreStopSeconds 5 (hasKey .Values "platformPreStopSeconds") | int }}
+          # Kubernetes stops a pod while its Service still routes to it.
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, {{ quote . }}] }
+          {{- end }}
           resources: {{ toJson .Values.platformResources }}
           volumeMounts:
             - { name: configuration, mountPath: /conf }
