@@ -3,6 +3,8 @@
 FROM node:26-bookworm AS build
 WORKDIR /corral
 COPY . .
+# For `corral version`; the build context has no git history.
+ARG CORRAL_COMMIT
 # Node 25 and later need libatomic, which Debian's slim images lack.
 RUN npm ci --no-audit --no-fund && npm run build && node config/image/collect.js /image/corral && \
     strip -o /image/node /usr/local/bin/node && cp -L /usr/lib/*/libatomic.so.1 /image/
