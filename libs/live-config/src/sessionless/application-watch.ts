@@ -17,6 +17,7 @@ export interface ApplicationWatchInputs {
 
 /** Follows what the subscribers of one application are asked: its rollouts and its preflight. All of them at a platform share it. */
 export class ApplicationWatch {
+  /** Set only during a rollout: a current release embeds its documents, and a platform follows thousands. */
   readonly current: Partial<Record<Level, CurrentRelease>> = {};
   preflight: PreflightRequest | undefined;
   readonly #in: ApplicationWatchInputs;
@@ -30,7 +31,7 @@ export class ApplicationWatch {
       void this.#follow(reader.paths(scopes[level]).current, async (znode) => {
         const before = this.current[level]?.rollout;
         const { current } = await reader.pointerIn(scopes[level], znode, this.#abort.signal);
-        this.current[level] = current;
+        this.current[level] = current.rollout && current;
         if ((before ?? current.rollout) !== undefined) changed();
       });
     }

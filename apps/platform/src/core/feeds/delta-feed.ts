@@ -3,6 +3,7 @@ import type { Feed, FeedEvent } from './feed.js';
 
 /** Changes kept for watchers that resume. A watcher that is further behind gets the whole state. */
 const CHANGES_MAX = 256;
+const ENCODED_CHANGES = 2;
 
 /** A feed that tells what has changed, and the whole state to watchers that are too far behind. */
 export abstract class DeltaFeed implements Feed {
@@ -56,6 +57,9 @@ export abstract class DeltaFeed implements Feed {
     } else if (revision !== before) {
       if (this.#changes.length === 0) this.#changesFrom = before ?? '';
       this.#changes.push({ revision, kind: 'delta', text: change() });
+      // Transports keep an event's encoded bytes as long as its object lives. Few watchers ask for an older one again.
+      const older = this.#changes.length - 1 - ENCODED_CHANGES;
+      if (older >= 0) this.#changes[older] = { ...this.#changes[older]! };
       while (this.#changes.length > this.changesMax) this.#changesFrom = this.#changes.shift()?.revision ?? '';
     }
     if (revision === before) return;
