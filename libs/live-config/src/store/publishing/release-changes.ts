@@ -4,8 +4,10 @@ import { checkWhole } from '../../check-value.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { InvalidInputError } from '../../errors.js';
+import { isBlank } from '../../formats/blank.js';
+import type { ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
-import { checkScope } from '../../names.js';
+import { checkScope, documentId } from '../../names.js';
 import { checkRolloutSpec } from '../../rollout/spec.js';
 import { applyChanges, type Draft, type DraftBuilder, prepareChanges } from './draft.js';
 import { keepSecrets } from './keep-secrets.js';
@@ -57,6 +59,7 @@ export async function releaseChanges(
   const build: DraftBuilder = async (base) => {
     const kept = await Promise.all(changes.map((change) => keepSecrets(change, base, { scope, keys, reader, signal })));
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
+    warnings.push(...emptiedDocuments(request.changes, base));
     let draft = applyChanges(base, kept);
     for (const change of schemas) {
       const { contents, ...next } = await change({ ...base, ...draft });
@@ -67,4 +70,15 @@ export async function releaseChanges(
   };
   const result = await publisher.make(scope, build, touches, { ...note, contentHashes });
   return warnings.length === 0 ? result : { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
+}
+
+/** Commands refuse an empty file. A program may empty a document on purpose, so it only gets a warning. */
+function emptiedDocuments(changes: ReleaseRequest['changes'], base: ReleaseRecord): string[] {
+  return changes
+    .filter(
+      (change) => 'content' in change && typeof change.content === 'string' && isBlank(change.format, change.content),
+    )
+    .map(documentId)
+    .filter((id) => base.documents.some((document) => documentId(document) === id))
+    .map((id) => `${id} is replaced by an empty document; if that is a mistake, roll the release back`);
 }
