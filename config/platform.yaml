@@ -62,9 +62,21 @@ platform:
   # auth:
   #   tokenFile: tokens.yaml
   #   # An OpenID provider whose tokens (JWT) are accepted, too. The token file says what its groups may do.
-  #   oidc: { issuer: https://login.example.net, audience: corral, groupsClaim: groups }
+  #   oidc:
+  #     issuer: https://login.example.net
+  #     audience: corral
+  #     # May be a path, such as realm_access.roles. While the provider's keys are unavailable, its new tokens get 503.
+  #     groupsClaim: groups
+  #     # A public client for the console's single sign-on (authorization code with PKCE). Its redirect URI is the console's URL with a
+  #     # trailing slash. Requires HTTPS or loopback, and a token endpoint on the issuer's origin. The console sends the access token if
+  #     # that names the audience, and otherwise the ID token, and renews it with the refresh token. Signing out is local to the console.
+  #     clientId: corral-console
+  #     scope: openid profile email
   #   # The platform's credentials for the ensemble, such as digest:platform:PASSWORD. See docs/security.md.
   #   credentialFile: platform.auth
+
+  # Allows listening beyond loopback without a token file.
+  # insecure: true
 
   # Logs writes, failed logins and denied requests as JSON lines.
   audit:
@@ -118,6 +130,14 @@ platform:
     root: /corral/config
     # Keys for values that are encrypted at rest, as lines id:base64. CORRAL_CONFIG_KEYS holds them in the environment.
     # keyFile: keys.txt
+
+  # SPIFFE certificates for the mesh; see docs/mesh-security.md. Requires encryption keys, and must match on all platforms.
+  identity:
+    enabled: false
+    # A service's identity is spiffe://TRUST-DOMAIN/service/NAME.
+    trustDomain: corral
+    # Certificates are renewed before half of this time.
+    lifetimeSeconds: 86400
 
   # Mirrors one namespace in Spring Cloud Zookeeper's layout. Must match on all platforms.
   # spring:
