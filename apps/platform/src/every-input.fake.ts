@@ -303,6 +303,6 @@ export const everyInput: readonly InputCase[] = [
   },
   { inputClass: TargetInput, samples: [target] },
   { inputClass: ConfigWatchInput, samples: [{ target, revision: '3.1' }] },
-  { inputClass: AppliedInput, samples: [{ applied: { revision: '3.1' } }] },
+  { inputClass: AppliedInput, samples: [{ applied: { revision: '3.1', harmful: true, unconfirmed: true } }] },
   { inputClass: RemoveInput, samples: [{ namespace: 'shop', application: 'pricing', ...note, fence, force: true }] },
 ];

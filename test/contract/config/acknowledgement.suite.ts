@@ -103,6 +103,9 @@ describe('acknowledgements over HTTP and gRPC', () => {
     const refused = publish('streamed', 2);
     stream.write({ applied: { revision: (await stream.next()).revision, error: 'no' } });
     expect((await refused).body.acknowledgement).toMatchObject({ failed: [{ instanceId: 'rs-1', error: 'no' }] });
+    const delivered = publish('streamed', 3);
+    stream.write({ applied: { revision: (await stream.next()).revision, unconfirmed: true } });
+    expect((await delivered).body.acknowledgement).toMatchObject({ acknowledged: 1, delivered: 1 });
     stream.end();
     await stage.until(
       'it is gone',

@@ -15,6 +15,8 @@ export interface Acknowledgement {
 export interface Applied {
   revision?: string;
   error?: string;
+  harmful?: boolean;
+  unconfirmed?: boolean;
 }
 
 export interface Change {

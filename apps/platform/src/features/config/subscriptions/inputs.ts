@@ -227,6 +227,12 @@ class AppliedPart {
 
   @TextField({ description: 'error', optional: true, min: 1, max: 1000 })
   readonly error?: string;
+
+  @FlagField({ description: 'harmful', optional: true })
+  readonly harmful?: boolean;
+
+  @FlagField({ description: 'unconfirmed', optional: true })
+  readonly unconfirmed?: boolean;
 }
 
 /** Every other `SubscribeRequest`. */

@@ -30,8 +30,9 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
       call.limit();
       // An acknowledgement waits for the end of an outage: its failure would end a stream that still serves.
       await call.untilConnected(signal);
-      const { revision, error } = validateMessage(AppliedInput, next.value).applied;
-      await config.acknowledge(call, target, target.instanceId!, { revision, error, profiles, incarnation });
+      const { revision, error, harmful, unconfirmed } = validateMessage(AppliedInput, next.value).applied;
+      const report = { revision, error, harmful, unconfirmed, profiles, incarnation };
+      await config.acknowledge(call, target, target.instanceId!, report);
     }
   };
 
