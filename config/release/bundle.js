@@ -3,6 +3,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
+import { sourceCommit } from './commit.js';
 import { noticesOf } from './notices.js';
 import { ROOT } from './packages.js';
 
@@ -118,9 +119,10 @@ export async function bundleCommand(into, programs = {}) {
   writeFileSync(join(into, 'THIRD-PARTY-NOTICES'), noticesOf(output.flatMap(({ moduleIds }) => moduleIds)));
 }
 
-/** Of a manifest, the programs read the version; npm would take a whole one for that of a package. */
+/** Of a manifest, the programs read the version and the commit; npm would take a whole one for that of a package. */
 function copy(file, place) {
   if (basename(file) !== 'package.json') return cpSync(file, place, { recursive: true });
   mkdirSync(dirname(place), { recursive: true });
-  return writeFileSync(place, JSON.stringify({ version: JSON.parse(readFileSync(file, 'utf8')).version }));
+  const { version } = JSON.parse(readFileSync(file, 'utf8'));
+  return writeFileSync(place, JSON.stringify({ version, gitHead: sourceCommit() }));
 }

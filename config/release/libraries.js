@@ -7,11 +7,11 @@
 
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, posix } from 'node:path';
-import { packagesForServices, readJson, ROOT } from './packages.js';
+import { clientPackages, readJson, ROOT } from './packages.js';
 import layersModule from '../tooling/layers.cjs';
 
 const { layers } = layersModule;
-const LIBRARIES = [...packagesForServices()].filter((name) => name !== 'cli');
+const LIBRARIES = clientPackages();
 const TEST_KIT = join(ROOT, 'libs/nest/dist/test-kit.js');
 
 /** Services do not install the member and the fixtures, so the test kit contains them. */

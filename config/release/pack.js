@@ -1,27 +1,48 @@
 /** The tarballs that go to npm. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bundleCommand } from './bundle.js';
+import { sourceCommit } from './commit.js';
 import { buildLibraries } from './libraries.js';
-import { publishOrder, readJson, ROOT } from './packages.js';
+import { clientPackages, publishOrder, readJson, ROOT } from './packages.js';
 import layersModule from '../tooling/layers.cjs';
 
 const { layers } = layersModule;
+const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
 
 /**
  * Packs every published package into the folder `into` and returns the paths of the tarballs in the order of publishing.
  * The repository must be built. A tarball has the licence, and no fixtures.
  */
-export async function packAll(into) {
+export function packAll(into) {
+  return pack(publishOrder(), into, (name, staging) => (name === 'cli' ? stageCommand : stage)(name, staging));
+}
+
+/** Packs `@corral/nest` and what it imports, without the sources and source maps that make up half of their size. */
+export function packClient(into) {
+  return pack(clientPackages(), into, (name, staging) => {
+    const folder = stage(name, staging);
+    rmSync(join(folder, 'src'), { recursive: true });
+    for (const path of readdirSync(folder, { recursive: true })) {
+      const file = join(folder, path);
+      if (file.endsWith('.map')) rmSync(file);
+      // Bundlers warn of a reference to a missing map.
+      else if (/\.[jt]s$/.test(file)) writeFileSync(file, readFileSync(file, 'utf8').replace(MAP_REFERENCE, ''));
+    }
+    return folder;
+  });
+}
+
+async function pack(names, into, stageOne) {
   await buildLibraries();
   const staging = mkdtempSync(join(tmpdir(), 'corral-pack-'));
   try {
     const folders = [];
-    for (const name of publishOrder()) folders.push(await (name === 'cli' ? stageCommand : stage)(name, staging));
+    for (const name of names) folders.push(await stageOne(name, staging));
     mkdirSync(into, { recursive: true });
     const args = ['pack', '--json', '--silent', '--ignore-scripts', '--pack-destination', resolve(into), ...folders];
     const report = JSON.parse(execFileSync('npm', args, { cwd: staging, encoding: 'utf8', maxBuffer: 64 << 20 }));
@@ -65,6 +86,7 @@ function makeSiblingsPeers(manifest) {
 }
 
 function finish(folder, manifest) {
+  manifest.gitHead = sourceCommit();
   cpSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
 }

@@ -25,16 +25,13 @@ export function publishOrder() {
   return [...order];
 }
 
+const reachedFrom = (name) => [name, ...layers[name].mayImport.flatMap(reachedFrom)];
+
+/** `@corral/nest` and what it imports: no server, and no native code. */
+export const clientPackages = () => [...new Set(reachedFrom('nest'))];
+
 /** The packages that services install: the libraries and the command. Programs that embed a server or a platform need the others. */
-export function packagesForServices() {
-  const names = new Set(['cli']);
-  const visit = (name) => {
-    names.add(name);
-    layers[name].mayImport.forEach(visit);
-  };
-  visit('nest');
-  return names;
-}
+export const packagesForServices = () => new Set(['cli', ...clientPackages(), ...reachedFrom('agent')]);
 
 /** Deletes what the compiler wrote, so that the next build has nothing of deleted sources. */
 export function removeBuild() {

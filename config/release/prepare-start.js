@@ -1,10 +1,14 @@
 /** Makes the bundles of `npm start` and of the libraries, unless they are current: `node config/release/prepare-start.js`. */
 
 import { chmodSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { sourceCommit } from './commit.js';
 import { buildLibraries } from './libraries.js';
+import { readJson } from './packages.js';
 import { BUNDLE, isBundleCurrent } from './start-bundle.js';
 
-if (!isBundleCurrent()) {
+const bundledCommit = () => readJson('apps/cli/dist/bundle/files/apps/coordinator/package.json').gitHead;
+
+if (!isBundleCurrent() || bundledCommit() !== sourceCommit()) {
   const { bundleCommand } = await import('./bundle.js');
   // Another start may run the old one, or make the same.
   const made = mkdtempSync(`${BUNDLE}-`);

@@ -19,6 +19,10 @@
 
 const vocabulary = ['primitives', 'model'];
 const pure = [...vocabulary, 'zab', 'znode'];
+/** The servers install these for server-kit, so that users of the agent need not. */
+const tracing = ['api', 'core', 'exporter-trace-otlp-http', 'resources', 'sdk-trace'].map(
+  (name) => `@opentelemetry/${name}`,
+);
 
 /** @type {Record<string, Layer>} */
 const layers = {
@@ -137,16 +141,8 @@ const layers = {
     floor: 'app',
     home: 'libs/server-kit',
     mayImport: ['primitives'],
-    npm: [
-      '@nestjs/common',
-      '@opentelemetry/api',
-      '@opentelemetry/core',
-      '@opentelemetry/exporter-trace-otlp-http',
-      '@opentelemetry/resources',
-      '@opentelemetry/sdk-trace',
-      'class-validator',
-      'yaml',
-    ],
+    npm: ['@nestjs/common', ...tracing, 'class-validator', 'yaml'],
+    optionalNpm: ['@nestjs/common', ...tracing],
     internal: true,
   },
   console: {
@@ -214,10 +210,8 @@ const layers = {
       '@nestjs/microservices',
       '@nestjs/platform-fastify',
       '@nestjs/swagger',
-      '@opentelemetry/api',
+      ...tracing,
       '@opentelemetry/context-async-hooks',
-      '@opentelemetry/core',
-      '@opentelemetry/sdk-trace',
       'class-validator',
       'dns-packet',
       'fastify',
@@ -253,8 +247,7 @@ const layers = {
       '@nestjs/common',
       '@nestjs/core',
       '@nestjs/platform-fastify',
-      '@opentelemetry/api',
-      '@opentelemetry/sdk-trace',
+      ...tracing,
       'koffi',
       'prom-client',
       'reflect-metadata',

@@ -12,7 +12,18 @@ import { readmeProgram } from './readme-program.js';
 
 const PORTS = { first: 28_600, last: 28_699 };
 const INSTALL_MS_MAX = 1_500_000;
-const LIBRARIES = ['client', 'recipes', 'registry', 'live-config', 'failover', 'sharding', 'nest'];
+const LIBRARIES = [
+  'client',
+  'recipes',
+  'registry',
+  'live-config',
+  'failover',
+  'sharding',
+  'nest',
+  'api',
+  'platform-client',
+  'agent',
+];
 
 const folder = mkdtempSync(join(tmpdir(), 'corral-installers-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -66,7 +77,7 @@ describe.each([
   });
 
   it('gives the command to npx', async () => {
-    expect(await project.run('npx', ['--no', 'corral', 'version'])).toMatch(/corral \d+\.\d+/i);
+    expect(await project.run('npx', ['--no', 'corral', 'version'])).toMatch(/^corral \d+\.\d+.*, commit [\da-f]{8}\)/);
   });
 
   it.each(LIBRARIES)('gives @corral/%s', async (library) => {
@@ -94,6 +105,7 @@ describe.each([
       async () => server.output,
       (output) => output.includes('serving ZooKeeper clients'),
     );
+    expect(await project.command('corral', 'status', `127.0.0.1:${serverPort}`)).toMatch(/corral [\d.]+\+[\da-f]{8}/);
     const hello = project.start('hello.mjs');
     running.push(hello);
     const isOver = (output: string) => output.includes('EUR') || hello.child.exitCode !== null;

@@ -140,14 +140,14 @@ describe('the lock file', () => {
 
 describe('the root package, which an install from git delivers', () => {
   const reachedFrom = (name: string): string[] => [name, ...layers[name]!.mayImport.flatMap(reachedFrom)];
-  const libraries = [...new Set(reachedFrom('nest'))].sort();
+  const libraries = [...new Set(['nest', 'agent'].flatMap(reachedFrom))].sort();
   const manifestOf = (name: string): Manifest => readJson<Manifest>(`${layers[name]!.home}/package.json`);
 
   // npm links the libraries into the project without reading their manifests.
   it('links each library, and depends on what the libraries and the bundled command need', () => {
     const needed = libraries.flatMap((name) => Object.entries(manifestOf(name).dependencies ?? {}));
     expect(root.dependencies).toEqual({
-      ...Object.fromEntries(needed),
+      ...Object.fromEntries(needed.filter(([name]) => root.peerDependencies?.[name] === undefined)),
       ...Object.fromEntries(libraries.map((name) => [`@corral/${name}`, `file:${layers[name]!.home}`])),
       lmdb: manifestOf('storage').dependencies?.['lmdb'],
     });

@@ -12,6 +12,6 @@ export { diskProblems } from './server/member-problems.js';
 export { localHostOf, placeOf } from './server/listen-address.js';
 export { faultInWords, StartFailedError } from './server/start-failure.js';
 export { type StorageLayout, storageLayoutOf } from './server/storage-layout.js';
-export { CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
+export { CORRAL_COMMIT, CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
 export { localAdminPort, localClientPort } from './server/local-ports.js';
 export * from './deprecated.js';

@@ -114,7 +114,7 @@ async function askMember({ host, port }: Host, tls: TlsOptions | undefined): Pro
   return { state, problems, cells };
 }
 
-/** `corral 0.1.0`, or the version of ZooKeeper without the hash of its commit. */
+/** `corral 0.2.0+1a2b3c4d`, or the version of ZooKeeper without the hash of its commit. */
 function versionOf(text: string): string {
   const [, zookeeper = '', corral] = /^([^-,]*)-(?:corral-([^-,]*))?/.exec(text) ?? [];
   return corral === undefined ? zookeeper : `corral ${corral}`;

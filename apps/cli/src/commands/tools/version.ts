@@ -1,4 +1,4 @@
-import { CORRAL_VERSION, ZOOKEEPER_VERSION } from '@corral/coordinator';
+import { CORRAL_COMMIT, CORRAL_VERSION, ZOOKEEPER_VERSION } from '@corral/coordinator';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -9,7 +9,11 @@ export const version: DefineCommand = (command) =>
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral version'] }))
     .action((options) =>
-      show(options, { corral: CORRAL_VERSION, zookeeper: ZOOKEEPER_VERSION, node: process.versions.node }, () => [
-        `corral ${CORRAL_VERSION} (protocol of ZooKeeper ${ZOOKEEPER_VERSION}, node ${process.versions.node})`,
-      ]),
+      show(
+        options,
+        { corral: CORRAL_VERSION, zookeeper: ZOOKEEPER_VERSION, node: process.versions.node, commit: CORRAL_COMMIT },
+        () => [
+          `corral ${CORRAL_VERSION} (protocol of ZooKeeper ${ZOOKEEPER_VERSION}, node ${process.versions.node}, commit ${CORRAL_COMMIT ?? 'unknown'})`,
+        ],
+      ),
     );
