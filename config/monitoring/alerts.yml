@@ -1,5 +1,5 @@
 # Alerts for Prometheus. They expect the members as `job: corral` and the platforms as `job: corral-platform`.
-# docs/monitoring.md is their runbook, and alerts.test.yml tests them.
+# docs/reference/alerts.md is generated from them, and alerts.test.yml tests them.
 groups:
   - name: corral
     rules:

@@ -69,7 +69,7 @@ const typeRules = Object.entries(layers)
 const platformRows = ['protocols', 'features', 'transport', 'core'];
 const platformRules = platformRows.map((row, index) => ({
   name: `platform-${row}`,
-  comment: `apps/platform/src/${row} may import ${platformRows.slice(index).join(', ')}; see docs/architecture.md.`,
+  comment: `apps/platform/src/${row} may import ${platformRows.slice(index).join(', ')}; see apps/platform/README.md.`,
   severity: 'error',
   from: { path: `^apps/platform/src/${row}/`, pathNot: testCode },
   to: { path: '^apps/platform/src/', pathNot: `^apps/platform/src/${anyOf(platformRows.slice(index))}/` },
@@ -79,7 +79,7 @@ const platformRules = platformRows.map((row, index) => ({
 const apiRules = Object.entries({ contract: 'direct|remote', direct: 'remote', remote: 'direct' }).map(
   ([folder, others]) => ({
     name: `api-${folder}`,
-    comment: `libs/api/src/${folder} must not import ${others}; see docs/architecture.md.`,
+    comment: `libs/api/src/${folder} must not import ${others}; see libs/api/README.md.`,
     severity: 'error',
     from: { path: `^libs/api/src/${folder}/`, pathNot: testCode },
     to: { path: `^libs/api/src/(${others})/` },

@@ -51,7 +51,7 @@ describe('links', () => {
 
 it('every alert is in the runbook', () => {
   const alerts = matchesOf(readText('config/monitoring/alerts.yml'), /- alert: (\w+)/g);
-  expect(matchesOf(readText('docs/monitoring.md'), /^\| `(Corral\w+)` \|/gm).sort()).toEqual(alerts.sort());
+  expect(matchesOf(readText('docs/reference/alerts.md'), /^## (Corral\w+)$/gm).sort()).toEqual(alerts.sort());
 });
 
 describe.each(docs)('%s', (file) => {
@@ -64,6 +64,11 @@ describe.each(docs)('%s', (file) => {
       ...matchesOf(code, /\bnpm (test|start)\b/g),
     ];
     expect(named.filter((name) => scripts[name] === undefined)).toEqual([]);
+  });
+
+  it('has no comment among commands, because an interactive zsh does not read it as one', () => {
+    const pasted = matchesOf(text, /^```sh.*\n([^]*?)^```$/gm).filter((block) => !block.startsWith('#'));
+    expect(pasted.flatMap((block) => block.split('\n')).filter((line) => /(?:^|\s)# /.test(line))).toEqual([]);
   });
 
   it('names programs that the build makes', () => {

@@ -44,6 +44,32 @@ const CONNECT_TIMEOUT_MS = 15_000;
  * A session with an ensemble of ZooKeeper or Corral. It reconnects by itself, and begins a new session when one is lost. Requests wait for a
  * connection. They fail when their outcome is unknown (`ConnectionLossError`, writes only), when the session has ended
  * (`SessionExpiredError`), and when the server rejects them (`ServerError`). Every path is relative to the chroot.
+ *
+ * `watchData` and `watchChildren` yield the current value and then the latest after each change, across reconnects and sessions.
+ * `watchEvents` yields `resync` whenever events may have been missed.
+ *
+ * The connect string is `host:port,host:port/chroot`. `Client.connect` gives up after 15 s; `new Client(…).start()` keeps trying. After a
+ * session expires, the client starts a new one. Connection states use Curator's names.
+ *
+ * Server rejections are subclasses of `ServerError`, such as `NoNodeError`. After `ConnectionLossError`, `SessionExpiredError` or
+ * `CallTimeoutError`, the outcome of a write is unknown. Reads are retried automatically, and `create` with `protect: true` determines its
+ * own outcome.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await client.ensurePath('/prices/tea');
+ * const { version } = await client.set('/prices/tea', '10');
+ * await client.set('/prices/tea', '12', { version }); // BadVersionError after a concurrent write
+ *
+ * for await (const price of client.watchData('/prices/tea')) {
+ *   console.log('tea costs', price?.data.toString());
+ *   break;
+ * }
+ * await client.close();
+ * ```
  */
 export class Client {
   readonly #driver: SessionDriver;

@@ -40,7 +40,20 @@ const SWITCHOVER_OPTIONS: OptionNames<SwitchoverOptions> = { ...CALL_OPTIONS, to
 const FAILOVER_OPTIONS: OptionNames<FailoverOptions> = { ...SWITCHOVER_OPTIONS, acceptDataLoss: true };
 const PAUSE_OPTIONS: OptionNames<PauseOptions> = { ...CALL_OPTIONS, askedBy: true };
 
-/** Finds the active of failover groups, follows it, and replaces it on request. */
+/**
+ * Finds the active of failover groups, follows it, and replaces it on request.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Failover } from '@corral/failover';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const active = await new Failover(client).activeOf('orders-db');
+ * console.log('connect to', active?.address);
+ * await client.close();
+ * ```
+ */
 export class Failover {
   readonly #client: Client;
   readonly #location: GroupLocation;

@@ -40,7 +40,12 @@ export interface FencingPolicy {
   readonly retryDelayMs?: number;
 }
 
-/** A candidate of a failover group. All candidates of a group should have the same policies. */
+/**
+ * A candidate of a failover group. All candidates of a group should have the same policies.
+ *
+ * Probes are `httpProbe`, `tcpProbe`, `grpcProbe`, `commandProbe` or any async function. Hooks are `httpFence(url)`, which posts the
+ * target as JSON, `commandFence(program, ...args)`, which sets `CORRAL_FENCE_ID`, or any async function. A hook must be idempotent.
+ */
 export interface CandidateOptions extends GroupLocation, ProcessReference {
   /** Names the candidate in its group. It belongs to one process at a time, and stays the same over restarts. */
   readonly id: string;

@@ -1,4 +1,4 @@
-/** Every znode that this package keeps is listed in docs/architecture.md, and may be damaged: one candidate is active all the same. */
+/** Every znode that this package keeps is listed in its README, and may be damaged: one candidate is active all the same. */
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
@@ -7,7 +7,7 @@ import type { Failover } from './failover.js';
 import { type Actor, FailoverStage, GROUP, SESSION_TIMEOUT_MS } from './failover-stage.fake.js';
 
 const LISTED = listedZnodes(
-  readFileSync(new URL('../../../docs/architecture.md', import.meta.url), 'utf8'),
+  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
   'Failover znodes',
 );
 

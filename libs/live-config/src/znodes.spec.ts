@@ -1,4 +1,4 @@
-/** Every znode that this package keeps is listed in docs/architecture.md, and may be damaged: subscribers keep what they have, and releases go on. */
+/** Every znode that this package keeps is listed in its README, and may be damaged: subscribers keep what they have, and releases go on. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -15,7 +15,7 @@ import type { ConfigSubscription } from './subscription/config-subscription.js';
 import type { ConfigSnapshot } from './subscription/types.js';
 
 const LISTED = listedZnodes(
-  readFileSync(new URL('../../../docs/architecture.md', import.meta.url), 'utf8'),
+  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
   'Configuration znodes',
 );
 /** Does not compress below its entropy, and needs two znodes. */

@@ -65,6 +65,33 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     ShardWorkers,
   ],
 })
+/**
+ * | At startup | Result |
+ * | --- | --- |
+ * | The ensemble is unreachable and `config.localCopy` has a saved copy | Starts from the copy and registers later |
+ * | The ensemble is unreachable and there is no copy | Fails after `config.readyTimeoutMs` (30 s) |
+ * | The ensemble is unreachable and `registry.localCopy.directory` has saved instances | Clients call those instances |
+ * | The current release is invalid | Starts with the newest valid earlier release, or fails if there is none |
+ * | The registration is rejected, for example by an ACL | Logs the error and retries every 5 s |
+ *
+ * As the canary of a rollout, the application soaks only from the end of the last `onApplicationBootstrap` hook until its shutdown begins.
+ * It ends as *lost*, which fails the stage, if it is closed before that hook has ended, after its HTTP server has reported an error
+ * instead of listening, within 10 s of an uncaught exception, or with a `process.exitCode` other than 0.
+ *
+ * If a provider fails to start, Corral closes its connection. If one of your hooks or `listen()` fails, call `app.close()`.
+ *
+ * At shutdown, streams count as requests in progress, except server-sent events. Waiting for microservice handlers requires a recent
+ * NestJS 11.1, or later.
+ *
+ * @example
+ * ```ts
+ * import { CorralModule } from '@corral/nest';
+ * import { Module } from '@nestjs/common';
+ *
+ * @Module({ imports: [CorralModule.forRoot({ connect: '127.0.0.1:2181', registerService: { name: 'pricing' } })] })
+ * class AppModule {}
+ * ```
+ */
 export class CorralModule extends ConfigurableModuleClass implements OnApplicationShutdown {
   constructor(
     @Inject(Client) private readonly client: Client,

@@ -21,6 +21,7 @@ export type TestInstance = Omit<InstanceSpec, 'address'> & { readonly address?: 
 /**
  * A real Corral member in memory, without a port. Each method resolves when the applications have seen its effect.
  *
+ * @example
  * ```ts
  * const corral = new TestCorral();
  * await corral.publish('shop/pricing', { discount: { percent: 50 } });

@@ -38,7 +38,11 @@ export interface WatchOptions {
 /**
  * Calls the platforms of one ensemble. It stays with the platform that answered last, and moves on when that one fails or asks it to.
  *
+ * @example
  * ```ts
+ * import { PlatformClient } from '@corral/platform-client';
+ *
+ * const token = process.env['CORRAL_TOKEN'];
  * const platform = new PlatformClient({ urls: ['https://corral-1:8181', 'https://corral-2:8181'], token });
  * const { active } = await platform.request('get', '/v1/failover/{group}', { path: { group: 'orders-db' } });
  * ```

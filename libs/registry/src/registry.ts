@@ -41,7 +41,20 @@ import { ServiceView } from './watch/service-view.js';
 import { watchService } from './watch/watch-service.js';
 import { readServices, watchServices } from './watch/watch-services.js';
 
-/** Services register themselves here and find each other. Use one for each client; closing it leaves the client open. */
+/**
+ * Services register themselves here and find each other. Use one for each client; closing it leaves the client open.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Registry } from '@corral/registry';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const registry = new Registry(client);
+ * await registry.register({ service: 'shop', address: '127.0.0.1', port: 8080 });
+ * const response = await registry.pool('pricing').call(({ url, signal }) => fetch(`${url}/price`, { signal }));
+ * ```
+ */
 export class Registry {
   /** The paths of everything that the registry keeps. */
   readonly layout: Layout;

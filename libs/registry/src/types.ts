@@ -40,7 +40,17 @@ export interface RegistryOptions {
   readonly wallClockMs?: () => number;
 }
 
-/** Where the last known instances are kept, and when they are used. */
+/**
+ * Where the last known instances are kept, and when they are used.
+ *
+ * With `new Registry(client, { localCopy: { directory } })`, a process saves the instances of each service that it follows, at most once a
+ * second. If it restarts and gets no answer from the ensemble within `localCopy.afterMs` (3 s), its pools and watches start from that copy
+ * and are marked `stale` until it connects. Create the client with `new Client(options).start()`, because `Client.connect` waits for the
+ * ensemble.
+ *
+ * Files are replaced atomically, and a damaged one is logged and ignored. A copy does not expire, so its addresses may have been
+ * reassigned. Give each process its own directory.
+ */
 export interface LocalCopyOptions {
   /** Gets one file for each service. It is created if it is missing. */
   readonly directory: string;
@@ -77,6 +87,10 @@ export interface Registration {
   leave(): Promise<void>;
 }
 
+/**
+ * Pools with the same options share their state, so you can call `registry.pool()` for each request. For streams, use `pool.pick()` and
+ * report the outcome with `done()`.
+ */
 export interface PoolOptions {
   /** `round-robin` by default. */
   readonly strategy?: Strategy | undefined;
@@ -116,7 +130,14 @@ export interface CallTarget {
   readonly signal: AbortSignal;
 }
 
-/** Options of `InstancePool.call`. */
+/**
+ * Options of `InstancePool.call`.
+ *
+ * By default, a call is retried on another instance only if no connection could be made. With `idempotent: true`, timeouts and 5xx
+ * responses are retried too. A call makes at most three attempts (`attemptsMax`) within 30 s (`timeoutMs`), and a pool retries at most 20
+ * % of its calls. A 5xx response that is not retried is returned, and an error with a 4xx `response`, as axios throws it, is passed on
+ * unchanged. Other failures throw `CallFailedError`.
+ */
 export interface PoolCallOptions extends CallOptions, PickOptions {
   /**
    * Whether the request may arrive twice without harm. If so, every failure is retried on another instance, and each attempt gets an equal

@@ -1,4 +1,4 @@
-/** Every znode that this package keeps is listed in docs/architecture.md, and may be damaged: consumers keep their instances, and registrations go on. */
+/** Every znode that this package keeps is listed in its README, and may be damaged: consumers keep their instances, and registrations go on. */
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
@@ -10,7 +10,7 @@ import { LeaseKeeper } from './lease/lease-keeper.js';
 import { type Actor, collect, RegistryStage } from './registry-stage.fake.js';
 
 const LISTED = listedZnodes(
-  readFileSync(new URL('../../../docs/architecture.md', import.meta.url), 'utf8'),
+  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
   'Registry znodes',
 );
 const TTL_MS = 600_000;

@@ -1,4 +1,4 @@
-/** Every znode that this package keeps is listed in docs/architecture.md, and may be damaged: each shard has one owner all the same. */
+/** Every znode that this package keeps is listed in its README, and may be damaged: each shard has one owner all the same. */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
@@ -6,7 +6,7 @@ import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/t
 import { SESSION_TIMEOUT_MS, ShardingStage } from './sharding-stage.fake.js';
 
 const LISTED = listedZnodes(
-  readFileSync(new URL('../../../docs/architecture.md', import.meta.url), 'utf8'),
+  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
   'Sharding znodes',
 );
 /** An operator who deletes these ends the group. */

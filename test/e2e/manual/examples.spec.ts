@@ -41,6 +41,7 @@ const requirements: readonly Requirement[] = [
   () => (hasOwnNetwork() ? undefined : 'a private network namespace is unavailable (Linux: unshare, ip)'),
   needs('curl', 'curl', '--version'),
   needs('openssl', 'openssl', 'version'),
+  needs('haproxy', 'haproxy', '-v'),
   needs('nginx', 'nginx', '-v'),
   () => (process.getuid?.() === 0 ? undefined : 'nginx requires root'),
   needs('kazoo', PYTHON, '-c', 'import kazoo'),

@@ -14,7 +14,7 @@ import type { HttpApi } from '../../contract/support/http-api.js';
 import type { PlatformProcess } from './platform-process.js';
 import type { Stage } from './stage.js';
 
-/** The shell scripts of docs/recipes.md, in their order. */
+/** The shell scripts of libs/recipes/README.md, in their order. */
 const SCRIPTS = ['with a long lease', 'with heartbeats'];
 const GROUP = '/v1/sharding/indexer';
 const SHARDS = 12;
@@ -48,7 +48,7 @@ export function describeDocumentedPrograms(openStage: () => Promise<Stage>): voi
     describe('a shell script of the documentation', () => {
       /** The block that is a script, for this platform. */
       function scriptIn(name: string): string {
-        const text = readFileSync(join(repositoryRoot(), 'docs/recipes.md'), 'utf8');
+        const text = readFileSync(join(repositoryRoot(), 'libs/recipes/README.md'), 'utf8');
         const scripts = [...text.matchAll(/^```sh no-run\n(#!\/bin\/sh\n[\s\S]*?)^```$/gm)];
         const [, script = ''] = scripts[SCRIPTS.indexOf(name)] ?? [];
         expect(script).toContain('http://127.0.0.1:8181/v1/locks/');
@@ -92,8 +92,8 @@ export function describeDocumentedPrograms(openStage: () => Promise<Stage>): voi
     describeWith('the worker of the documentation, in Python', [needsPython], () => {
       /** The program as it is printed, with a shorter lease, and the time before each line. */
       function program(): string {
-        const text = readFileSync(join(repositoryRoot(), 'docs/sharding.md'), 'utf8');
-        const [, code = ''] = /^```python\n([\s\S]*?)^```$/m.exec(text) ?? [];
+        const text = readFileSync(join(repositoryRoot(), 'libs/sharding/README.md'), 'utf8');
+        const [, code = ''] = /^```python no-run\n([\s\S]*?)^```$/m.exec(text) ?? [];
         expect(code).toContain('TTL_S = 15');
         return code.replace('TTL_S = 15', `TTL_S = 5\n${PRINT}`);
       }

@@ -42,6 +42,33 @@ export interface ActiveTerm {
  * const group = new FailoverGroup(client, 'orders-db', { id: 'db-1', priority: 10, fence: async ({ id }) => { … } });
  * await group.run(async ({ signal, fence }) => { … });
  * ```
+ *
+ * | Event at the active | Result |
+ * | --- | --- |
+ * | The connection drops | It continues. If it cannot reconnect, its `signal` aborts before the session can expire |
+ * | It crashes or stalls | A standby fences it and takes over once its session expires |
+ * | The action throws | `run` rejects, and the next active fences it |
+ * | The action returns | It has stopped gracefully, and `run` resolves |
+ * | An operator closes its session | Its `signal` aborts when it is notified. Without a hook, the next active may start slightly earlier |
+ * | All candidates crash | The first healthy one to return fences the last active and takes over |
+ * | The ensemble is unreachable | Its `signal` aborts. No candidate is active until the ensemble returns |
+ *
+ * - A candidate never fences its own id. Anything its previous process started must have ended with it.
+ * - A candidate that cannot fence keeps trying until the old active returns. Force a failover to let another candidate try.
+ * - Fail-back and quarantine use wall clocks. Exclusivity does not.
+ * - Every candidate watches the whole group, which suits a few candidates, not hundreds.
+ *
+ * @example
+ * ```ts
+ * import { once } from 'node:events';
+ * import { Client } from '@corral/client';
+ * import { FailoverGroup } from '@corral/failover';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new FailoverGroup(client, 'orders', { id: 'orders-1', priority: 1 }).run(async ({ signal }) => {
+ *   await once(signal, 'abort');
+ * });
+ * ```
  */
 export class FailoverGroup {
   readonly name: string;

@@ -86,6 +86,8 @@ export interface TimelineMemory {
 /**
  * The steps that change the role of a database. They run one at a time, except that `inspect` may overlap another. Each must be idempotent, start from
  * whatever a crash left behind, and end soon after its signal aborts.
+ *
+ * In failsafe mode, a grant's `signal` aborts as usual; only `demote` is deferred.
  */
 export interface Lifecycle {
   /**

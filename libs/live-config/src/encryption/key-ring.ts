@@ -18,6 +18,19 @@ export interface EncryptionKey {
 /**
  * The keys for values at rest. The first encrypts; all decrypt. To rotate, give every reader a new key, put it in front,
  * re-encrypt (`ConfigStore.reencrypt`), and take the old key out when no retained release needs it any more.
+ *
+ * Values use AES-256-GCM and are bound to their scope, document and path, so ciphertext cannot be copied elsewhere. A publisher without
+ * keys can only keep the encrypted values that a document already has. A document published with `encrypted: true` is encrypted as a
+ * whole, until a publish says `encrypted: false`.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { KeyRing, subscribe } from '@corral/live-config';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const config = await subscribe(client, 'shop/billing', { keys: await KeyRing.fromFile('keys.txt') });
+ * ```
  */
 export class KeyRing {
   /** The primary key first. */

@@ -6,7 +6,7 @@ export const ROOT_DEFAULT = '/corral/config';
 /** The application that stands for the namespace itself. No application can be called so. */
 const DEFAULTS = '_defaults';
 
-/** The znodes of one scope. docs/architecture.md lists them. */
+/** The znodes of one scope. The README lists them. */
 export interface ScopePaths {
   /** What is above it. Its version counts the applications that got their first release. */
   readonly namespace: string;

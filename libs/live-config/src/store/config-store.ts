@@ -70,7 +70,21 @@ import type {
   SubscriberInfo,
 } from './types.js';
 
-/** The writing side: publishes, rolls back, and tells what there is and was. Any number may work on one ensemble. */
+/**
+ * The writing side: publishes, rolls back, and tells what there is and was. Any number may work on one ensemble.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { ConfigStore } from '@corral/live-config';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new ConfigStore(client).publish({
+ *   scope: { namespace: 'shop', application: 'cart' },
+ *   changes: [{ name: 'main', format: 'yaml', content: 'currency: EUR' }],
+ * });
+ * ```
+ */
 export class ConfigStore {
   /** The changes that wait for a second identity, in namespaces whose policy requires that. */
   readonly approvals: Approvals;

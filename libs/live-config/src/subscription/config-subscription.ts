@@ -20,6 +20,25 @@ import type {
 /**
  * Keeps the configuration of an application current. It always shows one release whole, and the last valid one when a newer one cannot be
  * read or is rejected. `subscribe` makes one that is started and has a configuration.
+ *
+ * - If a validator rejects a release or a handler throws, the previous values stay in force. After a handler error, all handlers are
+ *   called again with the previous values. The next release is tried as usual.
+ * - A new subscriber skips a release that running ones with its profiles have rejected and none runs. It starts on what they run, and
+ *   tries the release when they are gone. If its own validators reject a release, it falls back to the newest earlier one that they
+ *   accept. It never starts on a release that it knows to be withdrawn.
+ * - Without an acceptable release within 30 s, `subscribe` throws `ConfigNotReadyError`.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { subscribe } from '@corral/live-config';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const config = await subscribe(client, 'shop/web', {
+ *   validators: [({ get }) => (Number(get('workers')) > 64 ? [{ path: 'workers', message: 'must be at most 64' }] : [])],
+ * });
+ * config.onChange(() => console.log(config.get('workers')));
+ * ```
  */
 export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncDisposable {
   readonly #machine: SubscriptionMachine<Releases, EnsembleSource>;

@@ -28,6 +28,11 @@ export interface ServiceClientParts {
  *
  * A message is retried on another instance only if no connection could be made. A message that was sent is never sent again: only the
  * caller knows whether it is idempotent. Connections to instances that left are closed after their last answer.
+ *
+ * - `CorralModule.forActive([{ provide: 'orders', group: 'orders' }])` provides a `ClientProxy` for the active candidate. Messages fail
+ *   with `NoInstanceError` while there is none. With a `connect` function it provides an `ActiveConnection` of any kind.
+ * - `route: (message) => message.customerId` in `forClients` sends each message to the owner of its key. Messages wait during a hand-off,
+ *   then fail with `NoShardOwnerError` after `timeoutMs`. A message already in flight may reach the previous owner.
  */
 export class ServiceClient extends ClientProxy implements OnApplicationShutdown {
   readonly #service: string;

@@ -32,6 +32,21 @@ export interface ConfigSource {
 /**
  * The current configuration of this service. Reads are synchronous look-ups in one snapshot, so all reads between two awaits see the same
  * release. Needs `config` in the options of `CorralModule`.
+ *
+ * @example
+ * ```ts
+ * import { LiveConfigService } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ *
+ * @Injectable()
+ * class Shop {
+ *   constructor(private readonly config: LiveConfigService) {}
+ *
+ *   currency() {
+ *     return this.config.get('currency', 'EUR');
+ *   }
+ * }
+ * ```
  */
 export class LiveConfigService {
   /** The methods with `@OnConfigChange`; the module adds them at start. */

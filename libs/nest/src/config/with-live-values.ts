@@ -13,6 +13,17 @@ import { LiveValues, type Readable } from './live-values.js';
  * ```ts
  * imports: [withLiveValues(ConfigModule, { isGlobal: true, validate }), CorralModule.forRoot({ connect, config })]
  * ```
+ *
+ * - The current release comes first. `ConfigService`'s own order follows: `load` factories, the environment, `.env`, and the default
+ *   argument. Objects are merged key by key.
+ * - Each release goes through your `validate` or `validationSchema`, as text on top of the environment. An error rejects it, and `get`
+ *   returns the converted values. `withLiveValues(ConfigModule.forRoot(options))` also works, but cannot see that validation.
+ * - A live value is converted to the type of the value or default that it replaces. Once the application has read a path, a release that
+ *   changes it to something inconvertible is rejected. `process.env` and objects injected by a `registerAs` key do not change.
+ * - Providers that inject `ConfigService` wait for the first release. With `@nestjs/config` 4, those that get it through a bare `imports:
+ *   [ConfigModule]` or `forFeature` do not wait: rely on `isGlobal` instead.
+ * - `CorralModule.forRootAsync` therefore cannot inject `ConfigService`. Read `process.env` in its factory.
+ *
  * @throws ConfigUsageError for another module
  */
 export function withLiveValues<Options extends object>(

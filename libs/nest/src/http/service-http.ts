@@ -8,8 +8,19 @@ import { ServiceRoutes } from './service-routes.js';
 /**
  * Calls the services of the option `http` by name. Every `HttpService` of @nestjs/axios does so too, from `onModuleInit` on.
  *
+ * @example
  * ```ts
- * const response = await this.http.fetch('http://pricing/price');
+ * import { ServiceHttp } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ *
+ * @Injectable()
+ * class Shop {
+ *   constructor(private readonly http: ServiceHttp) {}
+ *
+ *   price() {
+ *     return this.http.fetch('http://pricing/price');
+ *   }
+ * }
  * ```
  */
 @Injectable()

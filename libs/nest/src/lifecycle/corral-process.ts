@@ -4,6 +4,7 @@ import type { CorralUses } from '../corral-options.js';
 /**
  * The identity that this application has in its registration, subscription, shards, candidacies and elections.
  *
+ * @example
  * ```ts
  * constructor(process: CorralProcess) {
  *   this.logger.log(`starting ${process.name}, incarnation ${process.incarnation}`);

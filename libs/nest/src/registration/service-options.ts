@@ -1,6 +1,16 @@
 import type { InstanceSpec } from '@corral/registry';
 
-/** How this instance is registered. */
+/**
+ * How this instance is registered.
+ *
+ * The registered address is `registerService.address`, or else the address the server is bound to. For a server bound to all interfaces,
+ * it is the interface that routes to the ensemble.
+ *
+ * Every port is also registered under a name: `http`, `https`, `grpc` or `tcp`, and `grpc-2` for a second server. Clients choose the port
+ * of their protocol, so an application with `connectMicroservice` needs no option. If `registerService.port` is not a port on which the
+ * application listens, as with published ports, list the others in `registerService.ports`. A server on loopback is left out unless the
+ * instance's address is loopback too.
+ */
 export interface ServiceOptions extends Omit<InstanceSpec, 'service' | 'incarnation' | 'address' | 'status'> {
   /** The name of the service, by which clients find it. */
   readonly name: string;

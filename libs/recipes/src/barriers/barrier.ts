@@ -9,6 +9,8 @@ import { deleteIfAny } from '../update-znode.js';
 /**
  * Holds processes up from `set` until `remove`. The barrier is its znode, as in Curator's `DistributedBarrier`: it outlives the process that has
  * set it.
+ *
+ * Limits: outlives the process that set it.
  */
 export class Barrier {
   readonly path: string;

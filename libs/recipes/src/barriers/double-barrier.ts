@@ -17,6 +17,8 @@ const MEMBER = /^[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
 /**
  * Lets processes begin together and end together: `enter` resolves when `memberCount` processes have called it, `leave` when all have called
  * that. Its znodes are those of Curator's `DistributedDoubleBarrier`. One object stands for one process.
+ *
+ * Limits: does not keep extra processes out.
  */
 export class DoubleBarrier {
   readonly path: string;

@@ -9,6 +9,19 @@ import { nameOf, SharedKeys } from './shared-keys.js';
  * await flags.set('new-checkout', true);
  * for await (const { key, type } of flags.changes()) console.log(type, key);
  * ```
+ *
+ * Limits: no multi-key writes; `isStale` while disconnected.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { SharedMap } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const flags = new SharedMap(client, '/flags');
+ * await flags.ready();
+ * await flags.set('new-checkout', true);
+ * ```
  */
 export class SharedMap<V> extends SharedKeys<V> implements Iterable<[string, V]> {
   get(key: string): V | undefined {

@@ -59,6 +59,8 @@ const SEND_OPTIONS: OptionNames<SendOptions> = { ...CALL_OPTIONS, id: true };
  * const id = await commands.send({ reload: 'prices' }, group);
  * const outcomes = await commands.collect(id);
  * ```
+ *
+ * Limits: at least once, or at most once with `attemptsMax: 1`. Kept until deleted.
  */
 export class Commands<Command, Answer = void> {
   readonly path: string;

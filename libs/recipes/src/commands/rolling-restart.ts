@@ -57,6 +57,8 @@ const START_OPTIONS: OptionNames<StartOptions> = { ...CALL_OPTIONS, batchSize: t
  * const restart = new RollingRestart(client, '/restarts/indexers');
  * await restart.start(group, { batchSize: 2 });
  * ```
+ *
+ * Limits: a supervisor must start the processes again.
  */
 export class RollingRestart {
   readonly path: string;

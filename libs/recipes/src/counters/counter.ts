@@ -33,6 +33,17 @@ const COUNTER_OPTIONS: OptionNames<CounterOptions> = { layout: true };
  * const invoices = new Counter(client, '/counters/invoices');
  * const number = await invoices.add();
  * ```
+ *
+ * Limits: writers contend. After a lost reply and 16 other changes, it throws `ConnectionLossError`.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Counter } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * console.log(await new Counter(client, '/counters/logins').add());
+ * ```
  */
 export class Counter {
   readonly path: string;

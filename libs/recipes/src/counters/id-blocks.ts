@@ -20,6 +20,8 @@ const ID_BLOCKS_OPTIONS: OptionNames<IdBlocksOptions> = { blockSize: true };
 /**
  * Hands out ids from 1 on, each once among all processes. Every process takes whole blocks and hands them out in order, without asking the servers
  * for each. The last id taken is in a `Counter`.
+ *
+ * Limits: leaves gaps. Deleting the znode restarts the sequence.
  */
 export class IdBlocks {
   readonly #client: Client;

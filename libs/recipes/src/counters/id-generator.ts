@@ -46,6 +46,8 @@ interface Lease {
 /**
  * Makes 64-bit ids that are unique among all processes and roughly in the order of time, without asking the servers for each. Every process leases a
  * worker number. What time the number was used for is written down first, so that a clock that goes back cannot repeat an id.
+ *
+ * Limits: 1,024 processes; years 2020 to 2089.
  */
 export class IdGenerator implements AsyncDisposable {
   readonly path: string;

@@ -42,6 +42,19 @@ export type Candidate = ContenderView;
  * const election = new Election(client, '/elections/billing');
  * await election.run(async ({ signal, fence }) => { … });
  * ```
+ *
+ * @example
+ * ```ts
+ * import { once } from 'node:events';
+ * import { Client } from '@corral/client';
+ * import { Election } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new Election(client, '/elections/billing').run(async ({ signal }) => {
+ *   console.log('leading');
+ *   await once(signal, 'abort');
+ * });
+ * ```
  */
 export class Election {
   /** The znode below which the candidates are. */

@@ -12,6 +12,15 @@ import { OwnedLock, type OwnerOptions } from './owned-lock.js';
  * const mutex = new Mutex(client, '/locks/invoice-run');
  * await mutex.run(async ({ signal, fence }) => { … });
  * ```
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Mutex } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new Mutex(client, '/locks/report').run(({ fence }) => client.set('/report', 'done', { fence }));
+ * ```
  */
 export class Mutex extends OwnedLock {
   readonly #queue: ContenderQueue;

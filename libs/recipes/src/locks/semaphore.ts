@@ -29,6 +29,15 @@ export const permitted =
  * A number of permits: as many processes hold one at a time, the others wait in line. Its znodes are those of Curator's
  * `InterProcessSemaphoreV2`: a process waits for its turn at `locks`, and then for a permit at `leases`. So a permit that becomes free wakes one
  * process only.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Semaphore } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new Semaphore(client, '/semaphores/mail', { permits: 5 }).run(() => console.log('one of five'));
+ * ```
  */
 export class Semaphore extends Lock {
   readonly #permits: number;

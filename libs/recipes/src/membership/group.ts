@@ -18,6 +18,17 @@ export type GroupMembers = ReadonlyMap<string, Buffer>;
  * await using member = await group.join('indexer-1', '10.0.0.7:9000');
  * for await (const members of group.watch()) console.log([...members.keys()]);
  * ```
+ *
+ * Limits: a crashed member is listed until its session expires.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Group } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new Group(client, '/groups/indexers').join('indexer-1', '127.0.0.1:9000');
+ * ```
  */
 export class Group {
   readonly path: string;

@@ -44,7 +44,30 @@ export class PriorityQueue extends MessageQueue<PriorityOptions> {
   }
 }
 
-/** Delivers the oldest message first. */
+/**
+ * Delivers the oldest message first.
+ *
+ * Delivery is at least once, to one consumer at a time. A `put` whose reply is lost may add a duplicate. After `deliveriesMax` attempts, a
+ * message moves to `<path>/dead`. `PriorityQueue` and `DelayQueue` take `priority` and `delayMs`.
+ *
+ * Each waiting consumer lists the queue on every change, so stay below about 10,000 messages and a few dozen consumers. Concurrent
+ * producers can overshoot `sizeMax` slightly.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Queue } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const mails = new Queue(client, '/queues/mails', { sizeMax: 10_000 });
+ * await mails.put('welcome');
+ *
+ * const message = await mails.take();
+ * console.log(message.data.toString());
+ * await message.acknowledge(); // or release(), to redeliver it
+ * await client.close();
+ * ```
+ */
 export class Queue extends MessageQueue {
   protected prefixOf(): string {
     return `entry-${PRIORITY}-`;

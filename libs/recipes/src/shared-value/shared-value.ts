@@ -30,6 +30,8 @@ const WATCH_OPTIONS: OptionNames<WatchValueOptions> = { ...SIGNAL_OPTION, onInva
  * const limits = new SharedValue<Limits>(client, '/mail/limits');
  * await limits.update((now) => ({ ...now, perHour: 500 }));
  * ```
+ *
+ * Limits: one znode. `update` can throw `ConnectionLossError` after a lost reply.
  */
 export class SharedValue<T> {
   readonly path: string;

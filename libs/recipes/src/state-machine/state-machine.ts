@@ -69,6 +69,8 @@ export class InvalidEventError extends Error {
  * const order = new StateMachine<State, Event>(client, '/orders/42', { initial: 'new', transition });
  * await order.send({ type: 'pay', cents: 1990 });
  * ```
+ *
+ * Limits: keeps 100 transitions; runs no actions.
  */
 export class StateMachine<State, Event> {
   readonly path: string;

@@ -27,6 +27,19 @@ export type TreeCacheState = 'filling' | 'current' | 'stale' | 'closed';
  * is to be reached it keeps what it knows, and says that it is stale; afterwards it reads everything anew and tells what has changed.
  *
  * Of a znode's stat, what counts its children is as old as the last reading of its data; `children` is always current.
+ *
+ * Limits: rapid changes may be merged; unreadable znodes are omitted.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { TreeCache } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const cache = new TreeCache(client, '/prices');
+ * cache.onChange(({ type, path }) => console.log(type, path));
+ * await cache.ready();
+ * ```
  */
 export class TreeCache {
   readonly root: string;

@@ -28,7 +28,18 @@ export interface ZoneFirstStrategy {
   readonly enough?: number;
 }
 
-/** How a pool chooses. */
+/**
+ * How a pool chooses.
+ *
+ * | Strategy | Picks |
+ * | --- | --- |
+ * | `round-robin` (default), `random` | Each instance in turn; any instance |
+ * | `weighted` | In proportion to `weight` |
+ * | `least-outstanding` | The fewest open calls relative to weight |
+ * | `{ kind: 'sticky' }` | The instance that served the call's `key` before |
+ * | `{ kind: 'consistent-hash' }` | The owner of `key` on a hash ring, bounded by `loadFactor` |
+ * | `{ kind: 'zone-first', within }` | The pool's own `zone`, overflowing to others; within the registry's region first, if it has one |
+ */
 export type Strategy = PlainStrategy | StickyStrategy | ConsistentHashStrategy | ZoneFirstStrategy;
 
 /** When an instance that keeps failing is ejected from the pool. */

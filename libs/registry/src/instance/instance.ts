@@ -50,7 +50,19 @@ export interface GrpcCheckSpec extends CheckTiming {
   readonly serviceName?: string;
 }
 
-/** An active check that an instance asks the platforms for. */
+/**
+ * An active check that an instance asks the platforms for.
+ *
+ * | `check` field | Default | Meaning |
+ * | --- | --- | --- |
+ * | `kind` | | `http` (2xx status), `tcp` (connects) or `grpc` (`grpc.health.v1`) |
+ * | `path`, `port` | `/health`, the instance's port | What to probe |
+ * | `portName` | | A named port, in place of `port` |
+ * | `warningStatuses` | | HTTP statuses that give a `warning` instead of a failure, such as `[429]` |
+ * | `tls` | `false` | Use TLS, without verifying the certificate |
+ * | `intervalMs`, `timeoutMs` | 10,000, 2,000 | Time between probes; limit for one probe |
+ * | `fall`, `rise` | 3, 2 | Consecutive failures to become `failing`; successes to become `passing` |
+ */
 export type HealthCheckSpec = HttpCheckSpec | TcpCheckSpec | GrpcCheckSpec;
 
 /** A check that the instance reports itself. It fails when no report comes in time. */

@@ -41,6 +41,15 @@ const PLANS_MAX = 100;
  * const plan = await group.plan({ without: 'w7' });
  * await group.apply(plan.hash);
  * ```
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { ShardGroup } from '@corral/sharding';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new ShardGroup(client, 'indexer').create({ shards: 64, replicas: 2 });
+ * ```
  */
 export class ShardGroup {
   readonly name: string;

@@ -25,6 +25,18 @@ export interface OwnerChange {
  * await shards.ready();
  * shards.ownerOf('customer-4711');
  * ```
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { ShardMap } from '@corral/sharding';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const shards = new ShardMap(client, 'indexer');
+ * await shards.ready();
+ * console.log(shards.ownerOf('customer-4711')); // from memory
+ * await client.close();
+ * ```
  */
 export class ShardMap implements Disposable {
   readonly #definition: TreeCache;

@@ -15,6 +15,11 @@ const PRODUCT_MAX = 1_000_000;
 
 const STRATEGIES: readonly Strategy[] = ['even', 'rendezvous', 'bounded-hash'];
 
+/**
+ * Replicas go to different zones where possible. `needs` and `shardNeeds` say what a replica uses of a worker's `capacities`, such as `{
+ * memoryMb: 512 }`. Only workers with all `tags` get shards. `loadTolerance` is the allowed deviation from a worker's share. Workers count
+ * for `lostWorkersMax` if they vanish within 10 s.
+ */
 export interface GroupOptions {
   /**
    * A number of shards over which keys are spread by their hash, a list of names, or ranges of keys, given by the first key of each but the lowest one:

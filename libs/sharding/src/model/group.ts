@@ -4,6 +4,15 @@ import type { StateModel, StateModelName } from './state-model.js';
 /**
  * How shards are given to workers. `even`: as few moves as possible for a balanced load. `rendezvous`: the workers with the highest hash of worker and shard.
  * `bounded-hash`: the same, as far as the load of each worker stays within the tolerance.
+ *
+ * | Strategy | Losing a worker moves | Balance |
+ * | --- | --- | --- |
+ * | `even` | Only its shards | Within one shard or the tolerance |
+ * | `rendezvous` | Only its shards | Statistical |
+ * | `bounded-hash` | Its shards and some others | Within the tolerance |
+ *
+ * The two hash strategies do not depend on earlier assignments. `rendezvous` picks the worker with the lowest `-ln(h / 2^32) / weight`,
+ * where `h = fmix32(murmur3(shard) ^ murmur3(worker))`.
  */
 export type Strategy = 'even' | 'rendezvous' | 'bounded-hash';
 

@@ -34,6 +34,31 @@ export interface DrainOptions {
  * const worker = new ShardWorker(client, 'indexer', { id: 'w7' });
  * await worker.serve(async ({ shard, signal }) => { … });
  * ```
+ *
+ * | Event at a worker | Its shards |
+ * | --- | --- |
+ * | The connection drops | Stay. Without a reconnect, their signals abort before the session can expire |
+ * | It crashes or stalls | Move after the session timeout plus `patienceMs` |
+ * | It restarts with the same id within `patienceMs` | Return to it |
+ * | `drain()` | Move to other workers first, for up to `moveTimeoutMs` (30 s) |
+ * | `stop()` | Are released, and `patienceMs` starts |
+ * | A handler throws | Stay; the handler is retried with backoff. They count as not served until a call has lasted 30 s |
+ * | A handler returns | Stay; the handler is not called again |
+ * | A handler ignores its signal | Cannot move until it returns or the session ends. This is reported after 10 s |
+ * | The ensemble is unreachable | Their signals abort. `ShardMap` keeps its last state and is `isStale` |
+ *
+ * @example
+ * ```ts
+ * import { once } from 'node:events';
+ * import { Client } from '@corral/client';
+ * import { ShardWorker } from '@corral/sharding';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * await new ShardWorker(client, 'indexer', { id: 'w1' }).serve(async ({ shard, signal }) => {
+ *   console.log('serving', shard);
+ *   await once(signal, 'abort');
+ * });
+ * ```
  */
 export class ShardWorker {
   readonly id: string;

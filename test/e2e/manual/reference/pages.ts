@@ -1,4 +1,8 @@
+import { alertsReference } from './alerts.js';
 import { cliReference } from './cli.js';
+import { grpcReference } from './grpc.js';
+import { httpReference } from './http.js';
+import { LIBRARIES, libraryReference } from './libraries.js';
 import { metricsReference } from './metrics.js';
 import { settingsReference } from './settings.js';
 
@@ -17,4 +21,8 @@ export const GENERATED_PAGES: readonly GeneratedPage[] = [
   page('docs/settings.md', 'Settings', settingsReference),
   page('docs/cli.md', 'CLI reference', cliReference),
   page('docs/metrics.md', 'Metrics', metricsReference),
+  page('docs/reference/alerts.md', 'Alerts', alertsReference),
+  page('docs/reference/http.md', 'HTTP reference', httpReference),
+  page('docs/reference/grpc.md', 'gRPC reference', grpcReference),
+  ...LIBRARIES.map((name) => page(`docs/reference/${name}.md`, `@corral/${name}`, () => libraryReference(name))),
 ];

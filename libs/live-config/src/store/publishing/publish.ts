@@ -39,6 +39,10 @@ const OPTIONS: OptionNames<PublishDocumentOptions> = {
 /**
  * Releases one document of a scope: an object, or a text. It replaces the document of the same name and profile whole; all other documents
  * stay. Subscribers see the release once it is valid for every known combination of profiles. `ConfigStore` releases several at once.
+ *
+ * `wait: {}` waits up to 30 s for 95 % of the present subscribers, and `wait: { share: 1 }` for all. A subscriber on a later release
+ * counts as `superseded`, unless that release was withdrawn. A wait for a withdrawn release fails, and one without subscribers succeeds.
+ *
  * @throws InvalidInputError | ParseError | ValidationError | TooLargeError: the configuration is invalid, and nothing was released
  * @throws ConflictError when the current release is not `expectedRelease`, or another client changed the same document at the same time
  */
