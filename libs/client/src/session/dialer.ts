@@ -97,8 +97,9 @@ export class Dialer {
     return fault;
   }
 
-  /** Connects to the same server next. */
+  /** Connects to the same server next, without a backoff: it has just answered, and the client's ephemerals are missing until then. */
   again(): void {
+    this.#hosts.worked();
     if (this.address !== undefined) this.prefer(this.address);
   }
 

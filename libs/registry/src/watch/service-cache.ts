@@ -1,6 +1,6 @@
 import { type CallOptions, type Client, type Timers, UnimplementedError, type Znode } from '@corral/client';
 import { nodeName, type Stat } from '@corral/model';
-import { formatZxid, type Logger } from '@corral/primitives';
+import { formatZxid, type Logger, NO_SESSION } from '@corral/primitives';
 import { TreeCache, type TreeChange } from '@corral/recipes';
 import { RegistryClosedError } from '../errors.js';
 import type { SelfPreservationOptions } from '../self-preservation/self-preservation.js';
@@ -14,6 +14,7 @@ import type { ServiceChange } from './history.js';
 import { RecordCache } from './record-cache.js';
 import { ServiceState } from './service-state.js';
 import type { BadInstance, Revision } from './service-update.js';
+import { SessionRenewals } from './session-renewals.js';
 
 /** What the caches of all services share. */
 export interface CacheParts {
@@ -40,8 +41,9 @@ export class ServiceCache {
   readonly #state: ServiceState;
   readonly #listeners = new Set<(change: ServiceChange) => void>();
   readonly #end = new AbortController();
-  /** Instances whose znode was deleted, and that consumers still see. With each, whether a flush follows the reading of its path. */
-  readonly #deleted = new Map<string, boolean>();
+  /** Instances whose znode was deleted, and that consumers still see. `isAwaited`: a flush follows the reading of its path. */
+  readonly #deleted = new Map<string, { isAwaited: boolean; readonly listedUntilMs: number }>();
+  readonly #renewals = new SessionRenewals();
   #isReady = false;
   #isStale = false;
   #flushIsDue = false;
@@ -205,25 +207,38 @@ export class ServiceCache {
     if (change.path === this.#instances.root) return;
     const id = nodeName(change.path);
     if (this.#deleted.has(id)) this.#unregister(id);
-    if (change.type === 'removed') this.#deleted.set(id, false);
+    if (change.type === 'removed') this.#znodeDeleted(id, change.previous.stat);
     else this.#readInstance(id, change.node);
     this.#flushLater();
   }
 
-  /** A new session deletes and creates its instance in one transaction. Consumers must not miss it while the new znode is being read. */
-  #settleDeleted(): void {
-    for (const [id, isAwaited] of this.#deleted) {
+  #znodeDeleted(id: string, { ephemeralOwner }: Stat): void {
+    const nowMs = this.#parts.timers.nowMs();
+    const patienceMs = ephemeralOwner === NO_SESSION ? 0 : this.#renewals.patienceMs(nowMs);
+    this.#deleted.set(id, { isAwaited: false, listedUntilMs: nowMs + patienceMs });
+  }
+
+  /**
+   * A new session deletes and creates its instance in one transaction. Consumers must not miss it while the new znode is being read.
+   * @returns when time alone next settles an instance
+   */
+  #settleDeleted(): number {
+    let nextMs = Infinity;
+    for (const [id, deleted] of this.#deleted) {
       const path = `${this.#instances.root}/${id}`;
-      if (this.#instances.isCaughtUp(path)) this.#unregister(id);
+      const mayReturn = this.#parts.timers.nowMs() < deleted.listedUntilMs && !this.#state.isLeaving(id);
+      if (mayReturn) nextMs = Math.min(nextMs, deleted.listedUntilMs);
+      else if (this.#instances.isCaughtUp(path)) this.#unregister(id);
       // A stale cache flushes when it is current again.
-      else if (!isAwaited && this.#instances.state === 'current') {
-        this.#deleted.set(id, true);
+      else if (!deleted.isAwaited && this.#instances.state === 'current') {
+        deleted.isAwaited = true;
         void this.#instances.caughtUp(path).then(() => {
-          if (this.#deleted.has(id)) this.#deleted.set(id, false);
+          deleted.isAwaited = false;
           this.#flushLater();
         });
       }
     }
+    return nextMs;
   }
 
   #unregister(id: string): void {
@@ -300,14 +315,14 @@ export class ServiceCache {
     this.#parts.timers.clearTimeout(this.#copyTimer);
     this.#filled.abort(NO_COPY_NEEDED);
     this.#state.dropCopy();
-    this.#settleDeleted();
+    const settlesAtMs = this.#settleDeleted();
     if (!this.#isReady) this.#state.begin();
     const isStale = this.#instances.isStale || this.#records.isStale;
     if (isStale !== this.#isStale) this.#staleChanged(isStale);
     const change = this.#state.settle();
     const isNews = change !== undefined || isStale !== this.#isStale;
     this.#isStale = isStale;
-    this.#setExpiryTimer();
+    this.#setExpiryTimer(Math.min(settlesAtMs, this.#state.expiresAtMs ?? Infinity));
     if (!isStale && (isNews || !this.#isReady)) {
       this.#parts.localCopy?.copies.save(this.service, () => [...this.#state.instances.values()]);
     }
@@ -321,6 +336,7 @@ export class ServiceCache {
 
   #staleChanged(isStale: boolean): void {
     const { region, timers } = this.#parts;
+    this.#renewals.staleChanged(isStale, timers.nowMs());
     if (region === undefined) return;
     if (isStale) this.#state.cutOff(region, timers.nowMs());
     else this.#state.rejoined(timers.nowMs());
@@ -338,14 +354,16 @@ export class ServiceCache {
     }
   }
 
-  #setExpiryTimer(): void {
+  #setExpiryTimer(atMs: number): void {
     const { timers } = this.#parts;
     timers.clearTimeout(this.#expiryTimer);
-    const atMs = this.#state.expiresAtMs;
-    if (atMs === undefined) return;
-    this.#expiryTimer = timers.setTimeout(() => {
-      this.#state.expire(timers.nowMs());
-      this.#flush();
-    }, atMs - timers.nowMs());
+    if (atMs === Infinity) return;
+    this.#expiryTimer = timers.setTimeout(
+      () => {
+        this.#state.expire(timers.nowMs());
+        this.#flush();
+      },
+      Math.ceil(atMs - timers.nowMs()),
+    );
   }
 }

@@ -108,6 +108,10 @@ export class ServiceState {
     if (!this.#registered.has(id)) this.#settlePreserved(id);
   }
 
+  isLeaving(id: string): boolean {
+    return this.#leaving.has(id);
+  }
+
   isRegistered(id: string): boolean {
     return this.#registered.has(id);
   }

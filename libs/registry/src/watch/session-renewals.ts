@@ -1,0 +1,29 @@
+/** A shorter outage costs no session. */
+const OUTAGE_MS_MIN = 3000;
+/** Other clients reconnect within this time of one another. */
+const RECONNECT_MS = 15_000;
+/** From the close of the old session to the registration in the new one. */
+const RENEWAL_MS = 1000;
+
+/**
+ * After a long outage, each client closes its old session before it registers in a new one, so live instances lose their znodes for a
+ * moment. A consumer that has had an outage too waits for them. Pure: time is an argument.
+ */
+export class SessionRenewals {
+  #staleSinceMs: number | undefined;
+  #untilMs = -Infinity;
+
+  staleChanged(isStale: boolean, nowMs: number): void {
+    if (this.#isInLongOutage(nowMs)) this.#untilMs = nowMs + RECONNECT_MS;
+    this.#staleSinceMs = isStale ? nowMs : undefined;
+  }
+
+  /** How long an instance stays listed whose ephemeral znode is found deleted now. */
+  patienceMs(nowMs: number): number {
+    return nowMs < this.#untilMs || this.#isInLongOutage(nowMs) ? RENEWAL_MS : 0;
+  }
+
+  #isInLongOutage(nowMs: number): boolean {
+    return nowMs - (this.#staleSinceMs ?? nowMs) >= OUTAGE_MS_MIN;
+  }
+}
