@@ -32,12 +32,12 @@ export interface InstanceChecksParts {
   readonly clock: ConnectedClock;
   readonly random: () => number;
   readonly intervalMs: number;
-  /** `undefined`: there is no probe of that kind. */
+  /** `undefined`: there is no probe of that kind, or another process may have answered. */
   readonly probe: (
     instance: ServiceInstance,
     check: HealthCheckSpec,
     signal: AbortSignal,
-  ) => Promise<Finding> | undefined;
+  ) => Promise<Finding | undefined> | undefined;
   /** Counts the last result of a check; `undefined` when it no longer counts. */
   readonly count: (check: object, hasFailed: boolean | undefined) => void;
 }

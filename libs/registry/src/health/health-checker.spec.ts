@@ -82,6 +82,22 @@ describe('active checks', () => {
     expect(view.instances[0]?.health).toBe('passing');
   });
 
+  it('take no answer for a recovery while a newer process has the address, until the instance has proved alive', async () => {
+    const world = new World();
+    const { registry } = await world.platform('p1');
+    const [web, search] = [registry.view('web'), registry.view('search')];
+    const health = () => [web, search].map(({ instances }) => instances[0]?.health);
+    world.broken.add('a');
+    await world.stage.result(registry.register({ ...spec('a'), incarnation: 'old' }));
+    await world.stage.ensemble.pass(5000);
+    await world.stage.result(registry.register({ ...spec('b'), service: 'search', incarnation: 'new' }));
+    world.broken.clear();
+    await world.stage.ensemble.pass(40_000);
+    expect(health()).toEqual(['failing', 'passing']);
+    await world.stage.ensemble.pass(45_000);
+    expect(health()).toEqual(['passing', 'passing']);
+  });
+
   it('take no answer within the time for a failure', async () => {
     const world = new World();
     world.silent.add('a');

@@ -17,6 +17,7 @@ import { removeRecord } from '../platform/write-record.js';
 import type { Registry } from '../registry.js';
 import type { ServiceChange } from '../watch/history.js';
 import type { ServiceView } from '../watch/service-view.js';
+import { AddressClaims } from './address-claims.js';
 import { networkProbes } from './network-probes.js';
 import type { Probes } from './probe.js';
 import { SelfDoubt } from './self-doubt.js';
@@ -49,6 +50,8 @@ export class HealthChecker {
   readonly #timeoutMs: number;
   readonly #checked = new Map<string, InstanceChecks>();
   readonly #doubt: SelfDoubt;
+  readonly #claims = new AddressClaims(() => this.#clock.nowMs());
+  #connectedClock: ConnectedClock | undefined;
   #checkParts: InstanceChecksParts | undefined;
   #services: AllServices | undefined;
   #cutOffAtMs: number | undefined;
@@ -77,6 +80,7 @@ export class HealthChecker {
   async start(): Promise<void> {
     if (this.#services !== undefined) return;
     const services = new AllServices(this.#registry, this.#logger, (view, change) => {
+      this.#noteClaims(view, change);
       if (change === undefined) this.#divide(view);
       else this.#changed(view, change);
     });
@@ -98,9 +102,20 @@ export class HealthChecker {
     this.#services.close();
     this.#services = undefined;
     for (const key of this.#checked.keys()) this.#forget(key);
-    this.#checkParts?.clock.close();
+    this.#connectedClock?.close();
+    this.#connectedClock = undefined;
     this.#checkParts = undefined;
     await this.#registry.membership.stop();
+  }
+
+  get #clock(): ConnectedClock {
+    return (this.#connectedClock ??= new ConnectedClock(this.#client, this.#timers));
+  }
+
+  #noteClaims(view: ServiceView, change: ServiceChange | undefined): void {
+    for (const instance of change?.added ?? view.instances) {
+      if (instance.incarnation !== undefined) this.#claims.registered(instance, view.statOf(instance.id)?.czxid);
+    }
   }
 
   #platformsChanged(): void {
@@ -159,7 +174,7 @@ export class HealthChecker {
       registry: this.#registry,
       logger: this.#logger,
       timers: this.#timers,
-      clock: new ConnectedClock(this.#client, this.#timers),
+      clock: this.#clock,
       random: this.#random,
       intervalMs: this.#intervalMs,
       probe: (target, check, signal) => this.#probes[check.kind] && this.#probe(target, check, signal),
@@ -178,13 +193,13 @@ export class HealthChecker {
     this.#checked.delete(key);
   }
 
-  async #probe(instance: ServiceInstance, check: HealthCheckSpec, ended: AbortSignal): Promise<Finding> {
+  async #probe(instance: ServiceInstance, check: HealthCheckSpec, ended: AbortSignal): Promise<Finding | undefined> {
     const deadline = { timeoutMs: check.timeoutMs ?? this.#timeoutMs, timers: this.#timers, signal: ended };
     let finding: Finding = { health: 'passing' };
     const onWarning = (reason: string): void => void (finding = { health: 'warning', reason });
     try {
       await withDeadline(deadline, (signal) => this.#probes[check.kind]?.({ instance, check, signal, onWarning }));
-      return finding;
+      return this.#claims.isContested(instance) ? undefined : finding;
     } catch (error) {
       const reason = (error instanceof Error ? error.message : String(error)).slice(0, limits.reasonLengthMax);
       return { health: 'failing', reason };

@@ -1,6 +1,6 @@
 import type { ServiceInstance } from '../instance/instance.js';
 
-const placesOf = ({ address, port, sslPort }: ServiceInstance): string[] =>
+export const placesOf = ({ address, port, sslPort }: ServiceInstance): string[] =>
   [port, sslPort].flatMap((each) => (each === undefined ? [] : [`${address}:${each}`]));
 
 /**
