@@ -10,8 +10,10 @@ const LATENCY_MS = 2000;
 const RECOVERY_MS = 8000;
 /** An instance that was cut off has registered again and passed its checks within this time. */
 const RETURN_MS = 30_000;
+/** The session of a failed platform has expired within this time. */
+const TAKEOVER_MS = 12_000;
 /** The checks that change a verdict, after a takeover from a platform whose session had to expire first. */
-const VERDICT_MS = (CHECK.fall + 1) * (CHECK.intervalMs + CHECK.timeoutMs) + 12_000;
+const VERDICT_MS = (CHECK.fall + 1) * (CHECK.intervalMs + CHECK.timeoutMs) + TAKEOVER_MS;
 const REVOCATION_MS = 30_000;
 
 export function violationsIn(truth: Truth, sighting: Sighting): InvariantViolationError[] {
@@ -26,7 +28,9 @@ export function violationsIn(truth: Truth, sighting: Sighting): InvariantViolati
 
   for (const instance of own) {
     const isListed = entries.some(({ address, isServing }) => isServing && address === instance.address);
-    if (!isListed && mustServe(instance, atMs) && seenFor(instance.registeredAtMs) > LATENCY_MS) {
+    // A view that has been cut off since before an instance registered again cannot know of that.
+    const returns = instance.cutOffs.map(({ toMs }) => toMs + RETURN_MS - LATENCY_MS);
+    if (!isListed && mustServe(instance, atMs) && seenFor(Math.max(instance.registeredAtMs, ...returns)) > LATENCY_MS) {
       violate('LiveInstance', `does not serve ${describeInstance(instance)}`);
     }
   }
@@ -63,7 +67,8 @@ function objectionTo(
   seenFor: (sinceMs: number) => number,
 ): [invariant: string, why: string] | undefined {
   const { address, drain, isBroken, keptBy, life, registeredAtMs, revokedAtMs, service, ttlMs } = instance;
-  if (seenFor(revokedAtMs) > REVOCATION_MS) return ['Revocation', `whose token was revoked at ${revokedAtMs} ms`];
+  if (seenFor(lastTakeoverMs(truth, revokedAtMs)) > REVOCATION_MS)
+    return ['Revocation', `whose token was revoked at ${revokedAtMs} ms`];
   if (seenFor(drain.toMs) > LATENCY_MS) return ['Drain', `which was drained at ${drain.toMs} ms`];
   if (life.toMs === Infinity) {
     const isKnown = isBroken && instance.cutOffs.length === 0 && seenFor(registeredAtMs) > VERDICT_MS;
@@ -76,6 +81,19 @@ function objectionTo(
   return heir.service === service
     ? ['DeadInstance', `which ended at ${life.toMs} ms`]
     : ['RightService', `which ended at ${life.toMs} ms, and whose address belongs to ${heir.id}`];
+}
+
+/** Renewals are not stored, so a platform that takes a lease over must again allow for one with a rotated token. */
+function lastTakeoverMs({ outages, platformFaults }: Truth, revokedAtMs: number): number {
+  const losses = platformFaults
+    .flat()
+    .map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, fromMs + TAKEOVER_MS) }));
+  return [...outages, ...losses]
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .reduce(
+      (lastMs, { fromMs, toMs }) => (fromMs <= lastMs + REVOCATION_MS ? Math.max(lastMs, toMs) : lastMs),
+      revokedAtMs,
+    );
 }
 
 function lastRenewalMs({ leaderChangesAtMs, outages }: Truth, { life, ttlMs }: Instance): number {
