@@ -69,6 +69,32 @@ describe('the registry under faults', () => {
     );
   });
 
+  it('keeps a lease when a registration arrives late that its caller has repeated elsewhere', async () => {
+    const { clock, fetch } = two.stage.cluster;
+    two.platforms[0].cutOff('everything');
+    const headers = { 'content-type': 'application/json', authorization: 'Bearer root' };
+    const request = { method: 'POST', headers, body: JSON.stringify(spec('a')), signal: clock.timeout(1000) };
+    await expect(two.stage.wait(fetch(two.platforms[0].url + WEB, request))).rejects.toThrow();
+    const { lease } = (await two.as('root', 1).send('POST', WEB, spec('a'))).body;
+    two.platforms[0].heal();
+    await two.stage.sleep(5000);
+    expect(await shown('lease')).toMatchObject([{ leaseId: lease.leaseId }]);
+  });
+
+  it('does not preserve an instance that was drained while a platform was cut off', async () => {
+    for (const number of [1, 2, 3]) {
+      const address = `127.0.2.${number}`;
+      serve(address, () => 200);
+      await two.apis[1].send('POST', WEB, spec(`i${number}`, { address, incarnation: `run-${number}` }));
+    }
+    two.platforms[0].cutOff('everything');
+    await two.apis[1].send('PATCH', `${WEB}/i1/availability`, { status: 'DRAINING' });
+    await two.stage.sleep(2 * TTL_MS);
+    two.platforms[0].heal();
+    await two.stage.sleep(15_000);
+    for (const at of [0, 1] as const) expect((await shown('id', at)).toSorted()).toEqual(['i2', 'i3']);
+  });
+
   it('does not preserve instances whose addresses another service has now', async () => {
     const addresses = ['127.0.2.1', '127.0.2.2', '127.0.2.3'];
     const hosts = addresses.map((address) => serve(address, () => 200));

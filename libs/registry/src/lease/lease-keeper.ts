@@ -52,6 +52,8 @@ export interface GrantOptions {
   readonly owner?: string | undefined;
   /** Whether a registration whose lease still runs may be replaced; `true` by default. */
   readonly mayReplace?: boolean;
+  /** Throws if the caller has given up. It may have registered elsewhere since, and a late request must not end that lease. */
+  readonly checkWanted?: () => void;
 }
 
 interface ChangeOptions {
@@ -123,7 +125,11 @@ export class LeaseKeeper {
   }
 
   /** A new lease with its instance. It ends a running lease of the same instance and owner. @throws InvalidInstanceError, InstanceExistsError */
-  async grant(spec: InstanceSpec, ttlMs: number, { owner, mayReplace = true }: GrantOptions = {}): Promise<Lease> {
+  async grant(spec: InstanceSpec, ttlMs: number, options: GrantOptions = {}): Promise<Lease> {
+    const mayReplace = (): boolean => {
+      options.checkWanted?.();
+      return options.mayReplace ?? true;
+    };
     await this.start();
     checkTtl(ttlMs);
     const { leases } = this.#upkeep;
@@ -131,7 +137,7 @@ export class LeaseKeeper {
     let instance = newInstance(spec, this.#newId, this.#wallClockMs(), { leaseId, ttlMs });
     if (instance.incarnation !== undefined && this.#availabilities?.mayHave(instance) === true)
       instance = { ...instance, ...(await this.#readAvailability(instance)) };
-    const record: LeaseRecord = { instance, ttlMs, keeper: this.#platformId, owner };
+    const record: LeaseRecord = { instance, ttlMs, keeper: this.#platformId, owner: options.owner };
     const lease = newLease(leaseId, record, -1, this.#timers.nowMs());
     leases.set(leaseId, lease);
     try {

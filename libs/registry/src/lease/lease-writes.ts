@@ -60,7 +60,7 @@ export class LeaseWrites {
   async grant(
     leaseId: string,
     record: LeaseRecord,
-    { mayReplace, onCreated }: { readonly mayReplace: boolean; readonly onCreated?: (znode: Znode) => void },
+    { mayReplace, onCreated }: { readonly mayReplace: () => boolean; readonly onCreated?: (znode: Znode) => void },
   ): Promise<LeaseRecord> {
     const { service, id } = record.instance;
     const json = this.#json(record);
@@ -84,7 +84,7 @@ export class LeaseWrites {
   }
 
   /** Ends the running lease of the same instance and puts the new one in its place, in one step. `undefined`: it has changed meanwhile. */
-  async #replace(leaseId: string, record: LeaseRecord, mayReplace: boolean): Promise<LeaseRecord | undefined> {
+  async #replace(leaseId: string, record: LeaseRecord, mayReplace: () => boolean): Promise<LeaseRecord | undefined> {
     const { service, id } = record.instance;
     const path = this.instancePath(record);
     await this.#client.sync(path);
@@ -97,7 +97,7 @@ export class LeaseWrites {
     const runningRecord = running && decodeLeaseRecord(running.data);
     // The write whose answer was lost went through.
     if (runningId === leaseId) return runningRecord ?? record;
-    if (!mayReplace) throw new InstanceExistsError(service, id, 'another process has registered it meanwhile');
+    if (!mayReplace()) throw new InstanceExistsError(service, id, 'another process has registered it meanwhile');
     const next = runningRecord === undefined ? record : replacing(runningRecord, record);
     const { ephemeralOwner, version } = znode.stat;
     const changes = [

@@ -9,6 +9,7 @@ import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { AllServices } from '../platform/all-services.js';
 import { removeRecord, writeRecord } from '../platform/write-record.js';
+import { readAvailability } from '../registration/stored-availability.js';
 import type { Registry } from '../registry.js';
 import type { ServiceView } from '../watch/service-view.js';
 import { ProbeQueue } from './probe-queue.js';
@@ -153,6 +154,8 @@ export class VanishedInstanceProber {
     const instance = view.instance(id);
     if (instance?.preserved !== true) return;
     try {
+      // This platform may have been cut off while an operator drained it, and must not publish what it saw before.
+      if (!this.#suspects.has(key) && (await this.#isOutOfService(instance))) return await this.#dismiss(instance);
       const isReused = this.#reused.has(key);
       const isReached = !isReused && (await this.#reach(instance));
       if (isReached === undefined || this.#services === undefined) return;
@@ -166,6 +169,17 @@ export class VanishedInstanceProber {
     } catch (error) {
       this.#logger('warn', 'failed to write vanished instance', { key, cause: String(error) });
     }
+  }
+
+  async #isOutOfService(instance: ServiceInstance): Promise<boolean> {
+    return ((await readAvailability(this.#client, this.#registry.layout, instance))?.status ?? 'UP') !== 'UP';
+  }
+
+  /** Ends the preservation for every consumer, without a vote. */
+  async #dismiss(instance: ServiceInstance): Promise<void> {
+    const { id, service } = instance;
+    const record = encodeVanishedRecord({ instance, votes: {}, verdict: 'dead' });
+    await writeRecord(this.#client, this.#registry.layout, { service, kind: 'vanished', id }, () => record);
   }
 
   /** Whether the instance answers; `undefined` when there is no way to ask it. */

@@ -144,8 +144,11 @@ export class RegistryService extends ApiService<RegistryOperations> {
   }
 
   @Operation({ role: 'writer', on: theService })
-  register({ caller }: Call, service: string, input: RegisterDto): Promise<Lease> {
-    return this.leases.register(service, input, { owner: ownerOf(caller) });
+  register(call: Call, service: string, input: RegisterDto): Promise<Lease> {
+    return this.leases.register(service, input, {
+      owner: ownerOf(call.caller),
+      checkWanted: () => call.checkConnected(),
+    });
   }
 
   /** `register` for a caller whose stream keeps the lease. */
