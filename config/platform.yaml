@@ -30,6 +30,16 @@ platform:
     address: 127.0.0.1
     port: 8182
 
+  # Consul's HTTP API, and names below .consul in DNS.
+  consul:
+    enabled: false
+    # Default: http.address.
+    # address: 127.0.0.1
+    port: 8500
+    datacenter: dc1
+    # yaml or properties adds the key "data" that Spring Cloud Consul reads in those formats.
+    dataFormat: none
+
   # Names of services and failover groups, over UDP and TCP.
   dns:
     # DNS is unauthenticated, so by default it is enabled only without auth.tokenFile.

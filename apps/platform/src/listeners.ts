@@ -1,4 +1,6 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { once } from 'node:events';
+import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { ListenDns } from './protocols/dns/start-dns.js';
 import { GRPC_ON_SOCKETS, type GrpcListener } from './transport/grpc/grpc-transport.js';
@@ -8,6 +10,7 @@ export interface Listeners {
   readonly http: (application: NestFastifyApplication, address: string, port: number) => Promise<number>;
   readonly grpc: GrpcListener;
   readonly dns: ListenDns;
+  readonly consul: (server: Server, address: string, port: number) => Promise<number>;
 }
 
 export const SOCKET_LISTENERS: Listeners = {
@@ -18,4 +21,8 @@ export const SOCKET_LISTENERS: Listeners = {
   },
   grpc: GRPC_ON_SOCKETS,
   dns: (server, address, port) => server.listen(address, port),
+  consul: async (server, address, port) => {
+    await once(server.listen(port, address), 'listening');
+    return (server.address() as AddressInfo).port;
+  },
 };

@@ -1,5 +1,5 @@
 import { HostClock } from '@corral/client/internal';
-import { type BeforeApplicationShutdown, type DynamicModule, Module } from '@nestjs/common';
+import { type BeforeApplicationShutdown, type DynamicModule, Module, type Type } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { Server } from 'node:http';
 import type { Logger } from 'pino';
@@ -35,7 +35,8 @@ export class PlatformModule implements BeforeApplicationShutdown {
     private readonly clock: HostClock,
   ) {}
 
-  static forRoot(config: PlatformConfig, log: Logger, host: Host): DynamicModule {
+  /** `optional`: the modules that are loaded only where they are on. */
+  static forRoot(config: PlatformConfig, log: Logger, host: Host, optional: readonly Type[] = []): DynamicModule {
     return {
       module: PlatformModule,
       imports: [
@@ -52,6 +53,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
         AdminModule,
         PrometheusModule,
         MeshModule,
+        ...optional,
         WorkersModule,
         WebhooksModule,
       ],

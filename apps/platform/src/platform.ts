@@ -1,3 +1,4 @@
+import { formatHost } from '@corral/client/internal';
 import { isLoopback } from '@corral/primitives';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -16,7 +17,7 @@ import { ProbeGuard } from './features/workers/probe-guard.js';
 import { type Listeners, SOCKET_LISTENERS } from './listeners.js';
 import { PlatformModule } from './platform.module.js';
 import type { RunningDns } from './protocols/dns/start-dns.js';
-import { platformStartFailureOf } from './start-failure.js';
+import { PlatformStartError, platformStartFailureOf } from './start-failure.js';
 import { connectGrpc } from './transport/grpc/connect-grpc.js';
 import { trackConnections } from './transport/http/track-connections.js';
 
@@ -31,6 +32,8 @@ export interface RunningPlatform {
   readonly grpcPort: number | undefined;
   /** `undefined`: DNS is off. */
   readonly dnsPort: number | undefined;
+  /** Absent: Consul's API is off. */
+  readonly consulPort?: number | undefined;
   /** Drains requests, hands leases over, and closes the connection to the ensemble. */
   close(): Promise<void>;
 }
@@ -50,21 +53,25 @@ export async function startPlatformOn(
   const config = await withTracing(settings, log);
   try {
     const tls = PortTls.open(config, log);
-    const application = await createApplication(PlatformModule.forRoot(config, log, host), config, log, tls);
+    const consul = config.consulEnabled ? await import('./protocols/consul/consul.module.js') : undefined;
+    const root = PlatformModule.forRoot(config, log, host, consul && [consul.ConsulModule]);
+    const application = await createApplication(root, config, log, tls);
     try {
       const grpcPort = config.grpcEnabled ? await connectGrpc(application, config, tls, listeners.grpc) : undefined;
       const httpPort = await listenHttp(application, config, listeners);
       useCertificates(application, tls);
+      const consulServer = consul && application.get(consul.ConsulServer).create(tls);
+      const consulPort = consulServer && (await listenConsul(consulServer, application, config, log, listeners));
       const dns = await openDns(application, config, log, listeners);
       const guard = application.get(ProbeGuard);
-      for (const port of [httpPort, grpcPort, dns?.port]) if (port !== undefined) guard.addOwnPort(port);
+      for (const port of [httpPort, grpcPort, consulPort, dns?.port]) if (port !== undefined) guard.addOwnPort(port);
       logAddresses(config, { httpPort, grpcPort }, log);
       const close = async (): Promise<void> => {
         await dns?.close();
         await application.close().finally(() => tls?.close());
         await config.tracing?.close();
       };
-      return { httpPort, grpcPort, dnsPort: dns?.port, close };
+      return { httpPort, grpcPort, dnsPort: dns?.port, consulPort, close };
     } catch (error) {
       await application.close();
       throw error;
@@ -109,12 +116,32 @@ function listenHttp(
   config: PlatformConfig,
   listeners: Listeners,
 ): Promise<number> {
-  const server: Server = application.getHttpServer();
+  limitConnections(application.getHttpServer(), application, config);
+  return listeners.http(application, config.httpAddress, config.httpPort);
+}
+
+async function listenConsul(
+  server: Server,
+  application: INestApplication,
+  config: PlatformConfig,
+  log: Logger,
+  listeners: Listeners,
+): Promise<number> {
+  const host = config.consulAddress ?? config.httpAddress;
+  limitConnections(server, application, config);
+  const port = await listeners.consul(server, host, config.consulPort).catch((cause: Error) => {
+    const remedy = 'platform.consul.port sets another port';
+    throw new PlatformStartError(`failed to listen for Consul's API: ${cause.message}; ${remedy}`, { cause });
+  });
+  log.info(`Consul API at ${formatHost({ host, port })}`);
+  return port;
+}
+
+function limitConnections(server: Server, application: INestApplication, config: PlatformConfig): void {
   trackConnections(server, config.connectionsMax, application.get(OpenConnections));
   server.on('connection', application.get(ConnectionBacklog).accepted);
   server.requestTimeout = REQUEST_MS_MAX;
   server.headersTimeout = HEADERS_MS_MAX;
-  return listeners.http(application, config.httpAddress, config.httpPort);
 }
 
 function logAddresses(

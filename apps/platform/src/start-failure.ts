@@ -12,7 +12,7 @@ export class PlatformStartError extends Error {
 
 /** Turns what went wrong into a sentence for the person at the terminal; a bug comes back as it is, with its stack. */
 export function platformStartFailureOf(error: unknown, config: PlatformConfig): unknown {
-  if (!(error instanceof Error)) return error;
+  if (!(error instanceof Error) || error instanceof PlatformStartError) return error;
   if (error instanceof TokenFileError || error instanceof TlsFilesError || error instanceof KeyRingError) {
     const cause = error.cause instanceof Error ? `: ${error.cause.message}` : '';
     return new PlatformStartError(error.message + cause, { cause: error });

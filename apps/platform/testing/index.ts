@@ -1,3 +1,4 @@
+export { fetchOver } from './memory-fetch.js';
 export { MemoryNetwork } from './memory-network.js';
 export type { MemorySocket } from './memory-socket.js';
 export { TestCluster, type TestClusterOptions } from './test-cluster.js';

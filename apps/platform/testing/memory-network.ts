@@ -38,8 +38,8 @@ export class MemoryNetwork {
   }
 
   /** The socket emits `connect`, or fails with ECONNREFUSED. What is written before that is sent afterwards. */
-  connect(from: TestHost, remote: Endpoint): MemorySocket {
-    const local = { address: '127.0.0.1', port: this.#nextPort++ };
+  connect(from: TestHost, remote: Endpoint, sourceAddress = '127.0.0.1'): MemorySocket {
+    const local = { address: sourceAddress, port: this.#nextPort++ };
     const listener = this.#listeners.get(keyOf(remote));
     if (listener === undefined) {
       const socket = new MemorySocket(local, remote, () => undefined);

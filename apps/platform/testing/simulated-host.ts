@@ -65,6 +65,10 @@ export function simulatedListeners(
         return grpc.port;
       },
     },
+    consul: async (server, address, port) => {
+      network.listen(host, { address, port }, (socket) => server.emit('connection', socket));
+      return port;
+    },
     dns: async (server, _address, port) => {
       onDns((query) => server.answer(query, '127.0.0.1', 'udp'));
       return port;

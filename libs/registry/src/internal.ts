@@ -13,8 +13,21 @@ export {
 } from './instance/check-instance.js';
 export { whole as checkWholeField } from './check-value.js';
 export { CheckReports, storeReport } from './checks/check-reports.js';
-export { hasChecks } from './checks/check-results.js';
-export { healthRecordIn } from './health/health-record.js';
+export { allChecks, hasChecks } from './checks/check-results.js';
+export { writeResult } from './checks/write-result.js';
+export {
+  CONSUL_PREFIX,
+  consulMetaOf,
+  type ConsulStatus,
+  consulStatus,
+  consulStatusOf,
+  consulTagsOf,
+  consulWeightOf,
+  escapeConsulId,
+  fromConsulLabels,
+  isInMaintenance,
+} from './instance/consul-fields.js';
+export { healthRecordIn, subjectOf } from './health/health-record.js';
 export { AllServices } from './platform/all-services.js';
 export type { OperatorChange } from './instance/operator-change.js';
 export { changeAvailability } from './lease/change-availability.js';

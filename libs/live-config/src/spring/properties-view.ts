@@ -50,16 +50,17 @@ export function propertiesText(properties: Properties): string {
     .join('');
 }
 
-function* propertiesOf(value: ConfigValue, name?: string): Generator<readonly [name: string, text: string]> {
+/** Every value of a tree, by the name that Spring gives it. */
+export function* propertiesOf(value: ConfigValue, name?: string): Generator<readonly [name: string, text: string]> {
   if (Array.isArray(value) && value.length > 0) {
     for (const [i, item] of (value as readonly ConfigValue[]).entries()) yield* propertiesOf(item, `${name}[${i}]`);
   } else if (isTree(value)) {
-    for (const [key, item] of Object.entries(value)) yield* propertiesOf(item, nameOf(name, key));
-  } else if (name !== undefined) yield [name, typeof value === 'string' ? value : ''];
+    for (const [key, item] of Object.entries(value)) yield* propertiesOf(item, propertyName(name, key));
+  } else if (name !== undefined) yield [name, typeof value === 'object' ? '' : String(value)];
 }
 
 /** Spring takes `"[a.b]"` for a key that is one step though it has dots, and puts no dot before it. */
-function nameOf(above: string | undefined, key: string): string {
+export function propertyName(above: string | undefined, key: string): string {
   if (above === undefined) return key;
   return key.startsWith('[') ? above + key : `${above}.${key}`;
 }

@@ -1,5 +1,7 @@
+import type { CallOptions } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { InvalidInstanceError } from '../errors.js';
+import { isServiceName } from '../instance/check-instance.js';
 import type { Registry } from '../registry.js';
 import type { ServiceChange } from '../watch/history.js';
 import type { ServicesUpdate } from '../watch/service-update.js';
@@ -38,6 +40,16 @@ export class AllServices {
 
   get(service: string): ServiceView | undefined {
     return this.#views.get(service);
+  }
+
+  /** Resolves when these services have been read, without waiting for the watch of their names. */
+  async include(services: readonly string[], call: CallOptions): Promise<void> {
+    this.#end.signal.throwIfAborted();
+    const unread = services.filter((service) => this.#views.get(service)?.isReady !== true && isServiceName(service));
+    for (const service of unread) if (!this.#views.has(service)) this.#open(service);
+    // A service may be gone meanwhile, or unreadable.
+    await Promise.allSettled(unread.map((service) => this.#views.get(service)!.ready(call)));
+    call.signal?.throwIfAborted();
   }
 
   close(): void {

@@ -66,8 +66,8 @@ export class FeedPool<F extends Closeable> {
   }
 
   /** Closes feeds that were not used for long. */
-  sweep(): void {
-    const oldestMs = this.#options.clock.nowMs() - this.#options.idleMs;
+  sweep(idleMs = this.#options.idleMs): void {
+    const oldestMs = this.#options.clock.nowMs() - idleMs;
     for (const [key, entry] of this.#entries) {
       if (entry.users === 0 && entry.usedAtMs < oldestMs) this.#drop(key, entry);
     }

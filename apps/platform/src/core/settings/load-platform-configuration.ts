@@ -86,6 +86,8 @@ function openToStrangers(candidate: PlatformSettings, written: readonly WrittenV
   if (candidate.isInsecure || candidate.tokenFile !== undefined || hasKnownClients) return [];
   const open: [keyof PlatformSettings, string][] = [['httpAddress', candidate.httpAddress]];
   if (candidate.grpcEnabled) open.push(['grpcAddress', candidate.grpcAddress]);
+  if (candidate.consulEnabled && candidate.consulAddress !== undefined)
+    open.push(['consulAddress', candidate.consulAddress]);
   return open
     .filter(([, address]) => !isLoopback(address))
     .map(([property, address]) => ({

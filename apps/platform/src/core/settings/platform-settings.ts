@@ -73,6 +73,25 @@ export class PlatformSettings {
   @IntegerSetting('grpc.port', PORT)
   grpcPort = 8182;
 
+  /** Serves Consul's HTTP API, and names below `.consul` in DNS. */
+  @FlagSetting('consul.enabled')
+  consulEnabled = false;
+
+  /** By default that of `http.address`. */
+  @AddressSetting('consul.address')
+  consulAddress: string | undefined = undefined;
+
+  @IntegerSetting('consul.port', PORT)
+  consulPort = 8500;
+
+  /** The name that Consul's clients know the datacenter by. */
+  @TextSetting('consul.datacenter', /^[a-z0-9_-]{1,63}$/, 'a name in lower case, such as dc1')
+  consulDatacenter = 'dc1';
+
+  /** Adds the key `data` with all values of a context, for Spring Cloud Consul's formats of these names. */
+  @ChoiceSetting('consul.dataFormat', ['none', 'yaml', 'properties'])
+  consulDataFormat: 'none' | 'properties' | 'yaml' = 'none';
+
   /** DNS for the services and the failover groups. By default it is on as long as there are no tokens, since DNS knows none. */
   @FlagSetting('dns.enabled')
   dnsEnabled: boolean | undefined = undefined;

@@ -71,7 +71,7 @@ const STOP_MS_MAX = 1_000;
     ServiceHistories,
     SummaryFeeds,
   ],
-  exports: [ServiceHistories, Registry, LeaseKeeper, RegistryFeeds],
+  exports: [CheckReports, RegistryService, ServiceHistories, Registry, LeaseKeeper, RegistryFeeds],
 })
 export class RegistryModule implements OnApplicationShutdown {
   @Inject(CheckReports) private readonly reports!: CheckReports;

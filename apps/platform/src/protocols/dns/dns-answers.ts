@@ -1,13 +1,15 @@
 import type { Registry } from '@corral/registry';
+import { consulStatusOf } from '@corral/registry/internal';
 import type { Answer, Question } from 'dns-packet';
 import { isIP } from 'node:net';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
+import { CONSUL_DOMAIN, type ConsulReading, consulReadings, isConsulParent } from './consul-name.js';
 import type { DnsReply } from './dns-message.js';
 import { type DnsSubject, isAtOrBelow, type ServiceSubject, subjectOf } from './dns-name.js';
 import type { FollowedGroups } from './followed-groups.js';
-import { endpointsOf } from './group-records.js';
+import { type Endpoint, endpointsOf } from './group-records.js';
 import type { HostAddresses } from './host-addresses.js';
 import {
   addressRecords,
@@ -33,16 +35,24 @@ export interface DnsZone {
   readonly ttlS: number;
   /** Where the server listens. */
   readonly address: string;
+  /** With it, Consul's names are served too. */
+  readonly consulDatacenter?: string | undefined;
 }
 
 const WATCH_RETRY_MS = 5_000;
 /** A longer chain of aliases is taken for a loop. */
 const ALIASES_MAX = 8;
+const ROLES_BY_TAG = new Map<string | undefined, readonly ('active' | 'standby')[]>([
+  [undefined, ['active', 'standby']],
+  ['primary', ['active']],
+  ['replica', ['standby']],
+]);
 
 /** Answers for the names below one domain, from what the registry and the failover groups say now. */
 export class DnsAnswers {
   readonly #sources: DnsSources;
   readonly #domain: string;
+  readonly #consulDatacenter: string | undefined;
   readonly #ttlS: number;
   readonly #ownAddresses: readonly string[];
   readonly #random: () => number;
@@ -50,7 +60,8 @@ export class DnsAnswers {
   /** By their names in lower case: DNS does not know others. */
   #serviceNames: ReadonlyMap<string, string> | undefined;
 
-  constructor(sources: DnsSources, { domain, ttlS, address }: DnsZone) {
+  constructor(sources: DnsSources, { domain, ttlS, address, consulDatacenter }: DnsZone) {
+    this.#consulDatacenter = consulDatacenter;
     this.#sources = sources;
     this.#domain = domain.toLowerCase();
     this.#ttlS = ttlS;
@@ -66,7 +77,11 @@ export class DnsAnswers {
 
   /** Whether a name is the domain or below it. */
   covers(name: string): boolean {
-    return isAtOrBelow(name, this.#domain);
+    return isAtOrBelow(name, this.#domainOf(name));
+  }
+
+  #domainOf(name: string): string {
+    return this.#consulDatacenter === undefined || isAtOrBelow(name, this.#domain) ? this.#domain : CONSUL_DOMAIN;
   }
 
   /** The answer to a question about a name that the domain covers. Never rejects. */
@@ -85,7 +100,7 @@ export class DnsAnswers {
    * `aliases` have led to `name`, which decides the response code (RFC 6604).
    */
   async #follow(name: string, type: string, aliases: readonly Answer[]): Promise<DnsReply> {
-    const options = { name, domain: this.#domain, ttlS: this.#ttlS };
+    const options = { name, domain: this.#domainOf(name), ttlS: this.#ttlS };
     const isOwn = this.covers(name);
     const records = isOwn
       ? await this.#ownRecords(type, options)
@@ -101,12 +116,24 @@ export class DnsAnswers {
       isStale: !this.#sources.ensemble.isConnected,
       ...records,
       answers: [...aliases, ...(records?.answers ?? [])],
-      authorities: isOwn && alias === undefined ? [this.#authority()] : [],
+      authorities: isOwn && alias === undefined ? [this.#authority(options.domain)] : [],
     };
   }
 
   async #ownRecords(type: string, options: RecordOptions): Promise<Records | undefined> {
-    const labels = options.name.toLowerCase().slice(0, -this.#domain.length).split('.').filter(Boolean);
+    const labels = options.name.toLowerCase().slice(0, -options.domain.length).split('.').filter(Boolean);
+    const datacenter = options.domain === CONSUL_DOMAIN ? this.#consulDatacenter : undefined;
+    if (datacenter !== undefined && labels.length > 0) {
+      const readings = consulReadings(labels, datacenter);
+      // Looking for a group that is not followed yet needs the ensemble.
+      const isKnown = ({ name }: ConsulReading): boolean =>
+        this.#serviceNames?.has(name) === true || this.#sources.groups.isFollowed(name);
+      for (const reading of readings.some(isKnown) ? readings.filter(isKnown) : readings) {
+        const endpoints = await this.#consulEndpoints(reading);
+        if (endpoints !== undefined) return endpointRecords(endpoints, type, options);
+      }
+      if (isConsulParent(labels, datacenter)) return { answers: [] };
+    }
     const subject = subjectOf(labels, (lowerCaseName) => this.#serviceNames?.get(lowerCaseName));
     return (await this.#records(subject, type, options)) ?? this.#parent(labels);
   }
@@ -117,7 +144,7 @@ export class DnsAnswers {
       case 'unknown':
         return undefined;
       case 'domain':
-        return { answers: options.name.toLowerCase() === this.#domain ? this.#apex(type) : [] };
+        return { answers: options.name.toLowerCase() === options.domain ? this.#apex(type, options.domain) : [] };
       case 'name server':
         return ofType(type, (family) => addressRecords(this.#ownAddresses, family, options));
       case 'address':
@@ -144,9 +171,9 @@ export class DnsAnswers {
     return isParent ? { answers: [] } : undefined;
   }
 
-  #apex(type: string): Answer[] {
-    const nameServer: Answer = { type: 'NS', name: this.#domain, ttl: this.#ttlS, data: `ns.${this.#domain}` };
-    return [this.#authority(), nameServer].filter((record) => type === 'ANY' || type === record.type);
+  #apex(type: string, domain: string): Answer[] {
+    const nameServer: Answer = { type: 'NS', name: domain, ttl: this.#ttlS, data: `ns.${domain}` };
+    return [this.#authority(domain), nameServer].filter((record) => type === 'ANY' || type === record.type);
   }
 
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
@@ -168,17 +195,34 @@ export class DnsAnswers {
   ): Promise<Records | undefined> {
     const status = await this.#sources.groups.find(group);
     if (status === undefined) return undefined;
-    const endpoints = endpointsOf(status, role);
-    // Most clients take the first record.
+    return endpointRecords(this.#rotated(endpointsOf(status, role)), type, options);
+  }
+
+  /** Most clients take the first record. */
+  #rotated(endpoints: Endpoint[]): Endpoint[] {
     endpoints.push(...endpoints.splice(0, Math.floor(this.#random() * endpoints.length)));
-    if (type === 'SRV') return serviceRecords(endpoints, undefined, options);
-    const addresses = endpoints.map(({ address }) => address);
-    return ofType(type, (family) => addressRecords(addresses, family, options));
+    return endpoints;
+  }
+
+  /** `undefined`: neither a service nor a failover group has the name. */
+  async #consulEndpoints({ name, tag }: ConsulReading): Promise<Endpoint[] | undefined> {
+    const { ensemble, groups, registry, services } = this.#sources;
+    const service = this.#serviceNames?.get(name);
+    const instances =
+      service === undefined
+        ? undefined
+        : await services.during(service, ensemble.deadline(), async ({ state }) => {
+            const usable = [...(state?.instances.values() ?? [])].filter((each) => consulStatusOf(each) !== 'critical');
+            return chooseInstances(usable, { tags: tag === undefined ? [] : [tag] }, this.#random, registry.region);
+          });
+    const roles = ROLES_BY_TAG.get(tag) ?? [];
+    if (instances !== undefined && (instances.length > 0 || roles.length === 0)) return instances;
+    const status = await groups.find(name);
+    return status === undefined ? instances : this.#rotated(roles.flatMap((role) => endpointsOf(status, role)));
   }
 
   /** Tells callers how long they may remember that there is nothing. */
-  #authority(): Answer {
-    const domain = this.#domain;
+  #authority(domain: string): Answer {
     const data = {
       mname: `ns.${domain}`,
       rname: `hostmaster.${domain}`,
@@ -205,6 +249,12 @@ export class DnsAnswers {
       await ensemble.clock.background.sleep(WATCH_RETRY_MS, signal).catch(() => undefined);
     }
   }
+}
+
+function endpointRecords(endpoints: readonly Endpoint[], type: string, options: RecordOptions): Records {
+  if (type === 'SRV') return serviceRecords(endpoints, undefined, options);
+  const addresses = endpoints.map(({ address }) => address);
+  return ofType(type, (family) => addressRecords(addresses, family, options));
 }
 
 /** Addresses of the family that the type asks for; nothing for other types. */

@@ -37,6 +37,10 @@ export class FollowedGroups {
     return group.status;
   }
 
+  isFollowed(lowerCaseName: string): boolean {
+    return this.#groups.has(lowerCaseName);
+  }
+
   /** Whether the name of a group, in lower case, passes the test. */
   async some(fits: (lowerCaseName: string) => boolean): Promise<boolean> {
     return [...this.#groups.keys()].some(fits) || (await this.#names()).some((name) => fits(name.toLowerCase()));

@@ -43,9 +43,10 @@ export async function startDns(
   const groups = new FollowedGroups(application.get(Failover), ensemble);
   const resolvers = config.dnsResolvers.map(resolverOf);
   const hosts = new HostAddresses(resolvers, config.dnsTtlSeconds, ensemble.clock);
+  const consulDatacenter = config.consulEnabled ? config.consulDatacenter : undefined;
   const answers = new DnsAnswers(
     { registry, services: application.get(RegistryFeeds), groups, hosts, ensemble, log },
-    { domain: config.dnsDomain, ttlS: config.dnsTtlSeconds, address: config.dnsAddress },
+    { domain: config.dnsDomain, ttlS: config.dnsTtlSeconds, address: config.dnsAddress, consulDatacenter },
   );
   const limiter = new RateLimiter(config.dnsQueriesPerSecondMax);
   const server = new DnsServer({

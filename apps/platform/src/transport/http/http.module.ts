@@ -18,5 +18,6 @@ import { UnreadAnswers } from './unread-answers.js';
     RequestRecords,
     RouteTable,
   ],
+  exports: [RequestEdge, UnreadAnswers],
 })
 export class HttpModule {}

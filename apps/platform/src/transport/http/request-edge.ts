@@ -91,7 +91,7 @@ export class RequestEdge {
 
   #enter(request: HttpRequest, reply: HttpReply, admission: Admission | undefined, next: () => void): void {
     try {
-      this.#checkBrowser(request);
+      this.checkBrowser(request);
       if (admission !== 'open') this.#admit(request, admission);
     } catch (error) {
       sendProblem(reply, problemOf(error));
@@ -101,7 +101,7 @@ export class RequestEdge {
   }
 
   /** Without this, a web page could use a platform through the browser of a person who can reach it. */
-  #checkBrowser({ method, headers }: HttpRequest): void {
+  checkBrowser({ method, headers }: Pick<HttpRequest, 'headers' | 'method'>): void {
     if (headers.host !== this.#lastOwnHost && !isOwnHost(headers.host, this.config.httpHostNames)) {
       const detail = `the platform is not called ${headers.host}; platform.http.hostNames lists the names of its own`;
       throw new ProblemError('unknown-host', detail);

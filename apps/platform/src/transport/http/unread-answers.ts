@@ -1,3 +1,4 @@
+import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { HttpReply, HttpRequest } from './exchange.js';
@@ -19,13 +20,18 @@ export class UnreadAnswers {
 
   /** A hook of Fastify's, for when a request has come. One too many is not answered. */
   readonly onRequest = ({ raw: { socket } }: HttpRequest, { raw }: HttpReply, next: () => void): void => {
+    if (this.admits(socket, raw)) next();
+  };
+
+  /** Counts a request until its response closes. `false`: the connection is closed. */
+  admits(socket: Socket, raw: ServerResponse): boolean {
     const count = (this.#underWay.get(socket) ?? 0) + 1;
     if (count > PIPELINED_MAX) socket.destroy();
-    if (socket.destroyed) return;
+    if (socket.destroyed) return false;
     this.#underWay.set(socket, count);
     raw.on('close', () => this.#underWay.set(socket, (this.#underWay.get(socket) ?? 1) - 1));
-    next();
-  };
+    return true;
+  }
 
   /** A hook of Fastify's, for when an answer is about to be written. Bytes are shared by all callers that get the same answer. */
   readonly onSend = (

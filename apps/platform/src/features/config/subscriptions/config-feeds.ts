@@ -48,8 +48,13 @@ export class SubscribedFeed extends ConfigFeed {
     return done;
   }
 
-  async #read(writes: number): Promise<void> {
+  /** Resolves when it shows the releases that the platform's member has now. */
+  async reread(): Promise<void> {
     await this.#subscription?.caughtUp();
+  }
+
+  async #read(writes: number): Promise<void> {
+    await this.reread();
     this.#shownWrites = Math.max(this.#shownWrites, writes);
   }
 
@@ -176,7 +181,7 @@ export class ConfigFeeds {
   }
 
   /** The target's feed while `use` runs, ready. */
-  during<T>(target: FeedTarget, ready: AbortSignal, use: (feed: ConfigFeed) => Promise<T>): Promise<T> {
+  during<T>(target: FeedTarget, ready: AbortSignal, use: (feed: SubscribedFeed) => Promise<T>): Promise<T> {
     return this.#pool.during(JSON.stringify(target), async (feed) => {
       if (feed.event === undefined) {
         const isWorking = (): boolean => feed.isLoading;

@@ -1,0 +1,54 @@
+import type { ServiceInstance } from '@corral/registry';
+import { CONSUL_PREFIX } from '@corral/registry/internal';
+import { onceForEach } from '../../../core/feeds/once-for-each.js';
+
+/** The metadata entry that holds the record, as JSON. */
+export const AGENT_RECORD = `${CONSUL_PREFIX}agent`;
+
+/** What a check has in Consul and not in Corral. Its check in the instance is named by the escaped id. */
+export interface AgentCheck {
+  readonly id: string;
+  readonly name?: string | undefined;
+  readonly notes?: string | undefined;
+  readonly deregisterAfterMs?: number | undefined;
+}
+
+/** What a Consul agent would remember of a registration. It is stored in the instance, so every platform can act as that agent. */
+export interface AgentRecord {
+  readonly id: string;
+  readonly node: string;
+  /** The name of the token that has registered it. */
+  readonly owner?: string | undefined;
+  readonly warningWeight?: number | undefined;
+  readonly maintenanceReason?: string | undefined;
+  readonly checks: readonly AgentCheck[];
+}
+
+const fieldsOf = (value: unknown): Record<string, unknown> => Object(value) as Record<string, unknown>;
+const text = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
+const number = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
+
+/** `undefined` for an instance that was registered in another way. Any writer can set metadata, so nothing in it is taken on trust. */
+export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInstance): AgentRecord | undefined => {
+  const stored = metadata[AGENT_RECORD];
+  if (stored === undefined || serviceType !== 'PERMANENT') return undefined;
+  try {
+    const { checks, id, maintenanceReason, node, owner, warningWeight } = fieldsOf(JSON.parse(stored));
+    if (typeof id !== 'string' || typeof node !== 'string' || !Array.isArray(checks)) return undefined;
+    return {
+      id,
+      node,
+      owner: text(owner),
+      warningWeight: number(warningWeight),
+      maintenanceReason: text(maintenanceReason),
+      checks: checks.map(fieldsOf).map(({ deregisterAfterMs, id: checkId, name, notes }) => ({
+        id: text(checkId) ?? '',
+        name: text(name),
+        notes: text(notes),
+        deregisterAfterMs: number(deregisterAfterMs),
+      })),
+    };
+  } catch {
+    return undefined;
+  }
+});

@@ -1,0 +1,187 @@
+import { ProblemError, unlessMissing } from '@corral/api';
+import { invalidField } from '@corral/api/internal';
+import { type CheckReport, Registry, type ServiceInstance } from '@corral/registry';
+import { CheckReports, escapeConsulId, limits, subjectOf, writeResult } from '@corral/registry/internal';
+import { Inject, Injectable } from '@nestjs/common';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { ownerOf } from '../../../core/security/access.js';
+import { authorize } from '../../../core/security/authorize.js';
+import { RegistryService } from '../../../features/registry/registry.service.js';
+import { Catalog } from '../catalog/catalog.js';
+import { NotServedError } from '../http/answer.js';
+import type { ConsulCall } from '../http/consul-call.js';
+import type { AgentService } from './agent-index.js';
+import { agentRecordOf } from './agent-record.js';
+import { healthOf, readCheck, refuseScripts } from './check-definition.js';
+import { Fields } from './fields.js';
+import { mayChange, NAME_YOUR_HOST, OwnServices } from './own-services.js';
+import { definitionOf, instanceOf, readService, type ServiceDefinition, withChecks } from './service-definition.js';
+
+/** Registrations and check reports. A Consul service has no lease, so it is a static instance. Each write shows in this platform's next read. */
+@Injectable()
+export class AgentWrites {
+  @Inject(Ensemble) private readonly ensemble!: Ensemble;
+  @Inject(Registry) private readonly registry!: Registry;
+  @Inject(RegistryService) private readonly operations!: RegistryService;
+  @Inject(CheckReports) private readonly reports!: CheckReports;
+  @Inject(Catalog) private readonly catalog!: Catalog;
+  @Inject(OwnServices) private readonly own!: OwnServices;
+  /** The last change under way of each instance: changes read the instance and write it whole. */
+  readonly #turns = new Map<string, Promise<unknown>>();
+
+  async register(call: ConsulCall): Promise<void> {
+    const { address, caller, nodeName } = call;
+    const wanted = readService(call.json(), { address, nodeName, owner: ownerOf(caller) });
+    const { record, spec } = wanted;
+    authorize(caller, 'writer', (call.subject = { kind: 'service', service: spec.service }));
+    const replacesChecks = call.flag('replace-existing-checks');
+    await this.#inTurn(call, record.id, async () => {
+      await this.catalog.catchUp();
+      const previous = this.#predecessor(call, wanted);
+      // To Consul, maintenance is one more check.
+      const kept = previous === undefined || replacesChecks ? undefined : definitionOf(previous);
+      const next = {
+        spec: { ...spec, status: kept?.spec.status },
+        record: { ...record, maintenanceReason: kept?.record.maintenanceReason },
+        checks: withChecks(kept?.checks ?? [], wanted.checks),
+      };
+      await this.#store(call, next, previous?.instance);
+    });
+  }
+
+  deregister(call: ConsulCall): Promise<void> {
+    return this.#inTurn(call, call.name, async () =>
+      this.#remove(call, (await this.own.require(call, 'service', call.name)).instance),
+    );
+  }
+
+  async maintain(call: ConsulCall): Promise<void> {
+    if (!call.query.get('enable')) throw invalidField('enable', 'must be true or false');
+    const isEnabled = call.flag('enable');
+    const reason = call.query.get('reason')?.slice(0, limits.reasonLengthMax);
+    await this.#change(call, call.name, ({ checks, record, spec }) => ({
+      checks,
+      spec: { ...spec, status: isEnabled ? 'DOWN' : 'UP' },
+      record: { ...record, maintenanceReason: isEnabled ? (record.maintenanceReason ?? reason) : undefined },
+    }));
+  }
+
+  async registerCheck(call: ConsulCall): Promise<void> {
+    const fields = new Fields('the body', call.json());
+    refuseScripts(fields);
+    const [name, serviceId] = [fields.text('Name'), fields.text('ServiceID')];
+    if (name === undefined) throw invalidField('Name', 'is required');
+    if (serviceId === undefined) throw new NotServedError('Corral checks instances, not nodes; add a ServiceID');
+    const id = fields.text('ID') ?? fields.text('CheckID') ?? name;
+    const withCheck = (present: ServiceDefinition): ServiceDefinition => ({
+      ...present,
+      checks: withChecks(present.checks, [readCheck(fields, id, [present.spec.address, call.address])]),
+    });
+    await this.#change(call, serviceId, withCheck);
+  }
+
+  async deregisterCheck(call: ConsulCall): Promise<void> {
+    const { record } = await this.own.require(call, 'check', call.name);
+    await this.#change(call, record.id, (present) => ({
+      ...present,
+      checks: present.checks.filter(({ extras }) => extras.id !== call.name),
+    }));
+  }
+
+  /** A report that changes nothing is answered from memory. */
+  async report(call: ConsulCall, report: CheckReport): Promise<void> {
+    const known = this.ensemble.isConnected ? this.own.find(call, 'check', call.name) : undefined;
+    const { instance } = known ?? (await this.own.require(call, 'check', call.name));
+    const writing = this.reports.report(instance, escapeConsulId(call.name), report);
+    if (writing === undefined) return;
+    await this.ensemble.within(writing);
+    await this.#shown();
+  }
+
+  update(call: ConsulCall): Promise<void> {
+    const fields = new Fields('the body', call.json());
+    return this.report(call, { health: healthOf(fields.text('Status')), reason: fields.text('Output') });
+  }
+
+  /** The caller's own instance that a registration replaces. @throws ProblemError if it could be that of another caller */
+  #predecessor(call: ConsulCall, { record: { id, node }, spec }: ServiceDefinition): AgentService | undefined {
+    const taken = (by: string): Error =>
+      new ProblemError('conflict', `the ID ${JSON.stringify(id)} belongs to ${by}; ${NAME_YOUR_HOST}`);
+    const onNode = this.own.find(call, 'service', id);
+    if (onNode !== undefined && call.nodeName === undefined && onNode.instance.address !== spec.address)
+      throw taken(`the instance at ${onNode.instance.address}, which has registered from the same source address`);
+    const instance = this.catalog.instance(spec.service, spec.id);
+    if (instance === undefined || instance.preserved === true) return onNode;
+    const record = agentRecordOf(instance);
+    if (record === undefined || !mayChange(call.caller, { instance, record })) throw taken('another token');
+    // With the same address and port it is the same instance, whichever way its request has come.
+    if (record.node !== node && (instance.port !== spec.port || instance.address !== spec.address))
+      throw taken(`an instance of node ${record.node}`);
+    return onNode ?? { instance, record };
+  }
+
+  #change(call: ConsulCall, id: string, change: (present: ServiceDefinition) => ServiceDefinition): Promise<void> {
+    return this.#inTurn(call, id, async () => {
+      const present = await this.own.require(call, 'service', id);
+      await this.#store(call, change(definitionOf(present)), present.instance);
+    });
+  }
+
+  async #store(call: ConsulCall, definition: ServiceDefinition, previous: ServiceInstance | undefined): Promise<void> {
+    for (const { extras } of definition.checks) {
+      const holder = this.own.find(call, 'check', extras.id)?.record.id ?? definition.record.id;
+      if (holder !== definition.record.id)
+        throw new ProblemError('conflict', `service ${holder} has a check with the ID ${extras.id}; use another`);
+    }
+    const stored = await this.operations.run(call, 'registerStatic', instanceOf(definition));
+    if (previous !== undefined && (previous.service !== stored.service || previous.id !== stored.id))
+      await this.#remove(call, previous);
+    await this.#shown();
+    await this.#startChecks(stored, definition, previous);
+  }
+
+  /** Gives new checks their initial status. One that is only defined again keeps its result. */
+  async #startChecks(
+    stored: ServiceInstance,
+    definition: ServiceDefinition,
+    previous?: ServiceInstance,
+  ): Promise<void> {
+    const running = previous !== undefined && subjectOf(previous) === subjectOf(stored) ? previous.checks : undefined;
+    let hasWritten = false;
+    for (const { initial, spec } of definition.checks) {
+      const { kind, name } = spec;
+      const isRunning = running?.some((check) => check.name === name) === true;
+      // A new probe may have its first result already.
+      if (isRunning || (initial === undefined && kind !== 'ttl')) continue;
+      // The result of an earlier check of this name must not count.
+      const health = initial === undefined || initial === 'failing' ? 'unknown' : initial;
+      const writing = writeResult(this.ensemble.client, this.registry.layout, stored, name, (present) => {
+        if ((present?.health ?? 'unknown') === health) return undefined;
+        hasWritten = true;
+        return { name, health };
+      });
+      await this.ensemble.within(writing);
+    }
+    if (hasWritten) await this.#shown();
+  }
+
+  async #remove(call: ConsulCall, { id, service }: ServiceInstance): Promise<void> {
+    await this.operations.run(call, 'deregisterStatic', { id, service }).catch(unlessMissing);
+  }
+
+  /** If this fails, the change was made all the same. */
+  #shown(): Promise<void> {
+    return this.catalog.catchUp().catch(() => undefined);
+  }
+
+  async #inTurn(call: ConsulCall, id: string, change: () => Promise<void>): Promise<void> {
+    const key = `${call.node}/${id}`;
+    const begin = (): Promise<void> => {
+      call.checkConnected();
+      return change();
+    };
+    const turn = this.#turns.get(key)?.then(begin, begin) ?? change();
+    this.#turns.set(key, turn);
+    await turn.finally(() => this.#turns.get(key) === turn && this.#turns.delete(key));
+  }
+}

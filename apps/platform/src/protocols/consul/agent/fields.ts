@@ -1,0 +1,88 @@
+import { invalidField } from '@corral/api/internal';
+import { durationMs } from '../http/duration.js';
+
+const isObject = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Go's zero values, which clients send for every field that their user has not set. */
+const isZero = (value: unknown): boolean => !value || (typeof value === 'object' && Object.keys(value).length === 0);
+
+/** A JSON object as Consul reads it: names match in any case, also in snake case, and a zero value is an absent one. Getters throw `ProblemError`. */
+export class Fields {
+  readonly #values = new Map<string, unknown>();
+
+  constructor(what: string, value: unknown) {
+    if (!isObject(value)) throw invalidField(what, 'must be a JSON object');
+    for (const [name, each] of Object.entries(value))
+      if (each !== null) this.#values.set(name.toLowerCase().replaceAll('_', ''), each);
+  }
+
+  get isEmpty(): boolean {
+    return [...this.#values.values()].every(isZero);
+  }
+
+  has(name: string): boolean {
+    return this.#get(name) !== undefined;
+  }
+
+  /** Whether the field is there at all, for one whose empty object has a meaning. */
+  names(name: string): boolean {
+    return this.#values.has(name.toLowerCase());
+  }
+
+  /** A misspelled `Check` would otherwise register an instance that always passes. */
+  allowOnly(names: readonly string[]): void {
+    const unknown = [...this.#values.keys()].find(
+      (key) => this.has(key) && !names.some((name) => name.toLowerCase() === key),
+    );
+    if (unknown !== undefined) throw invalidField(JSON.stringify(unknown.slice(0, 64)), 'is an unknown field');
+  }
+
+  text(name: string): string | undefined {
+    const value = this.#get(name);
+    if (value === undefined || typeof value === 'string') return value;
+    throw invalidField(name, 'must be a string');
+  }
+
+  /** Ports, weights and counts all have this range. */
+  whole(name: string): number | undefined {
+    const value = this.#get(name) as number | undefined;
+    if (value === undefined || (Number.isInteger(value) && value > 0 && value <= 65_535)) return value;
+    throw invalidField(name, 'must be a whole number from 0 to 65535');
+  }
+
+  durationMs(name: string): number | undefined {
+    return durationMs(name, this.#get(name) ?? 0) || undefined;
+  }
+
+  object(name: string): Fields {
+    return new Fields(name, this.#get(name) ?? {});
+  }
+
+  objects(name: string): Fields[] {
+    return this.#list(name).map((each) => new Fields(`each of ${name}`, each));
+  }
+
+  texts(name: string): string[] {
+    const list = this.#list(name);
+    if (list.every((each) => typeof each === 'string')) return list;
+    throw invalidField(name, 'must be a list of strings');
+  }
+
+  textMap(name: string): Record<string, string> {
+    const map = this.#get(name) ?? {};
+    if (isObject(map) && Object.values(map).every((each) => typeof each === 'string')) return { ...map };
+    throw invalidField(name, 'must be an object whose values are strings');
+  }
+
+  #list(name: string): unknown[] {
+    const list = this.#get(name) ?? [];
+    if (Array.isArray(list)) return list;
+    throw invalidField(name, 'must be a list');
+  }
+
+  #get(name: string): unknown {
+    const value = this.#values.get(name.toLowerCase());
+    return isZero(value) ? undefined : value;
+  }
+}

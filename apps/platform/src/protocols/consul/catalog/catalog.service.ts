@@ -1,0 +1,61 @@
+import { invalidField } from '@corral/api/internal';
+import { Injectable } from '@nestjs/common';
+import { anyGrant } from '../../../core/operations/operation.decorator.js';
+import { type Caller, mayDo, type Subject } from '../../../core/security/access.js';
+import { authorize } from '../../../core/security/authorize.js';
+import { type Answer, jsonAnswer } from '../http/answer.js';
+import type { ConsulCall } from '../http/consul-call.js';
+import { BlockingQueries } from '../queries/blocking-queries.js';
+import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
+import type { Indexed } from '../queries/indexed-view.js';
+import type { CatalogQuery } from './catalog-queries.js';
+import { Catalog } from './catalog.js';
+
+const render = ({ value }: Indexed<Answer>): Answer => value;
+
+/** A name may be that of a service or of a failover group, in any case. Each row is authorized again under its own name. */
+function subjectNamed(caller: Caller, name: string): Subject {
+  const service: Subject = { kind: 'service', service: name };
+  const others: Subject[] = [
+    { kind: 'failover-group', group: name },
+    { kind: 'service', service: name.toLowerCase() },
+  ];
+  return [service, ...others].find((subject) => mayDo(caller, 'reader', subject)) ?? service;
+}
+
+/** The catalog and health endpoints. They answer from memory, so also while the ensemble is unreachable. */
+@Injectable()
+export class CatalogService {
+  constructor(
+    private readonly catalog: Catalog,
+    private readonly queries: BlockingQueries,
+  ) {}
+
+  async read(call: ConsulCall, query: CatalogQuery): Promise<void> {
+    const { caller, name, path } = call;
+    if (name === '' && path.endsWith('/')) throw invalidField('the path', 'must end with a name');
+    authorize(caller, 'reader', query.isOfService ? subjectNamed(caller, name) : anyGrant());
+    const loading = this.catalog.loading();
+    if (loading !== undefined) await loading;
+    await this.catalog.views.during(caller, this.#define(call, query), (view) =>
+      this.queries.answer(call, { view, render }),
+    );
+  }
+
+  #define(call: ConsulCall, { isOfService, select }: CatalogQuery): ViewDefinition<Answer> {
+    const { caller, name, path, query } = call;
+    const topic = isOfService ? name.toLowerCase() : EVERYTHING;
+    const [tags, isPassingOnly, filter] = [query.getAll('tag'), call.flag('passing'), query.get('filter') ?? ''];
+    // Nodes have no metadata, so none matches.
+    const isEmpty = query.has('node-meta');
+    return {
+      key: JSON.stringify([path, tags, isPassingOnly, filter, isEmpty]),
+      topic,
+      compute: () => {
+        const rows = isEmpty ? [] : this.catalog.rows(caller, topic);
+        const value = jsonAnswer(select(rows, { name, tags, isPassingOnly, filter }));
+        return { value, identity: value.body };
+      },
+    };
+  }
+}

@@ -1,0 +1,118 @@
+import { Failover } from '@corral/failover';
+import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
+import { AllServices } from '@corral/registry/internal';
+import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import type { Logger } from 'pino';
+import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { onceForEach } from '../../../core/feeds/once-for-each.js';
+import { libraryLogger } from '../../../core/logging/log.js';
+import { type Caller, mayDo, type Subject } from '../../../core/security/access.js';
+import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
+import { AgentIndex } from '../agent/agent-index.js';
+import type { Answer } from '../http/answer.js';
+import { sharedBarrier, syncCaches } from '../queries/barrier.js';
+import { DerivedViews, EVERYTHING, type ViewSource } from '../queries/derived-views.js';
+import { AllGroups } from './all-groups.js';
+import { compare, type HealthRow, healthRow } from './rows.js';
+
+/** A service or a failover group that has instances. */
+interface Listing {
+  readonly subject: Subject;
+  readonly source: { readonly instances: readonly ServiceInstance[] };
+}
+
+/** Every instance and failover group, in memory. It shares the watches that health checks need anyway. */
+@Injectable()
+export class Catalog implements OnApplicationShutdown, ViewSource {
+  readonly agents = new AgentIndex();
+  /** Their topics are the names of services, in lower case. */
+  readonly views: DerivedViews<Answer>;
+  readonly rowOf: (instance: ServiceInstance) => HealthRow;
+  readonly #services: AllServices;
+  readonly #groups: AllGroups;
+  /** By the name in lower case, since Consul's names match in any case, and then by the subject. */
+  readonly #listings = new Map<string, Map<string, Listing>>();
+  #loading: Promise<unknown> | undefined;
+  #changedAtZxid = 0;
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly registry: Registry,
+    failover: Failover,
+    @Inject(PLATFORM_CONFIG) config: PlatformConfig,
+    @Inject(LOG) log: Logger,
+  ) {
+    this.rowOf = onceForEach((instance: ServiceInstance) => healthRow(instance, config.consulDatacenter));
+    this.views = new DerivedViews(this, ensemble.clock);
+    this.#services = new AllServices(registry, libraryLogger(log, 'registry'), (view, change) =>
+      this.#changed(view, change ? [...change.added, ...change.updated] : view.instances, change?.removed ?? []),
+    );
+    this.#groups = new AllGroups(ensemble, failover, log, (group, instances) =>
+      this.#list(group, { kind: 'failover-group', group }, instances.length === 0 ? undefined : { instances }),
+    );
+    this.#loading = Promise.all([this.#services.loaded, this.#groups.loaded]).then(() => (this.#loading = undefined));
+  }
+
+  /** The client learns the zxid of a deletion only with its next reply. */
+  get zxid(): number {
+    return Math.max(this.#changedAtZxid, this.ensemble.client.lastZxid);
+  }
+
+  /** `undefined` once the catalog is complete. Clients keep their instances after an error, but would drop those that a partial list lacks. */
+  loading(): Promise<unknown> | undefined {
+    return this.#loading && this.ensemble.within(this.#loading);
+  }
+
+  readonly catchUp = sharedBarrier(async () => {
+    const signal = this.ensemble.deadline();
+    await this.loading();
+    await syncCaches(this.ensemble, signal);
+    await this.#services.include(await this.registry.services({ signal }), { signal });
+  });
+
+  instance(service: string, id: string): ServiceInstance | undefined {
+    return this.#services.get(service)?.instance(id);
+  }
+
+  /** What the caller may read of one service or of `EVERYTHING`, in the same order on every platform. */
+  rows(caller: Caller, topic: string): HealthRow[] {
+    const named = topic === EVERYTHING ? [...this.#listings.values()] : [this.#listings.get(topic)];
+    return named
+      .flatMap((listings) => [...(listings?.values() ?? [])])
+      .filter(({ subject }) => mayDo(caller, 'reader', subject))
+      .flatMap(({ source }) => source.instances.map((instance) => this.rowOf(instance)))
+      .sort(
+        ({ Node: n, Service: s }, { Node: m, Service: t }) =>
+          compare(n.Node, m.Node) ||
+          compare(s.ID, t.ID) ||
+          compare(s.Service, t.Service) ||
+          compare(s.Address, t.Address),
+      );
+  }
+
+  onApplicationShutdown(): void {
+    this.#services.close();
+    this.#groups.close();
+    this.views.close();
+  }
+
+  #changed(view: ServiceView, present: readonly ServiceInstance[], removed: readonly string[]): void {
+    const { service } = view;
+    this.#changedAtZxid = Math.max(this.#changedAtZxid, Number.parseInt(view.revision, 16));
+    for (const id of removed) this.agents.remove(service, id);
+    for (const instance of present) this.agents.put(instance);
+    const isEmpty = present.length === 0 && view.instances.length === 0;
+    this.#list(service, { kind: 'service', service }, isEmpty ? undefined : view);
+  }
+
+  #list(name: string, subject: Subject, source: Listing['source'] | undefined): void {
+    const [topic, key] = [name.toLowerCase(), `${subject.kind}/${name}`];
+    const listings = this.#listings.get(topic) ?? new Map<string, Listing>();
+    if (source === undefined) listings.delete(key);
+    else listings.set(key, { subject, source });
+    if (listings.size === 0) this.#listings.delete(topic);
+    else this.#listings.set(topic, listings);
+    this.views.changed(topic);
+  }
+}

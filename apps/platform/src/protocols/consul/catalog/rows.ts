@@ -1,0 +1,170 @@
+/** Instances in the shapes of Consul's answers. Pure. */
+import type { GroupStatus } from '@corral/failover';
+import type { ServiceInstance } from '@corral/registry';
+import {
+  allChecks,
+  consulMetaOf,
+  type ConsulStatus,
+  consulStatus,
+  consulTagsOf,
+  consulWeightOf,
+  escapeConsulId,
+  isInMaintenance,
+} from '@corral/registry/internal';
+import { hash } from 'node:crypto';
+import { isIP } from 'node:net';
+import { endpointsOf } from '../../dns/group-records.js';
+import { agentRecordOf } from '../agent/agent-record.js';
+
+/** Rows must be the same on every platform, and indexes are not. */
+const NO_INDEXES = { CreateIndex: 0, ModifyIndex: 0 };
+
+/** Without a locale, so that all platforms sort alike. */
+export const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
+
+export type NodeRow = ReturnType<typeof nodeRow>;
+export type ServiceRow = ReturnType<typeof serviceRow>;
+export type CheckRow = ReturnType<typeof checkRow>;
+
+export interface HealthRow {
+  readonly Node: NodeRow;
+  readonly Service: ServiceRow;
+  /** The first is that of the node. */
+  readonly Checks: readonly CheckRow[];
+}
+
+export function nodeRow(name: string, address: string, datacenter: string) {
+  const Address = isIP(name) === 0 ? address : name;
+  return {
+    // Traefik tells instances apart by the ids of their node and service.
+    ID: hash('sha256', name).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5'),
+    Node: name,
+    Address,
+    Datacenter: datacenter,
+    TaggedAddresses: { lan: Address, wan: Address },
+    Meta: {},
+    ...NO_INDEXES,
+  };
+}
+
+function serviceRow(instance: ServiceInstance) {
+  const record = agentRecordOf(instance);
+  const [Address, Port] = [instance.address, instance.port ?? instance.sslPort ?? 0];
+  const family = isIP(Address);
+  const tagged = [`lan_ipv${family}`, `wan_ipv${family}`];
+  return {
+    ID: record?.id ?? instance.id,
+    Service: instance.service,
+    Tags: consulTagsOf(instance),
+    Address,
+    TaggedAddresses: family === 0 ? undefined : Object.fromEntries(tagged.map((tag) => [tag, { Address, Port }])),
+    Meta: consulMetaOf(instance),
+    Port,
+    Weights: { Passing: consulWeightOf(instance), Warning: record?.warningWeight ?? 1 },
+    EnableTagOverride: false,
+    Proxy: { Mode: '', MeshGateway: {}, Expose: {} },
+    Connect: {},
+    PeerName: '',
+    ...NO_INDEXES,
+  };
+}
+
+interface CheckFacts {
+  readonly CheckID: string;
+  readonly Name: string;
+  readonly Status: ConsulStatus;
+  readonly Notes?: string | undefined;
+  readonly Output?: string | undefined;
+  readonly Type?: string;
+}
+
+function checkRow({ Node }: NodeRow, service: ServiceRow | undefined, facts: CheckFacts) {
+  const { CheckID, Name, Notes = '', Output = '', Status, Type = '' } = facts;
+  const { ID: ServiceID = '', Service: ServiceName = '', Tags: ServiceTags = [] } = service ?? {};
+  return {
+    ...{ Node, CheckID, Name, Status, Notes, Output, ServiceID, ServiceName, ServiceTags, Type },
+    ...{ Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, ...NO_INDEXES },
+  };
+}
+
+/** Clients expect this check on every node, and some take an instance without any check for an unhealthy one. */
+const NODE_CHECK: CheckFacts = {
+  CheckID: 'serfHealth',
+  Name: 'Serf Health Status',
+  Status: 'passing',
+  Output: 'Corral checks instances, not nodes',
+};
+
+function checksOf(instance: ServiceInstance, id: string): CheckFacts[] {
+  const record = agentRecordOf(instance);
+  const checks = allChecks(instance).map(({ kind, name }): CheckFacts => {
+    const own = record?.checks.find((check) => escapeConsulId(check.id) === name);
+    const result = instance.checkResults?.find((each) => each.name === name);
+    return {
+      CheckID: own?.id ?? `service:${id}:${name}`,
+      Name: own?.name ?? `Service '${instance.service}' check`,
+      Status: consulStatus((result ?? instance).health),
+      Notes: own?.notes,
+      Output: result === undefined ? instance.healthReason : result.reason,
+      Type: kind,
+    };
+  });
+  if (isInMaintenance(instance)) {
+    checks.push({
+      CheckID: `_service_maintenance:${id}`,
+      Name: 'Service Maintenance Mode',
+      Status: 'critical',
+      Notes: record?.maintenanceReason ?? `status ${instance.status}, weight ${instance.weight}`,
+      Type: 'maintenance',
+    });
+  }
+  return checks.sort((a, b) => compare(a.CheckID, b.CheckID));
+}
+
+export function healthRow(instance: ServiceInstance, datacenter: string): HealthRow {
+  const Node = nodeRow(agentRecordOf(instance)?.node ?? instance.address, instance.address, datacenter);
+  const Service = serviceRow(instance);
+  const own = checksOf(instance, Service.ID).map((facts) => checkRow(Node, Service, facts));
+  return { Node, Service, Checks: [checkRow(Node, undefined, NODE_CHECK), ...own] };
+}
+
+export function catalogRow({ Node: { Meta: NodeMeta, ...node }, Service }: HealthRow) {
+  return {
+    ...node,
+    NodeMeta,
+    ServiceKind: '',
+    ServiceID: Service.ID,
+    ServiceName: Service.Service,
+    ServiceTags: Service.Tags,
+    ServiceAddress: Service.Address,
+    ServiceTaggedAddresses: Service.TaggedAddresses,
+    ServiceWeights: Service.Weights,
+    ServiceMeta: Service.Meta,
+    ServicePort: Service.Port,
+    ServiceSocketPath: '',
+    ServiceEnableTagOverride: false,
+    ServiceProxy: Service.Proxy,
+    ServiceConnect: Service.Connect,
+  };
+}
+
+export function agentServiceRow({ Node: { Datacenter }, Service: row }: HealthRow) {
+  const { Address, EnableTagOverride, ID, Meta, Port, Service, TaggedAddresses, Tags, Weights } = row;
+  return { ID, Service, Tags, Meta, Port, Address, TaggedAddresses, Weights, EnableTagOverride, Datacenter };
+}
+
+const PLAIN = { metadata: {}, weight: 1, status: 'UP', health: 'unknown', serviceType: 'DYNAMIC' } as const;
+
+/** The active of a failover group and its healthy standbys, as instances of a service. */
+export function groupInstances(group: string, status: GroupStatus): ServiceInstance[] {
+  return (['active', 'standby'] as const).flatMap((role) =>
+    endpointsOf(status, role).map(({ address, port }) => ({
+      ...PLAIN,
+      ...{ service: group, id: `${group}:${address}:${port ?? 0}`, address, port, registeredAtMs: 0 },
+      tags: [role === 'active' ? 'primary' : 'replica'],
+    })),
+  );
+}
+
+/** Has every field that a filter may select. */
+export const SAMPLE_ROW = healthRow({ ...PLAIN, service: 's', id: 's', address: '::1', registeredAtMs: 0 }, 'dc');

@@ -1,0 +1,33 @@
+import { Module } from '@nestjs/common';
+import { ConfigModule } from '../../features/config/config.module.js';
+import { FailoverModule } from '../../features/failover/failover.module.js';
+import { RegistryModule } from '../../features/registry/registry.module.js';
+import { HttpModule } from '../../transport/http/http.module.js';
+import { AgentReads } from './agent/agent-reads.js';
+import { AgentWrites } from './agent/agent-writes.js';
+import { CriticalReaper } from './agent/critical-reaper.js';
+import { OwnServices } from './agent/own-services.js';
+import { Catalog } from './catalog/catalog.js';
+import { CatalogService } from './catalog/catalog.service.js';
+import { consulRoutes } from './consul-routes.js';
+import { CONSUL_ROUTES, ConsulEdge } from './http/consul-edge.js';
+import { ConsulServer } from './http/consul-server.js';
+import { KvService } from './kv/kv.service.js';
+import { PollingSubscribers } from './kv/polling-subscribers.js';
+import { ReleaseLoader } from './kv/release-loader.js';
+import { ScopeTree } from './kv/scope-tree.js';
+import { BlockingQueries } from './queries/blocking-queries.js';
+
+export { ConsulServer };
+
+/** Consul's HTTP API, as a view of the registry, the configuration and the failover groups. It stores nothing of its own. */
+@Module({
+  imports: [HttpModule, RegistryModule, ConfigModule, FailoverModule],
+  providers: [
+    ...[ConsulServer, ConsulEdge, BlockingQueries, Catalog, CatalogService],
+    ...[AgentReads, AgentWrites, OwnServices, CriticalReaper],
+    ...[KvService, PollingSubscribers, ReleaseLoader, ScopeTree],
+    { provide: CONSUL_ROUTES, inject: [CatalogService, KvService, AgentReads, AgentWrites], useFactory: consulRoutes },
+  ],
+})
+export class ConsulModule {}

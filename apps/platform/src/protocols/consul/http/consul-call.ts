@@ -1,0 +1,111 @@
+import { ProblemError } from '@corral/api';
+import { invalidField } from '@corral/api/internal';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { OpenStreams } from '../../../core/limits/open-streams.js';
+import type { UnreadBytes } from '../../../core/limits/unread-bytes.js';
+import type { Call } from '../../../core/operations/call.js';
+import { ANONYMOUS, type Caller, type Subject } from '../../../core/security/access.js';
+import { compressedBody, isCompressed } from '../../../transport/http/compressed-body.js';
+import { WatcherGoneError } from '../../../transport/http/event-stream.js';
+import { COUNTED_BYTES_MIN } from '../../../transport/http/unread-answers.js';
+import type { Answer } from './answer.js';
+
+const NO_QUERY = new URLSearchParams();
+/** Answers that some connection has been charged for. Sending their bytes again takes no more memory. */
+const charged = new WeakSet<Answer>();
+
+/** One request to the Consul port. */
+export class ConsulCall implements Call {
+  caller: Caller = ANONYMOUS;
+  subject: Subject | undefined;
+  /** The name that the caller has given its host, if any. */
+  nodeName: string | undefined;
+  /** The decoded end of the path: a service, an id or a key. */
+  name = '';
+  body = '';
+  /** The kind of the error that it was answered with. */
+  problem: string | undefined;
+  readonly address: string;
+  /** Without the query, which may hold a token. */
+  readonly path: string;
+  readonly query: URLSearchParams;
+
+  constructor(
+    readonly request: IncomingMessage,
+    readonly response: ServerResponse,
+    private readonly streams: OpenStreams,
+    private readonly unread: UnreadBytes,
+  ) {
+    const { socket, url = '/' } = request;
+    const mark = url.indexOf('?');
+    this.path = mark < 0 ? url : url.slice(0, mark);
+    this.query = mark < 0 ? NO_QUERY : new URLSearchParams(url.slice(mark + 1));
+    this.address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
+  }
+
+  get connection(): object {
+    return this.request.socket;
+  }
+
+  /** The caller's host, within which its ids are unique. */
+  get node(): string {
+    return this.nodeName ?? this.address;
+  }
+
+  /** A switch of the query; a bare one is on. @throws ProblemError */
+  flag(name: string): boolean {
+    const value = this.query.get(name);
+    if (value === null || /^(?:0|f|false)$/i.test(value)) return false;
+    if (/^(?:|1|t|true)$/i.test(value)) return true;
+    throw invalidField(name, 'must be true or false');
+  }
+
+  /** @throws ProblemError */
+  json(): unknown {
+    try {
+      return JSON.parse(this.body);
+    } catch (cause) {
+      throw new ProblemError('malformed-request', `the body is not JSON: ${(cause as Error).message}`, { cause });
+    }
+  }
+
+  checkConnected(): void {
+    const { destroyed, readableEnded } = this.request.socket;
+    if (destroyed || readableEnded) throw new WatcherGoneError();
+  }
+
+  async whileConnected<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const stream = this.streams.enter(this);
+    this.response.once('close', () => stream.abort(new WatcherGoneError()));
+    return work(stream.signal).finally(() => stream.leave());
+  }
+
+  /** `headers` alternates names and values, and is added to. */
+  send(answer: Answer, headers: string[] = []): void {
+    const { body, type } = answer;
+    // Without `nosniff`, a browser could take a raw value or an echoed name for a page.
+    if (type?.startsWith('text/') === true) headers.push('X-Content-Type-Options', 'nosniff');
+    if (type === 'text/plain') headers.push('Content-Security-Policy', 'sandbox');
+    if (type !== undefined) headers.push('Content-Type', type);
+    if (this.streams.isStopping) headers.push('Connection', 'close');
+    if (!isCompressed(body, this.request.headers['accept-encoding'])) return this.#end(answer, headers, body);
+    headers.push('Content-Encoding', 'gzip', 'Vary', 'Accept-Encoding');
+    compressedBody(body).then(
+      (bytes) => this.#end(answer, headers, bytes),
+      () => this.response.destroy(),
+    );
+  }
+
+  #end(answer: Answer, headers: string[], body: Buffer): void {
+    const { request, response, unread } = this;
+    const { socket } = request;
+    if (socket.destroyed) return;
+    if (body.length >= COUNTED_BYTES_MIN && !charged.has(answer)) {
+      charged.add(answer);
+      unread.written(socket, body.length);
+      response.on('close', () => unread.read(socket, body.length));
+    }
+    headers.push('Content-Length', String(body.length));
+    response.writeHead(answer.status, headers).end(body.length === 0 ? undefined : body);
+  }
+}

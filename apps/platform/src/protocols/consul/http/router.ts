@@ -1,0 +1,53 @@
+import { ProblemError } from '@corral/api';
+import { invalidField } from '@corral/api/internal';
+import type { Admission } from '../../../transport/serves.decorator.js';
+import { type Answer, NotServedError } from './answer.js';
+import type { ConsulCall } from './consul-call.js';
+
+/** Returns nothing if it has answered the call itself. */
+export type Handler = (call: ConsulCall) => Answer | Promise<Answer | void> | void;
+
+export interface Route {
+  readonly method: 'GET' | 'PUT';
+  /** One that ends with a slash takes a name, which may have slashes itself. */
+  readonly path: string;
+  readonly admission: Admission;
+  readonly handle: Handler;
+}
+
+const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
+  [/^\/v1\/kv\b/, 'keys are a read-only view of releases; publish with "corral config set", lock with "corral lock"'],
+  [/^\/v1\/session\b/, 'there are no sessions; use "corral lock", "corral elect" or "corral semaphore"'],
+  [/^\/v1\/txn\b/, 'there are no transactions; "corral config apply" changes many values in one release'],
+  [/^\/v1\/(?:(?:\w+\/)?connect|discovery-chain|config)\b/, 'there is no Connect; use "corral mesh"'],
+  [/^\/v1\/acl\b/, 'there are no ACLs; use "corral token"'],
+  [/^\/v1\/catalog\/(?:de)?register\b/, 'use /v1/agent/service/register, or "corral service register --static"'],
+  [/^\/v1\/snapshot\b/, 'use "corral backup"'],
+  [/^\/v1\/(?:agent|coordinate|event|internal|operator|peerings?|query)\b/, 'docs/consul.md lists what it serves'],
+];
+
+/** Finds the route of a call, and sets the call's `name`. @throws ProblemError, NotServedError */
+export function findRoute(routes: readonly Route[], call: ConsulCall): Route {
+  const { path } = call;
+  const { method } = call.request;
+  const route = routes.find((each) => (each.path.endsWith('/') ? path.startsWith(each.path) : path === each.path));
+  if (route !== undefined && route.method === method) {
+    call.name = decoded(path.slice(route.path.length));
+    return route;
+  }
+  if (route !== undefined && route.path !== '/v1/kv/') {
+    const headers = { Allow: route.method };
+    throw new ProblemError('method-not-allowed', `${route.path} takes ${route.method}, not ${method}`, { headers });
+  }
+  const alternative = ALTERNATIVES.find(([pattern]) => pattern.test(path))?.[1];
+  if (alternative === undefined) throw new ProblemError('not-found', "this path is no part of Consul's API");
+  throw new NotServedError(`Corral does not serve this request: ${alternative}`);
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch (cause) {
+    throw invalidField('the path', 'must be UTF-8, percent-encoded', cause);
+  }
+}

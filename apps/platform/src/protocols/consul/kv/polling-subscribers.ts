@@ -1,0 +1,110 @@
+import { ConfigStore } from '@corral/live-config';
+import {
+  type Acknowledgement,
+  isSame,
+  type ReleaseNumbers,
+  SessionlessSubscribers,
+} from '@corral/live-config/internal';
+import type { ServiceInstance } from '@corral/registry';
+import { hasChecks } from '@corral/registry/internal';
+import { Inject, Injectable } from '@nestjs/common';
+import type { Logger } from 'pino';
+import { LOG } from '../../../core/core.tokens.js';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { ownerOf } from '../../../core/security/access.js';
+import type { FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
+import { numbersOf } from '../../../features/config/subscriptions/hosted-watch.js';
+import { registerUnlessOutage } from '../../../features/config/subscriptions/outage-registration.js';
+import { Catalog } from '../catalog/catalog.js';
+import type { ConsulCall } from '../http/consul-call.js';
+
+/** How often the checks of a waiting subscriber are looked at, in memory. */
+const LOOK_MS = 1_000;
+
+/** One blocking query of a named caller. */
+export interface Poll {
+  /** The caller has shown that it has this revision. */
+  holds(revision: string): void;
+  end(): void;
+}
+
+/**
+ * Makes named callers subscribers. Consul's clients acknowledge nothing: their next poll proves delivery, and their health checks are
+ * the only evidence of what a staged release has done to them.
+ */
+@Injectable()
+export class PollingSubscribers {
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly hosted: SessionlessSubscribers,
+    private readonly store: ConfigStore,
+    private readonly catalog: Catalog,
+    @Inject(LOG) private readonly log: Logger,
+  ) {}
+
+  async begin(call: ConsulCall, target: FeedTarget): Promise<Poll> {
+    const { ensemble, hosted } = this;
+    const scope = { namespace: target.namespace, application: target.application };
+    const subscriber = { instanceId: call.node, owner: ownerOf(call.caller), checkWanted: () => call.checkConnected() };
+    await this.catalog.loading();
+    const connection = await registerUnlessOutage(ensemble, target, () =>
+      hosted.host(scope, { ...subscriber, labels: target.labels }),
+    );
+    const ended = new AbortController();
+    const { signal } = ended;
+    const checkWanted = (): void => signal.throwIfAborted();
+    const follow = async (held: ReleaseNumbers): Promise<void> => {
+      const { failed } = connection.known;
+      // A rejection stands, even if the checks recover.
+      let hasRejected = failed != null && isSame(failed, held);
+      let isDelivered = isSame(connection.known, held);
+      let isStaged: boolean | undefined;
+      while (!signal.aborted && !hasRejected && !(isDelivered && isStaged === false)) {
+        try {
+          isStaged ??= await this.#isStaged(target, held);
+          const said = verdictOn(held, isStaged ? this.#instancesOf(call, target) : []);
+          if (said?.error !== undefined && !(isStaged = await this.#isStaged(target, held))) continue;
+          if (said !== undefined && (said.error !== undefined || !isDelivered)) {
+            await ensemble.within(hosted.acknowledge(scope, { ...subscriber, checkWanted }, said));
+            [isDelivered, hasRejected] = [true, said.error !== undefined];
+          }
+        } catch (err) {
+          this.log.debug({ err, instance: call.node }, 'failed to record the delivery of a release');
+        }
+        await ensemble.clock.background.sleep(LOOK_MS, signal).catch(() => undefined);
+      }
+    };
+    return {
+      holds: (revision) => void follow(numbersOf(revision)),
+      end: () => {
+        ended.abort('answered');
+        connection.end();
+      },
+    };
+  }
+
+  async #isStaged({ application, namespace }: FeedTarget, held: ReleaseNumbers): Promise<boolean> {
+    const call = { signal: this.ensemble.deadline() };
+    const [own, defaults] = await Promise.all([
+      this.store.status({ namespace, application }, call),
+      this.store.status({ namespace }, call),
+    ]);
+    return own.rollout?.release === held.release || defaults.rollout?.release === held.defaultsRelease;
+  }
+
+  /** The node's instances of the service that is named as the application; without any, all that the caller has registered there. */
+  #instancesOf({ caller, node }: ConsulCall, { application }: FeedTarget): ServiceInstance[] {
+    const onNode = this.catalog.agents.onNode(node);
+    const named = onNode.filter(({ instance }) => instance.service === application);
+    const judged = named.length > 0 ? named : onNode.filter(({ record }) => record.owner === ownerOf(caller));
+    return judged.map(({ instance }) => instance).concat(this.catalog.instance(application!, node) ?? []);
+  }
+}
+
+/** `undefined` while a check has no result. */
+function verdictOn(held: ReleaseNumbers, instances: readonly ServiceInstance[]): Acknowledgement | undefined {
+  const failing = instances.find(({ health }) => health === 'failing');
+  if (failing !== undefined) return { ...held, error: `a health check fails: ${failing.healthReason ?? failing.id}` };
+  const isOpen = instances.some((instance) => hasChecks(instance) && instance.health === 'unknown');
+  return isOpen ? undefined : { ...held, unconfirmed: true };
+}

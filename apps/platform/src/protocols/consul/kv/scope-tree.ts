@@ -1,0 +1,70 @@
+import type { Scope } from '@corral/live-config';
+import { NAME_PATTERN, scopePaths } from '@corral/live-config/internal';
+import { TreeCache } from '@corral/recipes';
+import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import type { Logger } from 'pino';
+import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { libraryLogger } from '../../../core/logging/log.js';
+import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
+import { sharedBarrier, syncCaches } from '../queries/barrier.js';
+import { DerivedViews, type ViewSource } from '../queries/derived-views.js';
+
+/** A scope that has had a release. The version changes with each release, and with each step of a rollout. */
+export interface VersionedScope extends Scope {
+  readonly version: number;
+}
+
+/** The applications of all namespaces, for reads that name none. It begins to watch at the first such read. */
+@Injectable()
+export class ScopeTree implements OnApplicationShutdown, ViewSource {
+  /** Their topics are namespaces. */
+  readonly views: DerivedViews<readonly VersionedScope[]>;
+  readonly #root: string;
+  #tree: TreeCache | undefined;
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    @Inject(PLATFORM_CONFIG) config: PlatformConfig,
+    @Inject(LOG) private readonly log: Logger,
+  ) {
+    this.#root = config.configRoot;
+    this.views = new DerivedViews(this, ensemble.clock);
+  }
+
+  get zxid(): number {
+    return this.ensemble.client.lastZxid;
+  }
+
+  readonly catchUp = sharedBarrier(() => syncCaches(this.ensemble, this.ensemble.deadline()));
+
+  async ready(): Promise<void> {
+    if (this.#tree === undefined || this.#tree.state === 'closed') {
+      const options = { maxDepth: 3, keepsData: false, logger: libraryLogger(this.log, 'config') };
+      this.#tree = new TreeCache(this.ensemble.client, this.#root, options);
+      this.#tree.onChange(({ path }) => this.views.changed(path.slice(this.#root.length).split('/')[1] ?? ''));
+    }
+    if (this.#tree.state === 'filling') await this.#tree.ready({ signal: this.ensemble.deadline() });
+  }
+
+  namespaces(): string[] {
+    return this.#namesBelow(this.#root);
+  }
+
+  /** The defaults and the applications. */
+  scopesOf(namespace: string): VersionedScope[] {
+    return [undefined, ...this.#namesBelow(`${this.#root}/${namespace}`)].flatMap((application) => {
+      const version = this.#tree?.get(scopePaths(this.#root, { namespace, application }).current)?.stat.mzxid;
+      return version === undefined ? [] : [{ namespace, application, version }];
+    });
+  }
+
+  onApplicationShutdown(): void {
+    this.#tree?.close();
+    this.views.close();
+  }
+
+  #namesBelow(path: string): string[] {
+    return this.#tree?.children(path).filter((name) => NAME_PATTERN.test(name)) ?? [];
+  }
+}

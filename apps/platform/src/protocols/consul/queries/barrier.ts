@@ -1,0 +1,25 @@
+import type { Ensemble } from '../../../core/ensemble/ensemble.js';
+
+/** Returns a function that resolves after a run of `work` that began after its call. Calls during one run share the next. */
+export function sharedBarrier(work: () => Promise<void>): () => Promise<void> {
+  let last: Promise<unknown> = Promise.resolve();
+  let next: Promise<void> | undefined;
+  return () => {
+    if (next !== undefined) return next;
+    next = last.then(() => {
+      next = undefined;
+      return work();
+    });
+    last = next.catch(() => undefined);
+    return next;
+  };
+}
+
+/** Resolves when the caches on the platform's client have read what the ensemble had acknowledged before the call. */
+export async function syncCaches({ client, clock }: Ensemble, signal: AbortSignal): Promise<void> {
+  await client.sync('/', { signal });
+  // The events have arrived. In this turn the caches ask for their znodes, and replies come in order.
+  await clock.nextTurn();
+  await client.sync('/', { signal });
+  await clock.nextTurn();
+}

@@ -1,0 +1,111 @@
+import { isProblem } from '@corral/api';
+import { invalidField } from '@corral/api/internal';
+import { Injectable } from '@nestjs/common';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { OpenStreams } from '../../../core/limits/open-streams.js';
+import { WatcherGoneError } from '../../../transport/http/event-stream.js';
+import type { Answer } from '../http/answer.js';
+import type { ConsulCall } from '../http/consul-call.js';
+import { durationMs } from '../http/duration.js';
+import type { Indexed, IndexedView } from './indexed-view.js';
+import { hashOf } from './query-index.js';
+
+const WAIT_MS_DEFAULT = 300_000;
+const WAIT_MS_MAX = 600_000;
+
+export interface Query<T> {
+  readonly view: IndexedView<T>;
+  /** Called from within the change for each waiting query, so it must cache what is costly. */
+  readonly render: (state: Indexed<T>) => Answer | Promise<Answer>;
+  /** Shortens the caller's `wait`. */
+  readonly waitMsMax?: number | undefined;
+  /** Called before the wait of a caller that has shown the index of this value. */
+  readonly onHeld?: ((value: T) => void) | undefined;
+}
+
+/** The index that a blocking query waits beyond; `undefined` for a plain read. @throws ProblemError */
+export function indexSeenBy({ query }: ConsulCall): string | undefined {
+  const index = query.get('index') ?? '';
+  if (!/^\d{0,20}$/.test(index)) throw invalidField('index', 'must be a value of X-Consul-Index');
+  return Number(index) === 0 ? undefined : index;
+}
+
+/** Answers reads, at once or when their result has changed. */
+@Injectable()
+export class BlockingQueries {
+  #connectedUntilMs: number;
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly streams: OpenStreams,
+  ) {
+    this.#connectedUntilMs = ensemble.clock.nowMs();
+    ensemble.onConnection(() => (this.#connectedUntilMs = ensemble.clock.nowMs()));
+  }
+
+  async answer<T>(call: ConsulCall, query: Query<T>): Promise<void> {
+    const { onHeld, view, waitMsMax = WAIT_MS_MAX } = query;
+    const seen = indexSeenBy(call);
+    const wait = call.query.get('wait');
+    const waitMs = Math.min(waitMsMax, (wait ? durationMs('wait', wait) : 0) || WAIT_MS_DEFAULT);
+    if (call.query.has('consistent')) {
+      if (call.query.has('stale')) throw invalidField('consistent', 'cannot be combined with stale');
+      await view.catchUp();
+    }
+    if (seen !== undefined && seen !== view.read().index) await this.#meet(view, BigInt(seen));
+    const { index, value } = view.read();
+    const isPast = seen === undefined || (seen !== index && BigInt(seen) < BigInt(index));
+    if (isPast || this.streams.isStopping) return this.#respond(call, query);
+    call.checkConnected();
+    if (seen === index) onHeld?.(value);
+    return this.#wait(call, query, waitMs);
+  }
+
+  /** Sends an answer with the headers of a blocking query. */
+  send(call: ConsulCall, answer: Answer, index: string): void {
+    const { clock, isConnected } = this.ensemble;
+    const ageMs = isConnected ? 0 : Math.round(clock.nowMs() - this.#connectedUntilMs);
+    const headers = ['X-Consul-Index', index, 'X-Consul-KnownLeader', `${isConnected}`];
+    headers.push('X-Consul-LastContact', `${ageMs}`);
+    call.send(answer, headers);
+  }
+
+  /** Without the ensemble, a client that may know more gets an error: it then keeps what it has. */
+  async #meet<T>(view: IndexedView<T>, seen: bigint): Promise<void> {
+    const own = BigInt(view.read().index);
+    if (seen <= own || (!this.ensemble.isConnected && hashOf(seen) === hashOf(own))) return;
+    await view.catchUp();
+    view.merge(seen, this.ensemble.client.lastZxid);
+  }
+
+  #respond<T>(call: ConsulCall, { render, view }: Query<T>): Promise<void> | void {
+    const state = view.read();
+    const answer = render(state);
+    if (answer instanceof Promise) return answer.then((ready) => this.send(call, ready, state.index));
+    this.send(call, answer, state.index);
+  }
+
+  #wait<T>(call: ConsulCall, query: Query<T>, waitMs: number): Promise<void> {
+    const { clock } = this.ensemble;
+    return new Promise((resolve, reject: (error: Error) => void) => {
+      const end = (reason?: Error): void => {
+        stop();
+        clock.clearTimeout(timer);
+        call.response.off('close', gone);
+        stream.leave();
+        // Clients take a normal answer for the end of their wait, and ask again without a pause.
+        if (reason !== undefined && !isProblem(reason, 'stopping')) return reject(reason);
+        try {
+          resolve(this.#respond(call, query));
+        } catch (error) {
+          reject(error as Error);
+        }
+      };
+      const gone = (): void => end(new WatcherGoneError());
+      const stream = this.streams.enter(call, end);
+      const timer = clock.setTimeout(end, waitMs);
+      const stop = query.view.changes.listen({ changed: end, ended: end });
+      call.response.on('close', gone);
+    });
+  }
+}

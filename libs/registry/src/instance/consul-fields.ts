@@ -1,0 +1,62 @@
+/** How Consul's services map to instances. What Corral has no field for is metadata with the prefix that Consul reserves for itself. */
+import { hasChecks } from '../checks/check-results.js';
+import { isTag } from './check-instance.js';
+import type { InstanceHealth, InstanceSpec, ServiceInstance } from './instance.js';
+
+export const CONSUL_PREFIX = 'consul-';
+const TAGS = `${CONSUL_PREFIX}tags`;
+
+export type ConsulStatus = 'critical' | 'passing' | 'warning';
+
+/** Consul has no `unknown`: a check without a result is critical. */
+export const consulStatus = (health: InstanceHealth): ConsulStatus =>
+  health === 'passing' || health === 'warning' ? health : 'critical';
+
+/** Most of Consul's clients ignore weights, so a weight of 0 must look like maintenance. */
+export const isInMaintenance = ({ status, weight }: ServiceInstance): boolean => status !== 'UP' || weight === 0;
+
+export function consulStatusOf(instance: ServiceInstance): ConsulStatus {
+  if (isInMaintenance(instance)) return 'critical';
+  return hasChecks(instance) ? consulStatus(instance.health) : 'passing';
+}
+
+/** Consul's ids may have slashes, and `@` separates the parts of an instance id. */
+export const escapeConsulId = (id: string): string => id.replaceAll(/[%/@]/g, encodeURIComponent);
+
+/** Traefik's tags have commas, which Corral's cannot. If any tag is lost, the metadata keeps the whole list. */
+export function fromConsulLabels(
+  allTags: readonly string[],
+  meta: Readonly<Record<string, string>>,
+): Pick<InstanceSpec, 'metadata' | 'tags' | 'version' | 'zone'> {
+  const tags = [...new Set(allTags.filter(isTag))];
+  const { version, zone } = meta;
+  return {
+    metadata: tags.length === allTags.length ? meta : { ...meta, [TAGS]: JSON.stringify(allTags) },
+    ...(tags.length > 0 && { tags }),
+    ...(isTag(version) && { version }),
+    ...(isTag(zone) && { zone }),
+  };
+}
+
+export function consulTagsOf({ metadata, tags = [] }: ServiceInstance): readonly string[] {
+  try {
+    const all: unknown = JSON.parse(metadata[TAGS] ?? 'null');
+    return Array.isArray(all) ? all.map(String) : tags;
+  } catch {
+    return tags;
+  }
+}
+
+/** `secure` is how Spring Cloud Consul marks a port with TLS. */
+export function consulMetaOf({ metadata, port, sslPort, version, zone }: ServiceInstance): Record<string, string> {
+  return {
+    ...(version !== undefined && { version }),
+    ...(zone !== undefined && { zone }),
+    ...(port === undefined && sslPort !== undefined && { secure: 'true' }),
+    ...Object.fromEntries(Object.entries(metadata).filter(([key]) => !key.startsWith(CONSUL_PREFIX))),
+  };
+}
+
+/** Consul's weights are whole numbers of 16 bits. */
+export const consulWeightOf = ({ weight }: ServiceInstance): number =>
+  Math.min(65_535, Math.max(1, Math.round(weight)));

@@ -1,0 +1,3 @@
+import './discovery.suite.js';
+import './keys.suite.js';
+import './registration.suite.js';
