@@ -1,5 +1,6 @@
 /** The commands other than `corral run`, in one file: loading the platform takes longer than most of these suites. */
 import { describe } from '@jest/globals';
+import { bridgeSuite } from '../consul/bridge.suite.js';
 import { failoverAgentSuite } from '../failover/agent.suite.js';
 import { failoverCommandSuite } from '../failover/command.suite.js';
 import { shardCommandSuite } from '../sharding/command.suite.js';
@@ -16,3 +17,4 @@ describe('corral shard', () => shardCommandSuite(stage));
 describe('corral failover', () => failoverCommandSuite(stage));
 describe('the failover agent', () => failoverAgentSuite(stage));
 describe('PlatformClient', () => platformClientSuite(stage));
+describe('corral bridge consul', () => bridgeSuite(stage));

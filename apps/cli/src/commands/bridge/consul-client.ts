@@ -1,0 +1,56 @@
+import { once } from 'node:events';
+import { type IncomingMessage, request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { text } from 'node:stream/consumers';
+import type { CommandHost } from '../../host/command-host.js';
+
+const TIMEOUT_MS = 10_000;
+
+export interface ConsulAccess {
+  readonly url: URL;
+  readonly token: string | undefined;
+  /** In PEM. */
+  readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string };
+}
+
+/** Requests to a Consul agent. Paths are those below `/v1/`. Any status but 200 is an error. */
+export class ConsulClient {
+  constructor(
+    private readonly access: ConsulAccess,
+    private readonly host: Pick<CommandHost, 'clock' | 'createConnection'>,
+  ) {}
+
+  async get<T>(path: string): Promise<{ readonly index: string; readonly value: T }> {
+    const { body, index } = await this.#send('GET', path);
+    return { index, value: JSON.parse(body) as T };
+  }
+
+  async put(path: string, body?: object): Promise<void> {
+    await this.#send('PUT', path, body && JSON.stringify(body));
+  }
+
+  async #send(method: string, path: string, content?: string): Promise<{ body: string; index: string }> {
+    const { tls, token, url } = this.access;
+    const { clock, createConnection: connect } = this.host;
+    const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(
+      `${url.href.replace(/\/$/, '')}/v1/${path}`,
+      {
+        ...tls,
+        method,
+        headers: token === undefined ? {} : { 'X-Consul-Token': token },
+        createConnection: connect && (() => connect({ host: url.hostname, port: Number(url.port) })),
+      },
+    );
+    const timer = clock.setTimeout(() => request.destroy(new Error(`no answer within ${TIMEOUT_MS} ms`)), TIMEOUT_MS);
+    try {
+      // After the head, a failure reaches the reader of the body.
+      request.on('error', () => undefined).end(content);
+      const [response] = (await once(request, 'response')) as [IncomingMessage];
+      const body = await text(response);
+      if (response.statusCode === 200) return { body, index: String(response.headers['x-consul-index']) };
+      throw new Error(`Consul answered ${response.statusCode}: ${JSON.stringify(body.trim().slice(0, 200))}`);
+    } finally {
+      clock.clearTimeout(timer);
+    }
+  }
+}

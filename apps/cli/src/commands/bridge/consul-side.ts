@@ -1,0 +1,127 @@
+import type { HostClock } from '@corral/client/internal';
+import { type ConsulStatus, escapeConsulId } from '@corral/registry/internal';
+import { hash } from 'node:crypto';
+import type { ConsulClient } from './consul-client.js';
+import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
+
+/** Tells whether a copy is current, also one of an earlier run. */
+const DIGEST = `${BRIDGE_MARK}-digest`;
+/** Consul's limits, less the two entries of the bridge. */
+const META = { key: /^[\w-]{1,128}$/, valueBytesMax: 512, entriesMax: 62 };
+/** A change of a node alone moves neither index that is compared. */
+const REREAD_MS = 30_000;
+const READS_AT_ONCE = 16;
+
+interface ConsulService {
+  readonly ID: string;
+  readonly Service: string;
+  readonly Kind?: string;
+  readonly Address: string;
+  readonly Port?: number;
+  readonly Tags: readonly string[] | null;
+  readonly Meta: Readonly<Record<string, string>> | null;
+  readonly Weights?: { readonly Passing: number };
+}
+
+interface HealthEntry {
+  readonly Node: { readonly Node: string; readonly Address: string };
+  readonly Service: ConsulService;
+  readonly Checks: readonly { readonly Status: string }[];
+}
+
+function originalOf({ Checks, Node, Service }: HealthEntry): Original {
+  const problems = Checks.filter(({ Status }) => Status !== 'passing');
+  const isWarning = problems.every(({ Status }) => Status === 'warning');
+  return {
+    service: Service.Service,
+    id: `${escapeConsulId(Service.ID)}@${escapeConsulId(Node.Node)}`,
+    address: Service.Address || Node.Address,
+    port: Service.Port === 0 ? undefined : Service.Port,
+    tags: Service.Tags ?? [],
+    meta: Service.Meta ?? {},
+    weight: Service.Weights?.Passing ?? 1,
+    status: problems.length === 0 ? 'passing' : isWarning ? 'warning' : 'critical',
+  };
+}
+
+/** Reads Consul's catalog, and keeps copies at one agent. Their TTL checks make them expire without the bridge. */
+export class ConsulSide implements Side {
+  readonly name = 'Consul';
+  #read: { readonly indexes: string; readonly atMs: number; readonly originals: readonly Original[] } | undefined;
+  /** The last report for each copy. */
+  readonly #reports = new Map<string, { readonly status: ConsulStatus; readonly atMs: number }>();
+
+  constructor(
+    private readonly consul: ConsulClient,
+    private readonly bridge: BridgeSettings,
+    private readonly clock: HostClock,
+  ) {}
+
+  /** Two indexes cover all services and checks. A blocking query for each service would exceed Consul's 200 connections per client. */
+  async originals(): Promise<readonly Original[]> {
+    const { consul } = this;
+    const checks = await consul.get('health/state/warning');
+    const services = await consul.get<object>('catalog/services');
+    const [indexes, atMs] = [`${checks.index} ${services.index}`, this.clock.nowMs()];
+    if (this.#read?.indexes === indexes && atMs - this.#read.atMs < REREAD_MS) return this.#read.originals;
+    const names = Object.keys(services.value).filter((name) => name !== 'consul' && this.bridge.isSelected(name));
+    const lists: { value: HealthEntry[] }[] = [];
+    const read = (name: string) => consul.get<HealthEntry[]>(`health/service/${encodeURIComponent(name)}`);
+    while (names.length > 0) lists.push(...(await Promise.all(names.splice(0, READS_AT_ONCE).map(read))));
+    const originals = lists
+      .flatMap(({ value }) => value)
+      .filter(({ Service }) => !Service.Kind && Service.Meta?.[BRIDGE_MARK] === undefined)
+      .map(originalOf);
+    this.#read = { indexes, atMs, originals };
+    return originals;
+  }
+
+  async plan(originals: readonly Original[]): Promise<Write[]> {
+    const { value: present } = await this.consul.get<Record<string, ConsulService>>('agent/services');
+    const wanted = new Map(originals.map((each) => [this.#idOf(each), each]));
+    for (const id of this.#reports.keys()) if (!wanted.has(id)) this.#reports.delete(id);
+    const outdated = Object.values(present).filter((each) => this.#isOwn(each) && !wanted.has(each.ID));
+    return [
+      ...[...wanted].map(([id, original]) => ({
+        what: `copy ${JSON.stringify(id)} to Consul`,
+        run: () => this.#copy(id, original, present[id]),
+      })),
+      ...outdated.map(({ ID }) => ({
+        what: `remove ${JSON.stringify(ID)} from Consul`,
+        run: () => this.consul.put(`agent/service/deregister/${encodeURIComponent(ID)}`),
+      })),
+    ];
+  }
+
+  #idOf({ id, service }: Original): string {
+    return `${this.bridge.name}@${escapeConsulId(service)}@${id}`;
+  }
+
+  #isOwn({ Meta }: ConsulService): boolean {
+    return Meta?.[BRIDGE_MARK] === this.bridge.name;
+  }
+
+  async #copy(id: string, original: Original, present: ConsulService | undefined): Promise<void> {
+    if (present !== undefined && !this.#isOwn(present)) throw new Error('another service has this id');
+    const { status, ...fields } = original;
+    const digest = hash('sha256', JSON.stringify([fields, this.bridge.ttlMs])).slice(0, 16);
+    if (present?.Meta?.[DIGEST] !== digest) await this.#register(id, original, digest);
+    const [last, atMs] = [this.#reports.get(id), this.clock.nowMs()];
+    if (last?.status === status && atMs - last.atMs < this.bridge.ttlMs / 3) return;
+    await this.consul.put(`agent/check/update/${encodeURIComponent(`service:${id}`)}`, { Status: status });
+    this.#reports.set(id, { status, atMs });
+  }
+
+  #register(id: string, { address, meta, port, service, status, tags, weight }: Original, digest: string) {
+    const { name, ttlMs } = this.bridge;
+    const entries = Object.entries(meta)
+      .filter(([key, value]) => META.key.test(key) && Buffer.byteLength(value) <= META.valueBytesMax)
+      .slice(0, META.entriesMax);
+    return this.consul.put('agent/service/register', {
+      ...{ ID: id, Name: service, Address: address, Port: port, Tags: tags },
+      Meta: { ...Object.fromEntries(entries), [BRIDGE_MARK]: name, [DIGEST]: digest },
+      Weights: { Passing: weight, Warning: 1 },
+      Check: { Name: 'Health in Corral', TTL: `${ttlMs}ms`, Status: status, DeregisterCriticalServiceAfter: '1m' },
+    });
+  }
+}

@@ -1,0 +1,125 @@
+import type { Registration, RegistryApi } from '@corral/api';
+import type { ServiceInstance } from '@corral/registry';
+import {
+  consulMetaOf,
+  consulStatusOf,
+  consulTagsOf,
+  consulWeightOf,
+  fromConsulLabels,
+  isServiceName,
+} from '@corral/registry/internal';
+import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
+
+const CALL = { timeoutMs: 10_000 };
+
+/** The instances of one service, as its watch has told them. */
+class FollowedService {
+  readonly instances = new Map<string, ServiceInstance>();
+  readonly ended = new AbortController();
+  /** Settles with the first update, or with the failure before it. */
+  readonly ready: Promise<void>;
+  isStale = false;
+
+  constructor(registry: RegistryApi, service: string) {
+    this.ready = new Promise((resolve, reject) => {
+      this.#follow(registry, service, resolve)
+        .then(resolve, reject)
+        .finally(() => this.ended.abort());
+    });
+  }
+
+  async #follow(registry: RegistryApi, service: string, onUpdate: () => void): Promise<void> {
+    for await (const update of registry.watch({ service }, { signal: this.ended.signal })) {
+      if (update.kind === 'full') this.instances.clear();
+      else for (const id of update.removed) this.instances.delete(id);
+      const present = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
+      for (const instance of present) this.instances.set(instance.id, instance);
+      this.isStale = update.stale;
+      onUpdate();
+    }
+  }
+}
+
+function originalOf(instance: ServiceInstance): Original {
+  const { address, id, port = instance.sslPort, service } = instance;
+  const labels = { tags: consulTagsOf(instance), meta: consulMetaOf(instance) };
+  return { service, id, address, port, ...labels, weight: consulWeightOf(instance), status: consulStatusOf(instance) };
+}
+
+/** Reads Corral's registry, and keeps copies in it. They live by the bridge's leases or session. */
+export class CorralSide implements Side {
+  readonly name = 'Corral';
+  readonly #followed = new Map<string, FollowedService>();
+  readonly #copies = new Map<string, { readonly registration: Registration; readonly text: string }>();
+
+  /** `signal` ends the watches. */
+  constructor(
+    private readonly registry: RegistryApi,
+    private readonly bridge: BridgeSettings,
+    private readonly signal: AbortSignal,
+  ) {
+    signal.addEventListener('abort', () => this.#followed.forEach(({ ended }) => ended.abort()));
+  }
+
+  async originals(): Promise<Original[]> {
+    const { services } = await this.registry.services({}, CALL);
+    if (this.signal.aborted) return [];
+    const names = new Set(services.filter((name) => isServiceName(name) && this.bridge.isSelected(name)));
+    for (const [name, { ended, instances }] of this.#followed) {
+      // Self-preservation may keep instances of a service that is no longer listed.
+      if (!names.has(name) && instances.size === 0) ended.abort();
+      if (ended.signal.aborted) this.#followed.delete(name);
+    }
+    for (const name of names)
+      if (!this.#followed.has(name)) this.#followed.set(name, new FollowedService(this.registry, name));
+    const followed = [...this.#followed.values()];
+    await Promise.all(followed.map(({ ready }) => ready));
+    if (followed.some(({ isStale }) => isStale)) throw new Error('the ensemble is unreachable');
+    return followed
+      .flatMap(({ instances }) => [...instances.values()])
+      .filter(({ metadata }) => metadata[BRIDGE_MARK] === undefined)
+      .map(originalOf);
+  }
+
+  async plan(originals: readonly Original[]): Promise<Write[]> {
+    const wanted = new Map(originals.map((each) => [`${each.service}/${each.id}`, each]));
+    const outdated = [...this.#copies].filter(([key]) => !wanted.has(key));
+    // One read for each service that gets new copies.
+    const lists = new Map<string, Promise<readonly ServiceInstance[]>>();
+    const listOf = (service: string): Promise<readonly ServiceInstance[]> =>
+      lists.get(service) ?? lists.set(service, this.registry.instances({ service }, CALL)).get(service)!;
+    return [
+      ...[...wanted].map(([key, original]) => ({
+        what: `copy ${JSON.stringify(key)} to Corral`,
+        run: () => this.#copy(key, original, listOf),
+      })),
+      ...outdated.map(([key, { registration }]) => ({
+        what: `remove ${JSON.stringify(key)} from Corral`,
+        // It is no longer renewed, even if the request fails.
+        run: () => registration.leave(CALL).finally(() => this.#copies.delete(key)),
+      })),
+    ];
+  }
+
+  async #copy(key: string, original: Original, listOf: (service: string) => Promise<readonly ServiceInstance[]>) {
+    const [copy, text] = [this.#copies.get(key), JSON.stringify(original)];
+    if (copy?.text === text) return;
+    const { name, ttlMs } = this.bridge;
+    const { address, meta, port, service, tags, weight } = original;
+    const status = original.status === 'critical' ? ('DOWN' as const) : ('UP' as const);
+    const labels = { tags: [], ...fromConsulLabels(tags, { ...meta, [BRIDGE_MARK]: name }) };
+    const fields = { address, port, weight, status, ...labels };
+    if (copy !== undefined) {
+      // After a failure the copy may be either, so the next round writes it in any case.
+      this.#copies.set(key, { ...copy, text: '' });
+      await copy.registration.update(fields, CALL);
+      this.#copies.set(key, { ...copy, text });
+      return;
+    }
+    const id = `${original.id}@${name}`;
+    if ((await listOf(service)).some((each) => each.id === id && each.metadata[BRIDGE_MARK] !== name))
+      throw new Error('another instance has this id');
+    const registration = await this.registry.register({ service, id, ttlMs, ...fields }, CALL);
+    this.#copies.set(key, { registration, text });
+  }
+}
