@@ -145,6 +145,15 @@ const suites = [
     },
   },
   {
+    name: 'consul',
+    tier: 'ecosystem',
+    // Compiling Consul takes minutes, so CI has only test/contract/consul.
+    specs: /^test\/interop\/consul\//,
+    place: 'online',
+    variables: { CORRAL_CONSUL: '/tmp/corral-consul' },
+    ci: {},
+  },
+  {
     name: 'published',
     tier: 'ecosystem',
     command: 'test/interop/published/run.sh $CLASSES',

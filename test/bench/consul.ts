@@ -8,7 +8,7 @@ import { until } from '../harness/until.js';
 import { takeFreePorts } from '../harness/free-ports.js';
 import { repositoryRoot } from '../harness/repository.js';
 
-const TOOLS = process.env['CORRAL_CONSUL'] ?? join(tmpdir(), 'corral-consul');
+export const CONSUL_TOOLS = process.env['CORRAL_CONSUL'] ?? join(tmpdir(), 'corral-consul');
 const PORTS = { first: 26_100, last: 26_199 };
 
 export class Consul {
@@ -23,9 +23,9 @@ export class Consul {
   }
 
   /** Builds the programs if they are missing, which takes minutes. */
-  static async start(directory: string): Promise<Consul> {
-    if (!existsSync(join(TOOLS, 'consul'))) {
-      execFileSync(join(repositoryRoot(), 'test/bench/install-consul.sh'), [TOOLS], { stdio: 'inherit' });
+  static async start(directory: string, more: object = {}): Promise<Consul> {
+    if (!existsSync(join(CONSUL_TOOLS, 'consul'))) {
+      execFileSync(join(repositoryRoot(), 'test/bench/install-consul.sh'), [CONSUL_TOOLS], { stdio: 'inherit' });
     }
     const [http = 0, server, serf] = await takeFreePorts(PORTS, 3);
     const settings = {
@@ -35,6 +35,7 @@ export class Consul {
       limits: { http_max_conns_per_client: 10_000 },
       // The setting that Consul recommends for production.
       performance: { raft_multiplier: 1 },
+      ...more,
     };
     writeFileSync(join(directory, 'consul.json'), JSON.stringify(settings));
     const consul = new Consul(directory, http);
@@ -73,7 +74,7 @@ export class Consul {
   }
 
   #run(name: string, args: readonly string[]): TestProcess {
-    const child = new TestProcess(join(TOOLS, name), args, {
+    const child = new TestProcess(join(CONSUL_TOOLS, name), args, {
       cwd: this.#directory,
       stdio: ['ignore', 'ignore', 'inherit'],
     });

@@ -78,6 +78,10 @@ export class PlatformProcess {
     return this.#find(/gRPC at (\S+)/);
   }
 
+  get consulAddress(): string {
+    return this.#find(/Consul API at (\S+)/);
+  }
+
   /** The port of the coordinator in the same process. */
   get clientPort(): number {
     return Number(this.#find(/serving ZooKeeper clients at \S+:(\d+)/));
