@@ -23,6 +23,7 @@ const WITHOUT_OUTPUT = {
     'semaphore run',
     'failover run',
     'failover proxy',
+    'bridge consul',
   ],
   'prints a file in the format of another program': [
     'completion',
