@@ -184,9 +184,17 @@ export const LEASE_GOALS = {
 
 /** What `--only peers` stands for: the platform beside etcd and Consul. The goals are in `peers/run-peers.ts`. */
 export const PEERS_GROUP_NAME = 'peers';
-export const PEERS_ROW_NAMES: readonly string[] = ['leases', 'list', 'poll', 'grpc', 'sse', 'steady'].map(
-  (load) => `peers-${load}`,
-);
+export const PEERS_ROW_NAMES: readonly string[] = [
+  'leases',
+  'list',
+  'poll',
+  'grpc',
+  'sse',
+  'steady',
+  'consul-blocking',
+  'consul-health',
+  'consul-ttl',
+].map((load) => `peers-${load}`);
 
 /** In the order of their turns. `node` is a bare Node server, and `nest` the same with NestJS and Fastify. */
 export const PEER_SYSTEMS = ['consul', 'etcd', 'corral', 'node', 'nest'] as const;

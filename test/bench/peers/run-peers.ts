@@ -19,6 +19,8 @@ interface Load {
   readonly peers: readonly PeerSystem[];
   /** It takes minutes and measures no time, so it runs once, on new servers, and on all of them at the same time. */
   readonly isLong?: true;
+  /** Consul's client calls both servers. Such loads have rounds of their own, so that the others measure a default platform. */
+  readonly usesConsulApi?: true;
   /** `key` names the figure in the generator's output. `goal` is the highest ratio to the better peer. */
   readonly figures: readonly { key: string; title: string; unit: string; goal?: number }[];
 }
@@ -55,6 +57,19 @@ const LOADS: readonly Load[] = [
   delivery('poll', ['consul', 'nest'], 'long polls', 0.7),
   delivery('grpc', ['etcd'], 'gRPC streams', 0.8),
   delivery('sse', ['etcd', 'nest'], 'SSE streams (etcd: gRPC)', 0.5),
+  { ...delivery('consul-blocking', ['consul'], "blocking queries of Consul's API", 0.8), usesConsulApi: true },
+  {
+    name: 'consul-health',
+    peers: ['consul'],
+    usesConsulApi: true,
+    figures: [{ key: 'readUs', title: "Consul's API: CPU per health read of 100 instances", unit: 'us', goal: 0.1 }],
+  },
+  {
+    name: 'consul-ttl',
+    peers: ['consul'],
+    usesConsulApi: true,
+    figures: [{ key: 'reportUs', title: "Consul's API: CPU per passing TTL check of 1,000", unit: 'us', goal: 0.2 }],
+  },
   {
     name: 'steady',
     peers: ['etcd', 'nest'],
@@ -79,22 +94,29 @@ interface Run {
   readonly progress: (line: string) => void;
 }
 
-const takesPart = (system: PeerSystem, { peers }: Load): boolean => ['corral', 'node', ...peers].includes(system);
+const takesPart = (system: PeerSystem, { peers, usesConsulApi }: Load): boolean =>
+  system === 'node' ? !usesConsulApi : ['corral', ...peers].includes(system);
 
 /** Starts all servers anew, and gives each load to one after the other. */
 async function measureRound({ generator, loads, options, progress }: Run): Promise<Sample[]> {
   const home = mkdtempSync(join(options.directory, 'corral-bench-peers-'));
   const running = new Map<PeerSystem, RunningSystem>();
+  const servesConsul = loads.some(({ usesConsulApi }) => usesConsulApi);
   const samples: Sample[] = [];
   try {
     for (const system of options.systems.filter((each) => loads.some((load) => takesPart(each, load)))) {
-      running.set(system, await START[system](mkdtempSync(join(home, system)), options.nodeArguments));
+      running.set(system, await START[system](mkdtempSync(join(home, system)), options.nodeArguments, servesConsul));
     }
     const idleAtMs = performance.now() + IDLE_MS;
-    const measure = async (load: Load, [system, { http, grpc, pid }]: [PeerSystem, RunningSystem]): Promise<void> => {
+    const measure = async (
+      load: Load,
+      [system, { http, grpc, consul = '', pid }]: [PeerSystem, RunningSystem],
+    ): Promise<void> => {
       const readsMemory = load.figures.some(({ unit }) => unit === 'MB');
       if (readsMemory) await delay(Math.max(0, idleAtMs - performance.now()));
-      const flags = Object.entries({ system, load: load.name, http, grpc, pid }).map((flag) => `-${flag.join('=')}`);
+      const flags = Object.entries({ system, load: load.name, http, grpc, consul, pid }).map(
+        (flag) => `-${flag.join('=')}`,
+      );
       const { stdout } = await promisify(execFile)(generator, flags);
       progress(`${load.name} on ${system}: ${stdout.trim().replace(/(\.\d)\d+/g, '$1')}`);
       samples.push({ load, system, figures: JSON.parse(stdout) as Sample['figures'] });
@@ -128,8 +150,11 @@ export async function measurePeers(options: BenchOptions, progress: (line: strin
   const run = { generator: buildGo('generator', '.'), options, progress };
   if (options.systems.includes('corral')) await startOnce(options);
   const samples: Sample[] = [];
-  const short = loads.filter(({ isLong }) => !isLong);
-  const rounds = [...Array.from({ length: options.rounds }, () => short), loads.filter(({ isLong }) => isLong)];
+  const short = [
+    loads.filter(({ isLong, usesConsulApi }) => !isLong && !usesConsulApi),
+    loads.filter(({ usesConsulApi }) => usesConsulApi),
+  ];
+  const rounds = [...Array.from({ length: options.rounds }, () => short).flat(), loads.filter(({ isLong }) => isLong)];
   for (const round of rounds) samples.push(...(await measureRound({ ...run, loads: round })));
   return loads.flatMap((load) =>
     load.figures.map(({ key, title, unit, goal }): Figure => {

@@ -29,6 +29,8 @@ export interface RunningSystem {
   /** Both as `address:port`. */
   readonly http: string;
   readonly grpc: string;
+  /** Of Corral, if it serves Consul's API. */
+  readonly consul?: string | undefined;
   readonly pid: number;
   stop(): Promise<unknown>;
 }
@@ -45,12 +47,20 @@ export function buildGo(name: string, goPackage: string): string {
 }
 
 /** The member and the platform share the process, so its figures cover both. */
-async function startCorral(directory: string, nodeArguments: readonly string[]): Promise<RunningSystem> {
-  writeFileSync(join(directory, 'corral.yaml'), CORRAL_CONFIGURATION);
+async function startCorral(
+  directory: string,
+  nodeArguments: readonly string[],
+  servesConsul = false,
+): Promise<RunningSystem> {
+  writeFileSync(
+    join(directory, 'corral.yaml'),
+    `${CORRAL_CONFIGURATION}  consul: { enabled: ${servesConsul}, port: 0 }\n`,
+  );
   const commandLine = ['serve', 'corral.yaml'];
   const platform = await PlatformProcess.start({ commandLine, directory, nodeArguments, mainFile: corralProgram() });
   const { url, grpcAddress: grpc, pid } = platform;
-  return { http: new URL(url).host, grpc, pid, stop: () => platform.stop() };
+  const consul = servesConsul ? platform.consulAddress : undefined;
+  return { http: new URL(url).host, grpc, consul, pid, stop: () => platform.stop() };
 }
 
 async function startBareNode(directory: string, args: readonly string[]): Promise<RunningSystem> {
@@ -95,9 +105,12 @@ async function startConsul(directory: string): Promise<RunningSystem> {
   return { http: consul.address, grpc: '', pid: consul.pid, stop: () => consul.stop() };
 }
 
-/** `nodeArguments` are for Corral alone. */
+/** `nodeArguments` and `servesConsul` are for Corral alone. */
 export const START: Readonly<
-  Record<PeerSystem, (directory: string, nodeArguments: readonly string[]) => Promise<RunningSystem>>
+  Record<
+    PeerSystem,
+    (directory: string, nodeArguments: readonly string[], servesConsul?: boolean) => Promise<RunningSystem>
+  >
 > = {
   corral: startCorral,
   node: (directory) => startBareNode(directory, []),

@@ -11,7 +11,10 @@ import (
 // the agent on the instance's host, which would add a process for each host.
 type consul struct{ *api.Client }
 
-func connectConsul(address string) client {
+// Where Corral shows the document that its client publishes.
+const consulKey = "shop/web/main"
+
+func connectConsul(address string) consul {
 	return consul{must(api.NewClient(&api.Config{Address: address, Scheme: "http"}))}
 }
 
@@ -43,13 +46,13 @@ func (c consul) list(service string) int {
 }
 
 func (c consul) publish(document []byte) {
-	must(c.KV().Put(&api.KVPair{Key: configurationKey, Value: document}, nil))
+	must(c.KV().Put(&api.KVPair{Key: consulKey, Value: document}, nil))
 }
 
 func (c consul) subscribe(_ string, receive func([]byte)) {
 	var index uint64
 	for {
-		pair, meta, err := c.KV().Get(configurationKey, &api.QueryOptions{WaitIndex: index})
+		pair, meta, err := c.KV().Get(consulKey, &api.QueryOptions{WaitIndex: index})
 		check(err)
 		if meta.LastIndex != index {
 			receive(pair.Value)

@@ -39,9 +39,10 @@ type figures map[string]float64
 
 func main() {
 	system := flag.String("system", "corral", "corral, node, nest, etcd or consul")
-	load := flag.String("load", "leases", "leases, steady, list, poll, grpc or sse")
+	load := flag.String("load", "leases", "leases, steady, list, poll, grpc, sse, consul-blocking, consul-health or consul-ttl")
 	httpAddress := flag.String("http", "", "address of the HTTP port")
 	grpcAddress := flag.String("grpc", "", "address of the gRPC port")
+	consulAddress := flag.String("consul", "", "address of Corral's Consul port, to use Consul's client on it")
 	pid := flag.Int("pid", 0, "process id of the server")
 	flag.Parse()
 	time.AfterFunc(5*time.Minute, func() { log.Fatalf("%s has not finished %s in five minutes", *system, *load) })
@@ -53,6 +54,9 @@ func main() {
 		case "consul":
 			return connectConsul(*httpAddress)
 		default:
+			if *consulAddress != "" {
+				return consulOnCorral{connectConsul(*consulAddress), connectCorral(*httpAddress, *grpcAddress)}
+			}
 			return connectCorral(*httpAddress, *grpcAddress)
 		}
 	}
@@ -62,6 +66,10 @@ func main() {
 		measured = measureLeases(connect, process(*pid))
 	case "steady":
 		measured = measureSteadyMemory(connect, process(*pid))
+	case "consul-health":
+		measured = measureHealthReads(connect, process(*pid))
+	case "consul-ttl":
+		measured = measureTTLChecks(connect, process(*pid))
 	case "list":
 		measured = measureList(connect, process(*pid))
 	default:
