@@ -26,3 +26,6 @@ export { Journal, type JournalAct, type JournalEntry } from './shared-value/jour
 export { appendEvent, eventWrite } from './events/append-event.js';
 export * from './events/event.js';
 export { EVENT_PATHS, prepareEvents } from './events/event-paths.js';
+export { EventLog, type EventPage, type EventQuery } from './events/event-log.js';
+export * from './events/log-format.js';
+export { STORM_EVENTS_MIN } from './events/select-events.js';

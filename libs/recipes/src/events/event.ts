@@ -93,3 +93,8 @@ export function isOfKind(kind: string, pattern: string): boolean {
 }
 
 export const isKindPattern = (pattern: string): boolean => EVENT_KINDS.some((kind) => isOfKind(kind, pattern));
+
+/** Says that events may be missing at this place. */
+export function gapEvent(text: string): EventDraft {
+  return { kind: 'timeline.gap', subject: { kind: 'timeline', name: 'timeline' }, text };
+}
