@@ -9,6 +9,7 @@ import type { PlatformConfig } from './core/settings/load-platform-configuration
 import { AdminModule } from './features/admin/admin.module.js';
 import { ConfigModule } from './features/config/config.module.js';
 import { CoordinationModule } from './features/coordination/coordination.module.js';
+import { EventsModule } from './features/events/events.module.js';
 import { FailoverModule } from './features/failover/failover.module.js';
 import { IdentityModule } from './features/identity/identity.module.js';
 import { RegistryModule } from './features/registry/registry.module.js';
@@ -51,6 +52,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
         StopsModule,
         IdentityModule,
         AdminModule,
+        EventsModule,
         PrometheusModule,
         MeshModule,
         ...optional,

@@ -41,6 +41,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     EncryptedContent: config.EncryptedContent;
     Ensemble: admin.EnsembleView;
     EnsembleSeries: admin.EnsembleSeries;
+    EventPage: api.EventPage;
     FailoverGroup: api.GroupView;
     FailoverGroupList: api.GroupList;
     FailoverTransition: failover.Transition;
@@ -105,6 +106,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     Subscriber: api.Subscriber;
     SubscriberList: api.SubscriberList;
     TcpCheck: registry.TcpCheckSpec;
+    TimelineEvent: api.TimelineEvent;
     TrustBundle: identity.TrustBundle;
     UriTemplate: registry.UriSpec;
     ValueChange: configInternal.ValueChange;

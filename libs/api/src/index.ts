@@ -8,6 +8,8 @@ export type * from './contract/sharding/responses.js';
 export type { Api } from './contract/api.js';
 export type { ConfigApi } from './contract/config/config.js';
 export type { CoordinationApi, Hold, Holdable, HoldingKind } from './contract/coordination/coordination.js';
+export type { EventKind, EventPage, EventSubject, TimelineEvent } from '@corral/recipes/internal';
+export type { EventsApi } from './contract/events/events.js';
 export type { FailoverApi } from './contract/failover/failover.js';
 export type { CallOptions, RequestOf, ResultOf, WatchOptions } from './contract/operation.js';
 export { isProblem, isTransient, ProblemError, type ProblemKind, unlessMissing } from './contract/problem.js';

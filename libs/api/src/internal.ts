@@ -7,6 +7,7 @@ export * from './contract/config/release-inputs.js';
 export * from './contract/config/rollouts.js';
 export * from './contract/config/scope.js';
 export * from './contract/coordination/coordination.js';
+export * from './contract/events/events.js';
 export * from './contract/failover/failover.js';
 export * from './contract/input/fast-path.js';
 export * from './contract/input/fields.js';

@@ -71,4 +71,4 @@ export {
 export { mergeTrees } from './values/merge.js';
 export { valueAt } from './values/look-up.js';
 export { isTree } from './values/tree.js';
-export { type Ack, cutError } from './layout/ack.js';
+export { type Ack, cutError, decodeAck } from './layout/ack.js';

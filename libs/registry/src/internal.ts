@@ -27,7 +27,11 @@ export {
   fromConsulLabels,
   isInMaintenance,
 } from './instance/consul-fields.js';
-export { healthRecordIn, subjectOf } from './health/health-record.js';
+export { healthRecordIn, subjectOf, withRecord } from './health/health-record.js';
+export { hash32 } from './hash.js';
+export { availabilityIn } from './instance/availability-record.js';
+export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
+export { decodeVanishedRecord } from './self-preservation/vanished-record.js';
 export { AllServices } from './platform/all-services.js';
 export type { OperatorChange } from './instance/operator-change.js';
 export { changeAvailability } from './lease/change-availability.js';

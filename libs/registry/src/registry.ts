@@ -66,6 +66,8 @@ export class Registry {
   readonly preserveMs: number;
   /** See `RegistryOptions.region`. */
   readonly region: string | undefined;
+  /** @internal Gets each instance that a view reads, so that the timeline need not read it again. */
+  onInstanceRead: CacheParts['onInstanceRead'];
   readonly #client: Client;
   readonly #timers: Timers;
   readonly #wallClockMs: () => number;
@@ -106,12 +108,18 @@ export class Registry {
       timers: this.#timers,
       logger,
       localCopy: options.localCopy === undefined ? undefined : this.#localCopy(options.localCopy, logger),
+      onInstanceRead: (instance, znode) => this.onInstanceRead?.(instance, znode),
       onBadInstance:
         options.onBadInstance ??
         (({ service, id, error }) => {
           logger('warn', 'invalid instance, ignored', { service, id, cause: error.message });
         }),
     };
+  }
+
+  /** @internal Whether a view of the service is open. */
+  isWatching(service: string): boolean {
+    return this.#caches.has(service);
   }
 
   /** @deprecated Use `preserveMs`. */

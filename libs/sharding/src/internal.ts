@@ -5,5 +5,5 @@ export { GroupInUseError } from './group/errors.js';
 export { isSameKeys, keysIn } from './keys/shard-keys.js';
 export { shardCountOf, shardsOf } from './keys/shards-of.js';
 export { LeasedWorkers, type WorkerReport } from './leased/leased-workers.js';
-export { decodeDefinition } from './znodes/data.js';
+export { decodeDefinition, decodeOrder, decodeRoster } from './znodes/data.js';
 export { Layout } from './znodes/layout.js';

@@ -24,6 +24,8 @@ async function treeOf(stage: ApiStage): Promise<Record<string, unknown>> {
   const tree: Record<string, unknown> = {};
   for (const root of ROOTS) {
     for (const path of Object.keys(await stage.everything(root))) {
+      // The timeline is compressed, and holds times and zxids.
+      if (path.startsWith('/corral/journal/')) continue;
       const data = Buffer.from((await client.get(path)).data ?? []).toString();
       // Protected names are drawn anew.
       const name = path.replace(/_c_[^/]*?(\d{10})?$/, 'own$1');

@@ -34,6 +34,8 @@ const LISTS = [
   'GET /v1/sharding',
   'GET /v1/me',
   'GET /v1/changes',
+  'GET /v1/events',
+  'GET /v1/events/watch',
   'GET /v1/overview/problems',
   'GET /v1/overview/applications',
   'GET /v1/overview/search',

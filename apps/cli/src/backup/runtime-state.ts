@@ -9,8 +9,8 @@ import type { BackupTree, BackupZnode } from '@corral/storage';
  */
 export type Treatment = 'restore' | 'skip' | 'if-missing';
 
-/** Lease records, probe results and stop reservations. The patterns allow a chroot in front. */
-const RUNTIME_PATHS = /\/corral\/(?:(?:leases|registry\/(?:leases|records|departures|availability))\/|stops$)/;
+/** Lease records, probe results, the timeline and stop reservations. The patterns allow a chroot in front. */
+const RUNTIME_PATHS = /\/corral\/(?:(?:journal|leases|registry\/(?:leases|records|departures|availability))\/|stops$)/;
 
 /** Recognizes the runtime state of Corral's modules. Most roots are configurable, so it goes by names, data and neighbours. */
 export function treatmentOf({ data, path }: BackupZnode, tree: Pick<BackupTree, 'has'>): Treatment {

@@ -1,5 +1,6 @@
 import type { ConfigApi } from './config/config.js';
 import type { CoordinationApi } from './coordination/coordination.js';
+import type { EventsApi } from './events/events.js';
 import type { FailoverApi } from './failover/failover.js';
 import type { RegistryApi } from './registry/registry.js';
 import type { ShardingApi } from './sharding/sharding.js';
@@ -18,6 +19,7 @@ import type { ShardingApi } from './sharding/sharding.js';
 export interface Api {
   readonly registry: RegistryApi;
   readonly config: ConfigApi;
+  readonly events: EventsApi;
   readonly failover: FailoverApi;
   readonly sharding: ShardingApi;
   readonly coordination: CoordinationApi;

@@ -50,6 +50,7 @@ export function directApi(
       async () => (await import('./config.js')).directConfig(parts, actor, await registry(), { keys, logger }),
       { subscribe },
     ),
+    events: lazyFeature(async () => (await import('./events.js')).directEvents(client, actor)),
     failover: lazyFeature(async () => (await import('./failover.js')).directFailover(parts, actor)),
     sharding: lazyFeature(async () => (await import('./sharding.js')).directSharding(parts, actor)),
     coordination: lazyFeature(async () =>

@@ -47,7 +47,7 @@ export function registryOperations(
     },
     changeAvailability: async ({ id, service, ...change }, { actor, signal }) => {
       const changing = changeAvailability(client, registry, { id, service }, change, (act) =>
-        journal.record(act, actor.name),
+        journal.record(act, actor.name), actor.name,
       );
       if (!(await unlessAborted(changing, signal))) throw noInstance({ id, service });
       const view = registry.view(service);

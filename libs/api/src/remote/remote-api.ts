@@ -24,6 +24,7 @@ export function remoteApi(platform: PlatformClient, options: RemoteOptions = {})
   return {
     registry: lazyFeature(async () => (await import('./registry.js')).remoteRegistry(connection)),
     config: lazyFeature(async () => (await import('./config.js')).remoteConfig(connection), { subscribe }),
+    events: lazyFeature(async () => (await import('./events.js')).remoteEvents(connection)),
     failover: lazyFeature(async () => (await import('./failover.js')).remoteFailover(connection)),
     sharding: lazyFeature(async () => (await import('./sharding.js')).remoteSharding(connection)),
     coordination: lazyFeature(async () => (await import('./coordination.js')).remoteCoordination(connection)),

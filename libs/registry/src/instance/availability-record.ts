@@ -6,6 +6,8 @@ import type { OperatorChange } from './operator-change.js';
 export interface AvailabilityRecord extends OperatorChange {
   /** See `processOf`. */
   readonly process: string;
+  /** Who made the last change, for the timeline. */
+  readonly by?: string;
 }
 
 const STATUSES: readonly unknown[] = ['DRAINING', 'DOWN'] satisfies InstanceStatus[];
@@ -39,10 +41,11 @@ export function changeFor(
 
 /** `undefined` when it is missing or damaged. */
 export function availabilityIn(data: Buffer | undefined): AvailabilityRecord | undefined {
-  const { process, status, weight } = (data && objectIn(data)) ?? {};
+  const { by, process, status, weight } = (data && objectIn(data)) ?? {};
   if (typeof process !== 'string') return undefined;
   return {
     process,
+    ...(typeof by === 'string' && { by }),
     status: STATUSES.includes(status) ? (status as InstanceStatus) : undefined,
     weight: typeof weight === 'number' && weight >= 0 ? weight : undefined,
   };

@@ -21,8 +21,9 @@ export async function changeAvailability(
   instance: { readonly service: string; readonly id: string },
   change: OperatorChange,
   record: (act: JournalAct) => void,
+  author?: string,
 ): Promise<boolean> {
-  if (!(await write(client, registry, instance, change))) return false;
+  if (!(await write(client, registry, instance, change, author))) return false;
   const verb = change.status === 'DRAINING' ? 'drained' : 'changed status or weight of';
   record({ kind: 'service', name: instance.service, text: `${verb} instance ${instance.id}` });
   return true;
@@ -33,6 +34,7 @@ async function write(
   registry: Registry,
   { id, service }: { readonly service: string; readonly id: string },
   change: OperatorChange,
+  author: string | undefined,
 ): Promise<boolean> {
   const path = registry.layout.instance(service, id);
   const patch = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
@@ -46,7 +48,7 @@ async function write(
     const lease = leaseId === undefined ? undefined : await client.getOrUndefined(writes.recordPath(leaseId));
     const record = lease && decodeLeaseRecord(lease.data);
     // First, so that a registration that ends before the change returns with it. A static instance never registers again.
-    if (instance.serviceType !== 'PERMANENT') await storeAvailability(client, registry.layout, instance, change);
+    if (instance.serviceType !== 'PERMANENT') await storeAvailability(client, registry.layout, instance, change, author);
     if (leaseId !== undefined && lease !== undefined && record !== undefined) {
       // The keeper writes the instance from the record of its lease.
       if ((await writes.change(leaseId, changedRecord(record, patch), lease.stat.version)) === 'done') return true;

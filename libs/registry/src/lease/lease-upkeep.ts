@@ -270,7 +270,7 @@ export class LeaseUpkeep {
         if (duty === 'markSilent')
           return writes.touch(leaseId, (lease.record = withSilence(lease.record, true)), version);
         step(lease, 'endBegun');
-        const outcome = await writes.end(leaseId, lease.record, version, duty !== 'expired');
+        const outcome = await writes.end(leaseId, lease.record, version, duty !== 'expired', duty === 'revoked');
         if (outcome === 'done') this.leases.delete(leaseId);
         return outcome;
       });

@@ -194,10 +194,10 @@ export class LeaseWrites {
   }
 
   /** Ends the lease and its instance. `isWanted`: the instance deregisters, so consumers do not keep it. */
-  async end(leaseId: string, record: LeaseRecord, version: number, isWanted: boolean): Promise<WriteOutcome> {
+  async end(leaseId: string, record: LeaseRecord, version: number, isWanted: boolean, isRevoked = false): Promise<WriteOutcome> {
     const ended = ops.delete(this.recordPath(leaseId), version);
     const removed = ops.delete(this.instancePath(record));
-    const outcome = isWanted ? await this.#depart(ended, removed, record) : undefined;
+    const outcome = isWanted ? await this.#depart(ended, removed, record, isRevoked) : undefined;
     if (outcome !== undefined) return outcome;
     const error = await this.#multi([ended, removed], record);
     if (indexOf(error) === 1) return outcomeOf(await this.#multi([ended], record));
@@ -209,10 +209,13 @@ export class LeaseWrites {
     ended: MultiOperation,
     removed: MultiOperation,
     record: LeaseRecord,
+    isRevoked: boolean,
   ): Promise<WriteOutcome | undefined> {
     const { service, id } = record.instance;
     const departure = this.#layout.departure(service, id);
-    const changes = [ended, ops.create(departure), removed, ops.delete(departure)];
+    // The timeline reads a change of the signal as a revocation.
+    const mark = isRevoked ? [ops.set(departure, '')] : [];
+    const changes = [ended, ops.create(departure), ...mark, removed, ops.delete(departure)];
     for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
       const error = await this.#multi(changes, record);
       if ((indexOf(error) ?? 0) === 0) return outcomeOf(error);

@@ -37,6 +37,7 @@ export async function storeAvailability(
   layout: Layout,
   instance: RegisteredInstance,
   change: OperatorChange,
+  by?: string,
 ): Promise<void> {
   const path = layout.availability(instance.service, instance.id);
   const attempt = async (): Promise<void> => {
@@ -45,9 +46,9 @@ export async function storeAvailability(
     if (znode === undefined) {
       if (record === undefined) return;
       await client.ensurePath(parentPath(path));
-      await client.create(path, JSON.stringify(record));
+      await client.create(path, JSON.stringify({ ...record, by }));
     } else if (record === undefined) await client.delete(path, { version: znode.stat.version });
-    else await client.set(path, JSON.stringify(record), { version: znode.stat.version });
+    else await client.set(path, JSON.stringify({ ...record, by }), { version: znode.stat.version });
   };
   await compareAndSet(attempt, { triesMax: TRIES_MAX, shouldRetry: isOvertaken }).catch(unlessDenied);
 }

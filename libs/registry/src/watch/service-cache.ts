@@ -6,7 +6,7 @@ import { RegistryClosedError } from '../errors.js';
 import type { SelfPreservationOptions } from '../self-preservation/self-preservation.js';
 import { decodeVanishedRecord } from '../self-preservation/vanished-record.js';
 import { type HealthRecord, healthRecordIn } from '../health/health-record.js';
-import { decodeInstance } from '../instance/curator-json.js';
+import { decodeInstance, type RegisteredInstance } from '../instance/curator-json.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { Layout, RecordKind } from '../layout.js';
 import type { InstanceCopies } from '../local-copy/instance-copies.js';
@@ -24,6 +24,7 @@ export interface CacheParts {
   readonly region?: string | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly onInstanceRead?: (instance: RegisteredInstance, znode: Znode) => void;
   readonly onBadInstance: (bad: BadInstance) => void;
   /** `waitMs`: how long a new cache waits for the ensemble before it shows the copy. */
   readonly localCopy?: { readonly copies: InstanceCopies; waitMs(): number } | undefined;
@@ -175,7 +176,7 @@ export class ServiceCache {
   async #showMemberCopy(): Promise<void> {
     const { client, logger } = this.#parts;
     const read = async (reader: Client, signal: AbortSignal): Promise<ServiceInstance[]> => {
-      const cache = new ServiceCache(this.service, { ...this.#parts, client: reader, localCopy: undefined });
+      const cache = new ServiceCache(this.service, { ...this.#parts, client: reader, localCopy: undefined, onInstanceRead: undefined });
       try {
         await cache.ready({ signal });
         return [...cache.instances.values()];
@@ -247,9 +248,11 @@ export class ServiceCache {
   }
 
   /** A damaged znode is reported. An instance that was known before stays as it was; one that was not is left out. */
-  #readInstance(id: string, { data }: Znode): void {
+  #readInstance(id: string, znode: Znode): void {
     try {
-      this.#state.registered(decodeInstance(this.service, id, data));
+      const instance = decodeInstance(this.service, id, znode.data);
+      this.#state.registered(instance);
+      this.#parts.onInstanceRead?.(instance, znode);
     } catch (error) {
       const fault = error instanceof Error ? error : new Error(String(error));
       this.#tell(this.#parts.onBadInstance, { service: this.service, id, error: fault });

@@ -216,6 +216,18 @@ export class PlatformSettings {
   @IntegerSetting('limits.queuedMsMax', { min: 100, max: 600_000 })
   queuedMsMax = 5_000;
 
+  /** Whether this platform takes part in recording the timeline. It serves the timeline either way. */
+  @FlagSetting('events.enabled')
+  eventsEnabled = true;
+
+  /** How long the timeline keeps an event. Give all platforms the same value. */
+  @IntegerSetting('events.retentionMs', { min: 60_000, max: 366 * 86_400_000 })
+  eventsRetentionMs = 7 * 86_400_000;
+
+  /** The compressed size of the timeline, above which the oldest events are deleted. */
+  @IntegerSetting('events.sizeBytesMax', { min: 65_536, max: 2 ** 28 })
+  eventsSizeBytesMax = 32 * 2 ** 20;
+
   /** After another platform has started, this one asks the connections above its share to reconnect. */
   @FlagSetting('rebalance.enabled')
   rebalanceEnabled = true;

@@ -1,6 +1,7 @@
 /** The group `platform.webhooks` of a corral.yaml. */
 import { NAME_PATTERN } from '@corral/live-config/internal';
 import { systemCodeIn } from '@corral/primitives';
+import { EVENT_KINDS, isKindPattern } from '@corral/recipes/internal';
 import { readFileSync } from 'node:fs';
 import type { EntryProblem } from './named-entries.js';
 
@@ -21,8 +22,8 @@ export interface WebhookSpec {
   readonly secretFile?: string;
   /** `slack`: the body is `{"text"}`. Default: `standard`. */
   readonly format?: 'slack' | 'standard';
-  /** Default: all. */
-  readonly events?: readonly EventType[];
+  /** Also kinds of the timeline, or their families. Default: all of `EVENT_TYPES`. */
+  readonly events?: readonly string[];
   /** Limits the events of configuration and approvals. Default: all. */
   readonly namespaces?: readonly string[];
 }
@@ -52,8 +53,8 @@ export function problemOfWebhook(spec: unknown): EntryProblem | undefined {
   if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/u.test(new URL(url).protocol)) {
     return 'url is missing or invalid; allowed: an address that begins with http:// or https://';
   }
-  if (!isListOf(events, (type) => EVENT_TYPES.includes(type as EventType))) {
-    return `events is ${JSON.stringify(events)}; allowed: a list of ${EVENT_TYPES.join(', ')}`;
+  if (!isListOf(events, (type) => EVENT_TYPES.includes(type as EventType) || isKindPattern(type))) {
+    return `events is ${JSON.stringify(events)}; allowed: a list of ${[...EVENT_TYPES, ...EVENT_KINDS].join(', ')}`;
   }
   if (!isListOf(namespaces, (name) => NAME_PATTERN.test(name)))
     return `namespaces is ${JSON.stringify(namespaces)}; allowed: a list of names`;

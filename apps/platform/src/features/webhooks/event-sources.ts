@@ -1,3 +1,4 @@
+import type { EventKind } from '@corral/api';
 import { DEFAULTS, namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore, type ReleaseInfo } from '@corral/live-config';
@@ -14,7 +15,7 @@ const RELEASES_MAX = 100;
 export interface SourceEvent {
   /** Unique within its source, and the same on every platform. */
   readonly key: string;
-  readonly type: EventType;
+  readonly type: EventKind | EventType;
   readonly atMs: number;
   readonly data: object;
 }

@@ -1,5 +1,6 @@
-import { type Client, type Fence, ops } from '@corral/client';
+import { type Client, type Fence, type MultiOperation, ops } from '@corral/client';
 import { decodeRecord, encodeRecord, newerRecordError } from '@corral/primitives';
+import { type EventLog, type EventQuery, isOfKind } from '@corral/recipes/internal';
 import { createHash } from 'node:crypto';
 import type { EventSource, SourceEvent } from './event-sources.js';
 
@@ -12,6 +13,8 @@ export interface Message {
 
 /** Events per transaction, which may have 1 MiB. */
 const BATCH_SIZE = 10;
+/** Events of the timeline are smaller. */
+const TIMELINE_BATCH_SIZE = 50;
 const PERSISTENT = { mode: 'persistent', parents: 'persistent' } as const;
 
 /** The undelivered events of one webhook, and for each source the events that were queued. Only the holder of the fence writes. */
@@ -58,16 +61,40 @@ export class Outbox {
       const batch = fresh.slice(from, from + BATCH_SIZE);
       for (const { key } of batch) seen.add(key);
       const data = encodeRecord({ keys: events.map(({ key }) => key).filter((key) => seen.has(key)) });
-      const queued = batch.filter(isWanted).map((event) =>
-        ops.create(`${this.#home}/outbox/event-`, encodeRecord(messageOf(source, event, this.#nowMs())), {
-          mode: 'persistent-sequential',
-        }),
-      );
+      const queued = batch.filter(isWanted).map((event) =>this.#queueing(messageOf(source, event, this.#nowMs()))      );
       await this.#client.multi(
         [znode === undefined && from === 0 ? ops.create(path, data) : ops.set(path, data), ...queued],
         this.#call,
       );
     }
+  }
+
+  /** Queues one page of the timeline, in one transaction with its cursor. The first call only notes where to begin. @returns whether there is more */
+  async collectTimeline(log: EventLog, filter: EventQuery): Promise<boolean> {
+    const path = `${this.#home}/cursor`;
+    const znode = await this.#client.getOrUndefined(path, this.#read);
+    const cursor = znode && parse<{ cursor: number }>(znode.data)?.cursor;
+    if (znode === undefined || typeof cursor !== 'number') {
+      const data = encodeRecord({ cursor: await log.lastId(this.#read) });
+      await this.#client.multi([znode === undefined ? ops.create(path, data) : ops.set(path, data)], this.#call);
+      return false;
+    }
+    // A new timeline begins with what existed before it.
+    const sinceMs = znode.stat.ctimeMs;
+    const page = await log.page({ ...filter, cursor, sinceMs, limit: TIMELINE_BATCH_SIZE }, this.#read);
+    if (page.cursor === cursor) return false;
+    const queued = page.events
+      .filter(({ kind }) => filter.kinds?.some((wanted) => isOfKind(kind, wanted)))
+      .map((data) => {
+        const event = { key: String(data.id), type: data.kind, atMs: data.atMs, data };
+        return this.#queueing(messageOf({ name: 'timeline' }, event, this.#nowMs()));
+      });
+    await this.#client.multi([ops.set(path, encodeRecord({ cursor: page.cursor })), ...queued], this.#call);
+    return page.hasMore;
+  }
+
+  #queueing(message: Message): MultiOperation {
+    return ops.create(`${this.#home}/outbox/event-`, encodeRecord(message), { mode: 'persistent-sequential' });
   }
 
   /** Without `seen` nothing could be queued again. Its loss repeats events, which receivers deduplicate. */
@@ -109,7 +136,7 @@ export class Outbox {
   }
 }
 
-function messageOf({ name }: EventSource, { key, type, atMs, data }: SourceEvent, queuedAtMs: number): Message {
+function messageOf({ name }: Pick<EventSource, 'name'>, { key, type, atMs, data }: SourceEvent, queuedAtMs: number): Message {
   const body = JSON.stringify({ type, timestamp: new Date(atMs).toISOString(), data });
   const id = `msg_${hashOf(`${name} ${key} ${body}`)}`;
   return { id, body, queuedAtMs };

@@ -17,6 +17,9 @@ interface EventData {
   readonly from?: string;
   readonly to?: string;
   readonly cause?: string;
+  /** Of an event of the timeline. */
+  readonly subject?: { readonly name: string };
+  readonly text?: string;
 }
 
 const scopeOf = ({ application, namespace }: EventData): string => `${namespace}/${application}`;
@@ -39,11 +42,15 @@ const SENTENCES: Readonly<Record<EventType, (data: EventData) => string>> = {
     `Failover group ${group}: ${to} is active${from ? ` instead of ${from}` : ''}${noteOf(cause)}`,
 };
 
+function timelineSentence({ subject, text }: EventData): string | undefined {
+  return subject === undefined || subject.name === '*' ? text : `${subject.name}: ${text}`;
+}
+
 /** The standard body of an event as one sentence, for Slack's incoming webhooks. */
 export function slackBody(body: string): string {
   const { data, type } = JSON.parse(body) as { readonly type: string; readonly data: EventData };
   // A later release may have queued an event of a new type.
-  const plain = Object.hasOwn(SENTENCES, type) ? SENTENCES[type as EventType](data) : type;
+  const plain = Object.hasOwn(SENTENCES, type) ? SENTENCES[type as EventType](data) : (timelineSentence(data) ?? type);
   // Unescaped, a comment could mention everyone, or disguise a link.
   const text = plain.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
   return JSON.stringify({ text: text.slice(0, TEXT_LENGTH_MAX) });

@@ -2,6 +2,7 @@ import { type Client, ClientClosedError } from '@corral/client';
 import { linkSignals, pause } from '@corral/client/internal';
 import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
 import { Election, type Grant } from '@corral/recipes';
+import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipes/internal';
 import { inBatches } from '../../core/in-batches.js';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
 import type { Worker } from '../workers/workers.js';
@@ -23,6 +24,7 @@ const OUTBOX_SIZE_MAX = 10_000;
 export interface WebhookParts {
   readonly client: Client;
   readonly sources: () => Promise<readonly EventSource[]>;
+  readonly timeline: EventLog;
   readonly send: (message: Message, signal: AbortSignal) => Promise<void>;
   readonly logger: Logger;
 }
@@ -78,7 +80,7 @@ export class Webhook implements Worker {
     const outbox = new Outbox(this.#parts.client, home, { fence: grant.fence, signal });
     try {
       const isNew = await outbox.open();
-      await Promise.all([this.#collect(outbox, isNew, signal), this.#deliver(outbox, signal)]);
+      await Promise.all([this.#collect(outbox, isNew, signal), this.#collectTimeline(outbox, signal), this.#deliver(outbox, signal)]);
     } finally {
       failed.abort();
       release();
@@ -110,6 +112,18 @@ export class Webhook implements Worker {
         await inBatches(await this.#parts.sources(), (source) => collect(source, isBaseline));
       if (isBaseline) await outbox.markStarted();
       await this.#pause(POLL_MS, signal);
+    }
+  }
+
+  async #collectTimeline(outbox: Outbox, signal: AbortSignal): Promise<void> {
+    const { events = [], namespaces } = this.#spec;
+    const kinds = events.filter(isKindPattern);
+    const mayRead = ({ subject }: TimelineEvent): boolean =>
+      subject.kind !== 'application' || namespaces?.includes(subject.name.split('/')[0]!) !== false;
+    while (kinds.length > 0) {
+      const hasRoom = (await outbox.names()).length < OUTBOX_SIZE_MAX;
+      const hasMore = hasRoom && (await outbox.collectTimeline(this.#parts.timeline, { kinds, mayRead }));
+      if (!hasMore) await this.#pause(POLL_MS, signal);
     }
   }
 

@@ -1,3 +1,4 @@
+import { EventLog } from '@corral/recipes/internal';
 import { Module } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -7,6 +8,7 @@ import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ConfigModule } from '../config/config.module.js';
+import { EventsModule } from '../events/events.module.js';
 import { FailoverModule } from '../failover/failover.module.js';
 import { ProbeGuard } from '../workers/probe-guard.js';
 import { Workers } from '../workers/workers.js';
@@ -17,16 +19,16 @@ import { Webhook } from './webhook.js';
 
 const WEBHOOKS = Symbol('WEBHOOKS');
 
-/** Signed notifications of releases, rollbacks, approvals and failovers. */
+/** Signed notifications of releases, rollbacks, approvals, failovers and events of the timeline. */
 @Module({
-  imports: [ConfigModule, FailoverModule, WorkersModule],
+  imports: [ConfigModule, EventsModule, FailoverModule, WorkersModule],
   providers: [
     EventSources,
     {
       provide: WEBHOOKS,
-      inject: [Host, Ensemble, PLATFORM_CONFIG, LOG, EventSources, ProbeGuard, PlatformMetrics],
+      inject: [Host, Ensemble, PLATFORM_CONFIG, LOG, EventSources, ProbeGuard, PlatformMetrics, EventLog],
       useFactory: (
-        ...[host, ensemble, config, log, sources, guard, metrics]: [
+        ...[host, ensemble, config, log, sources, guard, metrics, timeline]: [
           Host,
           Ensemble,
           PlatformConfig,
@@ -34,6 +36,7 @@ const WEBHOOKS = Symbol('WEBHOOKS');
           EventSources,
           ProbeGuard,
           PlatformMetrics,
+          EventLog,
         ]
       ) => {
         const webhooks = [...config.webhooks].map(
@@ -41,6 +44,7 @@ const WEBHOOKS = Symbol('WEBHOOKS');
             new Webhook(name, spec, {
               client: ensemble.client,
               sources: () => sources.all(),
+              timeline,
               send: (message, signal) => sendMessage(spec, message, host, guard, signal),
               logger: libraryLogger(log, 'webhooks'),
             }),

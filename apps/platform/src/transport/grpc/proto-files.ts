@@ -6,6 +6,7 @@ export const PROTO_FILES = [
   'corral/registry/v1/registry.proto',
   'corral/config/v1/config.proto',
   'corral/coordination/v1/coordination.proto',
+  'corral/events/v1/events.proto',
   'corral/failover/v1/failover.proto',
   'corral/sharding/v1/sharding.proto',
   'envoy/service/discovery/v3/discovery.proto',

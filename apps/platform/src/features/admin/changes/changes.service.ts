@@ -1,15 +1,16 @@
 import { Failover, type Transition } from '@corral/failover';
-import { Journal } from '@corral/recipes/internal';
+import { EventLog, Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { inBatches } from '../../../core/in-batches.js';
 import type { Call } from '../../../core/operations/call.js';
 import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
-import { mayDo, type Subject } from '../../../core/security/access.js';
+import { mayDo } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
+import { accessSubjectOf, readableBy } from '../../events/event-access.js';
 import type { ChangeList, ChangeView } from '../responses.js';
 import { ChangesQuery } from './dto/changes.query.js';
-import { Registrations } from './registrations.js';
+import { INSTANCE_KINDS, instanceChanges, Registrations } from './registrations.js';
 
 const LIMIT_DEFAULT = 20;
 /** Callers that ask within this time share an answer. */
@@ -26,13 +27,20 @@ export class ChangesService {
     private readonly failover: Failover,
     private readonly registrations: Registrations,
     private readonly journal: Journal,
+    private readonly log: EventLog,
   ) {}
 
   /** Newest first. */
   @Operation({ role: 'reader', on: anyGrant })
   async list({ caller }: Call, { limit = LIMIT_DEFAULT }: ChangesQuery): Promise<ChangeList> {
-    const changes = await this.#shared();
-    return { changes: changes.filter((change) => mayDo(caller, 'reader', subjectOf(change))).slice(0, limit) };
+    const query = { order: 'newest', kinds: INSTANCE_KINDS, expand: true, limit, mayRead: readableBy(caller) } as const;
+    const [shared, { events }] = await Promise.all([
+      this.#shared(),
+      this.log.page(query, { signal: this.ensemble.deadline() }),
+    ]);
+    const present = shared.filter((change) => mayDo(caller, 'reader', accessSubjectOf(change)));
+    const changes = [...present, ...instanceChanges(events, present)].sort((a, b) => b.atMs - a.atMs);
+    return { changes: changes.slice(0, limit) };
   }
 
   #shared(): Promise<readonly ChangeView[]> {
@@ -64,22 +72,6 @@ export class ChangesService {
     return states.flatMap(({ group, transitions }) =>
       transitions.map((transition) => transitionChange(group, transition)),
     );
-  }
-}
-
-/** What a caller must be allowed to read to hear of the change. */
-export function subjectOf({ kind, name }: Pick<ChangeView, 'kind' | 'name'>): Subject {
-  switch (kind) {
-    case 'application':
-      return { kind: 'namespace', namespace: name.split('/')[0] ?? '' };
-    case 'service':
-      return { kind, service: name };
-    case 'failover-group':
-    case 'shard-group':
-      return { kind, group: name };
-    case 'znode':
-    case 'session':
-      return { kind: 'everything' };
   }
 }
 

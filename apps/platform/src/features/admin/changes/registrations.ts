@@ -1,3 +1,4 @@
+import type { TimelineEvent } from '@corral/api';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { isServiceName } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
@@ -42,4 +43,20 @@ export class Registrations {
 function changeOf({ address, id, port, registeredAtMs, service }: ServiceInstance): ChangeView {
   const place = port === undefined ? address : `${address}:${port}`;
   return { atMs: registeredAtMs, kind: 'service', name: service, text: `instance ${id} registered at ${place}` };
+}
+
+/** Drains are in the journal. */
+export const INSTANCE_KINDS = [
+  ...['registered', 'left', 'lost', 'replaced', 'revoked', 'gone'].map((what) => `instance.${what}`),
+  'check',
+];
+
+/** Events, newest first, as changes. The timeline lags a little, so present registrations are listed already, and are not repeated. */
+export function instanceChanges(events: readonly TimelineEvent[], listed: readonly ChangeView[]): ChangeView[] {
+  const known = new Set(listed.map(({ name, text }) => `${name} ${text}`));
+  return events.flatMap(({ atMs, subject: { kind, name }, text: sentence }) => {
+    const text = sentence.replace(/^I/u, 'i');
+    if (kind !== 'service' || known.delete(`${name} ${text.split(' with version ')[0]}`)) return [];
+    return [{ atMs, kind, name, text }];
+  });
 }

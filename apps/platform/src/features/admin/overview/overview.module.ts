@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { ConfigModule } from '../../config/config.module.js';
+import { EventsModule } from '../../events/events.module.js';
 import { FailoverModule } from '../../failover/failover.module.js';
 import { RegistryModule } from '../../registry/registry.module.js';
 import { ShardingModule } from '../../sharding/sharding.module.js';
@@ -11,7 +12,7 @@ import { Problems } from './problems.js';
 
 /** Recent changes, problems and search, over all features. */
 @Module({
-  imports: [ConfigModule, RegistryModule, FailoverModule, ShardingModule],
+  imports: [EventsModule, ConfigModule, RegistryModule, FailoverModule, ShardingModule],
   controllers: [OverviewController],
   providers: [Registrations, ChangesService, Problems, OverviewService],
 })

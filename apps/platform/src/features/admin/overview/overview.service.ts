@@ -5,7 +5,7 @@ import { anyGrant, Operation } from '../../../core/operations/operation.decorato
 import { type Caller, mayDo } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
-import { subjectOf } from '../changes/changes.service.js';
+import { accessSubjectOf } from '../../events/event-access.js';
 import type { ApplicationSummaries, ProblemList, SearchMatch, SearchMatches } from '../responses.js';
 import { SearchQuery } from './dto/search.query.js';
 import { Problems } from './problems.js';
@@ -23,7 +23,7 @@ export class OverviewService {
 
   @Operation({ role: 'reader', on: anyGrant })
   async problems({ caller }: Call): Promise<ProblemList> {
-    return { problems: (await this.found.all()).filter((problem) => mayDo(caller, 'reader', subjectOf(problem))) };
+    return { problems: (await this.found.all()).filter((problem) => mayDo(caller, 'reader', accessSubjectOf(problem))) };
   }
 
   @Operation({ role: 'reader', on: anyGrant })

@@ -1,0 +1,59 @@
+import { EVENTS } from '@corral/api/internal';
+import { EventLog } from '@corral/recipes/internal';
+import { Registry } from '@corral/registry';
+import { Module } from '@nestjs/common';
+import { hostname } from 'node:os';
+import type { Logger } from 'pino';
+import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { libraryLogger } from '../../core/logging/log.js';
+import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
+import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
+import { apiController } from '../../transport/api-controller.js';
+import { EnsembleSurvey } from '../admin/members/ensemble-survey.js';
+import { MembersModule } from '../admin/members/members.module.js';
+import { RegistryModule } from '../registry/registry.module.js';
+import { Workers } from '../workers/workers.js';
+import { EventsController } from './events.controller.js';
+import { EventsService } from './events.service.js';
+import { createRecorder } from './recorder/create-recorder.js';
+
+const RECORDER = Symbol('EventRecorder');
+
+type Dependencies = [Ensemble, Registry, EnsembleSurvey, PlatformConfig, Logger, PlatformMetrics];
+
+function recorderWorkers(...[ensemble, registry, survey, config, log, metrics]: Dependencies): Workers {
+  const host = hostname();
+  const recorder = config.eventsEnabled
+    ? createRecorder(ensemble.client, registry, {
+        configRoot: config.configRoot,
+        retention: { ageMs: config.eventsRetentionMs, sizeBytes: config.eventsSizeBytesMax },
+        platform: { name: `${host}:${config.httpPort}`, host },
+        askMembers: () => survey.ask(),
+        logger: libraryLogger(log, 'events'),
+      })
+    : undefined;
+  metrics.counter(
+    'event_recording_failures_total',
+    'Attempts to write the timeline that failed, and were repeated.',
+    () => recorder?.failureCount ?? 0,
+  );
+  return new Workers(recorder === undefined ? [] : [recorder], ensemble, log);
+}
+
+/** Records and serves the timeline. */
+@Module({
+  imports: [RegistryModule, MembersModule],
+  controllers: [apiController(EVENTS, EventsService), EventsController],
+  providers: [
+    { provide: EventLog, inject: [Ensemble], useFactory: ({ client }: Ensemble) => new EventLog(client) },
+    {
+      provide: RECORDER,
+      inject: [Ensemble, Registry, EnsembleSurvey, PLATFORM_CONFIG, LOG, PlatformMetrics],
+      useFactory: recorderWorkers,
+    },
+    EventsService,
+  ],
+  exports: [EventLog],
+})
+export class EventsModule {}

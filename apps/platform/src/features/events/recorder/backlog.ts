@@ -1,0 +1,80 @@
+import type { Source } from '../sources/source.js';
+
+/** A znode of a source. */
+export interface Place {
+  readonly path: string;
+  readonly names: readonly string[];
+  readonly source: Source;
+}
+
+export interface Observation extends Omit<Place, 'source'> {
+  readonly source: Pick<Source, 'describe'>;
+  /** JSON; `undefined` if there is no fact. */
+  readonly fact: string | undefined;
+  readonly zxid: number;
+  readonly atMs: number;
+  /** On the monotonic clock. */
+  readonly seenAtMs: number;
+  readonly isWitnessed: boolean;
+}
+
+const OBSERVATIONS_MAX = 200_000;
+
+/** The present facts, and their recent changes. With these, a platform continues the log where a failed recorder has stopped. Pure. */
+export class Backlog {
+  /** The newest observation of each path. A deletion stays for a while, so that a late read cannot undo it. */
+  readonly latest = new Map<string, Observation>();
+  /** In the order of arrival. */
+  #pending: Observation[] = [];
+  #deletions: Observation[] = [];
+
+  get size(): number {
+    return this.#pending.length;
+  }
+
+  /** Reads and notifications overtake each other, so an observation may be older than the latest of its path. */
+  add(observation: Observation, isNews = false): void {
+    const { fact, path, zxid } = observation;
+    const known = this.latest.get(path);
+    if (known?.fact === fact && !isNews) return;
+    // One transaction may delete a znode and create it again.
+    const isReplaced = isNews && known?.fact !== undefined && known.zxid === zxid;
+    if (isReplaced) return;
+    if (known === undefined || zxid >= known.zxid) this.latest.set(path, observation);
+    if (fact === undefined) this.#deletions.push(observation);
+    this.#pending.push(observation);
+  }
+
+  /** The changes up to a transaction, in commit order. Of those of one path in one transaction, the last counts. */
+  through(zxid: number): { readonly changes: Observation[]; readonly done: () => void } {
+    const taken = new Set(this.#pending.filter((each) => each.zxid <= zxid));
+    const isReplaced = (each: Observation, next: Observation | undefined): boolean =>
+      each.fact === undefined && next?.path === each.path && next.zxid === each.zxid;
+    return {
+      changes: [...taken].sort((a, b) => a.zxid - b.zxid).filter((each, at, all) => !isReplaced(each, all[at + 1])),
+      done: () => (this.#pending = this.#pending.filter((each) => !taken.has(each))),
+    };
+  }
+
+  /** Drops what the log has described, and says which paths still have changes. */
+  dropThrough(zxid: number): Set<string> {
+    this.#pending = this.#pending.filter((each) => each.zxid > zxid);
+    return new Set(this.#pending.map(({ path }) => path));
+  }
+
+  requeue(observation: Observation): void {
+    this.#pending.push(observation);
+  }
+
+  /** @returns the highest zxid among the changes that were dropped; 0 if none were */
+  forgetBefore(atMs: number): number {
+    for (const deletion of takeOld(this.#deletions, atMs))
+      if (this.latest.get(deletion.path) === deletion) this.latest.delete(deletion.path);
+    return takeOld(this.#pending, atMs).reduce((max, { zxid }) => Math.max(max, zxid), 0);
+  }
+}
+
+function takeOld(list: Observation[], atMs: number): Observation[] {
+  const young = list.findIndex(({ seenAtMs }) => seenAtMs >= atMs);
+  return list.splice(0, young < 0 ? list.length : Math.max(young, list.length - OBSERVATIONS_MAX));
+}

@@ -1,0 +1,44 @@
+import type { Client } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import { EVENT_PATHS } from '@corral/recipes/internal';
+import type { Registry } from '@corral/registry';
+import { rejectionSource, releaseSource } from '../sources/config-sources.js';
+import { Departures } from '../sources/departures.js';
+import { GROUP_ROOTS, GROUP_SOURCES } from '../sources/group-sources.js';
+import { instanceFactOf } from '../sources/instance-facts.js';
+import { inboxSource, journalSource } from '../sources/journal-sources.js';
+import { RegistrySources } from '../sources/registry-sources.js';
+import { platformSource } from '../sources/server-sources.js';
+import { EventRecorder, type RecorderParts } from './event-recorder.js';
+import { FactReader } from './fact-reader.js';
+import { type ObserverParts, TreeObserver } from './tree-observer.js';
+
+export interface RecorderOptions extends Pick<RecorderParts, 'askMembers' | 'retention'> {
+  readonly configRoot: string;
+  readonly platform: ObserverParts['platform'];
+  readonly logger: Logger;
+}
+
+/** A recorder of all sources. It does not watch leases, so heartbeats cost it nothing. */
+export function createRecorder(client: Client, registry: Registry, options: RecorderOptions): EventRecorder {
+  const { askMembers, configRoot, logger, platform, retention } = options;
+  const { layout } = registry;
+  const departures = new Departures(layout);
+  const { all, instances } = new RegistrySources(registry, departures);
+  const sources = [
+    ...[...all, releaseSource(client, configRoot), rejectionSource(configRoot), ...GROUP_SOURCES],
+    ...[journalSource, inboxSource, platformSource],
+  ];
+  const reader = new FactReader(client, sources, departures, logger);
+  registry.onInstanceRead = (instance, znode) => {
+    const { id, service } = instance;
+    const place = { path: layout.instance(service, id), names: [service, id], source: instances };
+    reader.offer(place, znode, instanceFactOf(instance, znode));
+  };
+  const roots = [
+    ...[layout.root, `${layout.stateRoot}/records`, layout.availabilities],
+    ...[configRoot, ...GROUP_ROOTS, EVENT_PATHS.journal],
+  ];
+  const observer = new TreeObserver({ client, reader, departures, roots, platform, logger });
+  return new EventRecorder({ client, observer, reader, askMembers, retention, logger });
+}

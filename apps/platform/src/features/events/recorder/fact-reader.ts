@@ -1,0 +1,183 @@
+import { type Client, NoAuthError, type WatchEvent, type Znode } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
+import { describeError, type Logger } from '@corral/primitives';
+import { inBatches } from '../../../core/in-batches.js';
+import type { Departures } from '../sources/departures.js';
+import type { Source } from '../sources/source.js';
+import { Backlog, type Observation, type Place } from './backlog.js';
+import { SourcePaths } from './source-paths.js';
+
+/** Immediate reads of `budgeted` sources between two calls of `refill`. A large znode counts as several. */
+const BUDGET = 64;
+const BYTES_PER_READ = 2048;
+
+/** Turns notifications into observations, with as few reads as possible. */
+export class FactReader {
+  readonly backlog = new Backlog();
+  /** Whether notifications arrive without interruption. */
+  isWitness = false;
+  /** The newest transaction that a notification or a read has shown. */
+  highestZxid = 0;
+  #highestReadZxid = 0;
+  #budget = BUDGET;
+  readonly #clock: HostClock;
+  readonly #paths: SourcePaths;
+  /** Changed, and not read since: with the zxid of the change. Only the recorder reads these. */
+  readonly #deferred = new Map<string, number>();
+  /** Created, and not read since. */
+  readonly #unread = new Map<string, number>();
+  readonly #reads = new Set<Promise<unknown>>();
+
+  constructor(
+    private readonly client: Client,
+    sources: readonly Source[],
+    private readonly departures: Departures,
+    private readonly logger: Logger,
+  ) {
+    this.#clock = client.lifetime.host.clock;
+    this.#paths = new SourcePaths(sources);
+  }
+
+  get hasWork(): boolean {
+    return this.backlog.size + this.#deferred.size > 0;
+  }
+
+  refill(): void {
+    this.#budget = BUDGET;
+  }
+
+  notice({ path, type, zxid }: WatchEvent): void {
+    const place = this.#paths.placeOf(path);
+    if (place === undefined || type === 'children') return;
+    const { names, source } = place;
+    if (type === 'changed' && source.reading === 'once') return;
+    this.highestZxid = Math.max(this.highestZxid, zxid ?? 0);
+    if (type === 'deleted') {
+      // Without a zxid, a read puts the deletion in order with the other reads.
+      if (zxid === undefined) void this.#track(place, this.#verify(place, true));
+      else this.#deleted(place, zxid);
+      return;
+    }
+    if (zxid !== undefined) {
+      const known = this.backlog.latest.get(path);
+      if (known?.fact !== undefined && known.zxid >= zxid) return;
+      if (type === 'created' && source.unread !== undefined) this.#unread.set(path, zxid);
+    }
+    const isDeferred = source.reading === 'budgeted' ? --this.#budget < 0 : source.isShared?.(names) === true;
+    if (isDeferred) this.#deferred.set(path, zxid ?? 0);
+    else void this.#track(place, this.#read(place));
+  }
+
+  /** Takes a znode that was read, with its fact. */
+  offer(place: Place, { stat }: Znode, fact: unknown): void {
+    const { path, source } = place;
+    const [zxid, atMs] = source.reading === 'once' ? [stat.czxid, stat.ctimeMs] : [stat.mzxid, stat.mtimeMs];
+    this.#highestReadZxid = Math.max(this.#highestReadZxid, zxid);
+    this.highestZxid = Math.max(this.highestZxid, zxid);
+    if (zxid >= (this.#deferred.get(path) ?? Infinity)) this.#deferred.delete(path);
+    this.#unread.delete(path);
+    this.backlog.add(this.#observation(place, fact, zxid, this.isWitness, atMs));
+  }
+
+  /** Finds what changed while no notifications arrived. */
+  async scan(): Promise<void> {
+    this.#unread.clear();
+    const { latest } = this.backlog;
+    const listed = new Set(await this.#paths.list(this.client));
+    await inBatches([...new Set([...listed, ...latest.keys()])], async (path) => {
+      const place = this.#paths.placeOf(path)!;
+      const { names, source } = place;
+      const isLazy = source.isShared !== undefined || source.reading === 'budgeted';
+      if (!isLazy || !listed.has(path)) await this.#verify(place, false);
+      else if (latest.get(path)?.fact === undefined || source.isShared?.(names) !== true) this.#deferred.set(path, 0);
+    });
+  }
+
+  /** Reads all that is outstanding. @returns the transaction up to which the backlog is complete */
+  async settle(): Promise<number> {
+    const zxid = this.highestZxid;
+    // Notifications precede the reply.
+    await this.client.sync('/');
+    await this.#clock.nextTurn();
+    await Promise.all(this.#reads);
+    await inBatches([...this.#deferred.keys()], async (path) => {
+      const place = this.#paths.placeOf(path)!;
+      if (this.#deferred.delete(path)) await this.#track(place, this.#read(place));
+    });
+    return zxid;
+  }
+
+  /** Leaves in the backlog what leads from the recorded facts to the present ones. */
+  async reconcile(recorded: ReadonlyMap<string, string>, throughZxid: number): Promise<void> {
+    await this.settle();
+    const { latest } = this.backlog;
+    const differs = (path: string): boolean => latest.get(path)?.fact !== recorded.get(path);
+    const changing = this.backlog.dropThrough(throughZxid);
+    const places = [...new Set([...recorded.keys(), ...latest.keys()])]
+      .filter((path) => differs(path) && !changing.has(path))
+      .flatMap((path) => this.#paths.placeOf(path) ?? []);
+    // A shared cache may still be catching up, so the log can be the newer one.
+    await inBatches(places, (place) => this.#verify(place, false));
+    const pending = this.backlog.dropThrough(throughZxid);
+    for (const place of places) {
+      if (pending.has(place.path) || !differs(place.path)) continue;
+      const known = latest.get(place.path);
+      if (known !== undefined) this.backlog.requeue({ ...known, seenAtMs: this.#clock.nowMs() });
+      else if (!place.source.outlivesZnode) this.backlog.requeue(this.#observation(place, undefined, throughZxid, false));
+    }
+  }
+
+  #deleted(place: Place, zxid: number): void {
+    const { path, source } = place;
+    const createdZxid = this.#unread.get(path);
+    this.#deferred.delete(path);
+    this.#unread.delete(path);
+    if (source.outlivesZnode) return;
+    if (createdZxid !== undefined) this.backlog.add(this.#observation(place, source.unread, createdZxid, true));
+    if (source.isShared !== undefined || this.backlog.latest.get(path)?.fact !== undefined)
+      this.backlog.add(this.#observation(place, undefined, zxid, true), true);
+  }
+
+  /** A read that fails is left to the recorder. */
+  #track({ path }: Place, reading: Promise<unknown>): Promise<unknown> {
+    const read: Promise<unknown> = reading.catch(() => this.#deferred.set(path, 0)).then(() => this.#reads.delete(read));
+    this.#reads.add(read);
+    return read;
+  }
+
+  /** As `#read`, where no notification with a zxid will report that the znode is missing. */
+  async #verify(place: Place, isWitnessed: boolean): Promise<void> {
+    const askedZxid = this.highestZxid;
+    const exists = await this.#read(place);
+    const zxid = Math.max(askedZxid, this.#highestReadZxid);
+    this.departures.pin(place.path, zxid);
+    if (!exists && !place.source.outlivesZnode) this.backlog.add(this.#observation(place, undefined, zxid, isWitnessed));
+  }
+
+  /** @returns whether the znode exists */
+  async #read(place: Place): Promise<boolean> {
+    const { names, path, source } = place;
+    let znode: Znode | undefined;
+    try {
+      znode = await this.client.getOrUndefined(path);
+      if (znode === undefined) return false;
+      if (source.reading === 'budgeted') this.#budget -= Math.floor(znode.data.length / BYTES_PER_READ);
+      this.offer(place, znode, source.factOf(znode, names));
+    } catch (error) {
+      if (znode === undefined && !(error instanceof NoAuthError)) throw error;
+      this.#unread.delete(path);
+      this.logger('debug', 'failed to read znode for the timeline', { path, cause: describeError(error) });
+    }
+    return true;
+  }
+
+  #observation(
+    { names, path, source }: Place,
+    value: unknown,
+    zxid: number,
+    isWitnessed: boolean,
+    atMs = this.#clock.wallClockMs(),
+  ): Observation {
+    return { path, names, source, fact: JSON.stringify(value), zxid, atMs, seenAtMs: this.#clock.nowMs(), isWitnessed };
+  }
+}

@@ -1,0 +1,161 @@
+import { type Client, type MultiOperation, ops } from '@corral/client';
+import { undefinedIfMissing } from '@corral/client/internal';
+import { encodeRecord, newerRecordError } from '@corral/primitives';
+import {
+  decodeLogHead,
+  EVENT_PATHS,
+  type LogHead,
+  newSegment,
+  packList,
+  segmentsOf,
+  type TimelineEvent,
+  unpackLists,
+} from '@corral/recipes/internal';
+import { inBatches } from '../../../core/in-batches.js';
+import type { InboxFact } from '../sources/journal-sources.js';
+import { Checkpoint, type FactWrite, type FencedCall } from './checkpoint.js';
+
+/** Appending rewrites the segment, so it is small. */
+const SEGMENT_BYTES = 16_384;
+/** Segments expire whole, so an event outlives the retention by at most this part of it. */
+const SEGMENTS_PER_RETENTION = 100;
+/** A request may have 1 MiB. */
+const BATCH_BYTES_MAX = 800_000;
+
+export interface Retention {
+  readonly ageMs: number;
+  readonly sizeBytes: number;
+}
+
+/** A change with its events. They are stored together or not at all. */
+export interface Entry {
+  readonly zxid: number;
+  readonly write?: FactWrite;
+  readonly events: readonly { readonly zxid: number; readonly event: Omit<TimelineEvent, 'id'> }[];
+}
+
+interface StoredSegment {
+  readonly path: string;
+  readonly createdAtMs: number;
+  changedAtMs: number;
+  sizeBytes: number;
+}
+
+/** Appends to the event log under the recorder's fence. After any error it must be discarded, because the outcome may be unknown. */
+export class LogWriter {
+  readonly checkpoint: Checkpoint;
+  /** `atMs` is 0 in a new log. */
+  head: LogHead = { lastId: 0, throughZxid: 0, atMs: 0 };
+  #headVersion = 0;
+  #segments: StoredSegment[] = [];
+  /** The data of the last segment, if it ends with the last event. */
+  #tail: Buffer | undefined;
+
+  constructor(
+    private readonly client: Client,
+    private readonly retention: Retention,
+    private readonly call: FencedCall,
+  ) {
+    this.checkpoint = new Checkpoint(client, call);
+  }
+
+  /** @throws NewerRecordError, so that the log is left to a later release */
+  async open(): Promise<void> {
+    const { client } = this;
+    const { log } = EVENT_PATHS;
+    const call = { signal: this.call.signal };
+    await client.sync(log, call);
+    const { data, stat } = await client.get(log, call);
+    const newer = newerRecordError(log, data.toString('utf8'));
+    if (newer !== undefined) throw newer;
+    const segments = segmentsOf(await client.children(log, call));
+    this.#segments = await inBatches(segments, async ({ createdAtMs, name }) => {
+      const found = await client.exists(`${log}/${name}`, call);
+      return { path: `${log}/${name}`, createdAtMs, changedAtMs: found?.mtimeMs ?? 0, sizeBytes: found?.dataLength ?? 0 };
+    });
+    const last = this.#segments.at(-1);
+    const tail = last && (await client.get(last.path, call)).data;
+    const tailId = tail && unpackLists<TimelineEvent>(tail).at(-1)?.at(-1)?.id;
+    const head = decodeLogHead(data) ?? {
+      lastId: tailId ?? segments.at(-1)?.firstId ?? 0,
+      throughZxid: 0,
+      atMs: last?.changedAtMs ?? 0,
+    };
+    // A log that was copied from another ensemble names transactions of that one.
+    this.head = head.throughZxid < stat.mzxid ? head : { ...head, throughZxid: 0 };
+    this.#headVersion = stat.version;
+    this.#tail = tailId === head.lastId ? tail : undefined;
+    await this.checkpoint.load();
+  }
+
+  /** Writes entries that are in commit order: as one batch, if they fit. */
+  async append(entries: readonly Entry[], throughZxid: number): Promise<void> {
+    const atMs = this.#nowMs;
+    const { lastId } = this.head;
+    const events = entries
+      .flatMap((entry) => entry.events)
+      .filter(({ event }) => event.atMs > atMs - this.retention.ageMs)
+      .sort((a, b) => a.zxid - b.zxid)
+      .map(({ event }, index) => Object.assign({ id: lastId + 1 + index }, event));
+    const writes = entries.flatMap(({ write }) => (write === undefined ? [] : [write]));
+    const [batch, changes] = [packList(events), packList(writes)];
+    if (batch.length + changes.length > BATCH_BYTES_MAX && entries.length > 1) {
+      const half = Math.ceil(entries.length / 2);
+      await this.append(entries.slice(0, half), entries[half - 1]!.zxid);
+      return this.append(entries.slice(half), throughZxid);
+    }
+    const head = { lastId: lastId + events.length, throughZxid: Math.max(throughZxid, this.head.throughZxid), atMs };
+    const operations = [
+      ops.set(EVENT_PATHS.log, encodeRecord(head), this.#headVersion),
+      ...(events.length === 0 ? [] : [this.#appending(batch, atMs)]),
+      ...(writes.length === 0 ? [] : [this.checkpoint.adding(changes)]),
+    ];
+    await this.client.multi(operations, this.call);
+    this.head = head;
+    this.#headVersion += 1;
+  }
+
+  /** Deletes the oldest segments that exceed the age or the size. The size never takes the newest. */
+  async trim(): Promise<void> {
+    const segments = this.#segments;
+    let excessBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, -this.retention.sizeBytes);
+    for (let [oldest] = segments; oldest !== undefined; [oldest] = segments) {
+      if (!this.#hasExpired(oldest.changedAtMs) && (excessBytes <= 0 || segments.length === 1)) return;
+      await this.client.delete(oldest.path, this.call).catch(undefinedIfMissing);
+      excessBytes -= oldest.sizeBytes;
+      segments.shift();
+    }
+  }
+
+  /** Frees the keys of events that were recorded and have expired. */
+  async trimInbox(): Promise<void> {
+    const prefix = `${EVENT_PATHS.inbox}/`;
+    for (const path of this.checkpoint.paths()) {
+      if (path.startsWith(prefix) && this.#hasExpired(this.checkpoint.get<InboxFact>(path)!.atMs))
+        await this.client.delete(path, this.call).catch(undefinedIfMissing);
+    }
+  }
+
+  get #nowMs(): number {
+    return Math.floor(this.client.lifetime.host.clock.wallClockMs());
+  }
+
+  #hasExpired(atMs: number): boolean {
+    return atMs < this.#nowMs - this.retention.ageMs;
+  }
+
+  #appending(batch: Buffer, atMs: number): MultiOperation {
+    const last = this.#segments.at(-1);
+    const isYoung = last !== undefined && atMs - last.createdAtMs < this.retention.ageMs / SEGMENTS_PER_RETENTION;
+    if (isYoung && this.#tail !== undefined && this.#tail.length + batch.length <= SEGMENT_BYTES) {
+      this.#tail = Buffer.concat([this.#tail, batch]);
+      last.changedAtMs = atMs;
+      last.sizeBytes = this.#tail.length;
+      return ops.set(last.path, this.#tail);
+    }
+    const path = `${EVENT_PATHS.log}/${newSegment(this.head.lastId + 1, atMs).name}`;
+    this.#segments.push({ path, createdAtMs: atMs, changedAtMs: atMs, sizeBytes: batch.length });
+    this.#tail = batch;
+    return ops.create(path, batch);
+  }
+}

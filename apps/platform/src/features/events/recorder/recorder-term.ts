@@ -1,0 +1,144 @@
+import type { Client } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
+import { epochOf, type Zxid, zxidOf } from '@corral/primitives';
+import { gapEvent, STORM_EVENTS_MIN } from '@corral/recipes/internal';
+import { addressOf, type MemberAnswer } from '../../admin/members/ensemble-survey.js';
+import { leaderEvent, memberFactOf, memberSource } from '../sources/server-sources.js';
+import type { Observation } from './backlog.js';
+import { describeChange, entryOf } from './describe-change.js';
+import type { FactReader } from './fact-reader.js';
+import type { Entry, LogWriter } from './log-writer.js';
+import type { TreeObserver } from './tree-observer.js';
+
+/** A storm that keeps growing is held back for so many steps, so that it has one summary. */
+const STORM_STEPS_MAX = 10;
+/** Bounds the time for which one batch occupies the event loop. */
+const BATCH_CHANGES_MAX = 5000;
+const SURVEY_STEPS = 5;
+const TRIM_STEPS = 60;
+
+export interface TermParts {
+  readonly client: Client;
+  readonly observer: TreeObserver;
+  readonly reader: FactReader;
+  readonly askMembers: () => Promise<readonly MemberAnswer[]>;
+}
+
+/** The work of the elected platform: it moves the backlog into the log. */
+export class RecorderTerm {
+  readonly #parts: TermParts;
+  readonly #log: LogWriter;
+  readonly #clock: HostClock;
+  /** The observer's `sinceZxid` when the backlog was last compared with the log. */
+  #reconciledZxid: number | undefined;
+  #members: readonly MemberAnswer[] = [];
+  #survey: Promise<void> | undefined;
+  #stepCount = 0;
+  #held = { stepCount: 0, size: 0 };
+
+  constructor(parts: TermParts, log: LogWriter) {
+    this.#parts = parts;
+    this.#log = log;
+    this.#clock = parts.client.lifetime.host.clock;
+  }
+
+  /** Writes nothing while nothing changes. `isLast`: the platform is shutting down. */
+  async step(isLast: boolean): Promise<void> {
+    const { observer, reader } = this.#parts;
+    const { sinceZxid } = observer;
+    if (!observer.isCurrent) return;
+    if (this.#stepCount++ % SURVEY_STEPS === 0 && !isLast) void this.#askMembers();
+    if (this.#reconciledZxid !== sinceZxid) await reader.reconcile(this.#log.checkpoint.facts, this.#log.head.throughZxid);
+    this.#reconciledZxid = sinceZxid;
+    if (isLast) await reader.settle();
+    const hasWork = reader.hasWork || this.#memberChanges(0).length > 0;
+    if (hasWork && (isLast || !this.#isStormGrowing())) await this.#record(sinceZxid);
+    if (this.#stepCount % TRIM_STEPS !== 0) return;
+    await this.#log.trim();
+    await this.#log.trimInbox();
+  }
+
+  async #record(sinceZxid: number): Promise<void> {
+    const { observer, reader } = this.#parts;
+    const log = this.#log;
+    const throughZxid = Math.max(await reader.settle(), sinceZxid);
+    if (!observer.isCurrent || observer.sinceZxid !== sinceZxid) return;
+    const { changes, done } = reader.backlog.through(throughZxid);
+    const leaders = await this.#leaderChanges(changes);
+    changes.push(...this.#memberChanges(throughZxid));
+    let entries = this.#gap(sinceZxid);
+    if (changes.length + entries.length === 0) return;
+    for (const change of changes) {
+      if (entries.length >= BATCH_CHANGES_MAX) {
+        await log.append(entries, entries.at(-1)!.zxid);
+        entries = [];
+      }
+      if (change.zxid >= (leaders[0]?.zxid ?? Infinity)) entries.push(leaders.shift()!);
+      const entry = await describeChange(change, log.checkpoint);
+      if (entry !== undefined) entries.push(entry);
+    }
+    await log.append(entries, throughZxid);
+    done();
+    await log.trim();
+    await log.checkpoint.compactIfDue();
+  }
+
+  #isStormGrowing(): boolean {
+    const { size } = this.#parts.reader.backlog;
+    const isGrowing = size - this.#held.size >= STORM_EVENTS_MIN && this.#held.stepCount < STORM_STEPS_MAX;
+    this.#held = isGrowing ? { stepCount: this.#held.stepCount + 1, size } : { stepCount: 0, size: 0 };
+    return isGrowing;
+  }
+
+  /** It comes before all that was found afterwards. */
+  #gap(sinceZxid: number): Entry[] {
+    const { atMs, throughZxid } = this.#log.head;
+    if (atMs === 0 || sinceZxid <= throughZxid) return [];
+    const nowMs = this.#clock.wallClockMs();
+    const { interruption } = this.#parts.observer;
+    const isOwn = interruption !== undefined && interruption.sinceZxid <= throughZxid && interruption.atMs > atMs;
+    const seconds = Math.max(1, Math.ceil((nowMs - (isOwn ? interruption.atMs : atMs)) / 1000));
+    const length = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60).toLocaleString('en-US')} min`;
+    const text = `Recording was interrupted for ${isOwn ? 'about' : 'up to'} ${length}; only lasting changes of that time follow`;
+    return [entryOf([gapEvent(text)], 0, nowMs)];
+  }
+
+  async #leaderChanges(changes: readonly Observation[]): Promise<Entry[]> {
+    const { throughZxid } = this.#log.head;
+    if (throughZxid === 0) return [];
+    const entries: Entry[] = [];
+    let epoch = epochOf(throughZxid as Zxid);
+    for (const { atMs, zxid } of changes) {
+      if (epochOf(zxid as Zxid) <= epoch) continue;
+      epoch = epochOf(zxid as Zxid);
+      // A survey that is under way may have begun before the election.
+      await this.#survey;
+      await this.#askMembers();
+      entries.push(entryOf([leaderEvent(epoch, this.#members)], zxidOf(epoch, 0), atMs));
+    }
+    return entries;
+  }
+
+  /** Answers count only if this platform stayed connected: otherwise it may be the one that is cut off. */
+  #askMembers(): Promise<void> {
+    const { askMembers, client, observer } = this.#parts;
+    const { sinceZxid } = observer;
+    return (this.#survey ??= askMembers()
+      .then(async (members) => {
+        if (members.some(({ isReached }) => !isReached)) await client.sync('/');
+        if (observer.sinceZxid === sinceZxid) this.#members = members;
+      })
+      .catch(() => undefined)
+      .finally(() => (this.#survey = undefined)));
+  }
+
+  #memberChanges(zxid: number): Observation[] {
+    const atMs = this.#clock.wallClockMs();
+    return this.#members.flatMap((member) => {
+      const [path, fact] = [`member ${member.id ?? addressOf(member)}`, JSON.stringify(memberFactOf(member))];
+      const recorded = this.#log.checkpoint.facts.get(path);
+      if (member.port === undefined || recorded === fact || (recorded === undefined && !member.isReached)) return [];
+      return [{ path, names: [], source: memberSource, fact, zxid, atMs, seenAtMs: 0, isWitnessed: true }];
+    });
+  }
+}

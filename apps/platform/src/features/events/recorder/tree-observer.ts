@@ -1,0 +1,150 @@
+import { type Client, isConnected, NoNodeError } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
+import { describeError, encodeRecord, type Logger } from '@corral/primitives';
+import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
+import type { Departures } from '../sources/departures.js';
+import type { PlatformFact } from '../sources/server-sources.js';
+import type { FactReader } from './fact-reader.js';
+
+const TICK_MS = 1000;
+/** A process that stood still for longer has read its notifications too late to see every change. */
+const STALL_MS_MAX = 3000;
+/** Longer than it takes to replace a recorder whose host has died. */
+const BACKLOG_MS = 120_000;
+
+export interface ObserverParts {
+  readonly client: Client;
+  readonly reader: FactReader;
+  readonly departures: Departures;
+  /** The subtrees that hold the znodes of all sources. */
+  readonly roots: readonly string[];
+  readonly platform: Omit<PlatformFact, 'state'>;
+  readonly logger: Logger;
+}
+
+/** Keeps the watches of a `FactReader`, and knows since when it has missed nothing. Every platform runs one. */
+export class TreeObserver {
+  /** Every change after this transaction is in the backlog. A log that ends before it has a gap. */
+  sinceZxid = Infinity;
+  /** The last time without observation: from when, and the `sinceZxid` before it. */
+  interruption: { readonly atMs: number; readonly sinceZxid: number } | undefined;
+  readonly #parts: ObserverParts;
+  readonly #clock: HostClock;
+  readonly #path: string;
+  /** Roots whose watch is not set on the present connection. */
+  readonly #unwatched = new Set<string>();
+  #state: PlatformFact['state'] = 'started';
+  #interruptionCount = 0;
+  #isResuming = false;
+  #hasWarned = false;
+  #tickedAtMs = 0;
+
+  constructor(parts: ObserverParts) {
+    this.#parts = parts;
+    this.#clock = parts.client.lifetime.host.clock.background;
+    this.#path = `${EVENT_PATHS.observers}/${parts.client.lifetime.host.newId()}`;
+  }
+
+  get isCurrent(): boolean {
+    return this.sinceZxid < Infinity && this.#clock.nowMs() - this.#tickedAtMs <= STALL_MS_MAX;
+  }
+
+  /** Observes until the signal aborts. @throws if a watch is refused, as by ZooKeeper before 3.6 */
+  async run(signal: AbortSignal): Promise<void> {
+    const { client, departures, reader } = this.#parts;
+    const roots = [departures.root, ...this.#parts.roots];
+    for (const root of roots) this.#unwatched.add(root);
+    const stopListening = client.onState((state) => {
+      if (isConnected(state)) return;
+      for (const root of roots) this.#unwatched.add(root);
+      reader.isWitness = false;
+      this.#interrupt(0);
+    });
+    this.#tickedAtMs = this.#clock.nowMs();
+    const stopTicking = this.#clock.every(TICK_MS, () => this.#tick());
+    try {
+      await Promise.all(roots.map((root) => this.#watch(root, signal)));
+    } finally {
+      stopListening();
+      stopTicking();
+    }
+  }
+
+  /** Tells a graceful shutdown from a loss. */
+  async announceStop(): Promise<void> {
+    this.#state = 'stopped';
+    await this.#announce();
+  }
+
+  async #watch(root: string, signal: AbortSignal): Promise<void> {
+    const { client, departures, reader } = this.#parts;
+    for await (const event of client.watchEvents(root, { recursive: true, signal })) {
+      if (event.type === 'resync') {
+        this.#unwatched.delete(root);
+        reader.isWitness = false;
+        this.#interrupt(0);
+        void this.#resume();
+      } else if (root === departures.root) departures.notice(event, this.#clock.nowMs());
+      else if (event.type === 'deleted' && event.path === this.#path) {
+        reader.notice(event);
+        this.#interrupt(0);
+      } else reader.notice(event);
+    }
+  }
+
+  #tick(): void {
+    const { departures, reader } = this.#parts;
+    const nowMs = this.#clock.nowMs();
+    if (nowMs - this.#tickedAtMs > STALL_MS_MAX) this.#interrupt(nowMs - this.#tickedAtMs);
+    this.#tickedAtMs = nowMs;
+    reader.refill();
+    // Later than the deletions that they explain.
+    departures.forgetBefore(nowMs - 2 * BACKLOG_MS);
+    this.sinceZxid = Math.max(this.sinceZxid, reader.backlog.forgetBefore(nowMs - BACKLOG_MS));
+    if (this.sinceZxid === Infinity) void this.#resume();
+  }
+
+  #interrupt(agoMs: number): void {
+    const { sinceZxid } = this;
+    if (sinceZxid < Infinity) this.interruption = { atMs: this.#clock.wallClockMs() - agoMs, sinceZxid };
+    this.sinceZxid = Infinity;
+    this.#interruptionCount += 1;
+  }
+
+  /** If it fails or is interrupted, the next tick tries again. */
+  async #resume(): Promise<void> {
+    if (this.#isResuming || this.#unwatched.size > 0) return;
+    const { client, logger, reader } = this.#parts;
+    const count = this.#interruptionCount;
+    this.#isResuming = true;
+    try {
+      await prepareEvents(client);
+      const zxid = await this.#announce();
+      if (!reader.isWitness) await reader.scan();
+      if (count !== this.#interruptionCount) return;
+      reader.isWitness = true;
+      this.sinceZxid = zxid;
+      this.#hasWarned = false;
+    } catch (error) {
+      if (count !== this.#interruptionCount || this.#hasWarned || !isConnected(client.state)) return;
+      this.#hasWarned = true;
+      logger('warn', 'failed to observe events, will retry', { cause: describeError(error) });
+    } finally {
+      this.#isResuming = false;
+    }
+  }
+
+  /** @returns the zxid of the write */
+  async #announce(): Promise<number> {
+    const { client, platform } = this.#parts;
+    const data = encodeRecord({ ...platform, state: this.#state });
+    try {
+      return (await client.set(this.#path, data)).mzxid;
+    } catch (error) {
+      if (!(error instanceof NoNodeError)) throw error;
+      await client.create(this.#path, data, { mode: 'ephemeral' });
+      if (this.#state === 'started') this.#state = 'reconnected';
+      return (await client.get(this.#path)).stat.mzxid;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+import type { Client } from '@corral/client';
+import { IntegrityError } from '@corral/live-config';
+import {
+  decodeAck,
+  decodeCurrentRelease,
+  decodeRecordZnode,
+  releasePath,
+  type RolloutOutcome,
+  scopePaths,
+} from '@corral/live-config/internal';
+import type { EventSubject } from '@corral/recipes/internal';
+import type { Described, Source } from './source.js';
+
+/** So many releases of one application are caught up on after a gap. */
+const RELEASES_MAX = 100;
+
+interface CurrentFact {
+  readonly lastRelease: number;
+  readonly rollout?: { readonly release: number; readonly stage: number; readonly stageCount: number } | undefined;
+  readonly ended?: RolloutOutcome | undefined;
+}
+
+interface RejectionFact {
+  readonly process: string;
+  readonly incarnation?: string | undefined;
+  readonly host?: string | undefined;
+  readonly release: number;
+  readonly defaultsRelease: number;
+  readonly isOfDefaults: boolean;
+}
+
+const subjectOf = ([namespace, application]: readonly string[]): EventSubject => ({
+  kind: 'application',
+  name: `${namespace}/${application}`,
+});
+
+/** Releases, stages and rollbacks. A release has a record of its own, so none is missed when several follow each other quickly. */
+export function releaseSource(client: Client, root: string): Source<CurrentFact> {
+  return {
+    pattern: `${root}/*/*/current`,
+    factOf({ data }) {
+      const { lastRelease, lastRollout, rollout } = decodeCurrentRelease(data, root);
+      const state = rollout?.state;
+      return {
+        lastRelease,
+        rollout: state && { release: state.release, stage: state.stage, stageCount: state.stages.length },
+        ended: lastRollout && { ...lastRollout, reason: withoutError(lastRollout.reason) },
+      };
+    },
+    // A platform rebuilds a deleted `current`. Its releases must not be reported again.
+    outlivesZnode: true,
+    async describe({ after, before, names }) {
+      const { ended, lastRelease, rollout } = after!;
+      const subject = subjectOf(names);
+      const length = Math.min(lastRelease - (before?.lastRelease ?? 0), RELEASES_MAX);
+      const releases = Array.from({ length }, (_, index) => lastRelease - length + 1 + index);
+      const events = (await Promise.all(releases.map((release) => published(client, root, names, release)))).flat();
+      if (ended !== undefined && ended.release !== before?.ended?.release) {
+        // It ended no later than the next release was made.
+        const next = events.findIndex(({ release }) => release! > ended.release);
+        events.splice(next < 0 ? events.length : next, 0, { ...endOf(subject, ended), zxid: events[next]?.zxid });
+      }
+      if (rollout && (rollout.release !== before?.rollout?.release || rollout.stage !== before.rollout.stage)) {
+        const { release, stage, stageCount } = rollout;
+        const text = `Release ${release} entered stage ${stage + 1} of ${stageCount}`;
+        events.push({ kind: 'release.staged', subject, release, text });
+      }
+      return events;
+    },
+  };
+}
+
+/** The error of a rejection is left out, because it may quote a value. */
+export function rejectionSource(root: string): Source<RejectionFact> {
+  return {
+    pattern: `${root}/*/*/acks/*`,
+    reading: 'budgeted',
+    factOf({ data }, [, , name]) {
+      const { details, failed, host, incarnation, instanceId, ...running } = decodeAck(name!, data);
+      if (failed === undefined || details?.isDeferring === true) return undefined;
+      const { defaultsRelease, release } = failed;
+      const isOfDefaults = release === running.release && defaultsRelease !== running.defaultsRelease;
+      return { process: instanceId, incarnation, host, release, defaultsRelease, isOfDefaults };
+    },
+    describe({ after, before, names }) {
+      const fields = ['release', 'defaultsRelease', 'incarnation'] as const;
+      if (after === undefined || fields.every((field) => after[field] === before?.[field])) return [];
+      const { defaultsRelease, isOfDefaults, release, ...who } = after;
+      const text = `${who.process} rejected release ${isOfDefaults ? `${defaultsRelease} of the defaults` : release}`;
+      return [{ kind: 'release.rejected', subject: subjectOf(names), text, ...who, ...(!isOfDefaults && { release }) }];
+    },
+  };
+}
+
+async function published(client: Client, root: string, names: readonly string[], release: number): Promise<Described[]> {
+  const path = releasePath(scopePaths(root, { namespace: names[0]!, application: names[1]! }), release);
+  const znode = await client.getOrUndefined(path);
+  if (znode === undefined) return [];
+  const known = { subject: subjectOf(names), release, atMs: znode.stat.ctimeMs, zxid: znode.stat.czxid };
+  try {
+    const { author, comment, rollbackOf } = decodeRecordZnode(znode.data, release, undefined, path);
+    const what = rollbackOf === undefined ? 'was published' : `rolled back to release ${rollbackOf}`;
+    const kind = rollbackOf === undefined ? 'release.published' : 'release.rolled_back';
+    return [{ kind, ...known, author, text: `Release ${release} ${what}${comment && `: ${comment}`}` }];
+  } catch (error) {
+    if (!(error instanceof IntegrityError)) throw error;
+    return [{ kind: 'release.published', ...known, text: `Release ${release} was published; its record is damaged` }];
+  }
+}
+
+function endOf(subject: EventSubject, { atMs, base, outcome, reason, release }: RolloutOutcome): Described {
+  if (outcome === 'completed')
+    return { kind: 'release.completed', subject, atMs, release, text: `Release ${release} passed all stages` };
+  const text = `Release ${release} was withdrawn, and release ${base} is in force: ${reason}`;
+  return { kind: 'release.rolled_back', subject, atMs, release, reason, text };
+}
+
+/** Controllers of all releases put a subscriber's error, which may quote a value, into the reason. */
+function withoutError(reason: string): string {
+  return reason.replace(/ rejected it \(.*/su, ' rejected it');
+}

@@ -1,0 +1,111 @@
+import type { Transition } from '@corral/failover';
+import { decodeRecord } from '@corral/primitives';
+import { decodeOrder, decodeRoster } from '@corral/sharding/internal';
+import { hash32 } from '@corral/registry/internal';
+import { intact, type Source } from './source.js';
+
+/** So many transitions of one group are caught up on after a gap. */
+const TRANSITIONS_MAX = 20;
+/** Of a worker with more shards, only their number is kept. */
+const SHARDS_KEPT_MAX = 256;
+const SHARDS_NAMED_MAX = 8;
+
+interface ProcessFact {
+  readonly host?: string | undefined;
+  readonly incarnation?: string | undefined;
+}
+
+interface OrderFact {
+  readonly count: number;
+  readonly hash: number;
+  readonly roles?: readonly (readonly [shard: string, role: string])[] | undefined;
+}
+
+const candidates: Source<ProcessFact> = {
+  pattern: '/failover/*/candidates/*',
+  // A database reports its position there all the time.
+  reading: 'once',
+  factOf({ data }) {
+    const { host, incarnation } = intact(decodeRecord<ProcessFact>(data.toString('utf8')));
+    return { host, incarnation };
+  },
+  describe({ after, before, names: [group, id] }) {
+    const about = { subject: { kind: 'failover-group', name: group! }, process: id, ...(after ?? before) } as const;
+    return after === undefined
+      ? [{ kind: 'failover.candidate_gone', text: `Candidate ${id} is gone`, ...about }]
+      : [{ kind: 'failover.candidate_joined', text: `Candidate ${id} joined`, ...about }];
+  },
+};
+
+const transitions: Source<readonly Transition[]> = {
+  pattern: '/failover/*/record',
+  factOf: ({ data }) =>
+    intact(decodeRecord<{ transitions: Transition[] }>(data.toString('utf8'))).transitions.slice(-TRANSITIONS_MAX),
+  describe({ after = [], before = [], names: [group] }, facts) {
+    const known = new Set(before.map((transition) => JSON.stringify(transition)));
+    return after
+      .filter((transition) => !known.has(JSON.stringify(transition)))
+      .map(({ activeAtMs, askedBy, cause, from, to }) => ({
+        kind: 'failover.activated',
+        subject: { kind: 'failover-group', name: group! },
+        text: `${to} is active${from === undefined || from === to ? '' : ` instead of ${from}`} (${cause})`,
+        ...{ atMs: activeAtMs, author: askedBy, process: to, reason: cause },
+        ...facts.get<ProcessFact>(`/failover/${group}/candidates/${to}`),
+      }));
+  },
+};
+
+const orders: Source<OrderFact> = {
+  pattern: '/sharding/*/orders/*',
+  reading: 'budgeted',
+  factOf({ data }) {
+    const roles = [...intact(decodeOrder(data)).holdings].map(([shard, { role }]) => [shard, role] as const);
+    if (roles.length === 0) return undefined;
+    const hash = roles.reduce((sum, [shard, role]) => (sum + hash32(`${shard} ${role}`)) | 0, 0);
+    return { count: roles.length, hash, roles: roles.length <= SHARDS_KEPT_MAX ? roles : undefined };
+  },
+  describe({ after, before, names: [group, worker] }, facts) {
+    if (after?.hash === before?.hash) return [];
+    const hosts = facts.get<(readonly [string, string])[]>(`/sharding/${group}/roster`);
+    return [
+      {
+        kind: 'shards.moved',
+        subject: { kind: 'shard-group', name: group! },
+        text: `Worker ${worker} ${movesOf(before, after)}`,
+        process: worker,
+        host: hosts?.find(([id]) => id === worker)?.[1],
+      },
+    ];
+  },
+};
+
+const rosters: Source = {
+  pattern: '/sharding/*/roster',
+  reading: 'budgeted',
+  factOf: ({ data }) => decodeRoster(data)?.flatMap(({ host, id }) => (host === undefined ? [] : [[id, host]])),
+};
+
+const NO_ORDER: OrderFact = { count: 0, hash: 0, roles: [] };
+
+function movesOf(before = NO_ORDER, after = NO_ORDER): string {
+  if (before.roles === undefined || after.roles === undefined)
+    return `is assigned ${after.count} shards instead of ${before.count}`;
+  const [had, has] = [new Map(before.roles), new Map(after.roles)];
+  const moves = {
+    'is assigned': after.roles.filter(([shard]) => !had.has(shard)),
+    'is no longer assigned': before.roles.filter(([shard]) => !has.has(shard)),
+    'has a new role for': after.roles.filter(([shard, role]) => (had.get(shard) ?? role) !== role),
+  };
+  return Object.entries(moves)
+    .filter(([, roles]) => roles.length > 0)
+    .map(([verb, roles]) => `${verb} ${shardsText(roles.map(([shard]) => shard))}`)
+    .join(', and ');
+}
+
+function shardsText(shards: readonly string[]): string {
+  if (shards.length > SHARDS_NAMED_MAX) return `${shards.length} shards`;
+  return `${shards.length === 1 ? 'shard' : 'shards'} ${shards.join(', ')}`;
+}
+
+export const GROUP_ROOTS = ['/failover', '/sharding'];
+export const GROUP_SOURCES: readonly Source[] = [candidates, transitions, orders, rosters];

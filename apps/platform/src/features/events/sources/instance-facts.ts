@@ -1,0 +1,56 @@
+import type { Znode } from '@corral/client';
+import type { ServiceInstance } from '@corral/registry';
+import { hash32, healthRecordIn, type RegisteredInstance, subjectOf, withRecord } from '@corral/registry/internal';
+
+export interface Health {
+  readonly health: ServiceInstance['health'];
+  readonly reason?: string | undefined;
+}
+
+export interface HealthFact extends Health {
+  /** The registration that it is about. Records of earlier releases apply to any. */
+  readonly subject?: number | undefined;
+}
+
+export interface InstanceFact extends Partial<Pick<ServiceInstance, 'address' | 'host' | 'incarnation' | 'port' | 'version'>> {
+  /** Differs for each registration under the same id. */
+  readonly registration: number;
+  readonly subject?: number;
+  readonly status: ServiceInstance['status'];
+  /** The worst of the checks that the instance reports in its own znode. */
+  readonly own?: Health | undefined;
+}
+
+const SEVERITY = { unknown: 0, passing: 1, warning: 2, failing: 3 } as const;
+const UNKNOWN: Health = { health: 'unknown' };
+
+export function instanceFactOf(instance: RegisteredInstance, { stat }: Znode): InstanceFact {
+  const { address, checks, host, incarnation, lease, port, status, version } = instance;
+  const own = checks && withRecord(instance, undefined);
+  return {
+    // A keeper may write the znode of a lease anew.
+    registration: lease === undefined ? stat.czxid : hash32(lease.leaseId),
+    subject: hash32(subjectOf(instance)),
+    status,
+    address,
+    port,
+    host,
+    incarnation,
+    version,
+    own: own && { health: own.health, reason: own.healthReason },
+  };
+}
+
+export function healthFactOf({ data }: Znode): HealthFact {
+  const { health, reason, subject } = healthRecordIn(data);
+  return { health, reason, subject: subject === undefined ? undefined : hash32(subject) };
+}
+
+export function healthOf({ own = UNKNOWN, subject }: InstanceFact, record: HealthFact | undefined): Health {
+  if (record === undefined || (record.subject ?? subject) !== subject) return own;
+  return SEVERITY[record.health] > SEVERITY[own.health] ? record : own;
+}
+
+export function isHealthy(instance: InstanceFact | undefined, record: HealthFact | undefined): boolean {
+  return instance?.status === 'UP' && healthOf(instance, record).health !== 'failing';
+}

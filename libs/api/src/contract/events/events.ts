@@ -1,0 +1,90 @@
+import { EVENT_KINDS, type EventPage, isKindPattern } from '@corral/recipes/internal';
+import {
+  allOf,
+  ChoiceField,
+  FlagField,
+  FromCommas,
+  FromDigits,
+  FromWord,
+  IntegerField,
+  MustBe,
+  NameField,
+  TextsField,
+} from '../input/fields.js';
+import { ZNODE_NAME } from '../input/names.js';
+import type { Feature, Operation, WatchOptions } from '../operation.js';
+
+export const EVENTS_PER_PAGE_MAX = 1000;
+const WHOLE = { optional: true, min: 0, max: 10 ** 15 - 1 } as const;
+
+/** Which events are wanted. Gaps match every filter. */
+export class WatchEventsDto {
+  @FromDigits()
+  @IntegerField({ description: 'Continue behind this cursor of a page, or id of an event', example: 0, ...WHOLE })
+  readonly cursor?: number;
+
+  @FromDigits()
+  @IntegerField({ description: 'Only events from this time on, in milliseconds since 1970', example: 0, ...WHOLE })
+  readonly sinceMs?: number;
+
+  @NameField(
+    { description: 'Only this service, the applications and groups of its name, and defaults', optional: true, example: 'billing' },
+    ZNODE_NAME,
+  )
+  readonly service?: string;
+
+  @NameField({ description: 'Only this host name or address', optional: true, example: 'web-7' }, ZNODE_NAME)
+  readonly host?: string;
+
+  @FromCommas()
+  @allOf(
+    TextsField({
+      description: 'Only these kinds, or families such as instance, separated by commas',
+      ...{ optional: true, min: 1, max: EVENT_KINDS.length, lengthMax: 64, example: ['instance.lost', 'release'] },
+    }),
+    MustBe(
+      (kinds) => Array.isArray(kinds) && kinds.every((kind) => typeof kind === 'string' && isKindPattern(kind)),
+      `must hold kinds, or their first words: ${EVENT_KINDS.join(', ')}`,
+    ),
+  )
+  readonly kinds?: readonly string[];
+
+  @FromWord()
+  @FlagField({ description: 'List the events of a storm instead of its summary', optional: true })
+  readonly expand?: boolean;
+}
+
+/** One page of the wanted events. */
+export class ListEventsDto extends WatchEventsDto {
+  @ChoiceField({ description: 'Which come first. Default: oldest', optional: true, choices: ['oldest', 'newest'] })
+  readonly order?: 'newest' | 'oldest';
+
+  @FromDigits()
+  @IntegerField({ description: 'Default: 100', optional: true, min: 1, max: EVENTS_PER_PAGE_MAX, example: 100 })
+  readonly limit?: number;
+}
+
+export interface EventOperations {
+  readonly list: Operation<ListEventsDto, EventPage>;
+}
+
+export interface EventsApi extends EventOperations {
+  /** Pages in order; only the first may be empty. Without `cursor` and `sinceMs` it begins now. Once it has begun, it outlasts outages. */
+  watch(request: WatchEventsDto, options?: Pick<WatchOptions, 'signal'>): AsyncIterable<EventPage>;
+}
+
+export const EVENTS: Feature<EventOperations> = {
+  name: 'events',
+  grpcService: 'corral.events.v1.Events',
+  names: {},
+  operations: {
+    list: {
+      id: 'listEvents',
+      summary: 'One page of the timeline, in commit order',
+      http: 'GET /v1/events',
+      grpc: 'List',
+      role: 'reader',
+      input: ListEventsDto,
+    },
+  },
+};
