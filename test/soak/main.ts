@@ -26,7 +26,7 @@ const programsOf = (seed: number, { faults, seeds }: { readonly faults: string; 
     (run) => `databases/${run} ${seed} ${faults}`,
   ),
   `soak/rollouts/main.js ${seed}`,
-  ...['rollouts', 'instances'].flatMap((name) => [
+  ...['rollouts', 'instances', 'timeline'].flatMap((name) => [
     `simulation/${name}/main.js --mutants`,
     // In batches, so that no process grows for hours.
     ...Array.from({ length: Math.ceil(Number(seeds) / SEEDS_PER_BATCH) }, (_, index) => {

@@ -1,4 +1,5 @@
 /** For Corral's own packages only; it may change in any release. Loads no NestJS. */
+import type * as recorder from './features/events/recorder/index.js';
 import type { startPlatformOn as start } from './platform.js';
 
 export type * from './answers.js';
@@ -18,3 +19,6 @@ export type { Listeners } from './listeners.js';
 /** For `TestPlatform`. NestJS is loaded by the first call. */
 export const startPlatformOn: typeof start = async (...args) =>
   (await import('./platform.js')).startPlatformOn(...args);
+
+/** For the simulation of the timeline. */
+export const loadRecorder = (): Promise<typeof recorder> => import('./features/events/recorder/index.js');

@@ -171,6 +171,8 @@ export interface paths {
   readonly '/health/live': { readonly get: operations['checkLiveness'] };
   readonly '/health/ready': { readonly get: operations['checkReadiness'] };
   readonly '/v1/me': { readonly get: operations['getCaller'] };
+  readonly '/v1/events': { readonly get: operations['listEvents'] };
+  readonly '/v1/events/watch': { readonly get: operations['watchEvents'] };
   readonly '/metrics': { readonly get: operations['getMetrics'] };
   readonly '/v1/prometheus/targets': { readonly get: operations['listPrometheusTargets'] };
   readonly '/v1/mesh/namespaces/{namespace}': { readonly get: operations['getMeshStatus'] };
@@ -695,6 +697,13 @@ export interface components {
         readonly requestsPerSecond?: number;
         readonly latencyMs?: number;
       }[];
+    };
+    readonly EventPage: {
+      readonly events: readonly components['schemas']['TimelineEvent'][];
+      readonly cursor: number;
+      readonly hasMore: boolean;
+      readonly lastId: number;
+      readonly isRecording: boolean;
     };
     readonly FailoverGroup: {
       readonly group: string;
@@ -1392,6 +1401,69 @@ export interface components {
       readonly portName?: string;
       readonly kind: 'tcp';
       readonly port?: number;
+    };
+    readonly TimelineEvent: {
+      readonly kind:
+        | 'instance.registered'
+        | 'instance.left'
+        | 'instance.lost'
+        | 'instance.replaced'
+        | 'instance.revoked'
+        | 'instance.gone'
+        | 'instance.draining'
+        | 'instance.down'
+        | 'instance.up'
+        | 'check.failing'
+        | 'check.warning'
+        | 'check.passing'
+        | 'check.unknown'
+        | 'preservation.started'
+        | 'preservation.ended'
+        | 'release.published'
+        | 'release.staged'
+        | 'release.completed'
+        | 'release.rejected'
+        | 'release.rolled_back'
+        | 'failover.activated'
+        | 'failover.candidate_joined'
+        | 'failover.candidate_gone'
+        | 'shards.moved'
+        | 'leader.changed'
+        | 'server.started'
+        | 'server.stopped'
+        | 'server.lost'
+        | 'evacuation.started'
+        | 'evacuation.completed'
+        | 'evacuation.blocked'
+        | 'evacuation.undone'
+        | 'operator.acted'
+        | 'timeline.gap';
+      readonly subject: {
+        readonly kind:
+          | 'service'
+          | 'application'
+          | 'failover-group'
+          | 'shard-group'
+          | 'host'
+          | 'server'
+          | 'znode'
+          | 'session'
+          | 'timeline';
+        readonly name: string;
+      };
+      readonly text: string;
+      readonly author?: string;
+      readonly process?: string;
+      readonly incarnation?: string;
+      readonly host?: string;
+      readonly address?: string;
+      readonly reason?: string;
+      readonly release?: number;
+      readonly healthyBefore?: number;
+      readonly healthy?: number;
+      readonly id: number;
+      readonly atMs: number;
+      readonly count?: number;
     };
     readonly TrustBundle: { readonly bundle: string; readonly issuerId: string };
     readonly UriTemplate: { readonly parts: readonly { readonly value: string; readonly variable: boolean }[] };
@@ -2398,6 +2470,47 @@ export interface operations {
   };
   readonly getCaller: {
     readonly responses: { readonly 200: { content: { readonly 'application/json': components['schemas']['Me'] } } };
+  };
+  readonly listEvents: {
+    readonly parameters: {
+      readonly query?: {
+        readonly cursor?: number;
+        readonly sinceMs?: number;
+        readonly service?: string;
+        readonly host?: string;
+        readonly kinds?: readonly string[];
+        readonly expand?: boolean;
+        readonly order?: 'oldest' | 'newest';
+        readonly limit?: number;
+      };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['EventPage'] } };
+    };
+  };
+  readonly watchEvents: {
+    readonly parameters: {
+      readonly query?: {
+        readonly cursor?: number;
+        readonly sinceMs?: number;
+        readonly service?: string;
+        readonly host?: string;
+        readonly kinds?: readonly string[];
+        readonly expand?: boolean;
+      };
+      readonly header?: { readonly 'Last-Event-ID'?: string };
+    };
+    readonly responses: {
+      readonly 200: {
+        content: {
+          readonly 'text/event-stream': {
+            readonly id: string;
+            readonly event: 'page';
+            readonly data: components['schemas']['EventPage'];
+          };
+        };
+      };
+    };
   };
   readonly getMetrics: { readonly responses: { readonly 200: { content: { readonly 'text/plain': string } } } };
   readonly listPrometheusTargets: {

@@ -2,6 +2,8 @@
  * The same cases through HTTP, gRPC, the command (on the ensemble, and through the other platform) and the library: on three members,
  * before and after the loss of the leader. What was stored is always read back over HTTP.
  */
+import '../events/consumers.suite.js';
+import '../events/timeline.suite.js';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { failoverCheckSuite } from '../failover/check.suite.js';
 import { readinessSuite } from '../failover/readiness.suite.js';

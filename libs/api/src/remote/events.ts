@@ -1,4 +1,3 @@
-// @ts-nocheck
 import { EVENTS, type EventsApi, WatchEventsDto } from '../contract/events/events.js';
 import { validateInput } from '../contract/input/validate-input.js';
 import type { Connection } from './connection.js';

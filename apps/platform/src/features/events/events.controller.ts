@@ -10,6 +10,7 @@ import { RespondsWithEvents } from '../../transport/http/openapi/response.decora
 import { Serves } from '../../transport/serves.decorator.js';
 import type * as proto from './dto/events.proto-types.js';
 import { EventsService } from './events.service.js';
+import { START } from './page-feed.js';
 
 /** The fields of `Page` are those of the JSON. */
 const pageOf = ({ text }: FeedEvent): proto.Page => JSON.parse(text) as proto.Page;
@@ -29,12 +30,12 @@ export class EventsController {
     if (lastSeen !== undefined && !/^\d{1,15}$/u.test(lastSeen))
       throw invalidField('Last-Event-ID', 'must be the cursor of a page');
     const cursor = lastSeen === undefined ? query.cursor : Number(lastSeen);
-    return this.events.watch(call, { ...query, cursor }, call.events());
+    return this.events.watch(call, { ...query, cursor }, call.events(START));
   }
 
   @GrpcMethod(EVENTS.grpcService, 'Watch')
   @Serves(EventsService, 'watch')
   watchMessages(@Message() query: WatchEventsDto, @Ctx() call: GrpcCall): Promise<void> {
-    return this.events.watch(call, query, call.messages(undefined, pageOf));
+    return this.events.watch(call, query, call.messages(START, pageOf));
   }
 }

@@ -2,6 +2,9 @@ import type { EventPage } from '@corral/api';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { StateFeed } from '../../core/feeds/state-feed.js';
 
+/** The revision with which a watcher begins. None would ask for the whole state, which a log does not have. */
+export const START = 'start';
+
 /** The pages of one watcher. The next is read only when it has taken the last, so a slow watcher neither skips nor queues any. */
 export class PageFeed extends StateFeed {
   #onTaken: (() => void) | undefined;
@@ -20,8 +23,8 @@ export class PageFeed extends StateFeed {
     }
   }
 
-  override since(): readonly FeedEvent[] {
-    if (this.#onTaken === undefined) return [];
+  override since(revision: string | undefined): readonly FeedEvent[] {
+    if (revision === undefined || this.#onTaken === undefined) return [];
     this.#onTaken();
     this.#onTaken = undefined;
     return [this.event!];

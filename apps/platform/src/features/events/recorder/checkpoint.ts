@@ -20,6 +20,8 @@ const DELETIONS_MAX = 500;
  */
 export class Checkpoint implements Facts {
   readonly facts = new Map<string, string>();
+  /** The transaction that wrote the last part, as of `load`. */
+  writtenZxid = 0;
   readonly #client: Client;
   readonly #call: FencedCall;
   #parts: string[] = [];
@@ -34,6 +36,7 @@ export class Checkpoint implements Facts {
     const names = await this.#client.children(EVENT_PATHS.checkpoint, call);
     this.#parts = names.filter((name) => /^\d{12}$/u.test(name)).sort();
     const znodes = await inBatches(this.#parts, (name) => this.#client.get(pathOf(name), call));
+    this.writtenZxid = znodes.at(-1)?.stat.czxid ?? 0;
     for (const { data } of znodes) for (const write of unpackLists<FactWrite>(data).flat()) this.apply(write);
   }
 

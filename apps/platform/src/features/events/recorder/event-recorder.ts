@@ -26,6 +26,8 @@ export class EventRecorder implements Worker {
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
   #failuresInARow = 0;
+  /** The end of the log at which this platform last left the recording to another. */
+  #yieldedAtZxid = 0;
   #term: Promise<void> | undefined;
 
   constructor(parts: RecorderParts) {
@@ -80,6 +82,7 @@ export class EventRecorder implements Worker {
       for (;;) {
         signal.throwIfAborted();
         const isLast = this.#stopping.signal.aborted;
+        if (!isLast && (await this.#shouldYield(log.head.throughZxid))) return;
         await term.step(isLast);
         if (isLast) return;
         this.#failuresInARow = 0;
@@ -90,6 +93,16 @@ export class EventRecorder implements Worker {
       woken.release();
       release();
     }
+  }
+
+  /** A gap is avoidable if another platform has observed without interruption. It gets one chance. */
+  async #shouldYield(throughZxid: number): Promise<boolean> {
+    const { client, observer } = this.#parts;
+    if (!observer.isCurrent || observer.sinceZxid <= throughZxid || this.#yieldedAtZxid === throughZxid) return false;
+    this.#yieldedAtZxid = throughZxid;
+    const { observers } = EVENT_PATHS;
+    const stats = await Promise.all((await client.children(observers)).map((id) => client.exists(`${observers}/${id}`)));
+    return stats.some((stat) => stat !== undefined && stat.mzxid <= throughZxid);
   }
 
   #pause(delayMs: number, signal: AbortSignal): Promise<void> {

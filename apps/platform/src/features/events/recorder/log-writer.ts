@@ -76,16 +76,16 @@ export class LogWriter {
     const last = this.#segments.at(-1);
     const tail = last && (await client.get(last.path, call)).data;
     const tailId = tail && unpackLists<TimelineEvent>(tail).at(-1)?.at(-1)?.id;
+    await this.checkpoint.load();
     const head = decodeLogHead(data) ?? {
       lastId: tailId ?? segments.at(-1)?.firstId ?? 0,
-      throughZxid: 0,
+      throughZxid: this.checkpoint.writtenZxid,
       atMs: last?.changedAtMs ?? 0,
     };
     // A log that was copied from another ensemble names transactions of that one.
-    this.head = head.throughZxid < stat.mzxid ? head : { ...head, throughZxid: 0 };
+    this.head = head.throughZxid <= Math.max(stat.mzxid, this.checkpoint.writtenZxid) ? head : { ...head, throughZxid: 0 };
     this.#headVersion = stat.version;
     this.#tail = tailId === head.lastId ? tail : undefined;
-    await this.checkpoint.load();
   }
 
   /** Writes entries that are in commit order: as one batch, if they fit. */

@@ -111,7 +111,7 @@ export class TreeObserver {
     this.#interruptionCount += 1;
   }
 
-  /** If it fails or is interrupted, the next tick tries again. */
+  /** If it fails, the next tick tries again. */
   async #resume(): Promise<void> {
     if (this.#isResuming || this.#unwatched.size > 0) return;
     const { client, logger, reader } = this.#parts;
@@ -131,6 +131,7 @@ export class TreeObserver {
       logger('warn', 'failed to observe events, will retry', { cause: describeError(error) });
     } finally {
       this.#isResuming = false;
+      if (count !== this.#interruptionCount) void this.#resume();
     }
   }
 

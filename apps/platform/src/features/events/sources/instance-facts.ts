@@ -12,7 +12,7 @@ export interface HealthFact extends Health {
   readonly subject?: number | undefined;
 }
 
-export interface InstanceFact extends Partial<Pick<ServiceInstance, 'address' | 'host' | 'incarnation' | 'port' | 'version'>> {
+export interface InstanceFact extends Partial<Pick<ServiceInstance & { host?: string }, 'address' | 'host' | 'incarnation' | 'port' | 'version'>> {
   /** Differs for each registration under the same id. */
   readonly registration: number;
   readonly subject?: number;
@@ -24,7 +24,7 @@ export interface InstanceFact extends Partial<Pick<ServiceInstance, 'address' | 
 const SEVERITY = { unknown: 0, passing: 1, warning: 2, failing: 3 } as const;
 const UNKNOWN: Health = { health: 'unknown' };
 
-export function instanceFactOf(instance: RegisteredInstance, { stat }: Znode): InstanceFact {
+export function instanceFactOf(instance: RegisteredInstance & { host?: string }, { stat }: Znode): InstanceFact {
   const { address, checks, host, incarnation, lease, port, status, version } = instance;
   const own = checks && withRecord(instance, undefined);
   return {

@@ -128,7 +128,7 @@ function preservationSource(layout: Layout): Source<Partial<InstanceFact>> {
     pattern: layout.record('*', 'vanished', '*'),
     factOf({ data }, [service, id]) {
       const { instance, verdict } = intact(decodeVanishedRecord(service!, id!, data));
-      const { address, host, incarnation } = instance;
+      const { address, host, incarnation }: Partial<InstanceFact> = instance;
       return verdict === 'dead' ? undefined : { address, host, incarnation };
     },
     describe({ after, before, names }) {

@@ -1,0 +1,3 @@
+export { Backlog } from './backlog.js';
+export { Checkpoint } from './checkpoint.js';
+export { createRecorder } from './create-recorder.js';
