@@ -111,6 +111,12 @@ platform:
     # How long a request may wait.
     queuedMsMax: 5000
 
+  # The timeline. Give all platforms the same limits.
+  events:
+    enabled: true
+    retentionMs: 604800000
+    sizeBytesMax: 33554432
+
   # After another platform has started, ask the connections above this platform's share to reconnect.
   rebalance:
     enabled: true

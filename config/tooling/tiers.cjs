@@ -35,7 +35,12 @@ const suites = [
     tier: 'virtual',
     specs: /^test\/simulation\//,
     place: 'offline',
-    variables: { CORRAL_SIMULATION_SEEDS: 600, CORRAL_ROLLOUT_SEEDS: 150, CORRAL_INSTANCE_SEEDS: 150, CORRAL_TIMELINE_SEEDS: 300 },
+    variables: {
+      CORRAL_SIMULATION_SEEDS: 600,
+      CORRAL_ROLLOUT_SEEDS: 150,
+      CORRAL_INSTANCE_SEEDS: 150,
+      CORRAL_TIMELINE_SEEDS: 300,
+    },
     ciVariables: {
       CORRAL_SIMULATION_SEEDS: 100,
       CORRAL_SIMULATION_SCHEDULES: 100,

@@ -58,7 +58,11 @@ const MONITORING: readonly Row[] = [
     'check for security and reliability problems',
     async () => (await import('./commands/monitoring/doctor.js')).doctor,
   ],
-  ['timeline', 'show what happened, in order', async () => (await import('./commands/monitoring/timeline.js')).timeline],
+  [
+    'timeline',
+    'show what happened, in order',
+    async () => (await import('./commands/monitoring/timeline.js')).timeline,
+  ],
   [
     'top',
     'show the busiest paths and largest child lists',

@@ -3,6 +3,10 @@ export type {
   CheckResult,
   CheckResults,
   ContenderInfo,
+  Evacuation,
+  EvacuationList,
+  EventPage,
+  EventSubject,
   HoldersState,
   InstanceChanges,
   InstanceList,
@@ -13,6 +17,7 @@ export type {
   ServiceSummary,
   Subscriber,
   SubscriberList,
+  TimelineEvent,
 } from '@corral/api';
 export type * from './features/admin/responses.js';
 export type { InstanceState } from './features/registry/history/instance-state.js';

@@ -31,6 +31,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     CheckResults: api.CheckResults;
     ChildPage: admin.ChildPage;
     CreatedShardGroup: api.CreatedGroup;
+    DepartureList: admin.DepartureList;
     DescendantCount: admin.DescendantCount;
     Document: configInternal.StoredDocument;
     DocumentChange: configInternal.DocumentChangeInfo;
@@ -49,6 +50,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     HeartbeatsReport: api.HeartbeatsReport;
     HeldLease: api.HeldLease;
     HoldersState: api.HoldersState;
+    HostList: admin.HostList;
     HttpCheck: registry.HttpCheckSpec;
     IdentityStatus: IdentityStatus;
     Instance: registry.ServiceInstance;

@@ -182,6 +182,8 @@ export interface paths {
   readonly '/v1/changes': { readonly get: operations['listChanges'] };
   readonly '/v1/overview/problems': { readonly get: operations['listProblems'] };
   readonly '/v1/overview/applications': { readonly get: operations['listApplicationSummaries'] };
+  readonly '/v1/overview/departures': { readonly get: operations['listDepartures'] };
+  readonly '/v1/overview/hosts': { readonly get: operations['listHosts'] };
   readonly '/v1/overview/search': { readonly get: operations['search'] };
   readonly '/v1/znodes': {
     readonly get: operations['getZnode'];
@@ -630,6 +632,14 @@ export interface components {
       }[];
     };
     readonly CreatedShardGroup: { readonly created: boolean };
+    readonly DepartureList: {
+      readonly services: readonly {
+        readonly service: string;
+        readonly lost: number;
+        readonly hosts: readonly string[];
+        readonly isStopped: boolean;
+      }[];
+    };
     readonly DescendantCount: { readonly descendants: number };
     readonly Document: {
       readonly profile?: string;
@@ -807,6 +817,14 @@ export interface components {
       readonly holders: readonly { readonly id: string; readonly token: number }[];
       readonly waiting: readonly { readonly id: string; readonly token: number }[];
       readonly revoked?: readonly { readonly id: string; readonly token: number }[];
+    };
+    readonly HostList: {
+      readonly hosts: readonly {
+        readonly host: string;
+        readonly instances: number;
+        readonly healthy: number;
+        readonly services: readonly string[];
+      }[];
     };
     readonly HttpCheck: {
       readonly intervalMs?: number;
@@ -2576,6 +2594,16 @@ export interface operations {
   readonly listApplicationSummaries: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ApplicationSummaries'] } };
+    };
+  };
+  readonly listDepartures: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['DepartureList'] } };
+    };
+  };
+  readonly listHosts: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['HostList'] } };
     };
   };
   readonly search: {

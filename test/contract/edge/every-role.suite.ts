@@ -38,6 +38,8 @@ const LISTS = [
   'GET /v1/events/watch',
   'GET /v1/overview/problems',
   'GET /v1/overview/applications',
+  'GET /v1/overview/departures',
+  'GET /v1/overview/hosts',
   'GET /v1/overview/search',
   'GET /v1/ensemble',
   'GET /v1/ensemble/watch',

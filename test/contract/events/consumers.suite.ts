@@ -27,10 +27,15 @@ describe('consumers of the timeline', () => {
     await comeAndGo('search', 's1');
     const line = ['timeline', '--since', '12s', '--service', 'billing'];
     const table = await stage.outputOf(line, stage.direct);
-    expect(table).toMatch(/^TIME .*\n.* Instance b1 registered .*\n\S+Z +instance.left +billing +127.0.2.1 +Instance b1 left\n$/);
+    expect(table).toMatch(
+      /^TIME .*\n.* Instance b1 registered .*\n\S+Z +instance.left +billing +127.0.2.1 +Instance b1 left\n$/,
+    );
     expect(await stage.outputOf(line, stage.as('guest'))).toBe(table);
     expect(await stage.outputOf(line, stage.as('team'))).toBe('no matching events in the last 12s\n');
-    const printed = await stage.outputOf(['timeline', '--kind', 'instance.left,check', '-o', 'json'], stage.as('guest'));
+    const printed = await stage.outputOf(
+      ['timeline', '--kind', 'instance.left,check', '-o', 'json'],
+      stage.as('guest'),
+    );
     expect((JSON.parse(printed) as TimelineEvent[]).map(({ process }) => process)).toEqual(['old', 'b1', 's1']);
     expect((await stage.corral(['timeline', '--kind', 'lost'], stage.direct)).stderr).toContain('instance.lost');
   });

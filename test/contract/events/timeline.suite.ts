@@ -1,8 +1,8 @@
 /** The timeline through two platforms. The simulation covers order and uniqueness under faults. */
-import { directApi, type EventPage, type TimelineEvent } from '@corral/api';
+import { directApi, type EventPage, type LeaseView, type TimelineEvent } from '@corral/api';
 import { silentLogger } from '@corral/primitives';
 import { appendEvent, EVENT_PATHS } from '@corral/recipes/internal';
-import { type Lease, Registry } from '@corral/registry';
+import { Registry } from '@corral/registry';
 import { describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 import { TwoPlatforms } from '../support/two-platforms.js';
@@ -26,7 +26,7 @@ describe('the timeline', () => {
     const instance = { id, address: '127.0.2.1', port: 80, ttlMs: 600_000, ...more };
     const { body } = await two.as(token).send('POST', INSTANCES, instance);
     await two.stage.sleep(10);
-    return (body as Lease).instance.lease!.leaseId;
+    return (body as LeaseView).lease.leaseId;
   };
 
   it('gives the cause of each departure of a lease, the author of a drain, and the reason of a check', async () => {
@@ -54,6 +54,23 @@ describe('the timeline', () => {
     expect(JSON.stringify((await two.apis[0].get('/v1/changes')).body)).toMatch(/b was lost.*b registered/);
   });
 
+  it('tells a service that lost an instance from one that was stopped', async () => {
+    const departures = async (): Promise<unknown> => {
+      await two.stage.sleep(10_000);
+      return (await two.apis[1].get('/v1/overview/departures')).body;
+    };
+    await two.as('root').send('POST', '/v1/registry/services/bank/instances', { address: '127.0.2.2', ttlMs: 5000 });
+    await register('a', { ttlMs: 5000 });
+    expect(await departures()).toMatchObject({ services: [{ lost: 1, hosts: ['127.0.2.1'], isStopped: false }] });
+    expect((await two.apis[1].get('/v1/overview/hosts')).body).toEqual({
+      hosts: [{ host: '127.0.2.1', instances: 0, healthy: 0, services: ['shop-cart'] }],
+    });
+    await register('b');
+    expect(await departures()).toEqual({ services: [] });
+    await two.apis[0].send('DELETE', `${INSTANCES}/b`);
+    expect(await departures()).toMatchObject({ services: [{ lost: 0, isStopped: true }] });
+  });
+
   it('is not written by heartbeats', async () => {
     const leaseId = await register('a', { ttlMs: 5000 });
     await two.stage.sleep(2000);
@@ -70,12 +87,12 @@ describe('the timeline', () => {
     const { config } = directApi(two.stage.cluster.client(), { author: 'ada', logger: silentLogger });
     const publish = (content: string, more = {}) =>
       two.stage.wait(config.publish({ ...SCOPE, changes: [{ name: 'main', format: 'yaml', content }], ...more }));
-    const rollout = { stages: [{ select: { percent: 100 }, soakMs: 2000, gate: 'acknowledged' }] };
+    const rollout = { stages: [{ select: { percent: 100 }, soakMs: 2000, gate: 'applied' }] };
     await publish('mode: good');
-    const validate = (snapshot: unknown): void => {
+    const apply = async (snapshot: unknown): Promise<void> => {
       if (JSON.stringify(snapshot).includes('hunter2')) throw new Error('mode is hunter2');
     };
-    await two.stage.wait(config.subscribe(SCOPE, { instanceId: 'cart-1', validate }).then((each) => each.started()));
+    await two.stage.wait(config.subscribe(SCOPE, { instanceId: 'cart-1', apply }).then((each) => each.started()));
     await two.stage.sleep(100);
     await publish('mode: hunter2', { rollout, comment: 'faster' });
     await two.stage.sleep(5000);

@@ -27,7 +27,8 @@ export interface Recorder {
 export async function startPlatform(world: SimulatedWorld): Promise<Recorder> {
   const platform = await world.cluster.startPlatform({ config: { sessionTimeoutMs: SESSION_TIMEOUT_MS } });
   return Object.assign(platform, {
-    page: (cursor: number) => world.remoteApi(world.cluster.caller, [platform.url]).events.list({ cursor, limit: LIMIT }),
+    page: (cursor: number) =>
+      world.remoteApi(world.cluster.caller, [platform.url]).events.list({ cursor, limit: LIMIT }),
   });
 }
 

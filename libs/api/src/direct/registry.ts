@@ -46,8 +46,13 @@ export function registryOperations(
       await changed(which, call, 'deregistered');
     },
     changeAvailability: async ({ id, service, ...change }, { actor, signal }) => {
-      const changing = changeAvailability(client, registry, { id, service }, change, (act) =>
-        journal.record(act, actor.name), actor.name,
+      const changing = changeAvailability(
+        client,
+        registry,
+        { id, service },
+        change,
+        (act) => journal.record(act, actor.name),
+        actor.name,
       );
       if (!(await unlessAborted(changing, signal))) throw noInstance({ id, service });
       const view = registry.view(service);

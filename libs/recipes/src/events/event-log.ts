@@ -91,7 +91,7 @@ export class EventLog {
     let cursor = query.cursor ?? (query.sinceMs === undefined ? undefined : 0);
     let isFirst = true;
     for await (const _head of this.#client.watchData(EVENT_PATHS.log, { signal })) {
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         try {
           cursor ??= await this.lastId({ signal });
           const page = await this.page({ ...query, cursor }, { signal });
@@ -124,7 +124,12 @@ export class EventLog {
     const segments = this.#listed?.segments.filter(({ firstId }) => firstId <= head.lastId) ?? [];
     const spans = [{ name: undefined, firstId: 1 }, ...segments].map(({ firstId, name }, index) => {
       const next = segments[index];
-      return { name, firstId, lastId: next ? next.firstId - 1 : head.lastId, endedAtMs: next?.createdAtMs ?? head.atMs };
+      return {
+        name,
+        firstId,
+        lastId: next ? next.firstId - 1 : head.lastId,
+        endedAtMs: next?.createdAtMs ?? head.atMs,
+      };
     });
     const isRecording = (election?.numChildren ?? 0) > 0;
     return { head, isRecording, spans: spans.filter(({ firstId, lastId }) => firstId <= lastId) };

@@ -48,7 +48,8 @@ async function write(
     const lease = leaseId === undefined ? undefined : await client.getOrUndefined(writes.recordPath(leaseId));
     const record = lease && decodeLeaseRecord(lease.data);
     // First, so that a registration that ends before the change returns with it. A static instance never registers again.
-    if (instance.serviceType !== 'PERMANENT') await storeAvailability(client, registry.layout, instance, change, author);
+    if (instance.serviceType !== 'PERMANENT')
+      await storeAvailability(client, registry.layout, instance, change, author);
     if (leaseId !== undefined && lease !== undefined && record !== undefined) {
       // The keeper writes the instance from the record of its lease.
       if ((await writes.change(leaseId, changedRecord(record, patch), lease.stat.version)) === 'done') return true;

@@ -194,7 +194,13 @@ export class LeaseWrites {
   }
 
   /** Ends the lease and its instance. `isWanted`: the instance deregisters, so consumers do not keep it. */
-  async end(leaseId: string, record: LeaseRecord, version: number, isWanted: boolean, isRevoked = false): Promise<WriteOutcome> {
+  async end(
+    leaseId: string,
+    record: LeaseRecord,
+    version: number,
+    isWanted: boolean,
+    isRevoked = false,
+  ): Promise<WriteOutcome> {
     const ended = ops.delete(this.recordPath(leaseId), version);
     const removed = ops.delete(this.instancePath(record));
     const outcome = isWanted ? await this.#depart(ended, removed, record, isRevoked) : undefined;

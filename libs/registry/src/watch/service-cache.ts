@@ -176,7 +176,12 @@ export class ServiceCache {
   async #showMemberCopy(): Promise<void> {
     const { client, logger } = this.#parts;
     const read = async (reader: Client, signal: AbortSignal): Promise<ServiceInstance[]> => {
-      const cache = new ServiceCache(this.service, { ...this.#parts, client: reader, localCopy: undefined, onInstanceRead: undefined });
+      const cache = new ServiceCache(this.service, {
+        ...this.#parts,
+        client: reader,
+        localCopy: undefined,
+        onInstanceRead: undefined,
+      });
       try {
         await cache.ready({ signal });
         return [...cache.instances.values()];

@@ -65,7 +65,9 @@ async function printStream(api: Api, filter: Filter, options: OutputOptions, sig
     if (isFirst) warnUnlessRecording(page);
     isFirst = false;
     for (const event of page.events)
-      await showEvent(options, event, () => tableOf([cellsOf(event).map((cell, at) => cell.padEnd(STREAM_WIDTHS[at]!))]));
+      await showEvent(options, event, () =>
+        tableOf([cellsOf(event).map((cell, at) => cell.padEnd(STREAM_WIDTHS[at]!))]),
+      );
   }
 }
 

@@ -237,3 +237,31 @@ export interface WatcherList {
   readonly sessions: readonly string[];
   readonly silent: readonly SilentMember[];
 }
+
+/** How instances of a service have ended, according to the timeline. */
+export interface ServiceDepartures {
+  readonly service: string;
+  /** Instances that were lost in the last 15 minutes, and have no successor. */
+  readonly lost: number;
+  /** Where those ran. */
+  readonly hosts: readonly string[];
+  /** None is lost, and the last to come or go has deregistered. If no instance is left, the service was stopped on purpose. */
+  readonly isStopped: boolean;
+}
+
+export interface DepartureList {
+  readonly services: readonly ServiceDepartures[];
+}
+
+export interface HostView {
+  /** The address, for instances that name no host. */
+  readonly host: string;
+  readonly instances: number;
+  readonly healthy: number;
+  /** Includes those whose instances were lost here in the last 15 minutes. */
+  readonly services: readonly string[];
+}
+
+export interface HostList {
+  readonly hosts: readonly HostView[];
+}

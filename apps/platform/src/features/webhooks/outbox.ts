@@ -61,7 +61,7 @@ export class Outbox {
       const batch = fresh.slice(from, from + BATCH_SIZE);
       for (const { key } of batch) seen.add(key);
       const data = encodeRecord({ keys: events.map(({ key }) => key).filter((key) => seen.has(key)) });
-      const queued = batch.filter(isWanted).map((event) =>this.#queueing(messageOf(source, event, this.#nowMs()))      );
+      const queued = batch.filter(isWanted).map((event) => this.#queueing(messageOf(source, event, this.#nowMs())));
       await this.#client.multi(
         [znode === undefined && from === 0 ? ops.create(path, data) : ops.set(path, data), ...queued],
         this.#call,
@@ -136,7 +136,11 @@ export class Outbox {
   }
 }
 
-function messageOf({ name }: Pick<EventSource, 'name'>, { key, type, atMs, data }: SourceEvent, queuedAtMs: number): Message {
+function messageOf(
+  { name }: Pick<EventSource, 'name'>,
+  { key, type, atMs, data }: SourceEvent,
+  queuedAtMs: number,
+): Message {
   const body = JSON.stringify({ type, timestamp: new Date(atMs).toISOString(), data });
   const id = `msg_${hashOf(`${name} ${key} ${body}`)}`;
   return { id, body, queuedAtMs };

@@ -80,7 +80,11 @@ export class Webhook implements Worker {
     const outbox = new Outbox(this.#parts.client, home, { fence: grant.fence, signal });
     try {
       const isNew = await outbox.open();
-      await Promise.all([this.#collect(outbox, isNew, signal), this.#collectTimeline(outbox, signal), this.#deliver(outbox, signal)]);
+      await Promise.all([
+        this.#collect(outbox, isNew, signal),
+        this.#collectTimeline(outbox, signal),
+        this.#deliver(outbox, signal),
+      ]);
     } finally {
       failed.abort();
       release();

@@ -28,7 +28,11 @@ export class WatchEventsDto {
   readonly sinceMs?: number;
 
   @NameField(
-    { description: 'Only this service, the applications and groups of its name, and defaults', optional: true, example: 'billing' },
+    {
+      description: 'Only this service, the applications and groups of its name, and defaults',
+      optional: true,
+      example: 'billing',
+    },
     ZNODE_NAME,
   )
   readonly service?: string;

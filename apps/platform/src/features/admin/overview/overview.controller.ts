@@ -5,8 +5,16 @@ import { RespondsWith } from '../../../transport/http/openapi/response.decorator
 import { Serves } from '../../../transport/serves.decorator.js';
 import { ChangesService } from '../changes/changes.service.js';
 import { ChangesQuery } from '../changes/dto/changes.query.js';
-import type { ApplicationSummaries, ChangeList, ProblemList, SearchMatches } from '../responses.js';
+import type {
+  ApplicationSummaries,
+  ChangeList,
+  DepartureList,
+  HostList,
+  ProblemList,
+  SearchMatches,
+} from '../responses.js';
 import { SearchQuery } from './dto/search.query.js';
+import { FleetService } from './fleet.service.js';
 import { OverviewService } from './overview.service.js';
 
 @ApiTags('operation')
@@ -15,6 +23,7 @@ export class OverviewController {
   constructor(
     private readonly overview: OverviewService,
     private readonly changes: ChangesService,
+    private readonly fleet: FleetService,
   ) {}
 
   @Get('changes')
@@ -48,6 +57,22 @@ export class OverviewController {
   @RespondsWith(200, 'ApplicationSummaries', 'Applications')
   applications(@Req() { call }: HttpRequest): Promise<ApplicationSummaries> {
     return this.overview.applications(call);
+  }
+
+  @Get('overview/departures')
+  @Serves(FleetService, 'departures')
+  @ApiOperation({ operationId: 'listDepartures', summary: 'List services that have lost instances, or were stopped' })
+  @RespondsWith(200, 'DepartureList', 'Services')
+  departures(@Req() { call }: HttpRequest): Promise<DepartureList> {
+    return this.fleet.departures(call);
+  }
+
+  @Get('overview/hosts')
+  @Serves(FleetService, 'hosts')
+  @ApiOperation({ operationId: 'listHosts', summary: 'List the hosts of instances' })
+  @RespondsWith(200, 'HostList', 'Hosts')
+  hosts(@Req() { call }: HttpRequest): Promise<HostList> {
+    return this.fleet.hosts(call);
   }
 
   @Get('overview/search')

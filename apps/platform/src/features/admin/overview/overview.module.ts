@@ -6,6 +6,7 @@ import { RegistryModule } from '../../registry/registry.module.js';
 import { ShardingModule } from '../../sharding/sharding.module.js';
 import { ChangesService } from '../changes/changes.service.js';
 import { Registrations } from '../changes/registrations.js';
+import { FleetService } from './fleet.service.js';
 import { OverviewController } from './overview.controller.js';
 import { OverviewService } from './overview.service.js';
 import { Problems } from './problems.js';
@@ -14,6 +15,6 @@ import { Problems } from './problems.js';
 @Module({
   imports: [EventsModule, ConfigModule, RegistryModule, FailoverModule, ShardingModule],
   controllers: [OverviewController],
-  providers: [Registrations, ChangesService, Problems, OverviewService],
+  providers: [Registrations, ChangesService, Problems, FleetService, OverviewService],
 })
 export class OverviewModule {}

@@ -23,7 +23,9 @@ export class OverviewService {
 
   @Operation({ role: 'reader', on: anyGrant })
   async problems({ caller }: Call): Promise<ProblemList> {
-    return { problems: (await this.found.all()).filter((problem) => mayDo(caller, 'reader', accessSubjectOf(problem))) };
+    return {
+      problems: (await this.found.all()).filter((problem) => mayDo(caller, 'reader', accessSubjectOf(problem))),
+    };
   }
 
   @Operation({ role: 'reader', on: anyGrant })

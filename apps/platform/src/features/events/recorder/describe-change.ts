@@ -32,7 +32,8 @@ export function entryOf(events: readonly Described[], zxid: number, atMs: number
 
 const text = (value: unknown): string | undefined =>
   typeof value === 'string' ? value.slice(0, TEXT_LENGTH_MAX) : undefined;
-const whole = (value: number | undefined): number | undefined => (Number.isInteger(value) && value! >= 0 && value! < NUMBER_LIMIT ? value : undefined);
+const whole = (value: number | undefined): number | undefined =>
+  Number.isInteger(value) && value! >= 0 && value! < NUMBER_LIMIT ? value : undefined;
 
 /** Fields come from znodes that clients write, so their types and sizes are enforced here. */
 function stored(event: Described, atMs: number): Omit<TimelineEvent, 'id'> {

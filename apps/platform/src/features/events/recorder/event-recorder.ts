@@ -101,7 +101,9 @@ export class EventRecorder implements Worker {
     if (!observer.isCurrent || observer.sinceZxid <= throughZxid || this.#yieldedAtZxid === throughZxid) return false;
     this.#yieldedAtZxid = throughZxid;
     const { observers } = EVENT_PATHS;
-    const stats = await Promise.all((await client.children(observers)).map((id) => client.exists(`${observers}/${id}`)));
+    const stats = await Promise.all(
+      (await client.children(observers)).map((id) => client.exists(`${observers}/${id}`)),
+    );
     return stats.some((stat) => stat !== undefined && stat.mzxid <= throughZxid);
   }
 

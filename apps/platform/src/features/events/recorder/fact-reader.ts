@@ -123,7 +123,8 @@ export class FactReader {
       if (pending.has(place.path) || !differs(place.path)) continue;
       const known = latest.get(place.path);
       if (known !== undefined) this.backlog.requeue({ ...known, seenAtMs: this.#clock.nowMs() });
-      else if (!place.source.outlivesZnode) this.backlog.requeue(this.#observation(place, undefined, throughZxid, false));
+      else if (!place.source.outlivesZnode)
+        this.backlog.requeue(this.#observation(place, undefined, throughZxid, false));
     }
   }
 
@@ -140,7 +141,9 @@ export class FactReader {
 
   /** A read that fails is left to the recorder. */
   #track({ path }: Place, reading: Promise<unknown>): Promise<unknown> {
-    const read: Promise<unknown> = reading.catch(() => this.#deferred.set(path, 0)).then(() => this.#reads.delete(read));
+    const read: Promise<unknown> = reading
+      .catch(() => this.#deferred.set(path, 0))
+      .then(() => this.#reads.delete(read));
     this.#reads.add(read);
     return read;
   }
@@ -151,7 +154,8 @@ export class FactReader {
     const exists = await this.#read(place);
     const zxid = Math.max(askedZxid, this.#highestReadZxid);
     this.departures.pin(place.path, zxid);
-    if (!exists && !place.source.outlivesZnode) this.backlog.add(this.#observation(place, undefined, zxid, isWitnessed));
+    if (!exists && !place.source.outlivesZnode)
+      this.backlog.add(this.#observation(place, undefined, zxid, isWitnessed));
   }
 
   /** @returns whether the znode exists */

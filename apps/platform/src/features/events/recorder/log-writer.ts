@@ -71,7 +71,12 @@ export class LogWriter {
     const segments = segmentsOf(await client.children(log, call));
     this.#segments = await inBatches(segments, async ({ createdAtMs, name }) => {
       const found = await client.exists(`${log}/${name}`, call);
-      return { path: `${log}/${name}`, createdAtMs, changedAtMs: found?.mtimeMs ?? 0, sizeBytes: found?.dataLength ?? 0 };
+      return {
+        path: `${log}/${name}`,
+        createdAtMs,
+        changedAtMs: found?.mtimeMs ?? 0,
+        sizeBytes: found?.dataLength ?? 0,
+      };
     });
     const last = this.#segments.at(-1);
     const tail = last && (await client.get(last.path, call)).data;
@@ -83,7 +88,8 @@ export class LogWriter {
       atMs: last?.changedAtMs ?? 0,
     };
     // A log that was copied from another ensemble names transactions of that one.
-    this.head = head.throughZxid <= Math.max(stat.mzxid, this.checkpoint.writtenZxid) ? head : { ...head, throughZxid: 0 };
+    this.head =
+      head.throughZxid <= Math.max(stat.mzxid, this.checkpoint.writtenZxid) ? head : { ...head, throughZxid: 0 };
     this.#headVersion = stat.version;
     this.#tail = tailId === head.lastId ? tail : undefined;
   }

@@ -48,7 +48,8 @@ export class RecorderTerm {
     const { sinceZxid } = observer;
     if (!observer.isCurrent) return;
     if (this.#stepCount++ % SURVEY_STEPS === 0 && !isLast) void this.#askMembers();
-    if (this.#reconciledZxid !== sinceZxid) await reader.reconcile(this.#log.checkpoint.facts, this.#log.head.throughZxid);
+    if (this.#reconciledZxid !== sinceZxid)
+      await reader.reconcile(this.#log.checkpoint.facts, this.#log.head.throughZxid);
     this.#reconciledZxid = sinceZxid;
     if (isLast) await reader.settle();
     const hasWork = reader.hasWork || this.#memberChanges(0).length > 0;

@@ -92,7 +92,12 @@ export function rejectionSource(root: string): Source<RejectionFact> {
   };
 }
 
-async function published(client: Client, root: string, names: readonly string[], release: number): Promise<Described[]> {
+async function published(
+  client: Client,
+  root: string,
+  names: readonly string[],
+  release: number,
+): Promise<Described[]> {
   const path = releasePath(scopePaths(root, { namespace: names[0]!, application: names[1]! }), release);
   const znode = await client.getOrUndefined(path);
   if (znode === undefined) return [];

@@ -12,7 +12,9 @@ export interface HealthFact extends Health {
   readonly subject?: number | undefined;
 }
 
-export interface InstanceFact extends Partial<Pick<ServiceInstance & { host?: string }, 'address' | 'host' | 'incarnation' | 'port' | 'version'>> {
+export interface InstanceFact extends Partial<
+  Pick<ServiceInstance & { host?: string }, 'address' | 'host' | 'incarnation' | 'port' | 'version'>
+> {
   /** Differs for each registration under the same id. */
   readonly registration: number;
   readonly subject?: number;

@@ -133,7 +133,9 @@ function preservationSource(layout: Layout): Source<Partial<InstanceFact>> {
     },
     describe({ after, before, names }) {
       if (after === undefined)
-        return [eventOf(names, { kind: 'preservation.ended', text: 'is no longer kept by self-preservation', of: before! })];
+        return [
+          eventOf(names, { kind: 'preservation.ended', text: 'is no longer kept by self-preservation', of: before! }),
+        ];
       const text = 'vanished with many others, and self-preservation keeps it listed';
       return before === undefined ? [eventOf(names, { kind: 'preservation.started', text, of: after })] : [];
     },

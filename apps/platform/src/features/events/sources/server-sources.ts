@@ -47,7 +47,9 @@ export const memberSource: Pick<Source<MemberFact>, 'describe'> = {
     if (after === undefined || after.isReached === (before?.isReached ?? false)) return [];
     const { host, isReached, name } = after;
     const text = `Member ${name} ${isReached ? 'is running' : 'stopped answering'}`;
-    return [{ kind: isReached ? 'server.started' : 'server.lost', subject: { kind: 'server', name: 'ensemble' }, host, text }];
+    return [
+      { kind: isReached ? 'server.started' : 'server.lost', subject: { kind: 'server', name: 'ensemble' }, host, text },
+    ];
   },
 };
 

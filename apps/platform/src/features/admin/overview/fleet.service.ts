@@ -1,0 +1,72 @@
+import { EventLog } from '@corral/recipes/internal';
+import { Injectable } from '@nestjs/common';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { sharedRead } from '../../../core/feeds/shared-read.js';
+import type { Call } from '../../../core/operations/call.js';
+import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
+import { mayDo } from '../../../core/security/access.js';
+import { stateOf } from '../../registry/history/instance-state.js';
+import { ServiceHistories } from '../../registry/history/service-histories.js';
+import type { DepartureList, HostList, ServiceDepartures } from '../responses.js';
+import { DepartureTally, TALLIED_KINDS } from './departure-tally.js';
+
+const SHARED_MS = 1_000;
+const PAGE_SIZE = 10_000;
+
+/** Hosts, and how instances have ended. It catches up with the timeline only when it is asked. */
+@Injectable()
+export class FleetService {
+  readonly #tally = new DepartureTally();
+  #cursor = 0;
+  readonly #departures = sharedRead(
+    SHARED_MS,
+    () => this.ensemble.clock.nowMs(),
+    () => this.#catchUp(),
+  );
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly log: EventLog,
+    private readonly services: ServiceHistories,
+  ) {}
+
+  @Operation({ role: 'reader', on: anyGrant })
+  async departures({ caller }: Call): Promise<DepartureList> {
+    const all = await this.#departures();
+    return { services: all.filter(({ service }) => mayDo(caller, 'reader', { kind: 'service', service })) };
+  }
+
+  @Operation({ role: 'reader', on: anyGrant })
+  async hosts(call: Call): Promise<HostList> {
+    const hosts = new Map<string, { instances: number; healthy: number; readonly services: Set<string> }>();
+    const add = (host: string, service: string, instances: number, healthy: number): void => {
+      const sum = hosts.get(host) ?? { instances: 0, healthy: 0, services: new Set<string>() };
+      sum.instances += instances;
+      sum.healthy += healthy;
+      sum.services.add(service);
+      hosts.set(host, sum);
+    };
+    for (const lost of (await this.departures(call)).services)
+      for (const host of lost.hosts) add(host, lost.service, 0, 0);
+    for (const instance of this.services.instances()) {
+      const { address, host = address, service } = instance as typeof instance & { host?: string };
+      if (mayDo(call.caller, 'reader', { kind: 'service', service }))
+        add(host, service, 1, Number(stateOf(instance) === 'up'));
+    }
+    const views = [...hosts].map(([host, sum]) => ({ host, ...sum, services: [...sum.services].sort() }));
+    return { hosts: views.sort((a, b) => (a.host < b.host ? -1 : 1)) };
+  }
+
+  async #catchUp(): Promise<ServiceDepartures[]> {
+    for (let hasMore = true; hasMore;) {
+      const query = { cursor: this.#cursor, kinds: TALLIED_KINDS, expand: true, limit: PAGE_SIZE };
+      const page = await this.log.page(query, { signal: this.ensemble.deadline() });
+      // Another request has taken this page.
+      if (query.cursor !== this.#cursor) continue;
+      for (const event of page.events) this.#tally.take(event);
+      this.#cursor = page.cursor;
+      hasMore = page.hasMore;
+    }
+    return this.#tally.at(this.ensemble.clock.wallClockMs());
+  }
+}
