@@ -3,7 +3,7 @@ import { type Actor, RegistryStage } from '../registry-stage.fake.js';
 import { VanishedInstanceProber } from './vanished-instance-prober.js';
 
 /** Three instances that lose their sessions at once, a consumer, and platforms that reach some of them. */
-async function vanishedTogether(reachable: readonly (readonly string[])[]) {
+async function vanishedTogether(reachable: readonly (readonly string[])[], answerMs = 0) {
   const stage = new RegistryStage();
   const services: Actor[] = [];
   for (const id of ['a', 'b', 'c']) {
@@ -16,9 +16,12 @@ async function vanishedTogether(reachable: readonly (readonly string[])[]) {
     const platform = await stage.actor();
     const prober = new VanishedInstanceProber(platform.client, platform.registry, {
       timers: stage.ensemble.timers,
+      timeoutMs: answerMs + 1000,
       probes: {
         tcp: ({ instance }) =>
-          reached.includes(instance.id) ? Promise.resolve() : Promise.reject(new Error('connection refused')),
+          reached.includes(instance.id)
+            ? new Promise<void>((resolve) => stage.ensemble.timers.setTimeout(resolve, answerMs))
+            : Promise.reject(new Error('connection refused')),
       },
     });
     await stage.result(prober.start());
@@ -48,6 +51,12 @@ describe('the platforms, when many instances vanish at once', () => {
     const { stage, ids } = await vanishedTogether([[], ['a', 'b', 'c']]);
     await stage.ensemble.pass(20_000);
     expect(ids()).toEqual(['a', 'b', 'c']);
+  });
+
+  it('do not list a dead instance again because of a late answer', async () => {
+    const { stage, ids } = await vanishedTogether([[], [], ['a']], 20_000);
+    await stage.ensemble.pass(30_000);
+    expect(ids()).toEqual([]);
   });
 
   it('give an instance time between the probes, however fast the service changes', async () => {

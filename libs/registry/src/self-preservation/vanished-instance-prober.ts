@@ -203,7 +203,10 @@ export class VanishedInstanceProber {
     const { service, id } = instance;
     await writeRecord(this.#client, layout, { service, kind: 'vanished', id }, (present) => {
       const living = membership.living;
-      const cast = present === undefined ? {} : (decodeVanishedRecord(service, id, present)?.votes ?? {});
+      const record = present && decodeVanishedRecord(service, id, present);
+      // Only a platform that was stalled votes this late, and by now another process may answer at the address.
+      if (record?.verdict === 'dead') return encodeVanishedRecord(record);
+      const cast = record?.votes ?? {};
       const kept = Object.entries(cast).filter(([platform]) => living.includes(platform));
       const votes = { ...Object.fromEntries(kept), [membership.id]: vote };
       return encodeVanishedRecord({ instance, votes, verdict: verdictOf(votes, living.length) });
