@@ -140,7 +140,7 @@ const suites = [
   {
     name: 'mesh',
     tier: 'ecosystem',
-    specs: /^test\/interop\/(?:any-process|dns|kubernetes|mesh)\//,
+    specs: /^test\/interop\/(?:any-process|dns|evacuation|kubernetes|mesh)\//,
     place: 'offline',
     ci: {
       'test/interop/any-process/any-process.spec.ts': ['are found by Prometheus'],

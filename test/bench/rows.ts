@@ -223,6 +223,9 @@ export const SHARDING_GOALS = {
   largestZnodeKb: { kind: 'value-at-most', bound: 1048 },
 } as const satisfies Record<string, Goal>;
 
+/** An instance that waits for its callers before it leaves. */
+export const DRAIN_ROW_NAME = 'drain';
+
 /** Proxies that follow all services over xDS. */
 export const XDS_ROW_NAME = 'xds';
 export const XDS_PROXIES = 1000;
@@ -273,6 +276,7 @@ export const ROW_GROUPS: Readonly<Record<string, readonly string[]>> = {
     REST_ROW_NAME,
     LEASES_ROW_NAME,
     XDS_ROW_NAME,
+    DRAIN_ROW_NAME,
     REGIONS_ROW_NAME,
     OVERLOAD_ROW_NAME,
     STALLS_ROW_NAME,

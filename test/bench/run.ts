@@ -12,6 +12,7 @@ import {
   CATCH_UP_ROW_NAME,
   CLIENT_ROW_NAME,
   DEMO_ROW_NAME,
+  DRAIN_ROW_NAME,
   ENSEMBLE_LOAD_ROWS,
   FAILOVER_GOAL,
   FAILOVER_ROW_NAME,
@@ -40,6 +41,7 @@ import { compareWithBaseline, renderComparisons } from './run-baseline.js';
 import { measureClient } from './run-client.js';
 import { measureDatabases } from './run-databases.js';
 import { measureDemo } from './run-demo.js';
+import { measureDrain } from './run-drain.js';
 import { measureCatchUp, measureFailover } from './run-ensemble.js';
 import { measureLeases } from './run-leases.js';
 import { measureLoad } from './run-load.js';
@@ -85,6 +87,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(REST_ROW_NAME)) figures.push(...(await measureRest(options, progress)));
     if (options.rows.includes(LEASES_ROW_NAME)) figures.push(...(await measureLeases(options, progress)));
     figures.push(...(await measurePeers(options, progress)));
+    if (options.rows.includes(DRAIN_ROW_NAME)) figures.push(...(await measureDrain(options, progress)));
     if (options.rows.includes(XDS_ROW_NAME)) figures.push(...(await measureXds(options, progress)));
     if (options.rows.includes(OVERLOAD_ROW_NAME)) figures.push(...(await measureOverload(zkload, options, progress)));
     if (options.rows.includes(REGIONS_ROW_NAME)) figures.push(...(await measureRegions(options, progress)));

@@ -39,6 +39,8 @@ const SHAPES: Partial<Record<keyof typeof OpCode, readonly FieldKind[]>> = {
   transferLeadership: ['int'],
   readHotPaths: ['int'],
   readFamilies: ['bool'],
+  survey: ['path', 'path', 'path', 'path'],
+  answerSurvey: ['path', 'path', 'bool'],
   ping: [],
 };
 

@@ -18,6 +18,7 @@ const MODULES: readonly Row[] = [
   ['run', 'run, register and configure any process', async () => (await import('./commands/run/run.js')).runCommand],
   ['mesh', 'connect Envoy and gRPC to the registry', async () => (await import('./commands/mesh/mesh.js')).mesh],
   ['bridge', 'mirror instances to and from Consul', async () => (await import('./commands/bridge/bridge.js')).bridge],
+  ['evacuate', 'move all work off a host', async () => (await import('./commands/evacuate.js')).evacuateCommand],
   ['may-stop', 'ask if an instance may stop', async () => (await import('./commands/may-stop.js')).mayStopCommand],
 ];
 

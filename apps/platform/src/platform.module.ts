@@ -21,6 +21,7 @@ import { PrometheusModule } from './protocols/prometheus/prometheus.module.js';
 import { MeshModule } from './protocols/xds/mesh.module.js';
 import { GrpcModule } from './transport/grpc/grpc.module.js';
 import { HttpModule } from './transport/http/http.module.js';
+import { HostsModule } from './features/hosts/hosts.module.js';
 
 /** How long requests under way may take once the platform stops. */
 const DRAIN_MS_MAX = 3_000;
@@ -50,6 +51,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
         FailoverModule,
         ShardingModule,
         StopsModule,
+        HostsModule,
         IdentityModule,
         AdminModule,
         EventsModule,

@@ -27,6 +27,12 @@ declare module './transport/http/openapi/response.decorators.js' {
     ApprovalDetails: config.ApprovalDetails;
     ApprovalList: api.ApprovalList;
     AuthorityStatus: identity.AuthorityStatus;
+    CallGraph: registry.CallGraph;
+    DrainReport: registry.DrainReport;
+    Evacuation: api.Evacuation;
+    EvacuationList: api.EvacuationList;
+    ServiceCaller: registry.ServiceCaller;
+    ServiceCallers: registry.ServiceCallers;
     ChangeList: admin.ChangeList;
     CheckResults: api.CheckResults;
     ChildPage: admin.ChildPage;

@@ -17,3 +17,5 @@ export type { Registration, RegistryApi } from './contract/registry/registry.js'
 export type { ShardingApi } from './contract/sharding/sharding.js';
 export { directApi, type DirectOptions } from './direct/direct-api.js';
 export { remoteApi, type RemoteOptions } from './remote/remote-api.js';
+export type { HostsApi } from './contract/hosts/hosts.js';
+export { type AppliedState, CallerProgress } from './contract/registry/caller-progress.js';

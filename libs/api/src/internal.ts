@@ -33,3 +33,7 @@ export * from './direct/sharding.js';
 export { remoteProblem } from './remote/connection.js';
 export { readRelease } from './remote/config.js';
 export { localAuthor } from './local-author.js';
+export * from './contract/hosts/hosts.js';
+export { CALLER_HEADER } from './contract/registry/caller-progress.js';
+export { Evacuations } from './direct/evacuation/evacuations.js';
+export { hostOperations } from './direct/hosts.js';

@@ -39,3 +39,8 @@ export { unpooled } from './unpooled.js';
 export { HostClock } from './ports/host-clock.js';
 export { type ClientHost, uuidFrom } from './ports/client-host.js';
 export { offLoop, offLoopWork } from './ports/off-loop.js';
+export { SURVEY_ANSWER_BYTES_MAX } from '@corral/wire';
+export { answerSurveys } from './surveys/answer-surveys.js';
+export { type MemberAddress, memberAddresses } from './surveys/member-addresses.js';
+export { type MemberRole, readMembers } from './surveys/read-members.js';
+export { Survey, type SurveyState } from './surveys/survey.js';

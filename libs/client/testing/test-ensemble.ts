@@ -105,13 +105,13 @@ export class TestEnsemble {
 
   #transport(path: Path): Transport {
     return {
-      connect: (_address, listener) => {
+      connect: ({ host }, listener) => {
         const connection = this.#connection(listener);
         connection.isSilent = path.state === 'silent';
         path.connections.add(connection);
         this.#posted.push(() => {
           if (path.state === 'cut') connection.sever('connection refused');
-          else this.#servers.accept(connection, this.#nextAttempt++);
+          else this.#servers.accept(connection, this.#nextAttempt++, host);
         });
         return connection;
       },

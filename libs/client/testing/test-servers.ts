@@ -9,8 +9,8 @@ export const TEST_TICK_MS = 100;
 
 /** The server side of a `TestEnsemble`: one member, or three. */
 export interface TestServers {
-  /** Takes a connection. `attempt` counts those of all clients and decides which member gets it; without a member that serves it is refused. */
-  accept(connection: MemoryConnection, attempt: number): void;
+  /** Takes a connection. `attempt` counts those of all clients and decides which member gets it; without a member that serves it is refused. The host `member-N` leads to that member. */
+  accept(connection: MemoryConnection, attempt: number, host?: string): void;
   /** Starts all members that do not run. */
   start(): void;
   /** Ends all processes; `wipe`: and forgets everything. */

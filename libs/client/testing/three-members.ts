@@ -31,9 +31,11 @@ export class ThreeMembers implements TestServers {
     }
   }
 
-  accept(connection: MemoryConnection, attempt: number): void {
-    const { followers } = this.#ensemble;
-    const member = followers[attempt % followers.length];
+  accept(connection: MemoryConnection, attempt: number, host = ''): void {
+    const { followers, leader } = this.#ensemble;
+    const member = host.startsWith('member-')
+      ? [leader, ...followers].find((each) => `member-${each?.serverId}` === host)
+      : followers[attempt % followers.length];
     if (member === undefined) {
       connection.sever('connection refused');
       return;

@@ -6,6 +6,7 @@ import {
   noneIfMissing,
   type OptionNames,
   SIGNAL_OPTION,
+  undefinedIfMissing,
   unlessAborted,
   withinTimeout,
 } from '@corral/client/internal';
@@ -142,6 +143,20 @@ export class Failover {
         isWritten = await view.writeRecord(record === 'damaged' ? NEW_GROUP : ended(record, 'fenced'), { signal });
       }
     });
+  }
+
+  /** @internal Keeps the candidates of an evacuated host, and those with these ids, from becoming active. Idempotent. */
+  async excludeHost(group: string, host: string, ids: readonly string[], call: CallOptions): Promise<void> {
+    const path = `${layoutOf(group, this.#location).evacuated}/${host}`;
+    const data = encodeRecord({ host, ids });
+    const known = await this.#client.getOrUndefined(path, call);
+    if (known === undefined) await this.#client.create(path, data, { ...call, createParents: true });
+    else if (known.data.toString() !== data) await this.#client.set(path, data, call);
+  }
+
+  /** @internal Ends `excludeHost`. Idempotent. */
+  async includeHost(group: string, host: string, call: CallOptions): Promise<void> {
+    await this.#client.delete(`${layoutOf(group, this.#location).evacuated}/${host}`, call).catch(undefinedIfMissing);
   }
 
   async #replace(group: string, options: FailoverOptions, isForced: boolean): Promise<Transition> {

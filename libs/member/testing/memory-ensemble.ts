@@ -50,7 +50,8 @@ export class MemoryEnsemble {
       ...member,
       serverId,
       replica: { serverId, quorums, observers: [], timing, config: null },
-      configText: '',
+      configText:
+        [1, 2, 3].map((id) => `server.${id}=member-${id}:2888:3888:participant;0.0.0.0:2181\n`).join('') + 'version=0',
       leaderServes: true,
       readOnlyGraceMs: undefined,
       reconfigEnabled: false,

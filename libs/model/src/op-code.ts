@@ -41,6 +41,8 @@ export const OpCode = {
   readHotPaths: 205,
   readFamilies: 206,
   readWatchers: 207,
+  survey: 208,
+  answerSurvey: 209,
   createSession: -10,
   closeSession: -11,
   error: -1,

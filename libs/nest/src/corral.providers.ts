@@ -26,6 +26,7 @@ import { addressTowards } from './registration/route-address.js';
 import type { ServiceOptions } from './registration/service-options.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
 import { transportAddress, watchListening } from './registration/transport-address.js';
+import { checkServiceOptions } from './registration/check-service-options.js';
 
 /** The providers behind `CorralModule.forRoot`. */
 export const providers: Provider[] = [
@@ -42,9 +43,20 @@ export const providers: Provider[] = [
   { provide: Client, inject: [OPTIONS_IN_FORCE, StartGuard], useFactory: clientOf },
   {
     provide: Registry,
-    inject: [Client, OPTIONS_IN_FORCE, StartGuard],
-    useFactory: (client: Client, { registry }: CorralOptions, guard: StartGuard) =>
-      guard.own(new Registry(client, { logger: log, ...registry })),
+    inject: [Client, OPTIONS_IN_FORCE, StartGuard, CorralProcess],
+    useFactory: (
+      client: Client,
+      { registerService, registry }: CorralOptions,
+      guard: StartGuard,
+      { host, incarnation, name }: CorralProcess,
+    ) =>
+      guard.own(
+        new Registry(client, {
+          logger: log,
+          caller: { host, incarnation, name, service: registerService && checkServiceOptions(registerService).name },
+          ...registry,
+        }),
+      ),
   },
   { provide: Failover, inject: [Client], useFactory: (client: Client) => new Failover(client) },
   {
@@ -74,14 +86,14 @@ export const providers: Provider[] = [
     useFactory: (
       registry: Registry,
       options: CorralOptions,
-      { incarnation, name }: CorralProcess,
+      { host, incarnation, name }: CorralProcess,
       modules: ModulesContainer,
       http?: HttpAdapterHost,
     ) => {
       const servers: Server[] = [];
       onTransportServer(modules, (server) => servers.push(server));
       return new ServiceRegistrar(withId(options.registerService, name), {
-        registry: { register: (spec, call) => registry.register({ ...spec, incarnation }, call) },
+        registry: { register: (spec, call) => registry.register({ ...spec, host, incarnation }, call) },
         http,
         addressTowardsEnsemble: () => addressTowards(hostsOf(options)),
         transportAddress: () => transportAddress(servers),

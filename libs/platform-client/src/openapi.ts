@@ -98,6 +98,11 @@ export interface paths {
   readonly '/v1/registry/services/{service}/events': { readonly get: operations['listInstanceEvents'] };
   readonly '/v1/registry/services/{service}/checks': { readonly get: operations['listCheckResults'] };
   readonly '/v1/registry/services': { readonly get: operations['listServices'] };
+  readonly '/v1/registry/services/{service}/callers': { readonly get: operations['listCallers'] };
+  readonly '/v1/registry/calls': { readonly get: operations['getCallGraph'] };
+  readonly '/v1/registry/services/{service}/instances/{id}/confirmations': {
+    readonly get: operations['getDrainConfirmations'];
+  };
   readonly '/v1/registry/services/{service}/static-instances/{id}': {
     readonly put: operations['registerStaticInstance'];
     readonly delete: operations['deregisterStaticInstance'];
@@ -115,6 +120,7 @@ export interface paths {
     readonly delete: operations['deregisterInstance'];
     readonly patch: operations['updateInstance'];
   };
+  readonly '/v1/registry/services/{service}/callers/{id}': { readonly put: operations['reportCaller'] };
   readonly '/v1/registry/services/{service}/watch': { readonly get: operations['watchInstances'] };
   readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': { readonly put: operations['renewInstance'] };
   readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
@@ -164,6 +170,12 @@ export interface paths {
   readonly '/v1/sharding/{group}/workers/{leaseId}': { readonly delete: operations['leaveShardGroup'] };
   readonly '/v1/registry/services/{service}/instances/{id}/may-stop': { readonly post: operations['mayStopInstance'] };
   readonly '/v1/sharding/{group}/workers/{id}/may-stop': { readonly post: operations['mayStopWorker'] };
+  readonly '/v1/evacuations': { readonly get: operations['listEvacuations'] };
+  readonly '/v1/evacuations/{host}': {
+    readonly get: operations['getEvacuation'];
+    readonly put: operations['evacuateHost'];
+    readonly delete: operations['undoEvacuation'];
+  };
   readonly '/v1/identity': { readonly get: operations['getCertificateAuthority'] };
   readonly '/v1/identity/bundle': { readonly get: operations['getTrustBundle'] };
   readonly '/v1/identity/services/{service}/certificates': { readonly post: operations['issueCertificate'] };
@@ -359,6 +371,7 @@ export interface components {
       readonly weight?: number;
       readonly version?: string;
       readonly incarnation?: string;
+      readonly host?: string;
       readonly status?: 'UP' | 'DOWN' | 'DRAINING';
       readonly check?: components['schemas']['CheckDto'];
       readonly checks?: readonly components['schemas']['NamedCheckDto'][];
@@ -370,6 +383,12 @@ export interface components {
       readonly reason?: string;
       readonly leaseId?: string;
     };
+    readonly CallerReportDto: {
+      readonly sequence: number;
+      readonly revision?: string;
+      readonly released?: readonly string[];
+      readonly confirms?: boolean;
+    };
     readonly RegisterDto: {
       readonly port?: number;
       readonly sslPort?: number;
@@ -380,6 +399,7 @@ export interface components {
       readonly weight?: number;
       readonly version?: string;
       readonly incarnation?: string;
+      readonly host?: string;
       readonly status?: 'UP' | 'DOWN' | 'DRAINING';
       readonly check?: components['schemas']['CheckDto'];
       readonly checks?: readonly components['schemas']['NamedCheckDto'][];
@@ -397,6 +417,7 @@ export interface components {
       readonly weight?: number;
       readonly version?: string;
       readonly incarnation?: string;
+      readonly host?: string;
       readonly status?: 'UP' | 'DOWN' | 'DRAINING';
       readonly check?: components['schemas']['CheckDto'];
       readonly checks?: readonly components['schemas']['NamedCheckDto'][];
@@ -505,6 +526,12 @@ export interface components {
       readonly shards: readonly components['schemas']['HeldShardDto'][];
       readonly waitMs?: number;
     };
+    readonly EvacuateDto: {
+      readonly dryRun?: boolean;
+      readonly minHealthy?: number;
+      readonly addresses?: readonly string[];
+      readonly startedAtMs?: number;
+    };
     readonly SigningRequestDto: { readonly csr: string };
     readonly RotateDto: {
       readonly certificate?: string;
@@ -599,6 +626,56 @@ export interface components {
       readonly expiresAtMs: number;
       readonly signsFromMs: number;
       readonly trustedUntilMs?: number;
+    };
+    readonly CallGraph: {
+      readonly edges: readonly { readonly from?: string; readonly to: string; readonly callers: number }[];
+      readonly gaps: readonly string[];
+    };
+    readonly DrainReport: {
+      readonly confirmed: number;
+      readonly proxies: number;
+      readonly waitingFor: readonly components['schemas']['ServiceCaller'][];
+      readonly unconfirmable: readonly string[];
+    };
+    readonly Evacuation: {
+      readonly host: string;
+      readonly state: 'planned' | 'blocked' | 'evacuating' | 'safe';
+      readonly startedAtMs?: number;
+      readonly author?: string;
+      readonly steps: readonly {
+        readonly kind: 'failover-group' | 'shard-group' | 'service' | 'ensemble' | 'platform';
+        readonly name: string;
+        readonly ids: readonly string[];
+        readonly state: 'pending' | 'waiting' | 'blocked' | 'done';
+        readonly detail: string;
+      }[];
+      readonly warnings: readonly string[];
+    };
+    readonly EvacuationList: {
+      readonly evacuations: readonly {
+        readonly host: string;
+        readonly author: string;
+        readonly startedAtMs: number;
+        readonly completedAtMs?: number;
+      }[];
+    };
+    readonly ServiceCaller: {
+      readonly name: string;
+      readonly host?: string;
+      readonly incarnation?: string;
+      readonly service?: string;
+      readonly kind: 'pool' | 'stream' | 'proxy' | 'template' | 'dns' | 'poll' | 'foreign' | 'platform';
+      readonly revision?: string;
+      readonly state: 'current' | 'behind' | 'silent' | 'unknown';
+      readonly confirms: boolean;
+      readonly callsInFlight?: number;
+    };
+    readonly ServiceCallers: {
+      readonly service: string;
+      readonly revision: string;
+      readonly callers: readonly components['schemas']['ServiceCaller'][];
+      readonly total: number;
+      readonly gaps: readonly string[];
     };
     readonly ChangeList: {
       readonly changes: readonly {
@@ -850,6 +927,7 @@ export interface components {
       readonly service: string;
       readonly id: string;
       readonly incarnation?: string;
+      readonly host?: string;
       readonly address: string;
       readonly port?: number;
       readonly sslPort?: number;
@@ -1979,6 +2057,23 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ServiceList'] } };
     };
   };
+  readonly listCallers: {
+    readonly parameters: { readonly path: { readonly service: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ServiceCallers'] } };
+    };
+  };
+  readonly getCallGraph: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['CallGraph'] } };
+    };
+  };
+  readonly getDrainConfirmations: {
+    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['DrainReport'] } };
+    };
+  };
   readonly registerStaticInstance: {
     readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
     readonly requestBody: {
@@ -2057,6 +2152,13 @@ export interface operations {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
+  };
+  readonly reportCaller: {
+    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['CallerReportDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
   };
   readonly watchInstances: {
     readonly parameters: {
@@ -2450,6 +2552,28 @@ export interface operations {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['StopAnswer'] } };
     };
+  };
+  readonly listEvacuations: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['EvacuationList'] } };
+    };
+  };
+  readonly getEvacuation: {
+    readonly parameters: { readonly path: { readonly host: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['Evacuation'] } };
+    };
+  };
+  readonly evacuateHost: {
+    readonly parameters: { readonly path: { readonly host: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['EvacuateDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['Evacuation'] } };
+    };
+  };
+  readonly undoEvacuation: {
+    readonly parameters: { readonly path: { readonly host: string } };
+    readonly responses: { readonly 204: { content?: never } };
   };
   readonly getCertificateAuthority: {
     readonly responses: {

@@ -19,6 +19,8 @@ const STREAM_SILENCE_MS = 60_000;
 const TRANSIENT: ReadonlySet<string> = new Set(['ca-unavailable', 'ensemble-away', 'outcome-unknown', 'stopping']);
 
 export interface RequestOptions {
+  /** Further request headers, such as `corral-caller`. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly signal?: AbortSignal | undefined;
   /** How long the operation itself may wait at the platform; the timeout is that much longer. */
   readonly waitMs?: number | undefined;
@@ -31,6 +33,10 @@ export interface RequestOptions {
 }
 
 export interface WatchOptions {
+  /** Further request headers, such as `corral-caller`. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Called whenever the stream has been opened or resumed. */
+  readonly onOpen?: (() => void) | undefined;
   /** Called before each event, and when the platform loses or regains the ensemble: whether the last event may be out of date. */
   readonly onStale?: ((isStale: boolean) => void) | undefined;
 }
@@ -86,7 +92,7 @@ export class PlatformClient {
     const exchange: Exchange = {
       method: method.toUpperCase(),
       target: requestTarget(path, input as TargetInput),
-      headers: body === undefined ? {} : { 'content-type': 'application/json' },
+      headers: { ...input.headers, ...(body !== undefined && { 'content-type': 'application/json' }) },
       body: body === undefined ? undefined : JSON.stringify(body),
       isIdempotent: idempotent,
       timeoutMs: input.timeoutMs ?? ANSWER_MS + waitMs,
@@ -112,7 +118,7 @@ export class PlatformClient {
     const { signal } = input;
     const target = requestTarget(path, input as TargetInput);
     const fixed = { method: 'GET', target, body: undefined, isIdempotent: true, timeoutMs: STREAM_SILENCE_MS, signal };
-    const headers: Record<string, string> = {};
+    const headers: Record<string, string> = { ...input.headers };
     try {
       for (;;) {
         const stream = await this.#atAnyPlatform({ ...fixed, headers }, async (response, url) => {
@@ -122,6 +128,7 @@ export class PlatformClient {
           return response;
         });
         const source = this.#preferred;
+        input.onOpen?.();
         stream.once('close', () => this.#streams.delete(stream));
         for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source), input.onStale)) {
           if (id !== undefined) headers['last-event-id'] = id;

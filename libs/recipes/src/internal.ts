@@ -13,6 +13,7 @@ export {
   defaultProcessName,
   newIncarnation,
   newProcessIdentity,
+  ownHostName,
   type ProcessIdentity,
   type ProcessPlace,
 } from './process/process-identity.js';

@@ -22,6 +22,7 @@ export function checkPoolOptions(options: PoolOptions): {
   readonly zone?: string;
   readonly filter?: InstanceFilter;
   readonly portName?: string;
+  readonly confirmsDrains?: boolean;
   readonly ejection: Required<EjectionOptions> | false;
 } {
   checkOptionNames(record('options', options), POOL_OPTIONS);
@@ -31,6 +32,7 @@ export function checkPoolOptions(options: PoolOptions): {
     ...given('zone', zone, (value) => text('zone', value)),
     ...given('filter', options.filter, () => checkFilter(options.filter)),
     ...given('portName', options.portName, (value) => checkPortName('portName', value)),
+    ...given('confirmsDrains', options.confirmsDrains, (value) => flag('confirmsDrains', value)),
     ejection: ejection === false ? false : checkEjection(ejection ?? {}),
   };
 }

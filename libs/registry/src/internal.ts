@@ -47,3 +47,10 @@ export { portOf, type Probe, type Probes, type ProbeTarget } from './health/prob
 export { VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';
 export { checkInstanceFields, FOREIGN_INSTANCE_FIELDS } from './option-names.js';
 export { Layout } from './layout.js';
+export { type CallerAnswer, type CallerEvidence, type CallerRow, NO_ANSWER } from './callers/answers.js';
+export { awaitDrain, PROXY_CALLS_MS } from './callers/await-drain.js';
+export { sumEdges } from './callers/caller-surveys.js';
+export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
+export { readPresent } from './callers/presence.js';
+export { namesOf as callerNames } from './callers/tally.js';
+export { drainsInstances } from './registration/evacuated.js';

@@ -69,6 +69,30 @@ export class Layout {
     return `${this.availabilities}/${service}/${id}`;
   }
 
+  /** Below it, for each service, an ephemeral for each process that follows it with a session. */
+  get callers(): string {
+    return `${this.stateRoot}/callers`;
+  }
+
+  callersOf(service: string): string {
+    return `${this.callers}/${service}`;
+  }
+
+  /** Below it, an ephemeral for each platform that answers for its callers. */
+  get relays(): string {
+    return `${this.stateRoot}/relays`;
+  }
+
+  /** Below it, a record for each evacuated host. */
+  get evacuations(): string {
+    return `${this.stateRoot}/evacuations`;
+  }
+
+  /** Valid for any text that an instance gives as its host. */
+  evacuation(host: string): string {
+    return `${this.evacuations}/host-${host.replaceAll(/[^\w.:-]/g, '%')}`;
+  }
+
   /** Below it, the record of each lease. */
   get leases(): string {
     return `${this.stateRoot}/leases`;

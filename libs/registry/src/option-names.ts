@@ -12,6 +12,7 @@ export const REGISTRY_OPTIONS: OptionNames<RegistryOptions> = {
   selfPreservation: true,
   localCopy: true,
   region: true,
+  caller: true,
   onBadInstance: true,
   logger: true,
   timers: true,
@@ -27,6 +28,7 @@ export const POOL_OPTIONS: OptionNames<PoolOptions> = {
   ejection: true,
   filter: true,
   portName: true,
+  confirmsDrains: true,
 };
 
 export const FILTER_FIELDS: OptionNames<InstanceFilter> = {
@@ -65,6 +67,7 @@ const INSTANCE_FIELDS: OptionNames<InstanceSpec> = {
   ports: true,
   id: true,
   incarnation: true,
+  host: true,
   zone: true,
   weight: true,
   version: true,
@@ -109,7 +112,15 @@ export function checkInstanceFields(spec: Partial<InstanceSpec>): void {
     guarded: _guarded,
     ...own
   } = spec as Partial<ServiceInstance>;
-  checkOptionNames(own, { ...FOREIGN_INSTANCE_FIELDS, name: 'service', serviceName: 'service', ...INSTANCE_FIELDS });
+  // Other registries call the address `host`.
+  const misnamed: KnownNames = own.service !== undefined && own.address === undefined ? { host: 'address' } : {};
+  checkOptionNames(own, {
+    ...FOREIGN_INSTANCE_FIELDS,
+    name: 'service',
+    serviceName: 'service',
+    ...INSTANCE_FIELDS,
+    ...misnamed,
+  });
   if (typeof own.check === 'object') checkOptionNames(own.check, CHECK_FIELDS, 'check');
   if (!Array.isArray(own.checks)) return;
   for (const [index, check] of (own.checks as unknown[]).entries()) {

@@ -1,5 +1,5 @@
 import { type CallOptions, type Client, isConnected, type Timers, type Znode } from '@corral/client';
-import { checkClient, logWarnings } from '@corral/client/internal';
+import { checkClient, logWarnings, withinTimeout } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import {
   checkFilter,
@@ -40,6 +40,11 @@ import type { ServicesUpdate, ServiceUpdate } from './watch/service-update.js';
 import { ServiceView } from './watch/service-view.js';
 import { watchService } from './watch/watch-service.js';
 import { readServices, watchServices } from './watch/watch-services.js';
+import type { CallGraph, ServiceCallers } from './callers/caller.js';
+import { CallerSurveys } from './callers/caller-surveys.js';
+import { checkCaller } from './callers/check-caller.js';
+import { type LocalCaller, LocalCallers, PLAIN_WATCH } from './callers/local-callers.js';
+import { PoolCaller } from './callers/pool-caller.js';
 
 /**
  * Services register themselves here and find each other. Use one for each client; closing it leaves the client open.
@@ -68,6 +73,10 @@ export class Registry {
   readonly region: string | undefined;
   /** @internal Gets each instance that a view reads, so that the timeline need not read it again. */
   onInstanceRead: CacheParts['onInstanceRead'];
+  /** @internal */
+  readonly localCallers: LocalCallers;
+  /** @internal */
+  readonly surveys: CallerSurveys;
   readonly #client: Client;
   readonly #timers: Timers;
   readonly #wallClockMs: () => number;
@@ -100,6 +109,14 @@ export class Registry {
     this.payload = checkPayload(options.payload ?? 'none');
     this.#static = new StaticInstances(client, this.layout, this.payload);
     this.membership = new PlatformMembership(client, this.layout, newId(), logger);
+    this.localCallers = new LocalCallers(
+      client,
+      this.layout,
+      checkCaller(options.caller),
+      (service) => this.#caches.get(service)?.cache,
+    );
+    const gaps = this.payload === 'spring' ? ['Spring Cloud clients may read instances without watching them'] : [];
+    this.surveys = new CallerSurveys(client, this.layout, this.localCallers, gaps);
     this.#parts = {
       client,
       layout: this.layout,
@@ -145,6 +162,7 @@ export class Registry {
       region: this.region,
       timers: this.#timers,
       logger,
+      surveys: this.surveys,
       onLeft: () => this.#registrations.delete(registration),
     });
     this.#registrations.add(registration);
@@ -178,7 +196,7 @@ export class Registry {
   async instances(service: string, options: InstancesOptions = {}): Promise<readonly ServiceInstance[]> {
     const { filter: wanted, ...call } = options;
     const filter = checkFilter(wanted);
-    const view = this.view(service);
+    const view = this.observe(service);
     try {
       await view.ready(call);
       return filter === undefined ? view.instances : view.instances.filter((each) => matchesFilter(each, filter));
@@ -205,8 +223,14 @@ export class Registry {
 
   /** The present state of a service, kept current until it is closed. @throws InvalidInstanceError */
   view(service: string): ServiceView {
+    return this.observe(service, PLAIN_WATCH);
+  }
+
+  /** @internal A view for `caller`. Without one, drains do not wait for it. */
+  observe(service: string, caller?: LocalCaller): ServiceView {
     this.#checkOpen();
     checkServiceName(service);
+    const removeCaller = this.localCallers.add(service, caller);
     let shared = this.#caches.get(service);
     if (shared === undefined) {
       shared = { cache: new ServiceCache(service, this.#parts), users: 0 };
@@ -216,9 +240,11 @@ export class Registry {
     used.users += 1;
     return new ServiceView(used.cache, () => {
       used.users -= 1;
-      if (used.users > 0) return;
-      this.#caches.delete(service);
-      used.cache.close();
+      if (used.users === 0) {
+        this.#caches.delete(service);
+        used.cache.close();
+      }
+      removeCaller();
     });
   }
 
@@ -227,10 +253,15 @@ export class Registry {
    * `since` what was missed. Ends when the signal says so, or the registry or the client is closed. @throws InvalidInstanceError
    */
   watch(service: string, options: WatchOptions = {}): AsyncIterable<ServiceUpdate> {
+    return this.watchFor(PLAIN_WATCH, service, options);
+  }
+
+  /** @internal */
+  watchFor(caller: LocalCaller, service: string, options: WatchOptions): AsyncIterable<ServiceUpdate> {
     this.#checkOpen();
     checkServiceName(service);
     const checked = { ...options, filter: checkFilter(options.filter) };
-    return { [Symbol.asyncIterator]: () => watchService(this.view(service), checked, this.#end.signal) };
+    return { [Symbol.asyncIterator]: () => watchService(this.observe(service, caller), checked, this.#end.signal) };
   }
 
   /** The names of the services, and again whenever one comes or goes. */
@@ -248,7 +279,24 @@ export class Registry {
     this.#checkOpen();
     const checked = checkPoolOptions(options);
     const parts = { timers: this.#timers, random: this.#random, closed: this.#end.signal, region: this.region };
-    return this.#pools.open(JSON.stringify([service, checked]), () => new ViewPool(this.view(service), checked, parts));
+    return this.#pools.open(JSON.stringify([service, checked]), () => {
+      const caller = new PoolCaller(checked.confirmsDrains ?? true);
+      return new ViewPool(this.observe(service, caller), checked, parts, caller);
+    });
+  }
+
+  /** Who follows a service, with the revision that each has. It asks them, and waits about a second for one that is silent. */
+  async callers(service: string, call: CallOptions = {}): Promise<ServiceCallers> {
+    const view = this.observe(service);
+    return withinTimeout(this.#client.lifetime, `callers of ${service}`, call, async ({ signal }) => {
+      await view.ready({ signal });
+      return this.surveys.list(service, () => view.revision, { signal });
+    }).finally(() => view.close());
+  }
+
+  /** Which service calls which. */
+  callGraph(call: CallOptions = {}): Promise<CallGraph> {
+    return withinTimeout(this.#client.lifetime, 'call graph', call, ({ signal }) => this.surveys.graph({ signal }));
   }
 
   /** Ends all watches, and lets all registrations leave. The client stays open. */
@@ -259,6 +307,7 @@ export class Registry {
     await Promise.all(left);
     for (const { cache } of this.#caches.values()) cache.close();
     this.#caches.clear();
+    this.localCallers.close();
     await this.#parts.localCopy?.copies.close();
   }
 

@@ -7,6 +7,7 @@ import type { PayloadStyle } from './instance/curator-json.js';
 import type { CheckReport, InstancePatch, InstanceSpec, ServiceInstance } from './instance/instance.js';
 import type { InstanceFilter } from './instance/instance-filter.js';
 import type { BadInstance, Revision } from './watch/service-update.js';
+import type { CallerIdentity } from './callers/caller.js';
 
 /** Options of `Registry`. */
 export interface RegistryOptions {
@@ -28,6 +29,8 @@ export interface RegistryOptions {
    * these stay listed while they register again.
    */
   readonly region?: string | undefined;
+  /** How this process appears among the callers of the services that it follows. Default: its host name and process id. */
+  readonly caller?: Partial<CallerIdentity> | undefined;
   /** Called for damaged znodes; they are ignored. */
   readonly onBadInstance?: (bad: BadInstance) => void;
   /** Gets log lines; by default, warnings go to standard error. */
@@ -81,10 +84,17 @@ export interface Registration {
   update(patch: InstancePatch, call?: CallOptions): Promise<void>;
   /** Reports one of its TTL checks. Only a changed report is written. @throws InvalidInstanceError, RegistryClosedError */
   report(check: string, report: CheckReport, call?: CallOptions): Promise<void>;
-  /** Says `DRAINING`, waits for `graceMs`, and leaves. An abort ends the waiting, not the leaving. */
-  drain(options: { readonly graceMs: number } & Omit<CallOptions, 'timeoutMs'>): Promise<void>;
+  /** Says `DRAINING`, waits, and leaves. An abort ends the waiting, not the leaving. */
+  drain(options: DrainOptions): Promise<void>;
   /** Leaves at once. Leaving again is no error. */
   leave(): Promise<void>;
+}
+
+export interface DrainOptions extends Omit<CallOptions, 'timeoutMs'> {
+  /** How long to wait. With `confirmWithinMs`, it applies only if there may be callers that cannot confirm. */
+  readonly graceMs: number;
+  /** Waits until every caller has applied the change and finished its calls, for at most this long. */
+  readonly confirmWithinMs?: number | undefined;
 }
 
 /**
@@ -92,6 +102,8 @@ export interface Registration {
  * report the outcome with `done()`.
  */
 export interface PoolOptions {
+  /** Set it to `false` if calls bypass `call` and `pick`, or outlast them. Instances then drain for a fixed time. Default: `true`. */
+  readonly confirmsDrains?: boolean | undefined;
   /** `round-robin` by default. */
   readonly strategy?: Strategy | undefined;
   /** The zone of the consumer, for `zone-first`. */

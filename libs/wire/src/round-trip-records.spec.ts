@@ -151,6 +151,11 @@ const bodies = {
       sessions: fc.constant([{ id: '0x1', timeoutMs: 1, ephemeralCount: 1, ephemerals: ['/a'] }]),
     }),
   },
+  survey: {
+    request: fc.record({ id: fc.string(), root: fc.string(), subject: fc.string(), question: fc.string() }),
+    response: fc.constant({ serverId: 1, isLeader: true, memberCount: 3, asked: [], others: [] }),
+  },
+  answerSurvey: { request: fc.record({ id: fc.string(), text: fc.string(), isFinal: fc.boolean() }), response: null },
   endSession: { request: fc.record({ id: anySessionId }), response: null },
   readHotPaths: {
     request: fc.record({ limit: anyInt }),

@@ -188,6 +188,11 @@ export class WatchTable<W extends object> {
     return found;
   }
 
+  /** The watchers of exactly this path, with their modes. */
+  watchersAt(path: string): ReadonlyMap<W, number> {
+    return this.#byPath.get(path) ?? new Map<W, number>();
+  }
+
   /** All paths with their watchers, for reports. */
   *paths(): IterableIterator<readonly [string, Iterable<W>]> {
     for (const [path, watchers] of this.#byPath) yield [path, watchers.keys()];

@@ -184,6 +184,12 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await call('registry.changeAvailability', { ...which, status: 'DRAINING' })).toMatchObject({
       status: 'DRAINING',
     });
+    expect((await call('registry.callers', { service: 'shop-db' })).callers).toMatchObject([
+      { name: 'team', kind: 'poll' },
+    ]);
+    expect((await call('registry.callGraph')).edges).toEqual([{ to: 'shop-db', callers: 1 }]);
+    expect((await call('registry.confirmations', which)).unconfirmable).toContain('team (poll) cannot confirm');
+    expect(await kindOf('registry.confirmations', { ...which, id: 'typo' })).toBe('not-found');
     expect(await listed()).toMatchObject([
       { id: 'primary one', port: 5432, ports: { metrics: 9187 }, tags: ['sql'], status: 'DRAINING' },
     ]);

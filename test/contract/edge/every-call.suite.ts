@@ -26,6 +26,7 @@ const instance = {
   ports: { grpc: 50_051 },
   ...{ checks: [], healthReason: '', checkResults: [] },
   incarnation: 'a1',
+  host: 'web-7',
   ...{
     weight: 1,
     version: '1',

@@ -21,6 +21,8 @@ const LISTS = [
   'GET /metrics',
   'GET /v1/prometheus/targets',
   'GET /v1/registry/services',
+  'GET /v1/registry/calls',
+  'GET /v1/evacuations',
   'GET /v1/registry/summary',
   'GET /v1/registry/summary/watch',
   'GET /v1/config/namespaces',
@@ -46,12 +48,12 @@ const LISTS = [
   'GET /v1/ensemble/series',
 ];
 /** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
-const FOR_READERS = /\/subscribers\/\{instance\}(\/acknowledgement)?$|\/reveal$|\/plan$/;
+const FOR_READERS = /\/subscribers\/\{instance\}(\/acknowledgement)?$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
 /** What takes a writer, though nothing is written: the lease in the path is the worker's own. */
 const FOR_WRITERS = 'GET /v1/sharding/{group}/workers/{leaseId}/watch';
 
 /** What may belong to anything, and takes a role on everything. */
-const OF_EVERYTHING = / \/v1\/(znodes|sessions|identity\/rotate)/;
+const OF_EVERYTHING = / \/v1\/(znodes|sessions|evacuations\/|identity\/rotate)/;
 
 /** What changes the rules, or takes more away than a release does. */
 const isForAdmins = (operation: string): boolean =>
@@ -67,6 +69,7 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
   [/^POST .*\/instances$/, { address: '127.0.10.1', port: 80 }],
   [/^PUT .*\/static-instances\//, { address: '127.0.10.1', port: 80 }],
   [/\/checks\/\{check\}$/, { health: 'passing' }],
+  [/\/callers\/\{id\}$/, { sequence: 1 }],
   [/\/heartbeats$/, { heartbeats: [{ service: 'shop-web', id: 'w' }] }],
   [/\/certificates$/, { csr: 'PEM' }],
   [/\/drain$/, { graceMs: 0 }],

@@ -9,7 +9,7 @@ const USE = all & ~admin;
 /** Trees that processes of any service share, each under a name of its own. */
 const SHARED = ['/locks', '/elections', '/semaphores', '/failover', '/sharding'];
 /** The same below /corral, where services can create nothing themselves. */
-const SHARED_AND_KEPT = ['/corral/stops', '/corral/jobs'];
+const SHARED_AND_KEPT = ['/corral/stops', '/corral/jobs', '/corral/registry/callers'];
 /** The ids of leases are there. Anyone who knows one can end the lease. */
 const PRIVATE = ['/corral/leases', '/corral/registry/leases'];
 

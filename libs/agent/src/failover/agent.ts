@@ -8,6 +8,7 @@ import {
   type ReplicationOptions,
 } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
+import { ownHostName } from '@corral/recipes/internal';
 import type { Address } from './address.js';
 import type { Driver } from './driver.js';
 import { createEndpoints } from './endpoints.js';
@@ -45,6 +46,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   try {
     const replication = { ...options.replication, failsafe, acknowledges: driver.countsEveryStandby || undefined };
     const group = new FailoverGroup(client, name, {
+      host: ownHostName(),
       ...candidate,
       replication,
       logger,

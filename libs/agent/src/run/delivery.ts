@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Release, ReleaseTarget } from './release.js';
 import { messageOf } from './errors.js';
 import type { RunOptions } from './options.js';
-import type { Subject } from './output/discovery.js';
+import type { Discovery, Subject } from './output/discovery.js';
 import type { Output, Outputs } from './output/outputs.js';
 import { withoutSecrets } from './output/secrets.js';
 import type { ErrorSources, Program, Variables } from './program.js';
@@ -26,6 +26,7 @@ export interface DeliveryParts {
     'check' | 'command' | 'config' | 'confirm' | 'errorPattern' | 'host' | 'logger' | 'once' | 'reload' | 'timing'
   >;
   readonly outputs: Outputs;
+  readonly discovery: Pick<Discovery, 'loadedFirst' | 'rendering'>;
   readonly program: Program;
   readonly stagger: Stagger;
   readonly rejectionRetry: RejectionRetry;
@@ -84,6 +85,7 @@ export class Delivery implements ReleaseTarget {
       if (before === undefined) await this.#start(release, superseded);
       else if (options.once) throw new Error('the configuration is delivered only once');
       else await this.#change(release, stopping, superseded);
+      this.#parts.discovery.loadedFirst(this.#outcome === 'applied');
       if (options.config === undefined || before?.revision === release.revision) return this.#outcome;
       if (release.revision === '0.0') options.logger('warn', 'the application has no configuration yet');
       else options.logger('info', `${this.#outcome} configuration release`, { revision: release.revision });
@@ -105,9 +107,12 @@ export class Delivery implements ReleaseTarget {
       await this.#reloader.spaced(signal);
       this.#isRefreshQueued = false;
       const release = this.#current?.release;
-      if (release === undefined || signal.aborted) return;
+      const loaded = this.#parts.discovery.rendering();
+      if (signal.aborted) return loaded(false);
+      if (release === undefined) return;
       try {
         await this.#change(release, signal);
+        loaded(this.#outcome === 'applied');
         this.#backoff.reset();
       } catch (cause) {
         if (signal.aborted) return;

@@ -3,7 +3,7 @@ import type { HostClock } from '@corral/client/internal';
 import type { KeyRing } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
-import type { InstanceSpec } from '@corral/registry';
+import type { CallerIdentity, InstanceSpec } from '@corral/registry';
 import type { Processes } from '../process/processes.js';
 import type { DotenvDialect } from './output/dotenv-value.js';
 
@@ -81,7 +81,10 @@ export interface Timing {
   readonly reloadTimeoutMs: number;
   /** The least time from one reload to the next. */
   readonly reloadIntervalMs: number;
+  /** With `confirmWithinMs`, it applies only if there may be callers that cannot confirm. */
   readonly drainMs: number;
+  /** The longest wait for callers to confirm a drain. Absent: they are not asked. */
+  readonly confirmWithinMs?: number | undefined;
   readonly stopTimeoutMs: number;
   /** How long a start waits for configuration and instances. */
   readonly waitMs: number;
@@ -100,6 +103,8 @@ export interface RunOptions {
   readonly companions?: readonly Companion[] | undefined;
   /** Templates list only the healthy instances of this region, if it has any. */
   readonly region?: string | undefined;
+  /** How its templates appear among the callers of a service. */
+  readonly caller?: CallerIdentity | undefined;
   /** What to register. */
   readonly instance?: (InstanceSpec & { readonly id: string }) | undefined;
   /** Without one, the process is healthy while it runs. */

@@ -57,12 +57,16 @@ export class Presence {
     return new Promise((resolve) => void this.#monitor(signal, resolve).finally(resolve));
   }
 
-  /** Tells consumers to send nothing new, and gives them the drain time. */
+  /** Tells consumers to send nothing new, and waits until they have confirmed that, or for the drain time. */
   async drain(skip: AbortSignal): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
     await Promise.race([this.#registrar.set('DRAINING'), pause(this.#clock, this.#timing.drainMs, skip)]);
-    await pause(this.#clock, this.#timing.drainMs, skip);
+    const { confirmWithinMs, drainMs: graceMs } = this.#timing;
+    if (confirmWithinMs === undefined) return pause(this.#clock, graceMs, skip);
+    const { awaitDrain } = await import('./await-drain.js');
+    const ask = this.#registrar.confirmations;
+    return awaitDrain({ ask, confirmWithinMs, graceMs, logger: this.#logger, signal: skip, timers: this.#clock });
   }
 
   leave(): void {

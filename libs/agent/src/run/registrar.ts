@@ -1,7 +1,7 @@
 import { isTransient, type Registration, type RegistryApi } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import type { InstanceSpec, InstanceStatus } from '@corral/registry';
+import type { DrainReport, InstanceSpec, InstanceStatus } from '@corral/registry';
 import { pause } from './waiting.js';
 
 const RETRY_MS = 1000;
@@ -12,7 +12,7 @@ const SETTLE_MS_MAX = 5000;
 
 export interface RegistrarParts {
   readonly clock: HostClock;
-  readonly registry: Pick<RegistryApi, 'register'>;
+  readonly registry: Pick<RegistryApi, 'confirmations' | 'register'>;
   readonly instance: InstanceSpec;
   readonly firstIncarnation: string;
   /** For each later start of the program. */
@@ -61,6 +61,14 @@ export class Registrar {
     }
     return pause(this.#parts.clock, SETTLE_MS_MAX, this.#settled.signal, this.#closed.signal);
   }
+
+  /** Asks the callers whether they still use the instance. */
+  readonly confirmations = async (signal: AbortSignal | undefined): Promise<DrainReport> => {
+    if (this.#written !== 'DRAINING' || this.#registration === undefined)
+      throw new Error('the registry is unreachable');
+    const { id, service } = this.#registration.instance;
+    return this.#parts.registry.confirmations({ id, service }, { signal });
+  };
 
   async close(): Promise<void> {
     const removed = this.set(undefined);

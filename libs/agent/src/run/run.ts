@@ -126,6 +126,7 @@ export class Run {
       { namespace, application },
       {
         ...subscriber,
+        host: this.#options.caller?.host,
         // It spans the program's restarts, which a release causes itself; `setHealthy` keeps them out of the soak time.
         incarnation: this.#incarnation,
         ...deliverTo(delivery, logger),
@@ -169,14 +170,19 @@ export class Run {
       onExit: (exit) => this.#onExit(exit),
     }));
     const rejectionRetry = new RejectionRetry(options.host, () => this.#subscription?.retry());
-    this.#discovery = new Discovery(options, this.#staleness, () => {
-      delivery.refresh();
-      rejectionRetry.instancesChanged();
-    });
+    this.#discovery = new Discovery(
+      { ...options, caller: options.caller && { ...options.caller, incarnation: this.#incarnation } },
+      this.#staleness,
+      () => {
+        delivery.refresh();
+        rejectionRetry.instancesChanged();
+      },
+    );
     const delivery: Delivery = new Delivery({
       options,
       outputs: await Outputs.load(options, this.#discovery),
       program,
+      discovery: this.#discovery,
       stagger: new Stagger(options),
       rejectionRetry,
       stopping: this.#stopping.signal,

@@ -134,7 +134,8 @@ export class Stagger {
     const { api, config, instance } = this.#options;
     const ids = new Set(this.#id === undefined ? [] : [this.#id]);
     if (instance !== undefined) {
-      for (const { id } of await api.registry.instances({ service: instance.service }, { signal })) ids.add(id);
+      for (const { id } of await api.registry.instances({ service: instance.service }, { signal, isObserver: true }))
+        ids.add(id);
     } else if (config !== undefined) {
       const { application, namespace } = config;
       const { subscribers } = await api.config.subscribers({ namespace, application }, { signal });

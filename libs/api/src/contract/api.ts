@@ -4,6 +4,7 @@ import type { EventsApi } from './events/events.js';
 import type { FailoverApi } from './failover/failover.js';
 import type { RegistryApi } from './registry/registry.js';
 import type { ShardingApi } from './sharding/sharding.js';
+import type { HostsApi } from './hosts/hosts.js';
 
 /**
  * Corral's operations. `directApi` and `remoteApi` give the same result, or the same `ProblemError`, for the same request.
@@ -22,6 +23,7 @@ export interface Api {
   readonly events: EventsApi;
   readonly failover: FailoverApi;
   readonly sharding: ShardingApi;
+  readonly hosts: HostsApi;
   readonly coordination: CoordinationApi;
   /** Ends its registrations, holds and subscriptions, and writes the journal. The client that it was made with stays open. */
   close(): Promise<void>;

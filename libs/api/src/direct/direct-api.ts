@@ -52,6 +52,7 @@ export function directApi(
     ),
     events: lazyFeature(async () => (await import('./events.js')).directEvents(client, actor)),
     failover: lazyFeature(async () => (await import('./failover.js')).directFailover(parts, actor)),
+    hosts: lazyFeature(async () => (await import('./hosts.js')).directHosts(parts, actor, await registry())),
     sharding: lazyFeature(async () => (await import('./sharding.js')).directSharding(parts, actor)),
     coordination: lazyFeature(async () =>
       (await import('./coordination.js')).directCoordination(client, actor, handles),

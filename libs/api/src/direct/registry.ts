@@ -10,7 +10,7 @@ import {
   type RegistryOptions,
   type ServiceInstance,
 } from '@corral/registry';
-import { changeAvailability, storeReport } from '@corral/registry/internal';
+import { changeAvailability, type LocalCaller, PLAIN_WATCH, storeReport } from '@corral/registry/internal';
 import { validateInput } from '../contract/input/validate-input.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import { CheckReportDto, RegisterDto, UpdateInstanceDto, WatchFilterDto } from '../contract/registry/inputs.js';
@@ -22,6 +22,7 @@ import {
   type RegistryOperations,
 } from '../contract/registry/registry.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
+import type { CallerProgress } from '../contract/registry/caller-progress.js';
 
 export const openRegistry = (client: Client, options: RegistryOptions): Registry => new Registry(client, options);
 
@@ -36,6 +37,13 @@ export function registryOperations(
   };
   return {
     services: async (_request, { signal }) => ({ services: await registry.services({ signal }) }),
+    callers: ({ service }, { signal }) => registry.callers(service, { signal }),
+    callGraph: (_request, { signal }) => registry.callGraph({ signal }),
+    confirmations: async ({ id, service }, { signal }) => {
+      // No caller uses a mistyped id, so all would confirm.
+      await reportingInstance(client, registry, { id, service }, signal);
+      return registry.surveys.confirmations(service, [id], { signal });
+    },
     registerStatic: async (spec, call) => {
       const instance = await registry.registerStatic(spec, { signal: call.signal });
       await changed(instance, call, 'registered');
@@ -55,7 +63,7 @@ export function registryOperations(
         actor.name,
       );
       if (!(await unlessAborted(changing, signal))) throw noInstance({ id, service });
-      const view = registry.view(service);
+      const view = registry.observe(service);
       try {
         await view.ready({ signal });
         const instance = await unlessAborted(registry.caughtUp(service, id), signal);
@@ -79,7 +87,7 @@ export async function reportingInstance(
   { id, leaseId, service }: InstanceRef & { readonly leaseId?: string | undefined },
   signal: AbortSignal | undefined,
 ): Promise<ServiceInstance> {
-  const view = registry.view(service);
+  const view = registry.observe(service);
   try {
     await Promise.all([view.ready({ signal }), client.sync(registry.layout.root, { signal })]);
     const instance = await unlessAborted(registry.caughtUp(service, id), signal);
@@ -95,14 +103,14 @@ export function directRegistry(parts: DirectParts, actor: Actor, registry: Regis
   const calls = new DirectCalls(parts.client, actor, registryProblem);
   return {
     ...calls.operations(REGISTRY, registryOperations(parts, registry)),
-    instances: (request, options) =>
+    instances: (request, { isObserver: _isObserver, ...options } = {}) =>
       calls.run('listInstances', options, (signal) =>
         registry.instances(request.service, { filter: fieldsAbout(WatchFilterDto, request), signal }),
       ),
-    watch: (request, { onStale, signal } = {}) =>
+    watch: (request, { onStale, progress, signal } = {}) =>
       calls.watch(onStale, () => {
         const filter = fieldsAbout(WatchFilterDto, request);
-        return registry.watch(request.service, {
+        return registry.watchFor(progress === undefined ? PLAIN_WATCH : callerOf(progress), request.service, {
           filter: Object.keys(filter).length === 0 ? undefined : filter,
           signal,
         });
@@ -126,6 +134,17 @@ export function directRegistry(parts: DirectParts, actor: Actor, registry: Regis
           leave: (call) => calls.run('deregisterInstance', call, (limit) => unlessAborted(registration.leave(), limit)),
         };
       }),
+  };
+}
+
+function callerOf(progress: CallerProgress): LocalCaller {
+  return {
+    kind: progress.kind,
+    identity: progress.identity,
+    describe: ({ ids, isDrained }) => {
+      const { confirms, released, revision } = progress.state;
+      return { confirms, revision, hasReleased: isDrained && ids.every((id) => released.includes(id)) };
+    },
   };
 }
 

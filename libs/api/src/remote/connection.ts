@@ -120,6 +120,6 @@ export function remoteProblem(cause: unknown): ProblemError | undefined {
 export function rejectsIncarnation(error: unknown): boolean {
   return (
     isProblem(error, 'invalid-input') &&
-    error.extras.errors?.some(({ field }) => field.endsWith('incarnation')) === true
+    error.extras.errors?.some(({ field }) => field.endsWith('incarnation') || field === 'host') === true
   );
 }

@@ -92,7 +92,7 @@ export class LeasedRegistration implements Registration {
   }
 
   async #register(options: CallOptions): Promise<void> {
-    const { incarnation: _incarnation, ...earlier } = this.#fields;
+    const { host: _host, incarnation: _incarnation, ...earlier } = this.#fields;
     // With an id, a repeated request replaces its own first attempt.
     const input = { ...options, path: { service: this.#service }, idempotent: earlier.id !== undefined };
     const post = (body: RegisterDto): Promise<LeaseView> =>

@@ -26,6 +26,7 @@ export function remoteApi(platform: PlatformClient, options: RemoteOptions = {})
     config: lazyFeature(async () => (await import('./config.js')).remoteConfig(connection), { subscribe }),
     events: lazyFeature(async () => (await import('./events.js')).remoteEvents(connection)),
     failover: lazyFeature(async () => (await import('./failover.js')).remoteFailover(connection)),
+    hosts: lazyFeature(async () => (await import('./hosts.js')).remoteHosts(connection)),
     sharding: lazyFeature(async () => (await import('./sharding.js')).remoteSharding(connection)),
     coordination: lazyFeature(async () => (await import('./coordination.js')).remoteCoordination(connection)),
     close: () => connection.handles.close(),

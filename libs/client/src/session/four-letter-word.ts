@@ -7,17 +7,18 @@ export interface FourLetterWordOptions {
   readonly address: HostAddress;
   /** Covers connecting and the answer. */
   readonly timeoutMs: number;
+  /** How much of the answer to read. Default: two letters. */
+  readonly sizeBytesMax?: number;
 }
 
-/** The words sent here are answered with two letters. */
 const ANSWER_SIZE_BYTES = 2;
 
 /**
- * Sends a four-letter word on a connection of its own. `answered` is called once, with the first two letters of the answer, or with `undefined`
+ * Sends a four-letter word on a connection of its own. `answered` is called once, with the start of the answer, or with `undefined`
  * if there is none. The returned function cancels, without a call.
  */
 export function sendFourLetterWord(
-  { address, timeoutMs, timers, transport }: FourLetterWordOptions,
+  { address, sizeBytesMax = ANSWER_SIZE_BYTES, timeoutMs, timers, transport }: FourLetterWordOptions,
   word: string,
   answered: (answer: string | undefined) => void,
 ): () => void {
@@ -34,11 +35,11 @@ export function sendFourLetterWord(
     onOpened: () => channel.write(Buffer.from(word, 'ascii')),
     onBytes: (chunk) => {
       heard = Buffer.concat([heard, chunk]);
-      if (heard.length >= ANSWER_SIZE_BYTES) finish(heard.toString('ascii', 0, ANSWER_SIZE_BYTES));
+      if (heard.length >= sizeBytesMax) finish(heard.toString('ascii', 0, sizeBytesMax));
     },
     onDrained: () => undefined,
     onClosed: () => {
-      finish(undefined);
+      finish(heard.length < ANSWER_SIZE_BYTES ? undefined : heard.toString('ascii'));
     },
   });
   const timer = timers.setTimeout(() => {

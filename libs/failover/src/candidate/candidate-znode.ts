@@ -6,6 +6,7 @@ import type { GroupView } from '../group/group-view.js';
 import type { CandidateData } from '../group/znode-data.js';
 import type { CandidateSettings } from '../options.js';
 import type { ReplicaReport } from '../replication/replica-state.js';
+import { EVACUATED } from '../group/evacuated.js';
 
 const HEALTH_UNKNOWN = 'its health is not known yet';
 
@@ -79,8 +80,9 @@ export class CandidateZnode {
   get #data(): string {
     const { address, host, incarnation, priority } = this.#settings;
     const { afterLoss, fencingError, obstacle, replication } = this.#condition;
+    const evacuated = this.#view.isEvacuated(this.#settings) ? EVACUATED : undefined;
     // Earlier releases know only `problem`, and would wait for this candidate to take over.
-    const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : undefined);
+    const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated);
     const changedAtMs = replication && this.#changedAtMs;
     const data: CandidateData = {
       priority,

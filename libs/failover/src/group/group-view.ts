@@ -7,6 +7,7 @@ import type { Contender, GroupRecord, GroupState } from '../decision/group-state
 import { NEW_GROUP } from '../decision/transitions.js';
 import type { Layout } from './layout.js';
 import { readCandidate, readPause, readRecord, readRequest } from './znode-data.js';
+import { covers, EVACUATED } from './evacuated.js';
 
 /** The znodes of a group, kept current. The last known state remains while the ensemble is not reachable. */
 export class GroupView {
@@ -73,6 +74,13 @@ export class GroupView {
     return this.#cache.get(path);
   }
 
+  /** The last active is exempt until another one has taken over, so that a failed switchover can return to it. */
+  isEvacuated({ host, id }: { readonly id: string; readonly host?: string | undefined }): boolean {
+    const { evacuated } = this.#layout;
+    if (id === this.#lastRecord?.lastActive?.id) return false;
+    return this.#cache.children(evacuated).some((name) => covers(this.find(`${evacuated}/${name}`)?.data, id, host));
+  }
+
   get state(): GroupState {
     const { candidates, election, pause, record, request } = this.#layout;
     const cache = this.#cache;
@@ -81,7 +89,9 @@ export class GroupView {
     return {
       candidates: cache.children(candidates).flatMap((id) => {
         const znode = cache.get(`${candidates}/${id}`);
-        return (znode && readCandidate(id, znode)) ?? [];
+        const candidate = znode && readCandidate(id, znode);
+        if (candidate === undefined) return [];
+        return this.isEvacuated(candidate) ? { ...candidate, problem: candidate.problem ?? EVACUATED } : candidate;
       }),
       contenders: cache
         .children(election)

@@ -22,6 +22,11 @@ export class Layout {
     return `${this.group}/pause`;
   }
 
+  /** Below it, a marker for each evacuated host. */
+  get evacuated(): string {
+    return `${this.group}/evacuated`;
+  }
+
   /** The grant of the active, as `Election` keeps it. */
   get election(): string {
     return `${this.group}/election`;

@@ -11,6 +11,7 @@ import type { RequestContext } from './request-context.js';
 import { type Read, readTable } from './read-table.js';
 import type { ReadContext } from './read-handlers.js';
 import type { Turn } from './turn.js';
+import { Surveys } from '../surveys/surveys.js';
 
 /** The xid that ZooKeeper answers every ping with. */
 const PING_XID = -2;
@@ -23,20 +24,23 @@ export class ReadRequests {
   readonly #table: readonly (Read | undefined)[];
   readonly #backups: BackupReads | undefined;
   readonly #usage: UsageReads;
+  readonly #surveys: Surveys;
 
-  constructor({ ports, sessions, statistics, tree, options, watchEvents }: RequestContext, turn: Turn) {
+  constructor({ decider, ports, sessions, statistics, tree, options, watchEvents }: RequestContext, turn: Turn) {
     this.#context = { tree, deliver: watchEvents.deliver, skipAcl: options.skipAcl, audit: ports.audit };
     this.#turn = turn;
     this.#audit = ports.audit;
     this.#backups = ports.backups && new BackupReads(ports.backups);
     this.#usage = new UsageReads(statistics.requestSamples, ports.backups, () => turn.nowMs);
-    this.#table = readTable(new SessionAdministration(sessions), this.#usage, this.#backups);
+    this.#surveys = new Surveys({ serverId: options.serverId, isLeader: decider !== undefined }, () => turn.nowMs);
+    this.#table = readTable(new SessionAdministration(sessions), this.#usage, this.#surveys, this.#backups);
   }
 
   /** Frees what clients have asked for and no longer use. `nowMs` is monotonic. */
   tick(nowMs: number): void {
     this.#backups?.snapshots.tick(nowMs);
     this.#usage.snapshots.tick(nowMs);
+    this.#surveys.tick(nowMs);
   }
 
   /** Whether the client reads something that only this member has open. */

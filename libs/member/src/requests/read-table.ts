@@ -21,6 +21,7 @@ import {
   answerSetWatches,
   answerSetWatches2,
 } from './watch-handlers.js';
+import type { Surveys } from '../surveys/surveys.js';
 
 /** How one kind of read is answered. */
 export interface Read {
@@ -35,6 +36,7 @@ export interface Read {
 export function readTable(
   administration: SessionAdministration,
   usage: UsageReads,
+  surveys: Surveys,
   backups: BackupReads | undefined,
 ): readonly (Read | undefined)[] {
   const table: (Read | undefined)[] = [];
@@ -60,6 +62,8 @@ export function readTable(
   add(OpCode.endSession, 'ESES', administration.answerEndSession);
   add(OpCode.readHotPaths, 'RHOT', usage.answerHotPaths);
   add(OpCode.readFamilies, 'RFAM', usage.answerFamilies);
+  add(OpCode.survey, 'SURV', surveys.answerSurvey);
+  add(OpCode.answerSurvey, 'SANS', surveys.takeAnswer);
   if (backups === undefined) return table;
   add(OpCode.readSnapshot, 'RSNP', backups.answerSnapshot);
   add(OpCode.readLog, 'RLOG', backups.answerLog);

@@ -96,6 +96,16 @@ export class ProxySession<R extends VersionedResource> {
     return this.#followed.get(type)?.subscription.nameCount ?? 0;
   }
 
+  /** The names of the endpoints that the proxy was sent. */
+  get endpointNames(): string[] {
+    return this.#followed.get('endpoints')?.subscription.sent.map(({ name }) => name) ?? [];
+  }
+
+  /** Whether the proxy has accepted all endpoints that it was sent. */
+  get hasEndpoints(): boolean {
+    return !this.#isAwaiting('endpoints') && this.#followed.get('endpoints')?.error === undefined;
+  }
+
   /** A resource may have changed; without a name, all of the kind. */
   touch(type: ResourceType, name?: string): void {
     const subscription = this.#followed.get(type)?.subscription;

@@ -37,6 +37,7 @@ const SETTINGS: OptionNames<ServiceClientSettings & PoolOptions> = {
   tcp: true,
   zone: true,
   ejection: true,
+  confirmsDrains: true,
   filter: true,
 };
 

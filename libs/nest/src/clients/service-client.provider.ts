@@ -37,12 +37,19 @@ export type ServiceClientOptions = OfService & (Balanced | Routed);
 
 export function serviceClientProvider(options: ServiceClientOptions): Provider {
   if (options.route === undefined) {
-    const { provide, service, strategy, zone, ejection, filter, grpc, route: _, ...settings } = options;
+    const { provide, service, strategy, zone, confirmsDrains, ejection, filter, grpc, route: _, ...settings } = options;
     return {
       provide,
       inject: [Registry],
       useFactory: (registry: Registry) => {
-        const pool = registry.pool(service, { strategy, zone, ejection, filter, portName: settings.portName });
+        const pool = registry.pool(service, {
+          strategy,
+          zone,
+          confirmsDrains,
+          ejection,
+          filter,
+          portName: settings.portName,
+        });
         return grpc === undefined
           ? new ServiceClient(service, pool, settings)
           : new GrpcServiceClient(service, pool, grpc, settings);
@@ -56,7 +63,11 @@ export function serviceClientProvider(options: ServiceClientOptions): Provider {
     useFactory: (registry: Registry, client: Client) =>
       new ServiceClient(
         service,
-        new OwnerPool(registry.pool(service, { portName: settings.portName }), new ShardMap(client, group)),
+        // It calls the owner of a shard whether or not that is draining.
+        new OwnerPool(
+          registry.pool(service, { portName: settings.portName, confirmsDrains: false }),
+          new ShardMap(client, group),
+        ),
         {
           ...settings,
           keyOf: (pattern, message) => route(message, pattern),

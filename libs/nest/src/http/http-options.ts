@@ -14,6 +14,7 @@ const OPTIONS: OptionNames<HttpOptions> = {
   strategy: true,
   zone: true,
   ejection: true,
+  confirmsDrains: true,
   filter: true,
   portName: true,
   attemptsMax: true,

@@ -16,11 +16,12 @@ export class ServiceRoutes {
 
   /** @throws InvalidOptionError, InvalidInstanceError */
   constructor(registry: Registry, options: HttpOptions) {
-    const { ejection, filter, portName, services, strategy, zone } = (this.#options = checkHttpOptions(options));
+    const { confirmsDrains, ejection, filter, portName, services, strategy, zone } = (this.#options =
+      checkHttpOptions(options));
     this.#pools = new Map(
       services.map((name) => [
         `http://${name.toLowerCase()}`,
-        registry.pool(name, { strategy, zone, ejection, filter, portName }),
+        registry.pool(name, { strategy, zone, confirmsDrains, ejection, filter, portName }),
       ]),
     );
   }

@@ -11,7 +11,7 @@ import type { InstanceSpec } from '@corral/registry';
  * application listens, as with published ports, list the others in `registerService.ports`. A server on loopback is left out unless the
  * instance's address is loopback too.
  */
-export interface ServiceOptions extends Omit<InstanceSpec, 'service' | 'incarnation' | 'address' | 'status'> {
+export interface ServiceOptions extends Omit<InstanceSpec, 'service' | 'incarnation' | 'host' | 'address' | 'status'> {
   /** The name of the service, by which clients find it. */
   readonly name: string;
   /**
@@ -21,8 +21,11 @@ export interface ServiceOptions extends Omit<InstanceSpec, 'service' | 'incarnat
   readonly address?: string;
   /** The port for clients. Default: the port on which the server listens, also after `listen(0)`. */
   readonly port?: number;
-  /** The time between marking the instance as draining and removing its registration; 1 s. */
+  /**
+   * A fixed time between marking the instance as draining and removing its registration. By default, the drain ends when its callers
+   * have confirmed it, and takes 1 s if some cannot.
+   */
   readonly drainGraceMs?: number;
-  /** The longest that a shutdown waits for the registration to be removed, including the drain; `drainGraceMs` plus 4 s. */
+  /** The longest that a shutdown waits for the registration to be removed, including the drain; `drainGraceMs` plus 4 s, or 5 s. */
   readonly leaveTimeoutMs?: number;
 }

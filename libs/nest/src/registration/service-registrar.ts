@@ -7,6 +7,7 @@ import type { Logger } from '@corral/primitives';
 import type { InstanceSpec, Registration } from '@corral/registry';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
 import type { HttpAdapterHost } from '@nestjs/core';
+import { limits } from '@corral/registry/internal';
 import { messageOf } from '../nest-logging.js';
 import { advertisedAddress } from './advertised-address.js';
 import { checkServiceOptions } from './check-service-options.js';
@@ -178,7 +179,10 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     if (registration === undefined || this.#options === undefined || this.#state !== 'registered') return;
     this.#state = 'leaving';
     const { drainGraceMs = 1000, leaveTimeoutMs = drainGraceMs + 4000 } = this.#options;
-    const departure = registration.drain({ graceMs: drainGraceMs });
+    // The last fifth is for the deregistration.
+    const confirmWithinMs = Math.min(Math.ceil(leaveTimeoutMs * 0.8), limits.drainGraceMsMax);
+    const isFixed = this.#options.drainGraceMs !== undefined;
+    const departure = registration.drain({ graceMs: drainGraceMs, ...(!isFixed && { confirmWithinMs }) });
     await this.#within(leaveTimeoutMs, departure);
     this.#state = 'left';
   }

@@ -29,6 +29,11 @@ export interface ProcessPlace {
 const PART_LENGTH_MAX = 56;
 const SUFFIX_LENGTH = 6;
 
+/** The host that this process names, and that `corral evacuate` finds it by. In a container, set the variable to the node's name. */
+export function ownHostName(): string {
+  return process.env['CORRAL_HOST_NAME'] || hostname();
+}
+
 /** 16 random hexadecimal digits. A simulation passes its own source of UUIDs. */
 export function newIncarnation(newId: () => string = randomUUID): string {
   const id = newId();
@@ -59,7 +64,7 @@ export function newProcessIdentity(
   return Object.freeze({
     name: given.name ?? defaultProcessName(given, newId),
     incarnation: newIncarnation(newId),
-    host: given.host ?? hostname(),
+    host: given.host ?? ownHostName(),
     labels: Object.freeze({ ...given.labels }),
   });
 }

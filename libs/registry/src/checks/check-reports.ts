@@ -113,7 +113,7 @@ export class CheckReports {
     let heard = this.#heard.get(key);
     const isTimed = heard !== undefined && ttlOf(heard.check) <= ttlOf(check);
     if (heard === undefined) {
-      const view = this.#registry.view(instance.service);
+      const view = this.#registry.observe(instance.service);
       heard = { key, view, instance, check, atMs, written: undefined, writes: Promise.resolve(), timer: undefined };
       this.#heard.set(key, heard);
     }

@@ -45,6 +45,7 @@ export function checkInstanceSpec(spec: InstanceSpec): InstanceSpec {
     id: optional(spec.id, checkInstanceId),
     incarnation: optional(spec.incarnation, incarnation),
     address: checkAddress(spec.address),
+    host: optional(spec.host, (value) => text('host', value)),
     port: optional(spec.port, (value) => port('port', value)),
     sslPort: optional(spec.sslPort, (value) => port('sslPort', value)),
     ports: optional(spec.ports, checkPorts),

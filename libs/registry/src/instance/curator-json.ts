@@ -53,6 +53,7 @@ interface CorralPart {
   readonly weight?: number;
   readonly version?: string;
   readonly incarnation?: string;
+  readonly host?: string;
   readonly check?: HealthCheckSpec;
   readonly checks?: readonly NamedCheckSpec[];
   readonly reports?: readonly CheckState[];
@@ -76,6 +77,7 @@ export function encodeInstance(
     weight: instance.weight !== 1 ? instance.weight : undefined,
     version: instance.version,
     incarnation: instance.incarnation,
+    host: instance.host,
     check: instance.check,
     checks: instance.checks,
     reports,
@@ -112,7 +114,7 @@ export function instanceFrom(service: string, id: string, root: unknown): Regist
   const { address, port, sslPort, registrationTimeUTC, serviceType } = root;
   if (typeof address !== 'string' || address === '') throw new InstanceFormatError('`address` is not a text');
   const corral = objectOr(root['corral']);
-  const { zone, weight, version, incarnation } = corral;
+  const { zone, weight, version, incarnation, host } = corral;
   const metadata = textsOf((isObject(root['corral']) ? corral : objectOr(root['payload']))['metadata']);
   // Field by field, which is several times faster than spreads. Revisions hash the JSON of instances, so the order must stay.
   const instance: { -readonly [Key in keyof RegisteredInstance]?: RegisteredInstance[Key] } = { service, id, address };
@@ -125,6 +127,7 @@ export function instanceFrom(service: string, id: string, root: unknown): Regist
   instance.weight = typeof weight === 'number' && weight >= 0 && Number.isFinite(weight) ? weight : 1;
   if (typeof version === 'string') instance.version = version;
   if (typeof incarnation === 'string') instance.incarnation = incarnation;
+  if (typeof host === 'string') instance.host = host;
   instance.status = statusOf(corral['status'] ?? springStatus(metadata), root['enabled']);
   instance.registeredAtMs = typeof registrationTimeUTC === 'number' ? registrationTimeUTC : 0;
   instance.serviceType = SERVICE_TYPES.find((each) => each === serviceType) ?? 'DYNAMIC';

@@ -105,6 +105,8 @@ export interface InstanceSpec {
   readonly id?: string;
   /** Identifies one run of its process; an instance that restarts under the same id has a new one. */
   readonly incarnation?: string;
+  /** The machine that it runs on, for `corral evacuate`. Consumers connect to `address`. */
+  readonly host?: string;
   /** Host name or IP address that consumers connect to. */
   readonly address: string;
   readonly port?: number;

@@ -4,6 +4,7 @@ import { isSameRegistration } from './same-registration.js';
 
 const one: Required<Omit<RegisteredInstance, 'checkResults'>> = {
   ...{ service: 'web', id: 'a', address: '127.0.0.1', port: 80, sslPort: 443, zone: 'eu', weight: 2, version: '1' },
+  host: 'web-1',
   incarnation: 'first',
   ports: { grpc: 1 },
   checks: [{ name: 'db', kind: 'ttl' }],
@@ -12,6 +13,7 @@ const one: Required<Omit<RegisteredInstance, 'checkResults'>> = {
 };
 const other: typeof one = {
   ...{ service: 'api', id: 'b', address: '127.0.0.2', port: 81, sslPort: 444, zone: 'us', weight: 3, version: '2' },
+  host: 'web-2',
   incarnation: 'second',
   ports: { grpc: 2 },
   checks: [{ name: 'db', kind: 'tcp' }],

@@ -10,6 +10,7 @@ const sameValues: Comparison = (a, b) =>
   a.service === b.service &&
   a.id === b.id &&
   a.incarnation === b.incarnation &&
+  a.host === b.host &&
   a.address === b.address &&
   a.port === b.port &&
   a.sslPort === b.sslPort &&

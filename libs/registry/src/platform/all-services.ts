@@ -78,7 +78,7 @@ export class AllServices {
   #open(service: string): void {
     let view: ServiceView;
     try {
-      view = this.#registry.view(service);
+      view = this.#registry.observe(service);
     } catch (error) {
       if (!(error instanceof InvalidInstanceError)) throw error;
       this.#logger('warn', 'invalid service name, ignored', { name: service, cause: error.message });

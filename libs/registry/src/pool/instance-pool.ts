@@ -14,6 +14,7 @@ import type { ServiceView } from '../watch/service-view.js';
 import { callInstance } from './call-instance.js';
 import { RetryBudget } from './retry-budget.js';
 import { whyNoWork } from './why-no-work.js';
+import type { PoolCaller } from '../callers/pool-caller.js';
 
 /** What all pools of a registry share. */
 export interface PoolParts {
@@ -28,6 +29,7 @@ export interface PoolParts {
 /** A pool over a view: works out the candidates when something changes, and leaves each choice to the balancer. */
 export class ViewPool implements InstancePool {
   readonly #view: ServiceView;
+  readonly #caller: PoolCaller;
   readonly #filter: InstanceFilter | undefined;
   readonly #portName: string | undefined;
   /** The matches among `of`, which is a new array after every change. */
@@ -48,7 +50,8 @@ export class ViewPool implements InstancePool {
   #isClosed = false;
 
   /** `options`: with nothing left open. */
-  constructor(view: ServiceView, options: ReturnType<typeof checkPoolOptions>, parts: PoolParts) {
+  constructor(view: ServiceView, options: ReturnType<typeof checkPoolOptions>, parts: PoolParts, caller: PoolCaller) {
+    this.#caller = caller;
     const { closed, random, region, timers } = parts;
     this.#view = view;
     this.#filter = options.filter;
@@ -120,6 +123,7 @@ export class ViewPool implements InstancePool {
     const candidate = this.#balancer.pick(this.#candidates, { exclude, key: key == null ? undefined : keyText(key) });
     if (candidate === undefined) throw this.#noInstance();
     candidate.outstanding += 1;
+    this.#caller.began(candidate.instance.id);
     let isDone = false;
     return {
       instance: candidate.instance,
@@ -142,6 +146,7 @@ export class ViewPool implements InstancePool {
 
   #done(candidate: Candidate, outcome: CallOutcome): void {
     candidate.outstanding -= 1;
+    this.#caller.ended(candidate.instance.id);
     if (outcome === 'ignored' || this.#ejector === undefined) return;
     const instances = this.#byId.size;
     const { id } = candidate.instance;

@@ -31,7 +31,8 @@ export function newInstance(
     uriSpec: checked.uriSpec,
   };
   // Most instances lack these, and should not pay for their slots.
-  const { checks, ports } = checked;
+  const { checks, host, ports } = checked;
+  if (host !== undefined) Object.assign(instance, { host });
   if (ports !== undefined && Object.keys(ports).length > 0) Object.assign(instance, { ports });
   if (checks !== undefined && checks.length > 0) Object.assign(instance, { checks });
   return instance;

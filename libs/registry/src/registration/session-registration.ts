@@ -12,7 +12,7 @@ import {
   SessionExpiredError,
   type Timers,
 } from '@corral/client';
-import { callSignal, onAbort, unlessAborted, linkSignals } from '@corral/client/internal';
+import { callSignal, pause, unlessAborted, linkSignals } from '@corral/client/internal';
 import { type Logger, NO_SESSION } from '@corral/primitives';
 import { hasChecks, ttlCheckOf } from '../checks/check-results.js';
 import { OwnChecks } from '../checks/own-checks.js';
@@ -24,19 +24,25 @@ import type { CheckReport, InstancePatch, ServiceInstance } from '../instance/in
 import { applyOperatorChange } from '../instance/operator-change.js';
 import { inRegion } from '../instance/region.js';
 import type { Layout } from '../layout.js';
-import type { Registration } from '../types.js';
+import type { DrainOptions, Registration } from '../types.js';
 import { checkInstanceFields } from '../option-names.js';
 import { newInstance, specOf } from './new-instance.js';
 import { deregister } from './deregister.js';
 import type { ServiceParents } from './service-parents.js';
 import { rejectIfStatic } from './static-instances.js';
 import { readAvailability, removeAvailability, setsAvailability } from './stored-availability.js';
+import { awaitDrain } from '../callers/await-drain.js';
+import type { CallerSurveys } from '../callers/caller-surveys.js';
+import { whole } from '../check-value.js';
+import { limits } from '../instance/limits.js';
+import { isEvacuated } from './evacuated.js';
 
 /** What all registrations of a registry share. */
 export interface RegistrationParts {
   readonly client: Client;
   readonly layout: Layout;
   readonly parents: ServiceParents;
+  readonly surveys: CallerSurveys;
   readonly payload: PayloadStyle;
   readonly region?: string | undefined;
   readonly timers: Timers;
@@ -122,21 +128,25 @@ export class SessionRegistration implements Registration {
       this.#checks = new OwnChecks(this.#instance, this.#parts, () => this.#writeAgain());
   }
 
-  async drain({ graceMs, signal }: { readonly graceMs: number } & Pick<CallOptions, 'signal'>): Promise<void> {
+  async drain({ confirmWithinMs, graceMs, signal }: DrainOptions): Promise<void> {
     checkGrace(graceMs);
+    if (confirmWithinMs !== undefined) whole('confirmWithinMs', confirmWithinMs, 1, limits.drainGraceMsMax);
     if (this.#left.signal.aborted) return;
-    const { client, timers } = this.#parts;
+    const { client, logger, surveys, timers } = this.#parts;
+    const { id, service } = this.#instance;
     // Without the ensemble the grace still serves requests that are under way.
     const written = this.update({ status: 'DRAINING' }, { signal }).catch(() => undefined);
     if (isConnected(client.state)) await written;
     const cut = linkSignals(this.#left.signal, signal);
-    await new Promise<void>((resolve) => {
-      const timer = timers.setTimeout(resolve, graceMs);
-      onAbort(cut.signal, () => {
-        timers.clearTimeout(timer);
-        resolve();
+    if (confirmWithinMs === undefined || !isConnected(client.state)) {
+      await pause(timers, graceMs, cut.signal).catch(() => undefined);
+    } else {
+      await awaitDrain({
+        ...{ confirmWithinMs, graceMs, timers, signal: cut.signal },
+        ask: (limit) => surveys.confirmations(service, [id], { signal: limit }),
+        logger: (level, message, fields) => logger(level, message, { service, id, ...fields }),
       });
-    });
+    }
     cut.release();
     await this.leave();
   }
@@ -284,6 +294,10 @@ export class SessionRegistration implements Registration {
     if (change !== undefined && this.#hasSetAvailability) {
       await removeAvailability(client, layout, instance, { signal });
       change = undefined;
+    }
+    const isUp = (change?.status ?? instance.status) === 'UP';
+    if (isUp && instance.host !== undefined && (await isEvacuated(client, layout, instance.host, { signal }))) {
+      change = { ...change, status: 'DRAINING' };
     }
     if (instance === this.#instance) this.#hasSetAvailability = false;
     await this.#putData(change === undefined ? own : applyOperatorChange(Buffer.from(own), change), signal);

@@ -124,7 +124,12 @@ function changedSettings(
   if (pin !== undefined) {
     pins = [...pins.filter((old) => !excludes(pin, old)), pin];
   }
-  const changed = { isPaused, draining, pins: inheritedPins(pins, shards) };
+  const changed = {
+    isPaused,
+    draining,
+    pins: inheritedPins(pins, shards),
+    ...(settings.drainingHosts && { drainingHosts: settings.drainingHosts }),
+  };
   return JSON.stringify(changed) === JSON.stringify(settings) ? settings : changed;
 }
 

@@ -187,6 +187,20 @@ export class ShardGroup {
     return this.#changeOne('with', worker, call);
   }
 
+  /** @internal Drains all workers of a host, or ends that. `workers` are named too, for controllers of earlier releases. */
+  async setHostDrained(host: string, isDrained: boolean, workers: readonly string[], call: CallOptions): Promise<void> {
+    await compareAndSet(async () => {
+      const changes = await this.#read(call, (state, view) => {
+        const { drainingHosts: before = [] } = state.settings;
+        if (workers.length === 0 && before.includes(host) === isDrained) return [];
+        const { group, settings } = changedBy(state, isDrained ? { without: workers } : { with: workers });
+        const drainingHosts = [...before.filter((each) => each !== host), ...(isDrained ? [host] : [])];
+        return this.#writes(view, state, { group, settings: { ...settings, drainingHosts } });
+      });
+      if (changes.length > 0) await this.#client.multi(changes, call);
+    });
+  }
+
   /** Divides a range of keys in two. */
   split(split: Split, call?: CallOptions): Promise<void> {
     return this.#changeOne('split', split, call);

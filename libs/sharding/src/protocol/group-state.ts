@@ -39,6 +39,8 @@ export interface OperatorSettings {
   readonly isPaused: boolean;
   /** Workers that are drained because an operator asks for it. */
   readonly draining: readonly string[];
+  /** Evacuated hosts. Their workers are drained, also those that start later under a new id. */
+  readonly drainingHosts?: readonly string[] | undefined;
 }
 
 /** What controllers keep in the ensemble, so that each can go on where the last one has stopped. */

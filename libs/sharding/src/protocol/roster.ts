@@ -8,7 +8,9 @@ import type { GroupState } from './group-state.js';
  */
 export function rosterOf({ record, settings, workers }: GroupState, nowMs: number): Worker[] {
   const roster = [...workers.values()].map(({ worker }) =>
-    settings.draining.includes(worker.id) ? { ...worker, isDraining: true } : worker,
+    settings.draining.includes(worker.id) || settings.drainingHosts?.includes(worker.host ?? '') === true
+      ? { ...worker, isDraining: true }
+      : worker,
   );
   const assigned = workersIn(record.assignment);
   const last = new Map(record.roster.map((worker) => [worker.id, worker]));

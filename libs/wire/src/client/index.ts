@@ -45,3 +45,4 @@ export * from './who-am-i.js';
 export * from './path-request.js';
 export * from './path-watch-request.js';
 export * from './stat-response.js';
+export * from './survey.js';

@@ -37,6 +37,7 @@ import * as setWatches2 from './set-watches2.js';
 import * as sync from './sync.js';
 import * as watcherEvent from './watcher-event.js';
 import * as whoAmI from './who-am-i.js';
+import * as survey from './survey.js';
 
 const EMPTY = { request: null, response: null } as const;
 
@@ -170,6 +171,14 @@ export const operationCodecs = {
   readSessions: {
     request: { read: readSessions.readReadSessionsRequest, write: readSessions.writeReadSessionsRequest },
     response: { read: readSessions.readReadSessionsResponse, write: readSessions.writeReadSessionsResponse },
+  },
+  survey: {
+    request: { read: survey.readSurveyRequest, write: survey.writeSurveyRequest },
+    response: { read: survey.readSurveyResponse, write: survey.writeSurveyResponse },
+  },
+  answerSurvey: {
+    request: { read: survey.readSurveyAnswer, write: survey.writeSurveyAnswer },
+    response: null,
   },
   readWatchers: {
     request: { read: readWatchers.readReadWatchersRequest, write: readWatchers.writeReadWatchersRequest },

@@ -51,7 +51,9 @@ export function defineCheck(parent: Command): void {
 /** A token may read the rules without a grant on the service. */
 async function unprotectedInstances(options: PlatformOptions, service: string): Promise<string[] | undefined> {
   try {
-    return unprotectedOf(await withRegistry(options, (registry) => registry.instances({ service: service })));
+    return unprotectedOf(
+      await withRegistry(options, (registry) => registry.instances({ service: service }, { isObserver: true })),
+    );
   } catch (error) {
     if (error instanceof CommandFailedError) return undefined;
     throw error;

@@ -69,7 +69,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
   const bootstrap: BootstrapSettings = {
     ...{ service, zone, inbound, hasIdentity: true },
     id: `${service.slice(0, 24)}-${instanceId}`.replaceAll(/[^\w.-]/g, '-').slice(0, ID_LENGTH_MAX),
-    process: { name: instanceId, incarnation, host: place.hostname },
+    process: { name: instanceId, incarnation, host: place.host ?? place.hostname },
     namespace: flags.meshNamespace ?? 'default',
     platforms: flags.meshPlatform?.map((text) => hostPort('--mesh-platform', text)) ?? platformsOf(mesh.urls),
     listen: ipPort('--mesh-listen', flags.meshListen ?? `${LOOPBACK}:15001`),

@@ -10,6 +10,7 @@ const withProgramFlags = (command: Command) =>
     .argument('[command...]', 'what to run, with its arguments')
     .option('--options <file>', 'read options and "command" from a YAML file')
     .option('--id <id>', 'instance and subscriber id; HOST-PORT, or HOST-PID-RANDOM')
+    .option('--host <name>', 'its host, for "corral evacuate"; the host name [CORRAL_HOST_NAME]')
     .option('--once', 'deliver the configuration once; do not subscribe')
     .option('--local-copy <dir>', 'keep what a start during an outage needs')
     .option('--wait <duration>', 'how long a start waits for Corral; 30s', durationMs)
@@ -30,7 +31,7 @@ const withProgramFlags = (command: Command) =>
     .option('--check-command <command>', 'healthy if it exits with 0')
     .option('--check-interval <duration>', 'time between checks; 2s', durationMs)
     .option('--check-timeout <duration>', 'time limit of one check; 5s', durationMs)
-    .option('--drain <duration>', 'time as DRAINING before a stop; 5s', durationMs)
+    .option('--drain <duration>', 'fixed time as DRAINING; by default until callers confirm, or 5s', durationMs)
     .option(
       '--stop-signal <signal>',
       'stops COMMAND, and drains when received; by default, the signal received, or SIGTERM',

@@ -22,6 +22,8 @@ import {
 import type { RunFlags } from './run-flags.js';
 
 const DURATION_MS_MAX = 86_400_000;
+/** Leaves the program half of the 30 s that Kubernetes grants by default. */
+const CONFIRM_WITHIN_MS = 15_000;
 
 /** Flags that would have no effect without another. */
 const REQUIRES: readonly (readonly [keyof RunFlags, readonly (keyof RunFlags)[]])[] = [
@@ -38,6 +40,8 @@ const REQUIRES: readonly (readonly [keyof RunFlags, readonly (keyof RunFlags)[]]
 export interface Place {
   readonly address: string;
   readonly hostname: string;
+  /** What it is evacuated by. Containers may share it, so default ids use `hostname`. */
+  readonly host?: string;
   readonly pid: number;
 }
 
@@ -58,7 +62,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
   }
   const { instanceVersion: version, namedPort: ports, port, service, tag: tags, weight, zone } = flags;
   const id = nameOf(flags, place);
-  const details = Object.entries({ port, ports, tags, version, weight, zone }).filter(
+  const details = Object.entries({ host: place.host, port, ports, tags, version, weight, zone }).filter(
     ([, value]) => value !== undefined,
   );
   const { region } = flags;
@@ -66,6 +70,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
   return {
     command,
     region,
+    caller: { name: id, host: place.host, service },
     instance:
       service === undefined
         ? undefined
@@ -135,6 +140,7 @@ function checkCombination(flags: RunFlags, hasCommand: boolean, files: readonly 
     [files.length === 0 && ofFiles, `${flagOf(ofFiles ?? '')} requires --file or --template`],
     [once && flags.confirm, '--once never reloads, so --confirm has no effect'],
     [twice, `${twice?.path} is named twice; each file needs a path of its own`],
+    [flags.host !== undefined && !/^\w[\w.-]{0,252}$/.test(flags.host), '--host must be a host name, such as web-7'],
     [port < 1 || port > 65_535, '--port must be from 1 to 65535'],
     [
       !/^(?:[A-Za-z_]\w*)?$/.test(envPrefix),
@@ -199,6 +205,7 @@ function timingOf(flags: RunFlags): Timing {
     reloadTimeoutMs: ms('healthTimeout', 10_000, 100),
     reloadIntervalMs: ms('reloadInterval', 1000),
     drainMs: ms('drain', 5000),
+    confirmWithinMs: flags.drain === undefined ? CONFIRM_WITHIN_MS : undefined,
     stopTimeoutMs: ms('stopTimeout', 30_000),
     waitMs: ms('wait', 30_000, 100),
   };

@@ -3,6 +3,7 @@ import { type Api, directApi, remoteApi } from '@corral/api';
 import type { KeyRing } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import { hostname } from 'node:os';
+import { ownHostName } from '@corral/recipes/internal';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { DEFAULT_SERVER } from '../../ensemble/connection-options.js';
 import { hostLogger } from '../../host/host-logger.js';
@@ -19,7 +20,7 @@ export async function startRun(flags: RunFlags, command: readonly string[]): Pro
   const urls = platformUrlsOf(flags);
   const server = urls?.[0] ?? flags.server ?? (process.env['CORRAL_SERVER'] || DEFAULT_SERVER);
   const address = flags.address ?? (flags.service === undefined ? '127.0.0.1' : await ownAddress(server));
-  const place = { address, hostname: hostname(), pid: process.pid };
+  const place = { address, hostname: hostname(), host: flags.host ?? ownHostName(), pid: process.pid };
   if (!flags.mesh) return runWith(flags, urls, runOptionsOf(flags, command, place));
   const { withSidecar } = await import('./mesh-sidecar.js');
   return withSidecar({ flags, command, place, urls }, (settings) => runWith(flags, urls, settings));

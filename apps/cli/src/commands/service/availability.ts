@@ -49,7 +49,7 @@ async function change(
     for (const id of new Set(ids)) {
       changed.push(await registry.changeAvailability({ service, id, ...to }).catch(explainMissing(service, id)));
     }
-    return registry.instances({ service });
+    return registry.instances({ service }, { isObserver: true });
   });
   await show(options, changed, () => [
     ...changed.map(({ id, status, weight }) => `${id} is ${status}, weight ${String(weight)}`),

@@ -17,11 +17,13 @@ import { filterOf, metadataFilterOption, tagFilterOption } from './filter-option
 import { defineRegister } from './register.js';
 import { defineReport } from './report.js';
 import { withRegistry } from './with-registry.js';
+import { defineCallers } from './callers.js';
 
 /** `corral service list|status|watch|register|drain|…` */
 export const service: DefineCommand = (group) => {
   defineList(group);
   defineStatus(group);
+  defineCallers(group);
   viaPlatform(group.command('watch'))
     .summary('print instance changes as they happen')
     .argument('<service>', 'its name')
@@ -58,7 +60,7 @@ function defineList(group: Command): void {
         const progress = new Progress('services', names.length);
         const found = [];
         for (const name of names) {
-          const instances = matching(await registry.instances({ service: name }), filter);
+          const instances = matching(await registry.instances({ service: name }, { isObserver: true }), filter);
           if (filter === undefined || instances.length > 0)
             found.push({ service: name, healthy: instances.filter(takesWork).length, instances: instances.length });
           progress.add();
@@ -90,7 +92,9 @@ function defineStatus(group: Command): void {
       }),
     )
     .action(async (name, options) => {
-      const all = await withRegistry(options, (registry) => registry.instances({ service: name }));
+      const all = await withRegistry(options, (registry) =>
+        registry.instances({ service: name }, { isObserver: true }),
+      );
       if (all.length === 0) {
         throw new CommandFailedError(`service ${name} has no instances; "corral service list" shows all services`);
       }

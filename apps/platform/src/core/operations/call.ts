@@ -13,6 +13,8 @@ export interface Call extends Requester {
   subject: Subject | undefined;
   /** The answer is the last known state. Only HTTP has a header for that. */
   markStale?(): void;
+  /** How the client names itself among the callers of a service. Only HTTP has a header for that. */
+  readonly callerHeader?: string | undefined;
   /** Throws if the caller has hung up. */
   checkConnected(): void;
   /**

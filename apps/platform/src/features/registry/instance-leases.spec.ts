@@ -8,6 +8,7 @@ import { LeaseKeeper } from '@corral/registry/internal';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { InstanceLeases } from './instance-leases.js';
 import { RegistryFeeds } from './registry-feeds.js';
+import { EvacuatedHosts } from './evacuated-hosts.js';
 
 /** Shorter than a session, so that a heartbeat does not move the lease. */
 const TTL_MS = 5000;
@@ -34,7 +35,8 @@ describe('a heartbeat', () => {
     const { client, registry, leases } = platform();
     await Promise.all([keeper.leases.start(), leases.start()]);
     feeds = new RegistryFeeds(registry, HostClock.system);
-    service = new InstanceLeases(new Ensemble(client, silentLogger), registry, leases, feeds);
+    const ensemble = new Ensemble(client, silentLogger);
+    service = new InstanceLeases(ensemble, registry, leases, feeds, new EvacuatedHosts(ensemble, registry));
   });
   afterEach(() => {
     feeds.close();

@@ -1,8 +1,8 @@
-import { INSTANCE_NAME } from '@corral/api/internal';
-import { Controller, Get, Query, Res } from '@nestjs/common';
+import { CallerReportDto, INSTANCE_NAME } from '@corral/api/internal';
+import { Body, Controller, Get, HttpCode, Put, Query, Req, Res } from '@nestjs/common';
 import { PathName } from '../../core/input/path-name.decorator.js';
 import { ApiOperation, ApiParam, ApiTags } from '../../core/openapi/api.decorators.js';
-import type { HttpReply } from '../../transport/http/exchange.js';
+import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWithEvents, RespondsWithState } from '../../transport/http/openapi/response.decorators.js';
 import { answerOf, sendState } from '../../transport/http/send-state.js';
 import { Serves } from '../../transport/serves.decorator.js';
@@ -52,6 +52,24 @@ export class InstancesController {
     @Res() { call }: HttpReply,
   ): Promise<void> {
     call.send(await this.registry.instance(call, { service, id }));
+  }
+
+  @Put('callers/:id')
+  @HttpCode(204)
+  @Serves(RegistryService, 'reportCaller')
+  @ApiOperation({
+    operationId: 'reportCaller',
+    summary: 'Confirm what the reader of a stream has applied',
+    description:
+      'The stream names its reader in the header Corral-Caller, as a query string with id, name, host, incarnation, service and kind (stream, proxy, template or observer). Drains wait for a reader that gives an id, and ignore an observer. Any platform takes the report, with the token of the stream.',
+  })
+  reportCaller(
+    @Service service: string,
+    @PathName('id', INSTANCE_NAME) id: string,
+    @Body() report: CallerReportDto,
+    @Req() { call }: HttpRequest,
+  ): void {
+    this.registry.reportCaller(call, service, id, report);
   }
 
   @Get('watch')

@@ -35,6 +35,7 @@ export function instanceMessage(instance: ServiceInstance): proto.Instance {
     registeredAtMs,
     tags,
     incarnation: instance.incarnation,
+    host: instance.host,
     ports: instance.ports,
     healthReason: instance.healthReason,
     checkResults: instance.checkResults,

@@ -22,6 +22,8 @@ import { LeasesController } from './leases.controller.js';
 import { RegistryFeeds } from './registry-feeds.js';
 import { RegistryGrpcController } from './registry.grpc-controller.js';
 import { RegistryService } from './registry.service.js';
+import { PlatformCallers } from './callers/platform-callers.js';
+import { EvacuatedHosts } from './evacuated-hosts.js';
 
 /** How long the keeper of leases may take to stop. */
 const STOP_MS_MAX = 1_000;
@@ -64,6 +66,8 @@ const STOP_MS_MAX = 1_000;
       useFactory: ({ client }: Ensemble, registry: Registry, log: Logger) =>
         new CheckReports(client, registry, libraryLogger(log, 'checks')),
     },
+    PlatformCallers,
+    EvacuatedHosts,
     HealthRecords,
     InstanceLeases,
     RegistryFeeds,
@@ -71,7 +75,16 @@ const STOP_MS_MAX = 1_000;
     ServiceHistories,
     SummaryFeeds,
   ],
-  exports: [CheckReports, RegistryService, ServiceHistories, Registry, LeaseKeeper, RegistryFeeds],
+  exports: [
+    EvacuatedHosts,
+    PlatformCallers,
+    CheckReports,
+    RegistryService,
+    ServiceHistories,
+    Registry,
+    LeaseKeeper,
+    RegistryFeeds,
+  ],
 })
 export class RegistryModule implements OnApplicationShutdown {
   @Inject(CheckReports) private readonly reports!: CheckReports;

@@ -1,5 +1,6 @@
 import type { CheckResults, HeartbeatsReport } from '@corral/api';
 import {
+  CallerReportDto,
   DrainDto,
   noInstance,
   RegisterDto,
@@ -11,7 +12,7 @@ import {
 } from '@corral/api/internal';
 import { unlessAborted } from '@corral/client/internal';
 import { Journal, type JournalAct } from '@corral/recipes/internal';
-import { type Lease, Registry } from '@corral/registry';
+import { type CallGraph, type Lease, Registry } from '@corral/registry';
 import { CheckReports, hasChecks, readServices, type RegistrationRef } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -29,6 +30,8 @@ import { SummaryFeeds } from './history/summary-feeds.js';
 import { InstanceLeases } from './instance-leases.js';
 import { RegistryFeeds, type WatchFilter } from './registry-feeds.js';
 import { ServiceFeed } from './service-feed.js';
+import { PlatformCallers } from './callers/platform-callers.js';
+import { callerKey, streamCallerOf } from './callers/stream-caller.js';
 
 /** The instances of a service in memory. Read the feed before the next wait: it changes in place. */
 export interface ServiceReading {
@@ -36,6 +39,8 @@ export interface ServiceReading {
   /** Whether the ensemble is reachable. */
   readonly isConnected: boolean;
 }
+
+const GRAPH_MS = 5000;
 
 const theService = (service: string): Subject => ({ kind: 'service', service });
 const itsService = ({ service }: RegistrationRef): Subject => theService(service);
@@ -57,6 +62,8 @@ export class RegistryService extends ApiService<RegistryOperations> {
   @Inject(ServiceHistories) private readonly histories!: ServiceHistories;
   @Inject(HealthRecords) private readonly healthRecords!: HealthRecords;
   @Inject(CheckReports) private readonly reports!: CheckReports;
+  @Inject(PlatformCallers) private readonly callers!: PlatformCallers;
+  #graph: { readonly untilMs: number; readonly read: Promise<CallGraph> } | undefined;
 
   protected readonly operations: Served<RegistryOperations>;
 
@@ -75,6 +82,16 @@ export class RegistryService extends ApiService<RegistryOperations> {
         if (stale !== undefined) served.call.markStale?.();
         return { services: this.readable(served.call, stale ?? (await direct.services(request, served)).services) };
       },
+      callGraph: async (_request, { call }) => {
+        const { edges, gaps } = await this.#sharedGraph();
+        const readable = new Set(
+          this.readable(
+            call,
+            edges.map(({ to }) => to),
+          ),
+        );
+        return { edges: edges.filter(({ to }) => readable.has(to)), gaps };
+      },
       reportCheck: async ({ check, id, leaseId, service, ...report }, { signal }) => {
         const listed = ensemble.isConnected ? feeds.get(service).state?.instances.get(id) : undefined;
         const isKnown =
@@ -91,12 +108,14 @@ export class RegistryService extends ApiService<RegistryOperations> {
   }
 
   @Operation({ role: 'reader', on: theService })
-  instances(_call: Call, service: string, wait?: Wait, seen?: string): ServiceReading | Promise<ServiceReading> {
+  instances(call: Call, service: string, wait?: Wait, seen?: string): ServiceReading | Promise<ServiceReading> {
+    const reader = call.callerHeader === undefined ? undefined : streamCallerOf(call, 'poll');
+    if (reader?.kind !== 'observer') this.callers.sawRead(service, 'poll', (reader ?? call.caller).name);
     const known = this.feeds.get(service);
     if (wait === undefined && known.state !== undefined) return { feed: known, isConnected: this.ensemble.isConnected };
     return this.feeds.during(service, this.ensemble.deadline(), async (feed) => {
       if (isAhead(seen, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
-      await wait?.(feed);
+      await wait?.(feed).finally(this.callers.addStream(service, reader ?? streamCallerOf(call, 'poll')));
       return { feed, isConnected: this.ensemble.isConnected };
     });
   }
@@ -112,12 +131,26 @@ export class RegistryService extends ApiService<RegistryOperations> {
   }
 
   @Operation({ role: 'reader', on: theService })
-  watch(_call: Call, service: string, follow: Follow, filter?: WatchFilter, seen?: string): Promise<void> {
+  watch(call: Call, service: string, follow: Follow, filter?: WatchFilter, seen?: string): Promise<void> {
+    const caller = streamCallerOf(call, 'stream');
     const resume = async (feed: ServiceFeed): Promise<void> => {
       if (isAhead(seen, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
-      return follow(feed);
+      return follow(feed).finally(this.callers.addStream(service, caller));
     };
     return this.feeds.during(service, this.ensemble.deadline(), resume, filter);
+  }
+
+  @Operation({ role: 'reader', on: theService, rate: 'renewals' })
+  reportCaller(call: Call, service: string, id: string, report: CallerReportDto): void {
+    this.callers.report(service, callerKey(call, id), report);
+  }
+
+  #sharedGraph(): Promise<CallGraph> {
+    const nowMs = this.ensemble.clock.nowMs();
+    if (this.#graph === undefined || this.#graph.untilMs <= nowMs) {
+      this.#graph = { untilMs: nowMs + GRAPH_MS, read: this.registry.callGraph({ signal: this.ensemble.deadline() }) };
+    }
+    return this.#graph.read;
   }
 
   @Operation({ role: 'reader', on: anyGrant })

@@ -38,7 +38,7 @@ async function healthyInstances(
     layout.record(service, 'vanished', instance),
   ]);
   const instancesOf = async (name: string): Promise<[string, string[]]> => {
-    const view = registry.view(name);
+    const view = registry.observe(name);
     try {
       await view.ready(call);
       // The view may have been open before the sync.

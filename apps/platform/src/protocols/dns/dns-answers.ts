@@ -18,11 +18,16 @@ import {
   type RecordOptions,
   serviceRecords,
 } from './service-records.js';
+import type { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
+
+/** Many clients keep an address, or a connection to it, beyond its TTL. */
+const DNS_CACHE_S = 600;
 
 /** What names are looked up in. */
 export interface DnsSources {
   readonly registry: Registry;
   readonly services: RegistryFeeds;
+  readonly callers: PlatformCallers;
   readonly groups: FollowedGroups;
   readonly hosts: HostAddresses;
   readonly ensemble: Ensemble;
@@ -179,6 +184,8 @@ export class DnsAnswers {
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
     const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
+      if (state?.instances.size)
+        this.#sources.callers.sawRead(subject.service, 'dns', 'DNS clients', (this.#ttlS + DNS_CACHE_S) * 1000);
       const instances = chooseInstances(state?.instances.values() ?? [], subject, this.#random, registry.region);
       if (type === 'SRV') return serviceRecords(instances, subject.portName, options);
       if (subject.portName !== undefined) return { answers: [] };

@@ -14,6 +14,7 @@ import { DnsForwarder, type Resolver } from './dns-forwarder.js';
 import { DnsServer } from './dns-server.js';
 import { FollowedGroups } from './followed-groups.js';
 import { HostAddresses } from './host-addresses.js';
+import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 
 const PORT_DEFAULT = 8600;
 const RESOLVER_PORT_DEFAULT = 53;
@@ -45,7 +46,15 @@ export async function startDns(
   const hosts = new HostAddresses(resolvers, config.dnsTtlSeconds, ensemble.clock);
   const consulDatacenter = config.consulEnabled ? config.consulDatacenter : undefined;
   const answers = new DnsAnswers(
-    { registry, services: application.get(RegistryFeeds), groups, hosts, ensemble, log },
+    {
+      registry,
+      services: application.get(RegistryFeeds),
+      callers: application.get(PlatformCallers),
+      groups,
+      hosts,
+      ensemble,
+      log,
+    },
     { domain: config.dnsDomain, ttlS: config.dnsTtlSeconds, address: config.dnsAddress, consulDatacenter },
   );
   const limiter = new RateLimiter(config.dnsQueriesPerSecondMax);

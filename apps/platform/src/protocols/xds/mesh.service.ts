@@ -27,6 +27,8 @@ import { factsOf, ProxySubscriber } from './proxy/proxy-subscriber.js';
 import type { Proxy } from './proxy/proxy.js';
 import type { DiscoveryVariant } from './resources/resource-encoder.js';
 import { VisibleServices } from './endpoints/visible-services.js';
+import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
+import { proxyCaller } from './proxy/proxy-caller.js';
 
 /** The stream of a proxy that has sent its first message. */
 export interface ProxyConnection {
@@ -50,6 +52,7 @@ interface Follower {
 @Injectable()
 export class MeshService {
   @Inject(DelayedProxies) private readonly delays!: DelayedProxies;
+  @Inject(PlatformCallers) private readonly callers!: PlatformCallers;
   @Inject(MeshGroups) private readonly groups!: MeshGroups;
   @Inject(SecretSources) private readonly secrets!: SecretSources;
 
@@ -113,6 +116,7 @@ export class MeshService {
       admit,
       clock: ensemble.clock,
     });
+    const removeCaller = this.callers.addProxy(proxyCaller(proxy, proxyStream));
     const stopServices = services.listen(proxyStream);
     const stopReleases = feed.onChange({ changed: proxyStream.releaseChanged, ended: fail });
     try {
@@ -144,6 +148,7 @@ export class MeshService {
     } finally {
       stopReleases();
       stopServices();
+      removeCaller();
       for (const name of resources.groups.keys()) groups.leave(name, proxyStream);
       resources.secrets.close();
       proxyStream.close();

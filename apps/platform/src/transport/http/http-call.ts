@@ -1,4 +1,5 @@
 import type { HostClock } from '@corral/client/internal';
+import { CALLER_HEADER } from '@corral/api/internal';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { Feed } from '../../core/feeds/feed.js';
 import { type LongPollQuery, waitMsOf } from '../../core/input/long-poll.query.js';
@@ -47,6 +48,10 @@ export class HttpCall implements Call {
 
   get address(): string {
     return this.#reply.request.ip;
+  }
+
+  get callerHeader(): string | undefined {
+    return this.#reply.request.headers[CALLER_HEADER] as string | undefined;
   }
 
   get connection(): object {

@@ -9,6 +9,7 @@ import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import type { StalenessLog } from '../staleness-log.js';
 import { pause } from '../waiting.js';
+import { TemplateProgress } from './template-progress.js';
 
 const RETRY_MS = 1000;
 /** How long a start waits for the servers before it uses the local copy. */
@@ -24,13 +25,17 @@ export type ListedInstance = Pick<
   'id' | 'address' | 'port' | 'ports' | 'sslPort' | 'zone' | 'version' | 'weight' | 'metadata' | 'status' | 'health'
 > & { readonly tags?: readonly string[] | undefined };
 
-type DiscoveryOptions = Pick<RunOptions, 'api' | 'host' | 'localCopy' | 'logger' | 'region' | 'timing'>;
+type DiscoveryOptions = Pick<
+  RunOptions,
+  'api' | 'caller' | 'confirm' | 'reload' | 'host' | 'localCopy' | 'logger' | 'region' | 'timing'
+>;
 type Views = Partial<Record<Subject, unknown>>;
 
 interface Watch {
   readonly end: AbortController;
   /** Aborts with the first answer, or a denial. */
   readonly answered: AbortController;
+  readonly template: TemplateProgress | undefined;
   value?: unknown;
   error?: string;
 }
@@ -88,6 +93,20 @@ export class Discovery {
     throw new Error(`failed to read ${subject}: ${watch.error ?? 'the servers did not answer'}`);
   }
 
+  /** Call it before the templates are rendered, and the returned function when the program has the result. */
+  rendering(): (isProven: boolean) => void {
+    const marks = [...this.#watches.values()].map(({ template }) => template?.rendering());
+    return (isProven) => {
+      for (const loaded of marks) loaded?.(isProven);
+      this.loadedFirst(isProven);
+    };
+  }
+
+  /** The program has loaded a release, whose templates may have begun watches. */
+  loadedFirst(isProven: boolean): void {
+    for (const { template } of this.#watches.values()) template?.loadedFirst(isProven);
+  }
+
   keepOnly(used: ReadonlySet<Subject>): void {
     for (const subject of this.#watches.keys()) if (!used.has(subject)) this.#stop(subject);
   }
@@ -102,7 +121,9 @@ export class Discovery {
   #start(subject: Subject): Watch {
     if (this.#isClosed) throw new Error('shutting down');
     if (this.#watches.size >= WATCHES_MAX) throw new Error(`templates use over ${WATCHES_MAX} services and groups`);
-    const watch: Watch = { end: new AbortController(), answered: new AbortController() };
+    const { caller, confirm, reload } = this.#options;
+    const template = caller && new TemplateProgress(caller, confirm !== undefined || reload.kind === 'restart');
+    const watch: Watch = { template, end: new AbortController(), answered: new AbortController() };
     this.#watches.set(subject, watch);
     void this.#follow(subject, watch);
     return watch;
@@ -144,26 +165,31 @@ export class Discovery {
   async #followService(service: string, watch: Watch, options: WatchOptions): Promise<void> {
     const { api, region } = this.#options;
     const known = new Map<string, ListedInstance>();
-    for await (const update of api.registry.watch({ service }, options)) {
+    for await (const update of api.registry.watch({ service }, { ...options, progress: watch.template?.progress })) {
       if (update.kind === 'full') known.clear();
       else for (const id of update.removed) known.delete(id);
       const written = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
       for (const instance of written) known.set(instance.id, instance);
-      this.#set(watch, serviceView([...known.values()], region));
+      const instances = [...known.values()];
+      const unused = instances.filter(({ status }) => status !== 'UP').map(({ id }) => id);
+      const isChanged = this.#set(watch, serviceView(instances, region));
+      watch.template?.received(update.revision, unused, isChanged);
     }
   }
 
-  #set(watch: Watch, value: unknown): void {
+  /** Returns whether the templates must be rendered again. */
+  #set(watch: Watch, value: unknown): boolean {
     const before = watch.value;
     watch.value = value;
     delete watch.error;
     watch.answered.abort();
-    if (isDeepStrictEqual(value, before)) return;
+    if (isDeepStrictEqual(value, before)) return false;
     if (this.#copy !== undefined && !this.#isClosed) {
       const views = Object.fromEntries([...this.#watches].map(([subject, each]) => [subject, each.value]));
       this.#copy.save(() => views);
     }
     if (before !== undefined) this.#onChange();
+    return before !== undefined;
   }
 }
 

@@ -212,6 +212,9 @@ export class InstanceFieldsDto {
   @NameField({ description: 'Identifies one run of its process', optional: true, example: '9c7bc6c7d1e04f52' })
   readonly incarnation?: string;
 
+  @TextField({ description: 'The machine that it runs on, for evacuations', optional: true, ...TEXT, example: 'web-7' })
+  readonly host?: string;
+
   @ChoiceField({ description: 'Default: UP', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
   readonly status?: 'UP' | 'DOWN' | 'DRAINING';
 
@@ -295,4 +298,26 @@ export class WatchFilterDto {
 
   @FlagField({ description: 'true: only instances that are UP and not failing their check', optional: true })
   readonly healthy?: boolean;
+}
+
+export const RELEASED_MAX = 1000;
+
+/** What the reader of a stream has applied. Send it when the stream opens, after each change, and every 5 s while released has entries. */
+export class CallerReportDto {
+  @IntegerField({ description: 'Grows with each report; the highest counts', min: 0, max: Number.MAX_SAFE_INTEGER })
+  readonly sequence!: number;
+
+  @TextField({ description: 'The revision that is in effect', optional: true, min: 1, max: 64 })
+  readonly revision?: string;
+
+  @TextsField({
+    description: 'Ids of the listed instances that are not UP, and that it no longer calls',
+    optional: true,
+    max: RELEASED_MAX,
+    lengthMax: limits.textLengthMax,
+  })
+  readonly released?: readonly string[];
+
+  @FlagField({ description: 'false: it cannot tell, and needs the fixed wait. Default: true', optional: true })
+  readonly confirms?: boolean;
 }

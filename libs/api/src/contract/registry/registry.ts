@@ -1,4 +1,11 @@
-import type { CheckReport, ServiceInstance, ServiceUpdate } from '@corral/registry';
+import type {
+  CallGraph,
+  CheckReport,
+  DrainReport,
+  ServiceCallers,
+  ServiceInstance,
+  ServiceUpdate,
+} from '@corral/registry';
 import {
   type CallOptions,
   checkRequest,
@@ -18,6 +25,7 @@ import {
   type WatchFilterDto,
 } from './inputs.js';
 import type { ServiceList } from './responses.js';
+import type { CallerProgress } from './caller-progress.js';
 
 export interface ServiceRef {
   readonly service: string;
@@ -29,6 +37,10 @@ export interface InstanceRef extends ServiceRef {
 
 export interface RegistryOperations {
   readonly services: Operation<Nothing, ServiceList>;
+  readonly callers: Operation<ServiceRef, ServiceCallers>;
+  readonly callGraph: Operation<Nothing, CallGraph>;
+  /** Resolves when all callers have released a draining instance, and after about a second otherwise. */
+  readonly confirmations: Operation<InstanceRef, DrainReport>;
   readonly registerStatic: Operation<InstanceRef & StaticInstanceDto, ServiceInstance>;
   readonly deregisterStatic: Operation<InstanceRef, void>;
   readonly changeAvailability: Operation<InstanceRef & OperatorChangeDto, ServiceInstance>;
@@ -51,15 +63,24 @@ export interface RegisterOptions extends CallOptions {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
+export interface InstancesOptions extends CallOptions {
+  /** The reader calls none of the instances, so drains need not wait for it. */
+  readonly isObserver?: boolean | undefined;
+}
+
 export interface RegistryApi extends RegistryOperations {
-  instances(request: ServiceRef & WatchFilterDto, options?: CallOptions): Promise<readonly ServiceInstance[]>;
+  instances(request: ServiceRef & WatchFilterDto, options?: InstancesOptions): Promise<readonly ServiceInstance[]>;
   /** All instances, then each change. Once it has begun, it outlasts outages. */
-  watch(request: ServiceRef & WatchFilterDto, options?: WatchOptions): AsyncIterable<ServiceUpdate>;
+  watch(
+    request: ServiceRef & WatchFilterDto,
+    options?: WatchOptions & { readonly progress?: CallerProgress | undefined },
+  ): AsyncIterable<ServiceUpdate>;
   /** Directly, the instance lives by the session and `ttlMs` has no effect. Remotely, it lives by a lease. */
   register(request: ServiceRef & RegisterDto, options?: RegisterOptions): Promise<Registration>;
 }
 
 const SERVICE = '/v1/registry/services/{service}';
+const SURVEY = { role: 'reader', waitMs: (): number => 1000 } as const;
 
 export const REGISTRY: Feature<RegistryOperations> = {
   name: 'registry',
@@ -67,6 +88,24 @@ export const REGISTRY: Feature<RegistryOperations> = {
   names: { service: INSTANCE_NAME, id: INSTANCE_NAME, check: INSTANCE_NAME },
   operations: {
     services: { id: 'listServices', summary: 'List services', http: 'GET /v1/registry/services', role: 'reader' },
+    callers: {
+      id: 'listCallers',
+      summary: 'List the callers of a service, each with its revision',
+      http: `GET ${SERVICE}/callers`,
+      ...SURVEY,
+    },
+    callGraph: {
+      id: 'getCallGraph',
+      summary: 'Tell which service calls which',
+      http: 'GET /v1/registry/calls',
+      ...SURVEY,
+    },
+    confirmations: {
+      id: 'getDrainConfirmations',
+      summary: 'Tell which callers still use a draining instance; waits up to a second for them',
+      http: `GET ${SERVICE}/instances/{id}/confirmations`,
+      ...SURVEY,
+    },
     registerStatic: {
       id: 'registerStaticInstance',
       summary: 'Register or replace an instance that stays until it is removed',

@@ -68,6 +68,7 @@ export interface Instance {
   checks?: readonly NamedCheck[];
   healthReason?: string;
   checkResults?: readonly CheckState[];
+  host?: string;
 }
 
 export interface ListResponse {

@@ -51,6 +51,15 @@ export class ProxyStream implements ServicesListener, GroupListener {
     this.#session = new ProxySession(parts.variant);
   }
 
+  get endpointNames(): string[] {
+    return this.#session.endpointNames;
+  }
+
+  /** Whether the proxy has acknowledged the endpoints as this platform has them now. */
+  get hasEndpoints(): boolean {
+    return !this.#isPaused && this.#session.hasEndpoints;
+  }
+
   /** Takes a message of the proxy, and answers it; returns a promise when that has to wait for the registry. @throws ProblemError */
   receive(message: DiscoveryMessage): Promise<void> | undefined {
     const { admit, call, resources, services, variant } = this.#in;

@@ -1,0 +1,132 @@
+import { Option } from '@commander-js/extra-typings';
+import {
+  type Evacuation,
+  type EvacuationStep,
+  type HostsApi,
+  isProblem,
+  isTransient,
+  type RequestOf,
+} from '@corral/api';
+import { CommandFailedError, UsageError } from '../command.js';
+import type { DefineCommand } from '../command-line/command-table.js';
+import { notes } from '../command-line/help-text.js';
+import { durationMs, listed, wholeNumber } from '../command-line/parsers.js';
+import { hostOf } from '../host/system-host.js';
+import { type OutputOptions, outputOption, show } from '../output/output-option.js';
+import { type PlatformOptions, viaPlatform } from '../platform/platform-options.js';
+import { withApi } from '../platform/with-api.js';
+import { printLines } from '../print-lines.js';
+import { tableOf } from '../table.js';
+
+const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS_MAX = 86_400_000;
+const ASK_AGAIN_MS = 200;
+/** The last request may end so much later, so that the command can name who is holding it up. */
+const OVERTIME_MS = 5000;
+
+const DESCRIPTION = `Move all work off a host: switch primaries away, move shards, drain instances until their
+callers confirm, and hand over the ensemble's leadership. Nothing moves back until --undo.
+
+Run it again to resume. Without a host, list the evacuated hosts.`;
+
+type Options = OutputOptions & PlatformOptions & { readonly timeout?: number };
+
+/** `corral evacuate [HOST]` */
+export const evacuateCommand: DefineCommand = (command) =>
+  viaPlatform(command)
+    .description(DESCRIPTION)
+    .argument('[host]', 'its name or address')
+    .option('--dry-run', 'show the steps, and change nothing')
+    .option('--min-healthy <n>', 'healthy instances that each service must keep; 1', wholeNumber)
+    .option('--address <names>', 'further names and addresses of the host; repeatable', listed)
+    .option('--timeout <duration>', 'how long to wait until the host is safe; 2m', durationMs)
+    .addOption(new Option('--undo', 'let the host take work again').conflicts(['dryRun', 'minHealthy', 'address']))
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      notes({
+        examples: [
+          'corral evacuate web-7 --dry-run',
+          'corral evacuate web-7 --timeout 5m',
+          'corral evacuate web-7 --undo',
+        ],
+        exitCodes: {
+          0: 'the host can be switched off; with --dry-run, nothing blocks it',
+          1: 'it cannot, with the reasons',
+        },
+      }),
+    )
+    .action(async (host, { address: addresses, dryRun, minHealthy, undo, ...options }) => {
+      if (host === undefined && (undo ?? dryRun ?? minHealthy ?? addresses) !== undefined)
+        throw new UsageError('name a host');
+      if ((options.timeout ?? 0) > TIMEOUT_MS_MAX) throw new UsageError('--timeout must be at most 24h');
+      const run = async (hosts: HostsApi): Promise<void> => {
+        if (host === undefined) return list(hosts, options);
+        if (!undo) return conclude(await follow(hosts, { host, addresses, dryRun, minHealthy }, options), options);
+        await hosts.undoEvacuation({ host });
+        return show(options, { host, state: 'undone' }, () => [`${host} takes work again`]);
+      };
+      await withApi(options, ({ hosts }) =>
+        run(hosts).catch((error: unknown) => {
+          throw isProblem(error, 'invalid-input') ? new UsageError(error.message, { cause: error }) : error;
+        }),
+      );
+    });
+
+async function list(hosts: HostsApi, options: Options): Promise<void> {
+  const { evacuations } = await hosts.evacuations();
+  const time = (ms: number | undefined): string => (ms === undefined ? '-' : new Date(ms).toISOString());
+  const rows = evacuations.map((each) => [each.host, each.author, time(each.startedAtMs), time(each.completedAtMs)]);
+  await show(options, evacuations, () => tableOf([['host', 'author', 'started', 'completed'], ...rows]));
+}
+
+/** Prints each step when it changes. Resolves with the last state that is known. */
+async function follow(
+  hosts: HostsApi,
+  request: RequestOf<HostsApi['evacuate']>,
+  options: Options,
+): Promise<Evacuation> {
+  const { clock } = hostOf(options);
+  const { output, timeout: timeoutMs = TIMEOUT_MS } = options;
+  const endsAtMs = clock.nowMs() + timeoutMs;
+  const signal = clock.timeout(timeoutMs + OVERTIME_MS);
+  let last: Evacuation | undefined;
+  do {
+    const shown = last === undefined ? [] : linesOf(last);
+    try {
+      last = await hosts.evacuate({ ...request, startedAtMs: last?.startedAtMs }, { signal });
+      if (output === 'table') await printLines(linesOf(last).filter((line) => !shown.includes(line)));
+      if (last.state === 'safe' || last.startedAtMs === undefined) break;
+    } catch (error) {
+      if (!signal.aborted && (last === undefined || !isTransient(error))) throw error;
+    }
+    await clock.sleep(ASK_AGAIN_MS);
+  } while (clock.nowMs() < endsAtMs);
+  if (last !== undefined) return last;
+  throw new CommandFailedError(`the state of ${request.host} is unknown: got no answer in time; run the command again`);
+}
+
+async function conclude(evacuation: Evacuation, options: Options): Promise<void> {
+  const { host, startedAtMs, state, steps } = evacuation;
+  if (state === 'safe') return show(options, evacuation, () => [`${host} can be switched off`]);
+  if (state === 'planned') return show(options, evacuation, () => [`${host} can be evacuated; nothing was changed`]);
+  await show(options, evacuation, () => []);
+  const open = steps.filter((step) => (state === 'blocked' ? step.state === 'blocked' : step.state !== 'done'));
+  const outcome =
+    startedAtMs === undefined ? 'Nothing was changed.' : 'Run the command again to keep waiting, or with --undo.';
+  throw new CommandFailedError(
+    [`${host} must not be switched off:`, ...printable(open.map((step) => `  ${textOf(step)}`)), outcome].join('\n'),
+  );
+}
+
+const textOf = ({ detail, kind, name }: EvacuationStep): string =>
+  `${kind === 'ensemble' || kind === 'platform' ? kind : `${kind.replace('-', ' ')} ${name}`}: ${detail}`;
+
+const linesOf = ({ steps, warnings }: Evacuation): string[] =>
+  printable([
+    ...warnings.map((text) => `warning  ${text}`),
+    ...steps.map((step) => step.state.padEnd(9) + textOf(step)),
+  ]);
+
+/** Callers choose their own names. */
+const printable = (lines: readonly string[]): string[] => tableOf(lines.map((line) => [line]));

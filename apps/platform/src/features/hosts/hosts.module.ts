@@ -1,0 +1,25 @@
+import { Evacuations, HOSTS } from '@corral/api/internal';
+import { Journal } from '@corral/recipes/internal';
+import { Registry } from '@corral/registry';
+import { Module } from '@nestjs/common';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { apiController } from '../../transport/api-controller.js';
+import { RegistryModule } from '../registry/registry.module.js';
+import { EvacuationKeeper } from './evacuation-keeper.js';
+import { HostsService } from './hosts.service.js';
+
+@Module({
+  imports: [RegistryModule],
+  controllers: [apiController(HOSTS, HostsService)],
+  providers: [
+    {
+      provide: Evacuations,
+      inject: [Ensemble, Journal, Registry],
+      useFactory: ({ client }: Ensemble, journal: Journal, registry: Registry) =>
+        new Evacuations({ client, journal }, registry),
+    },
+    EvacuationKeeper,
+    HostsService,
+  ],
+})
+export class HostsModule {}

@@ -1,0 +1,171 @@
+import { ProblemError } from '@corral/api';
+import type { CallerReportDto } from '@corral/api/internal';
+import { HostClock } from '@corral/client/internal';
+import { type CallEdge, Registry } from '@corral/registry';
+import {
+  type CallerAnswer,
+  type CallerQuestion,
+  type CallerRelay,
+  type CallerRow,
+  NO_ANSWER,
+  sumEdges,
+} from '@corral/registry/internal';
+import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import type { StreamCaller } from './stream-caller.js';
+
+/** How long a client counts as a caller after it has read the instances. */
+const READ_MS = 60_000;
+/** A caller whose stream or platform has ended may be on its way to another platform, with the instances that it had. */
+const RECONNECT_MS = 5000;
+const SERVICES_MAX = 20_000;
+const READERS_MAX = 20;
+const REPORTS_MAX = 100_000;
+
+/** A proxy of the mesh, which follows many services on one stream. */
+export interface ProxyCaller {
+  /** `undefined` if it does not follow the service. */
+  describe(service: string, question: CallerQuestion): CallerRow | undefined;
+  edges(): CallEdge[];
+}
+
+interface Followed {
+  readonly streams: Set<StreamCaller>;
+  /** By name: clients without an open stream that may still use what they have read. */
+  readonly readers: Map<string, { readonly kind: CallerRow['kind']; untilMs: number }>;
+  /** By key. The stream may be at another platform. */
+  readonly reports: Map<string, CallerReportDto & { readonly untilMs: number }>;
+}
+
+/** The callers that this platform serves. A stream costs one entry, and a change of instances costs nothing. */
+@Injectable()
+export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
+  readonly #services = new Map<string, Followed>();
+  readonly #proxies = new Set<ProxyCaller>();
+  readonly #stopSweeping: () => void;
+  #reportCount = 0;
+  #doubt = { reason: '', untilMs: -Infinity };
+
+  constructor(
+    { localCallers, membership }: Registry,
+    private readonly clock: HostClock,
+  ) {
+    localCallers.relayFor(this);
+    this.#stopSweeping = clock.background.every(READ_MS, () => this.#sweep());
+    membership.onChange(() =>
+      this.#doubtFor(RECONNECT_MS, 'a platform has just started or stopped, and callers may be reconnecting'),
+    );
+  }
+
+  /** Lists the caller until the returned function is called. */
+  addStream(service: string, caller: StreamCaller): () => void {
+    const { kind, name } = caller;
+    if (kind === 'observer') return () => undefined;
+    const { readers, streams } = this.#of(service);
+    streams.add(caller);
+    if (caller.key !== undefined) readers.delete(name);
+    return () => {
+      streams.delete(caller);
+      this.sawRead(service, kind, name, kind === 'poll' ? READ_MS : RECONNECT_MS);
+    };
+  }
+
+  addProxy(proxy: ProxyCaller): () => void {
+    this.#proxies.add(proxy);
+    return () => {
+      this.#proxies.delete(proxy);
+      this.#doubtFor(RECONNECT_MS, 'a proxy has just disconnected, and may be reconnecting');
+    };
+  }
+
+  /** A client has read the instances, and cannot confirm a drain. */
+  sawRead(service: string, kind: CallerRow['kind'], name: string, forMs = READ_MS): void {
+    if (this.#services.size >= SERVICES_MAX && !this.#services.has(service)) {
+      return this.#doubtFor(forMs, 'clients read more services than a platform keeps track of');
+    }
+    const { readers } = this.#of(service);
+    const key = readers.size < READERS_MAX || readers.has(name) ? name : 'further clients';
+    const untilMs = this.clock.nowMs() + forMs;
+    const known = readers.get(key);
+    if (known === undefined) readers.set(key, { kind, untilMs });
+    else known.untilMs = Math.max(known.untilMs, untilMs);
+  }
+
+  /** @throws ProblemError */
+  report(service: string, key: string, report: CallerReportDto): void {
+    const known = this.#services.get(service)?.reports.get(key);
+    if (known !== undefined && known.sequence > report.sequence) return;
+    const count = this.#reportCount + weightOf(report) - (known === undefined ? 0 : weightOf(known));
+    if (count > REPORTS_MAX)
+      throw new ProblemError('too-many-requests', 'this platform holds too many reports of callers; try another');
+    this.#reportCount = count;
+    this.#of(service).reports.set(key, { ...report, untilMs: this.clock.nowMs() + READ_MS });
+  }
+
+  callersOf(service: string, question: CallerQuestion): CallerAnswer {
+    const { readers = [], reports = [], streams = [] } = this.#services.get(service) ?? {};
+    const nowMs = this.clock.nowMs();
+    const rows = [...this.#proxies].flatMap((proxy) => proxy.describe(service, question) ?? []);
+    for (const { kind, ...caller } of streams) {
+      const confirms = caller.key !== undefined;
+      if (kind !== 'observer')
+        rows.push({
+          ...caller,
+          kind,
+          confirms,
+          hasReleased: false,
+          revision: confirms ? undefined : question.revision,
+        });
+    }
+    const listed = new Set(rows.map(({ name }) => name));
+    for (const [name, { kind, untilMs }] of readers) {
+      if (untilMs > nowMs && !listed.has(name)) rows.push({ name, kind, confirms: false, hasReleased: false });
+    }
+    const evidence = [...reports].map(([key, { confirms = true, released = [], revision, sequence }]) => ({
+      ...{ key, sequence, revision, confirms },
+      hasReleased: question.ids.every((id) => released.includes(id)),
+    }));
+    return { ...NO_ANSWER, rows, evidence, gaps: this.#doubt.untilMs > nowMs ? [this.#doubt.reason] : [] };
+  }
+
+  edges(): CallEdge[] {
+    const nowMs = this.clock.nowMs();
+    const edges = [...this.#proxies].flatMap((proxy) => proxy.edges());
+    for (const [to, { readers, streams }] of this.#services) {
+      for (const { service: from } of streams) edges.push({ from, to, callers: 1 });
+      for (const { untilMs } of readers.values()) if (untilMs > nowMs) edges.push({ to, callers: 1 });
+    }
+    return sumEdges(edges);
+  }
+
+  onApplicationShutdown(): void {
+    this.#stopSweeping();
+  }
+
+  #of(service: string): Followed {
+    let followed = this.#services.get(service);
+    if (followed === undefined)
+      this.#services.set(service, (followed = { streams: new Set(), readers: new Map(), reports: new Map() }));
+    return followed;
+  }
+
+  #doubtFor(ms: number, reason: string): void {
+    this.#doubt = { reason, untilMs: Math.max(this.#doubt.untilMs, this.clock.nowMs() + ms) };
+  }
+
+  #sweep(): void {
+    const nowMs = this.clock.nowMs();
+    for (const [service, { readers, reports, streams }] of this.#services) {
+      for (const [name, { untilMs }] of readers) if (untilMs <= nowMs) readers.delete(name);
+      const open = new Set(reports.size === 0 ? [] : [...streams].map(({ key }) => key));
+      for (const [key, report] of reports) {
+        // A caller repeats a report with released instances. One that it no longer repeats was replaced at another platform.
+        if (report.untilMs > nowMs || (open.has(key) && weightOf(report) === 1)) continue;
+        reports.delete(key);
+        this.#reportCount -= weightOf(report);
+      }
+      if (readers.size + reports.size + streams.size === 0) this.#services.delete(service);
+    }
+  }
+}
+
+const weightOf = ({ released = [] }: CallerReportDto): number => 1 + released.length;

@@ -1,0 +1,40 @@
+import { CALLER_HEADER, INSTANCE_NAME, invalidField } from '@corral/api/internal';
+import type { CallerIdentity } from '@corral/registry';
+import type { Requester } from '../../../core/security/access.js';
+
+const KINDS = ['stream', 'proxy', 'template', 'observer'] as const;
+
+/** Who reads or watches instances at this platform. An `observer` only shows them, so drains do not wait for it. */
+export interface StreamCaller extends CallerIdentity {
+  readonly kind: (typeof KINDS)[number] | 'poll';
+  /** Set if it reports what it has applied. */
+  readonly key?: string | undefined;
+}
+
+/** With the name of the token, so that only that token can confirm for the caller. */
+export const callerKey = ({ caller }: Requester, id: string): string => `${caller.name}/${id}`;
+
+/** What the request says in its header, or else its token and address. @throws ProblemError */
+export function streamCallerOf(
+  call: Requester & { readonly callerHeader?: string | undefined },
+  byDefault: 'poll' | 'stream',
+): StreamCaller {
+  if (call.callerHeader === undefined) return { kind: byDefault, name: call.caller.name, host: call.address };
+  const fields = new URLSearchParams(call.callerHeader);
+  const field = (name: string): string | undefined => {
+    const value = fields.get(name) ?? undefined;
+    if (value === undefined || INSTANCE_NAME.accepts(value)) return value;
+    throw invalidField(`${CALLER_HEADER}.${name}`, INSTANCE_NAME.rule);
+  };
+  const kind = fields.has('kind') ? KINDS.find((each) => each === fields.get('kind')) : byDefault;
+  if (kind === undefined) throw invalidField(`${CALLER_HEADER}.kind`, `must be one of ${KINDS.join(', ')}`);
+  const id = field('id');
+  return {
+    kind,
+    name: field('name') ?? call.caller.name,
+    host: field('host') ?? call.address,
+    incarnation: field('incarnation'),
+    service: field('service'),
+    key: id && callerKey(call, id),
+  };
+}

@@ -1,0 +1,33 @@
+import { clusterTarget } from '@corral/mesh';
+import type { ProxyCaller } from '../../../features/registry/callers/platform-callers.js';
+import type { ProxyStream } from '../stream/proxy-stream.js';
+import type { Proxy } from './proxy.js';
+
+/** A proxy as a caller. Every change is sent or queued at once, so one that owes no acknowledgement has this platform's revision. */
+export function proxyCaller({ id, kind, process, service: own, upstreams }: Proxy, stream: ProxyStream): ProxyCaller {
+  const from = own || undefined;
+  const serviceOf = (name: string): string => clusterTarget(name).service;
+  return {
+    describe(service, { isDrained, revision }) {
+      if (!stream.endpointNames.some((name) => serviceOf(name) === service)) return undefined;
+      const { hasEndpoints } = stream;
+      return {
+        name: id,
+        ...process,
+        service: from,
+        kind: 'proxy',
+        confirms: true,
+        hasReleased: isDrained && hasEndpoints,
+        revision: hasEndpoints ? revision : undefined,
+      };
+    },
+    edges() {
+      // Envoy follows every service that it may read, which does not tell which ones it calls.
+      const named =
+        kind === 'grpc'
+          ? stream.endpointNames.map(serviceOf)
+          : upstreams.filter((each) => each.kind === 'service').map(({ name }) => name);
+      return [...new Set(named)].map((to) => ({ from, to, callers: 1 }));
+    },
+  };
+}

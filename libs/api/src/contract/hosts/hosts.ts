@@ -1,0 +1,96 @@
+import { FlagField, IntegerField, TextsField } from '../input/fields.js';
+import type { NameRule } from '../input/names.js';
+import type { Feature, Nothing, Operation } from '../operation.js';
+import type { Evacuation, EvacuationList } from './responses.js';
+
+export interface HostRef {
+  readonly host: string;
+}
+
+const HOST_NAME: NameRule = {
+  rule: 'must be a host name or an IP address',
+  accepts: (value) => typeof value === 'string' && /^[\w:][\w.:-]{0,254}$/.test(value),
+  lengthMax: 255,
+};
+
+/** How to evacuate a host. */
+export class EvacuateDto {
+  @FlagField({ description: 'Only report what would happen', optional: true })
+  readonly dryRun?: boolean;
+
+  @IntegerField({
+    description:
+      'Healthy instances that each service must keep elsewhere, unless its metadata minHealthy is higher. Default: 1',
+    optional: true,
+    min: 0,
+    max: 100_000,
+  })
+  readonly minHealthy?: number;
+
+  @TextsField({ description: 'Further names and addresses of the host', optional: true, max: 32, lengthMax: 255 })
+  readonly addresses?: readonly string[];
+
+  @IntegerField({
+    description: 'Only continue the evacuation that started then, so that a repeated request cannot reverse an undo',
+    optional: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+  })
+  readonly startedAtMs?: number;
+}
+
+/**
+ * Moves all work off a host, and keeps it away.
+ *
+ * @example
+ * while ((await api.hosts.evacuate({ host: 'web-7' })).state === 'evacuating') await setTimeout(500);
+ */
+export type HostsApi = HostOperations;
+
+export interface HostOperations {
+  readonly evacuations: Operation<Nothing, EvacuationList>;
+  /** Begins an evacuation or carries it on. Platforms carry it on too; without one, repeat this until the host is safe. */
+  readonly evacuate: Operation<HostRef & EvacuateDto, Evacuation>;
+  readonly evacuation: Operation<HostRef, Evacuation>;
+  /** The host takes work again. Primaries stay where they are, unless their group fails back. */
+  readonly undoEvacuation: Operation<HostRef, void>;
+}
+
+/** A call may include a switchover, or wait for one. */
+export const EVACUATION_WORK_MS = 45_000;
+const ON_HOST = { role: 'admin', workMs: EVACUATION_WORK_MS, isCancellable: true } as const;
+
+export const HOSTS: Feature<HostsApi> = {
+  name: 'hosts',
+  grpcService: '',
+  names: { host: HOST_NAME },
+  operations: {
+    evacuations: {
+      id: 'listEvacuations',
+      summary: 'List evacuated hosts',
+      http: 'GET /v1/evacuations',
+      role: 'reader',
+    },
+    evacuate: {
+      id: 'evacuateHost',
+      summary: 'Begin or continue to move all work off a host',
+      http: 'PUT /v1/evacuations/{host}',
+      input: EvacuateDto,
+      effect: 'idempotent',
+      ...ON_HOST,
+    },
+    evacuation: {
+      id: 'getEvacuation',
+      summary: 'Tell whether a host can be switched off, and what is holding it up',
+      http: 'GET /v1/evacuations/{host}',
+      ...ON_HOST,
+    },
+    undoEvacuation: {
+      id: 'undoEvacuation',
+      summary: 'Let an evacuated host take work again',
+      http: 'DELETE /v1/evacuations/{host}',
+      status: 204,
+      ...ON_HOST,
+    },
+  },
+};

@@ -1,0 +1,49 @@
+import type { CallerIdentity } from '@corral/registry';
+
+/** The header by which a stream names its caller, as a query string. Platforms of earlier releases ignore it. */
+export const CALLER_HEADER = 'corral-caller';
+
+/** What the reader of a watch has put into effect. */
+export interface AppliedState {
+  readonly revision?: string | undefined;
+  /** The listed instances that it sends no calls to, and will not before it has reported again. */
+  readonly released: readonly string[];
+  /** `false` while it has no evidence that changes take effect. */
+  readonly confirms: boolean;
+}
+
+/**
+ * Lets the reader of one watch confirm drains.
+ *
+ * @example
+ * const progress = new CallerProgress('proxy', { name: 'edge-1' });
+ * for await (const update of api.registry.watch({ service: 'pricing' }, { progress })) {
+ *   const released = await proxy.apply(update);
+ *   progress.set({ revision: update.revision, released, confirms: true });
+ * }
+ */
+export class CallerProgress {
+  readonly #listeners = new Set<() => void>();
+  #state: AppliedState = { released: [], confirms: true };
+
+  constructor(
+    readonly kind: 'proxy' | 'stream' | 'template',
+    readonly identity: CallerIdentity,
+  ) {}
+
+  get state(): AppliedState {
+    return this.#state;
+  }
+
+  set(state: AppliedState): void {
+    if (JSON.stringify(state) === JSON.stringify(this.#state)) return;
+    this.#state = state;
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** The returned function removes the listener. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+}

@@ -1,0 +1,259 @@
+import { type Client, NoAuthError } from '@corral/client';
+import { linkSignals } from '@corral/client/internal';
+import { type Grant, Mutex } from '@corral/recipes';
+import { appendEvent, compareAndSet } from '@corral/recipes/internal';
+import type { Registry } from '@corral/registry';
+import type { EvacuateDto, HostRef } from '../../contract/hosts/hosts.js';
+import type { Evacuation, EvacuationList } from '../../contract/hosts/responses.js';
+import { ProblemError } from '../../contract/problem.js';
+import type { DirectParts } from '../calls.js';
+import { type Fleet, readFleet } from './fleet.js';
+import { Moves } from './moves.js';
+import { checkedSteps, withConfirmations } from './observe.js';
+import { namesOf, Place } from './place.js';
+import { type PlannedStep, scopeOf, warningsOf } from './plan.js';
+import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
+
+/** One observation. */
+interface Look {
+  readonly record: EvacuationRecord;
+  readonly steps: readonly PlannedStep[];
+  readonly warnings: readonly string[];
+}
+
+const isBlocked = ({ steps }: Look): boolean => steps.some(({ state }) => state === 'blocked');
+
+/** Admits, advances and undoes evacuations. A lock for each host keeps an undo apart from the steps of other processes. */
+export class Evacuations {
+  readonly #client: Client;
+  readonly #registry: Registry;
+  readonly #records: EvacuationRecords;
+  readonly #moves: Moves;
+
+  constructor(parts: DirectParts, registry: Registry) {
+    this.#client = parts.client;
+    this.#registry = registry;
+    this.#records = new EvacuationRecords(parts.client, registry.layout);
+    this.#moves = new Moves(parts, registry);
+  }
+
+  async list(call: Call): Promise<EvacuationList> {
+    const { records } = await this.#records.read(call);
+    return {
+      evacuations: records.map(({ author, completedAtMs, host, startedAtMs }) => ({
+        host,
+        author,
+        startedAtMs,
+        ...(completedAtMs !== undefined && { completedAtMs }),
+      })),
+    };
+  }
+
+  async evacuate(request: HostRef & EvacuateDto, author: string, call: Call): Promise<Evacuation> {
+    if (request.dryRun === true)
+      return refusalOrPlan(await this.#propose(request, author, await this.#records.read(call), call));
+    return this.#locked(request.host, call, async (held) => {
+      await this.#finishUndo(request.host, held);
+      const { isAdmitted, look } = await compareAndSet(() => this.#admit(request, author, held));
+      if (isAdmitted) return this.#judge(await this.#advance(look, held), held);
+      await this.#recordRefusal(look, held);
+      return refusalOrPlan(look);
+    });
+  }
+
+  async status(host: string, call: Call): Promise<Evacuation> {
+    const look = await this.#look(host, call);
+    if (look.record.phase === 'undoing') throw notEvacuated(host);
+    return this.#confirmed(withoutDeniedHandover(look), call);
+  }
+
+  /** Carries on what was interrupted, and moves away what has come back. */
+  resume(host: string, call: Call): Promise<void> {
+    return this.#locked(host, call, async (held) => {
+      if (await this.#finishUndo(host, held)) return;
+      const look = await this.#advance(withoutDeniedHandover(await this.#look(host, held)), held);
+      if (look.record.completedAtMs === undefined) await this.#judge(look, held);
+    });
+  }
+
+  undo(host: string, author: string, call: Call): Promise<void> {
+    return this.#locked(host, call, async (held) => {
+      const record = recordOf(host, await this.#records.read(held));
+      if (record === undefined) throw notEvacuated(host);
+      await this.#records.update({ ...record, author, phase: 'undoing' }, held);
+      await this.#finishUndo(host, held);
+    });
+  }
+
+  async #finishUndo(host: string, call: Call): Promise<boolean> {
+    const record = recordOf(host, await this.#records.read(call));
+    if (record?.phase !== 'undoing') return false;
+    await this.#moves.revert(record, await readFleet(this.#client, this.#registry, call), call);
+    await this.#records.remove(record, call);
+    return true;
+  }
+
+  /** The records are read before the fleet, so an evacuation that this one has not seen makes the write fail. */
+  async #admit(
+    request: HostRef & EvacuateDto,
+    author: string,
+    call: Call,
+  ): Promise<{ isAdmitted: boolean; look: Look }> {
+    const stored = await this.#records.read(call);
+    const known = recordOf(request.host, stored);
+    if (request.startedAtMs !== undefined && request.startedAtMs !== known?.startedAtMs) {
+      throw new ProblemError('conflict', `the evacuation of ${request.host} was undone meanwhile`);
+    }
+    const look = await this.#propose(request, author, stored, call);
+    if (known === undefined && isBlocked(look)) return { isAdmitted: false, look };
+    if (JSON.stringify(known) !== JSON.stringify(look.record)) await this.#records.admit(look.record, stored, call);
+    return { isAdmitted: true, look };
+  }
+
+  async #propose(
+    { addresses = [], host, minHealthy }: HostRef & EvacuateDto,
+    author: string,
+    stored: StoredEvacuations,
+    call: Call,
+  ): Promise<Look> {
+    const fleet = await readFleet(this.#client, this.#registry, call);
+    const known = recordOf(host, stored);
+    const isSame = known !== undefined && addresses.every((each) => known.names.includes(each));
+    const names = isSame ? known.names : namesOf([...(known?.names ?? [host]), ...addresses], fleet);
+    const other = stored.records.find((each) => each !== known && each.names.some((name) => names.includes(name)));
+    if (other !== undefined)
+      throw new ProblemError('conflict', `${host} is already evacuated as ${other.host}; use that name`);
+    const draining = [...fleet.services.values()].flat().filter(({ status }) => status === 'DRAINING');
+    const base: EvacuationRecord = known ?? {
+      ...{ host, author, names, minHealthy: 1, startedAtMs: this.#nowMs(), drainedWorkers: [] },
+      phase: 'moving',
+      keptInstances: draining.filter(new Place(names).has).map(({ id, service }) => `${service}/${id}`),
+    };
+    const look = await this.#lookAt({ ...base, names, minHealthy: minHealthy ?? base.minHealthy }, stored, fleet, call);
+    if (known !== undefined || look.steps.length > 0) return look;
+    // A mistyped name must not be reported as safe.
+    throw new ProblemError(
+      'not-found',
+      `nothing is known to run on ${host}; use the host or address that "corral service status" shows`,
+    );
+  }
+
+  async #look(host: string, call: Call): Promise<Look> {
+    const stored = await this.#records.read(call);
+    const record = recordOf(host, stored);
+    if (record === undefined) throw notEvacuated(host);
+    return this.#lookAt(record, stored, await readFleet(this.#client, this.#registry, call), call);
+  }
+
+  async #lookAt(record: EvacuationRecord, { records }: StoredEvacuations, fleet: Fleet, call: Call): Promise<Look> {
+    const scope = scopeOf(record, records);
+    return { record, steps: await checkedSteps(this.#client, fleet, scope, call), warnings: warningsOf(fleet, scope) };
+  }
+
+  /** Primaries and shards go first, because their callers find them through the instances. */
+  async #advance(look: Look, call: Call): Promise<Look> {
+    let { record } = look;
+    const update = async (change: Partial<EvacuationRecord>): Promise<void> => {
+      record = await this.#records.update({ ...record, ...change }, call);
+    };
+    const isMoving = record.phase === 'moving';
+    if (isMoving && isBlocked(look)) return look;
+    await this.#moves.excludeCandidates(record, look.steps, call);
+    const groups = look.steps.filter(({ kind }) => kind === 'failover-group' || kind === 'shard-group');
+    const mayDrain = !isMoving || groups.every(({ state }) => state === 'done');
+    const pending = (mayDrain ? look.steps : groups).filter(({ state }) => state === 'pending');
+    // The handover pauses writes, so it comes alone.
+    const due = pending.length > 1 ? pending.filter(({ kind }) => kind !== 'ensemble') : pending;
+    const workers = due.flatMap(({ kind, name, targets = [] }) =>
+      kind === 'shard-group' ? targets.map((id) => `${name}/${id}`) : [],
+    );
+    if (workers.length > 0) await update({ drainedWorkers: [...new Set([...record.drainedWorkers, ...workers])] });
+    if (mayDrain && (isMoving || due.some(({ kind }) => kind === 'service')))
+      await update({ phase: 'draining', drainedAtMs: undefined });
+    const failures = new Map<string, Error>();
+    const keyOf = ({ kind, name }: PlannedStep): string => `${kind}/${name}`;
+    await Promise.all(
+      due.map((step) =>
+        this.#moves.carryOut(record, step, call).catch((error: Error) => failures.set(keyOf(step), error)),
+      ),
+    );
+    if (mayDrain && record.drainedAtMs === undefined) await update({ drainedAtMs: this.#nowMs() });
+    const handover = due.find(({ kind }) => kind === 'ensemble');
+    const isHandoverDenied = handover !== undefined && failures.get(keyOf(handover)) instanceof NoAuthError;
+    if (handover !== undefined && isHandoverDenied !== (record.isHandoverDenied ?? false))
+      await update({ isHandoverDenied });
+    if (due.length === 0) return { ...look, record };
+    const next = await this.#look(record.host, call);
+    const explained = (step: PlannedStep): PlannedStep => {
+      const failure = step.state === 'pending' ? failures.get(keyOf(step)) : undefined;
+      return failure === undefined ? step : { ...step, detail: `failed to ${step.detail}: ${failure.message}` };
+    };
+    const result = { ...next, steps: next.steps.map(explained) };
+    return isHandoverDenied ? withoutDeniedHandover(result) : result;
+  }
+
+  async #confirmed(look: Look, call: Call): Promise<Evacuation> {
+    const { record, warnings } = look;
+    const { author, host, phase, startedAtMs } = record;
+    const steps = await withConfirmations({ client: this.#client, registry: this.#registry }, look.steps, record, call);
+    const isSafe = phase === 'draining' && steps.every((step) => step.state === 'done');
+    const state = isBlocked(look) ? 'blocked' : isSafe ? 'safe' : 'evacuating';
+    return { host, state, startedAtMs, author, steps: steps.map(publicPartOf), warnings };
+  }
+
+  /** Records the first time that the host is safe. */
+  async #judge(look: Look, call: Call): Promise<Evacuation> {
+    const evacuation = await this.#confirmed(look, call);
+    const isNews = evacuation.state === 'safe' && look.record.completedAtMs === undefined;
+    if (isNews) await this.#records.complete(look.record, this.#nowMs(), call);
+    return evacuation;
+  }
+
+  async #recordRefusal({ record: { author, host, startedAtMs }, steps }: Look, call: Call): Promise<void> {
+    const { detail, kind, name } = steps.find(({ state }) => state === 'blocked')!;
+    const event = { author, host, reason: `${kind} ${name}: ${detail}`, text: `Evacuation of ${host} was refused` };
+    await appendEvent(
+      this.#client,
+      `evacuation/${host}/${startedAtMs}/blocked`,
+      { ...event, kind: 'evacuation.blocked', subject: { kind: 'host', name: host } },
+      call,
+    );
+  }
+
+  #locked<T>(host: string, call: Call, work: (held: Call) => Promise<T>): Promise<T> {
+    const run = (grant: Grant): Promise<T> => {
+      const { release, signal } = linkSignals(grant.signal, call.signal);
+      return work({ signal }).finally(release);
+    };
+    return new Mutex(this.#client, `${this.#registry.layout.stateRoot}/evacuation-locks/${host}`).run(run, call);
+  }
+
+  #nowMs(): number {
+    return Math.round(this.#client.lifetime.host.clock.wallClockMs());
+  }
+}
+
+const recordOf = (host: string, { records }: StoredEvacuations): EvacuationRecord | undefined =>
+  records.find((each) => each.host === host);
+
+const notEvacuated = (host: string): ProblemError => new ProblemError('not-found', `${host} is not evacuated`);
+
+const publicPartOf = ({ targets: _targets, ...step }: PlannedStep): Evacuation['steps'][number] => step;
+
+/** A quorum remains, so the loss of the leader costs only an election. A command still tries, because it may have another identity. */
+function withoutDeniedHandover(look: Look): Look {
+  const detail =
+    'it still leads, so an election will pause writes; a handover requires the permission to write /zookeeper/config';
+  const isDenied = ({ kind, state }: PlannedStep): boolean =>
+    look.record.isHandoverDenied === true && kind === 'ensemble' && state === 'pending';
+  return { ...look, steps: look.steps.map((step) => (isDenied(step) ? { ...step, state: 'done', detail } : step)) };
+}
+
+function refusalOrPlan(look: Look): Evacuation {
+  return {
+    host: look.record.host,
+    state: isBlocked(look) ? 'blocked' : 'planned',
+    steps: look.steps.map(publicPartOf),
+    warnings: look.warnings,
+  };
+}

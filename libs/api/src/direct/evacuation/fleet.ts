@@ -1,0 +1,65 @@
+import type { Client } from '@corral/client';
+import { type MemberRole, noneIfMissing, readMembers, unlessAborted } from '@corral/client/internal';
+import { Failover, type GroupStatus as FailoverStatus } from '@corral/failover';
+import { isLoopback } from '@corral/primitives';
+import { ownHostName } from '@corral/recipes/internal';
+import type { CallerIdentity, Registry, ServiceInstance } from '@corral/registry';
+import { isServiceName, readPresent } from '@corral/registry/internal';
+import { ShardGroup, type GroupStatus as ShardStatus, UnknownGroupError } from '@corral/sharding';
+import type { Call } from './records.js';
+
+/** Views stay open until the next look, which then need not read every instance again. */
+const VIEW_MS = 5000;
+
+/** All that can run on a host. */
+export interface Fleet {
+  readonly services: ReadonlyMap<string, readonly ServiceInstance[]>;
+  readonly failoverGroups: readonly FailoverStatus[];
+  readonly shardGroups: readonly ShardStatus[];
+  readonly members: readonly MemberRole[];
+  readonly platforms: readonly CallerIdentity[];
+}
+
+/** As new as the client's last `sync`. */
+export async function readFleet(client: Client, registry: Registry, call: Call): Promise<Fleet> {
+  const failover = new Failover(client);
+  const instancesOf = async (service: string): Promise<[string, ServiceInstance[]]> => {
+    const view = registry.observe(service);
+    try {
+      await view.ready(call);
+      // Replies come in order, so after this one the view has read all that changed before the sync.
+      await client.exists(registry.layout.service(service), call);
+      await unlessAborted(registry.caughtUp(service, view.instances[0]?.id ?? service), call.signal);
+      return [service, view.instances.filter(({ preserved }) => preserved !== true)];
+    } finally {
+      client.lifetime.host.clock.background.setTimeout(() => view.close(), VIEW_MS);
+    }
+  };
+  const shardsOf = (name: string): Promise<ShardStatus | []> =>
+    new ShardGroup(client, name)
+      .status(call)
+      .catch((error: Error) => (error instanceof UnknownGroupError ? [] : Promise.reject(error)));
+  const [services, failoverGroups, shardGroups, members, platforms] = await Promise.all([
+    registry.services(call).then((names) => Promise.all(names.filter(isServiceName).map(instancesOf))),
+    failover.groups(call).then((names) => Promise.all(names.map((name) => failover.status(name, call)))),
+    client
+      .children('/sharding', call)
+      .catch(noneIfMissing)
+      .then((names) => Promise.all(names.map(shardsOf))),
+    readMembers(client, call),
+    readPresent(client, registry.layout.relays, call),
+  ]);
+  return {
+    services: new Map(services),
+    failoverGroups,
+    shardGroups: shardGroups.flat(),
+    members: members.map(withOwnHost),
+    platforms: [...platforms.values()],
+  };
+}
+
+/** A standalone server that this process reaches by loopback runs on its host. */
+function withOwnHost(member: MemberRole): MemberRole {
+  const isHere = member.id === 0 && member.hosts.some((host) => host === 'localhost' || isLoopback(host));
+  return isHere ? { ...member, hosts: [...member.hosts, ownHostName()] } : member;
+}

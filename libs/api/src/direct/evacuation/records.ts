@@ -1,0 +1,106 @@
+import { type CallOptions, type Client, type MultiOperation, ops } from '@corral/client';
+import { undefinedIfMissing } from '@corral/client/internal';
+import { decodeRecord, encodeRecord } from '@corral/primitives';
+import { eventWrite, prepareEvents } from '@corral/recipes/internal';
+import type { Layout } from '@corral/registry/internal';
+import type { EvacuatedHost } from '../../contract/hosts/responses.js';
+import { ProblemError } from '../../contract/problem.js';
+
+export type Call = Pick<CallOptions, 'signal'>;
+
+/** The intent, and what an undo needs. Progress is observed anew each time, so any process can carry on. */
+export interface EvacuationRecord extends EvacuatedHost {
+  /** All names and addresses of the host. */
+  readonly names: readonly string[];
+  readonly minHealthy: number;
+  /** In `draining`, instances of the host register as DRAINING. */
+  readonly phase: 'moving' | 'draining' | 'undoing';
+  /** When the last instance was drained. Absent while that is under way. */
+  readonly drainedAtMs?: number | undefined;
+  /** The last attempt to hand over the leadership lacked the permission. */
+  readonly isHandoverDenied?: boolean;
+  /** `service/id` of the instances that were DRAINING before, and stay so after an undo. */
+  readonly keptInstances: readonly string[];
+  /** `group/id` of the shard workers that it has drained. */
+  readonly drainedWorkers: readonly string[];
+}
+
+export interface StoredEvacuations {
+  readonly records: readonly EvacuationRecord[];
+  /** Changes with each admission; `undefined` before the first. */
+  readonly version: number | undefined;
+}
+
+const TEXTS = { started: 'started', completed: 'completed; it can be switched off', undone: 'was undone' };
+
+/** The records of all evacuations. Each event of the timeline is in the transaction that causes it. */
+export class EvacuationRecords {
+  constructor(
+    private readonly client: Client,
+    private readonly layout: Layout,
+  ) {}
+
+  async read(call: Call): Promise<StoredEvacuations> {
+    const { client, layout } = this;
+    await client.sync(layout.evacuations, call);
+    const list = await client.childrenWithStat(layout.evacuations, call).catch(undefinedIfMissing);
+    const read = async (name: string): Promise<EvacuationRecord[]> => {
+      const path = `${layout.evacuations}/${name}`;
+      const znode = await client.getOrUndefined(path, call);
+      return znode === undefined ? [] : [recordIn(path, znode.data)];
+    };
+    return {
+      records: (await Promise.all((list?.children ?? []).toSorted().map(read))).flat(),
+      version: list?.stat.version,
+    };
+  }
+
+  /** Fails with a version conflict if another evacuation was admitted since `seen` was read. */
+  async admit(record: EvacuationRecord, seen: StoredEvacuations, call: Call): Promise<void> {
+    const { client, layout } = this;
+    await client.ensurePath(layout.evacuations, { mode: 'persistent', parents: 'persistent', ...call });
+    const [path, data] = [layout.evacuation(record.host), encodeRecord(record)];
+    const turn = ops.set(layout.evacuations, '', seen.version ?? 0);
+    if (seen.records.some(({ host }) => host === record.host)) await client.multi([turn, ops.set(path, data)], call);
+    else await this.#write([turn, ops.create(path, data)], record, 'started', call);
+  }
+
+  async update(record: EvacuationRecord, call: Call): Promise<EvacuationRecord> {
+    await this.client.set(this.layout.evacuation(record.host), encodeRecord(record), call);
+    return record;
+  }
+
+  complete(record: EvacuationRecord, completedAtMs: number, call: Call): Promise<void> {
+    const change = ops.set(this.layout.evacuation(record.host), encodeRecord({ ...record, completedAtMs }));
+    return this.#write([change], record, 'completed', call);
+  }
+
+  remove(record: EvacuationRecord, call: Call): Promise<void> {
+    return this.#write([ops.delete(this.layout.evacuation(record.host))], record, 'undone', call);
+  }
+
+  async #write(
+    changes: MultiOperation[],
+    { author, host }: EvacuationRecord,
+    what: keyof typeof TEXTS,
+    call: Call,
+  ): Promise<void> {
+    await prepareEvents(this.client);
+    const event = eventWrite(`evacuation/${this.client.lifetime.host.newId()}`, {
+      ...{ author, host, kind: `evacuation.${what}` as const, subject: { kind: 'host' as const, name: host } },
+      text: `Evacuation of ${host} ${TEXTS[what]}`,
+    });
+    await this.client.multi([...changes, event], call);
+  }
+}
+
+/** To skip a damaged record would count its host as available. */
+function recordIn(path: string, data: Buffer): EvacuationRecord {
+  const record = decodeRecord(data.toString()) as EvacuationRecord | undefined;
+  const lists = [record?.names, record?.keptInstances, record?.drainedWorkers];
+  if (typeof record?.host === 'string' && lists.every((list) => Array.isArray(list))) return record;
+  throw new ProblemError(
+    'conflict',
+    `${path} is damaged or from a later release; delete it, and evacuate that host again`,
+  );
+}

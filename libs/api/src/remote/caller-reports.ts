@@ -1,0 +1,63 @@
+import { uuidFrom } from '@corral/client/internal';
+import { isTransient } from '../contract/problem.js';
+import { CALLER_HEADER, type CallerProgress } from '../contract/registry/caller-progress.js';
+import { RELEASED_MAX } from '../contract/registry/inputs.js';
+import type { Connection } from './connection.js';
+
+/** A report that only moves the revision can wait for the next changes. */
+const REVISION_DELAY_MS = 1000;
+/** While instances drain, so that a platform that has restarted learns of it. Otherwise nothing is repeated. */
+const REPEAT_MS = 5000;
+
+/** Tells the platforms what the reader of a stream has applied. */
+export class CallerReports {
+  /** For the stream. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly #id: string;
+  readonly #stopListening: () => void;
+  readonly #end = new AbortController();
+  #sequence = 0;
+  #sentReleased = '';
+  #timer: unknown;
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly service: string,
+    private readonly progress: CallerProgress,
+  ) {
+    this.#id = uuidFrom(connection.random);
+    const fields = Object.entries({ ...progress.identity, kind: progress.kind, id: this.#id });
+    this.headers = {
+      [CALLER_HEADER]: new URLSearchParams(fields.filter(([, value]) => value !== undefined)).toString(),
+    };
+    this.#stopListening = progress.onChange(() => {
+      if (progress.state.released.join('/') === this.#sentReleased) this.#sendIn(REVISION_DELAY_MS);
+      else this.send();
+    });
+  }
+
+  /** Call it when the stream opens: its platform may know nothing of this caller. */
+  readonly send = (): void => {
+    const { connection, progress, service } = this;
+    const { released } = progress.state;
+    connection.clock.clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#sentReleased = released.join('/');
+    if (released.length > 0) this.#sendIn(REPEAT_MS);
+    const body = { ...progress.state, released: released.slice(0, RELEASED_MAX), sequence: ++this.#sequence };
+    const input = { path: { service, id: this.#id }, body, idempotent: true, signal: this.#end.signal };
+    connection.request('put', '/v1/registry/services/{service}/callers/{id}', input).catch((error: unknown) => {
+      if (isTransient(error)) this.#sendIn(REVISION_DELAY_MS);
+    });
+  };
+
+  close(): void {
+    this.#end.abort();
+    this.#stopListening();
+    this.connection.clock.clearTimeout(this.#timer);
+  }
+
+  #sendIn(delayMs: number): void {
+    if (!this.#end.signal.aborted) this.#timer ??= this.connection.clock.background.setTimeout(this.send, delayMs);
+  }
+}

@@ -1,0 +1,93 @@
+/** What processes tell each other in a survey of callers. Pure. */
+import { SURVEY_ANSWER_BYTES_MAX } from '@corral/client/internal';
+import type { CallEdge, ServiceCaller } from './caller.js';
+
+export const CALLERS_MAX = 1000;
+
+/** One caller, as its own process or its platform sees it. */
+export interface CallerRow extends Omit<ServiceCaller, 'state'> {
+  /** Whether it has stopped using the instances in question. */
+  readonly hasReleased: boolean;
+  /** Set if the caller sends `CallerEvidence`, which any platform may hold. */
+  readonly key?: string | undefined;
+}
+
+export interface CallerEvidence extends Pick<CallerRow, 'confirms' | 'hasReleased' | 'revision'> {
+  readonly key: string;
+  /** The highest one counts. */
+  readonly sequence: number;
+}
+
+export interface CallerAnswer {
+  readonly rows: readonly CallerRow[];
+  readonly evidence: readonly CallerEvidence[];
+  readonly edges: readonly CallEdge[];
+  readonly gaps: readonly string[];
+  /** Rows that did not fit. None of them is more urgent than the last one that did. */
+  readonly omitted: number;
+}
+
+export const NO_ANSWER: CallerAnswer = { rows: [], evidence: [], edges: [], gaps: [], omitted: 0 };
+
+export const isAwaited = ({ confirms, hasReleased }: CallerRow): boolean => confirms && !hasReleased;
+
+export function joinAnswers(answers: readonly CallerAnswer[]): CallerAnswer {
+  return {
+    rows: answers.flatMap(({ rows }) => rows),
+    evidence: answers.flatMap(({ evidence }) => evidence),
+    edges: answers.flatMap(({ edges }) => edges),
+    gaps: [...new Set(answers.flatMap(({ gaps }) => gaps))],
+    omitted: answers.reduce((sum, { omitted }) => sum + omitted, 0),
+  };
+}
+
+/** The rows with the newest evidence of each. */
+export function withEvidence({ evidence, rows }: CallerAnswer): CallerRow[] {
+  const newest = new Map(evidence.toSorted((a, b) => a.sequence - b.sequence).map((each) => [each.key, each]));
+  return rows.map((row) => {
+    const { confirms, hasReleased, revision } = newest.get(row.key ?? '') ?? row;
+    return { ...row, confirms, hasReleased, revision };
+  });
+}
+
+/** Leaves out what does not fit, and says so if that could hide a caller that has not confirmed. */
+export function encodeAnswer(answer: CallerAnswer): string {
+  const urgency = (row: CallerRow): number => (isAwaited(row) ? 2 : Number(!row.confirms));
+  const rows = withEvidence(answer).sort((a, b) => urgency(b) - urgency(a));
+  for (let count = CALLERS_MAX; ; count >>= 1) {
+    const left = rows.slice(count);
+    const edges = answer.edges.slice(0, count * 10);
+    const isCut = left.some((row) => urgency(row) > 0) || edges.length < answer.edges.length;
+    const text = JSON.stringify({
+      rows: rows.slice(0, count),
+      evidence: answer.evidence.slice(0, count),
+      edges,
+      gaps: isCut ? [...answer.gaps, 'a platform has more callers than it can list'] : answer.gaps,
+      omitted: left.length,
+    } satisfies CallerAnswer);
+    if (count === 0 || Buffer.byteLength(text) <= SURVEY_ANSWER_BYTES_MAX) return text;
+  }
+}
+
+export function decodeAnswer(text: string): CallerAnswer {
+  try {
+    const answer = JSON.parse(text) as CallerAnswer;
+    const { edges, evidence, gaps, omitted, rows } = answer;
+    const texts = [
+      ...rows.flatMap(({ host = '', kind, name, revision = '', service = '' }) => [
+        host,
+        kind,
+        name,
+        revision,
+        service,
+      ]),
+      ...evidence.flatMap(({ key, revision = '' }) => [key, revision]),
+      ...edges.flatMap(({ from = '', to }) => [from, to]),
+      ...gaps,
+    ];
+    if (texts.every((each) => typeof each === 'string') && Number.isInteger(omitted)) return answer;
+  } catch {
+    // Reported below: any client that may read the service can answer.
+  }
+  return { ...NO_ANSWER, gaps: ['a caller gave an unreadable answer'] };
+}

@@ -1,0 +1,124 @@
+import type { Client } from '@corral/client';
+import { nodeName } from '@corral/model';
+import type { Layout } from '../layout.js';
+import type { ServiceCache } from '../watch/service-cache.js';
+import { type CallerAnswer, type CallerRow, NO_ANSWER } from './answers.js';
+import type { CallEdge, CallerIdentity, CallerKind } from './caller.js';
+import { announce } from './presence.js';
+import { type Answerer, respond } from './responder.js';
+
+/** A pool that is opened for one request writes nothing. */
+const ANNOUNCE_AFTER_MS = 1000;
+
+/** The state of a service in this process, as far as a question is about it. */
+export interface CallerQuestion {
+  /** The draining instances; none if the question is only who calls. */
+  readonly ids: readonly string[];
+  readonly revision: string | undefined;
+  /** Whether this process's view is current, and shows none of them as UP. */
+  readonly isDrained: boolean;
+}
+
+/** Something in this process that follows a service. */
+export interface LocalCaller {
+  readonly kind: CallerKind;
+  /** Default: that of the registry. */
+  readonly identity?: CallerIdentity;
+  describe(question: CallerQuestion): Pick<CallerRow, 'callsInFlight' | 'confirms' | 'hasReleased' | 'revision'>;
+}
+
+/** A platform, which answers for the callers that it serves. */
+export interface CallerRelay {
+  callersOf(service: string, question: CallerQuestion): CallerAnswer;
+  edges(): CallEdge[];
+}
+
+/** Corral cannot see what a program does with a watch or a view. */
+export const PLAIN_WATCH: LocalCaller = {
+  kind: 'stream',
+  describe: ({ revision }) => ({ revision, confirms: false, hasReleased: false }),
+};
+
+/** The callers in one registry. They do nothing until a survey asks. */
+export class LocalCallers {
+  readonly #followed = new Map<string, { readonly callers: Map<LocalCaller, number>; readonly withdraw: () => void }>();
+  #relay: CallerRelay | undefined;
+  #viewCount = 0;
+  #stop: (() => void) | undefined;
+
+  constructor(
+    private readonly client: Client,
+    private readonly layout: Layout,
+    private readonly identity: CallerIdentity,
+    private readonly cacheOf: (service: string) => ServiceCache | undefined,
+  ) {}
+
+  /** From now on, this process's own views are not callers. Call it before the first one is opened. */
+  relayFor(relay: CallerRelay): void {
+    const { client, identity, layout } = this;
+    this.close();
+    this.#relay = relay;
+    const stops = [
+      respond(client, layout.stateRoot, 'relays', this.answer),
+      announce(client, layout.relays, { ...identity, kind: 'platform' }, 0),
+    ];
+    this.#stop = () => stops.forEach((stop) => stop());
+  }
+
+  /** Call it before a view sets its watches, or a survey could take this process for a foreign client. Returns what ends it. */
+  add(service: string, caller: LocalCaller | undefined): () => void {
+    if (this.#relay !== undefined) return () => undefined;
+    this.#viewCount += 1;
+    this.#stop ??= respond(this.client, this.layout.stateRoot, 'watchers', this.answer);
+    const remove = caller && this.#follow(service, caller);
+    return () => {
+      remove?.();
+      this.#viewCount -= 1;
+      if (this.#viewCount === 0 && this.#relay === undefined) this.close();
+    };
+  }
+
+  readonly answer: Answerer = async (subject, ids) => {
+    if (subject === this.layout.root) return { ...NO_ANSWER, edges: this.#relay?.edges() ?? [] };
+    const service = nodeName(subject);
+    if (subject !== this.layout.service(service)) return NO_ANSWER;
+    // The events before the question have arrived. In the next turn, the cache has begun to read what they are about.
+    await new Promise<void>((resolve) => this.client.lifetime.timers.defer(resolve));
+    const cache = this.cacheOf(service);
+    const instances = await Promise.all(ids.map(async (id) => cache?.caughtUp(id)));
+    const isDrained = cache?.isReady === true && !cache.isStale && instances.every((each) => each?.status !== 'UP');
+    const question = { ids, isDrained, revision: cache?.isReady === true ? cache.revision : undefined };
+    if (this.#relay !== undefined) return this.#relay.callersOf(service, question);
+    const callers = [...(this.#followed.get(service)?.callers.keys() ?? [])];
+    const rows = callers.map((each) => ({
+      ...(each.identity ?? this.identity),
+      kind: each.kind,
+      ...each.describe(question),
+    }));
+    return { ...NO_ANSWER, rows };
+  };
+
+  close(): void {
+    this.#stop?.();
+    this.#stop = undefined;
+    for (const { withdraw } of this.#followed.values()) withdraw();
+    this.#followed.clear();
+  }
+
+  #follow(service: string, caller: LocalCaller): () => void {
+    const { identity = this.identity, kind } = caller;
+    const followed = this.#followed.get(service) ?? {
+      callers: new Map<LocalCaller, number>(),
+      withdraw: announce(this.client, this.layout.callersOf(service), { ...identity, kind }, ANNOUNCE_AFTER_MS),
+    };
+    const { callers, withdraw } = followed;
+    this.#followed.set(service, followed);
+    callers.set(caller, (callers.get(caller) ?? 0) + 1);
+    return () => {
+      if (callers.set(caller, callers.get(caller)! - 1).get(caller) === 0) callers.delete(caller);
+      if (callers.size > 0) return;
+      this.#followed.delete(service);
+      withdraw();
+    };
+  }
+}

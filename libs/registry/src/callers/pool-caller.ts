@@ -1,0 +1,25 @@
+import type { CallerQuestion, LocalCaller } from './local-callers.js';
+
+/** A pool as a caller. It counts calls by instance, also after the instance has stopped being a candidate. */
+export class PoolCaller implements LocalCaller {
+  readonly kind = 'pool';
+  readonly #inFlight = new Map<string, number>();
+
+  constructor(private readonly confirms: boolean) {}
+
+  began(id: string): void {
+    this.#inFlight.set(id, (this.#inFlight.get(id) ?? 0) + 1);
+  }
+
+  ended(id: string): void {
+    const count = this.#inFlight.get(id)! - 1;
+    if (count === 0) this.#inFlight.delete(id);
+    else this.#inFlight.set(id, count);
+  }
+
+  describe({ ids, isDrained, revision }: CallerQuestion): ReturnType<LocalCaller['describe']> {
+    const counted = ids.length === 0 ? [...this.#inFlight.keys()] : ids;
+    const callsInFlight = counted.reduce((sum, id) => sum + (this.#inFlight.get(id) ?? 0), 0);
+    return { revision, callsInFlight, confirms: this.confirms, hasReleased: isDrained && callsInFlight === 0 };
+  }
+}

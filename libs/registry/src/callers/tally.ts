@@ -1,0 +1,82 @@
+/** Joins the answers of a survey with the callers that are known to be present. Pure. */
+import type { SurveyState } from '@corral/client/internal';
+import { type CallerAnswer, type CallerRow, decodeAnswer, isAwaited, joinAnswers, withEvidence } from './answers.js';
+import type { DrainReport, ServiceCaller } from './caller.js';
+import type { PresentCaller } from './presence.js';
+
+const WAITING_MAX = 100;
+const NAMES_MAX = 5;
+
+const GAPS: Readonly<Record<NonNullable<SurveyState['gap']>, string>> = {
+  unsupported: 'a member is Apache ZooKeeper or an earlier Corral, and cannot ask its clients',
+  unreachable: 'a member did not answer, or is missing from the connect string',
+  denied: 'this identity may not read the service',
+};
+
+export interface Tally extends Pick<CallerAnswer, 'edges' | 'gaps' | 'omitted'> {
+  readonly rows: readonly (CallerRow & { readonly isSilent?: boolean })[];
+}
+
+export function tally({ asked, gap, others }: SurveyState, present: ReadonlyMap<string, PresentCaller>): Tally {
+  const all = joinAnswers(asked.flatMap(({ answer }) => (answer === undefined ? [] : decodeAnswer(answer.text))));
+  const seen = new Set([...asked, ...others].map(({ session }) => session));
+  const callerOf = ({ address, session }: SurveyState['asked'][number], kind: 'foreign' | 'pool'): PresentCaller =>
+    present.get(session) ?? { kind, name: `session ${session}`, host: address };
+  const silent = (caller: PresentCaller): Tally['rows'][number] => ({
+    ...caller,
+    confirms: true,
+    hasReleased: false,
+    isSilent: true,
+  });
+  const unable = (caller: PresentCaller): CallerRow => ({ ...caller, confirms: false, hasReleased: false });
+  const unseen = [...present].filter(([session]) => !seen.has(session)).map(([, caller]) => caller);
+  return {
+    ...all,
+    rows: [
+      ...withEvidence(all),
+      ...asked.filter(({ answer }) => answer === undefined).map((each) => silent(callerOf(each, 'pool'))),
+      // Behind a member that cannot be asked, a caller has no way to confirm.
+      ...unseen.map(gap === undefined ? silent : unable),
+      ...others.map((each) => unable(callerOf(each, 'foreign'))),
+    ],
+    gaps: gap === undefined ? all.gaps : [GAPS[gap], ...all.gaps],
+  };
+}
+
+/** `revision`: the current one, if it is known. */
+export function callerIn(row: Tally['rows'][number], revision?: string): ServiceCaller {
+  const { hasReleased: _hasReleased, isSilent, key: _key, ...caller } = row;
+  if (isSilent === true) return { ...caller, state: 'silent' };
+  if (caller.revision === undefined && !caller.confirms) return { ...caller, state: 'unknown' };
+  const isCurrent = revision !== undefined && digestOf(caller.revision) === digestOf(revision);
+  return { ...caller, state: isCurrent ? 'current' : 'behind' };
+}
+
+const digestOf = (revision = ''): string | undefined => revision.split(/[-.]/)[1];
+
+export function drainReportOf({ gaps, omitted, rows }: Tally): DrainReport {
+  const confirmed = rows.filter(({ confirms, hasReleased }) => confirms && hasReleased);
+  const unable = rows.filter(({ confirms }) => !confirms).map((row) => callerIn(row));
+  const unconfirmable = unable.length === 0 ? gaps : [...gaps, `${namesOf(unable)} cannot confirm`];
+  return {
+    confirmed: confirmed.length + (unconfirmable.length === 0 ? omitted : 0),
+    proxies: confirmed.filter(({ kind }) => kind !== 'pool').length,
+    waitingFor: rows
+      .filter(isAwaited)
+      .slice(0, WAITING_MAX)
+      .map((row) => callerIn(row)),
+    // Its calls may come through a load balancer that does not use the registry.
+    unconfirmable: rows.length + unconfirmable.length === 0 ? ['no caller is known'] : unconfirmable,
+  };
+}
+
+/** For people: `web-1 (pool on web-7, does not answer), …`. */
+export function namesOf(callers: readonly ServiceCaller[]): string {
+  const names = callers.slice(0, NAMES_MAX).map(({ callsInFlight = 0, host, kind, name, state }) => {
+    const facts = [host === undefined ? kind : `${kind} on ${host}`];
+    if (state === 'silent') facts.push('does not answer');
+    else if (callsInFlight > 0) facts.push(`${callsInFlight} ${callsInFlight === 1 ? 'call' : 'calls'} in flight`);
+    return `${name} (${facts.join(', ')})`;
+  });
+  return names.join(', ') + (callers.length > NAMES_MAX ? ` and ${callers.length - NAMES_MAX} more` : '');
+}

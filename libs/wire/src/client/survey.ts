@@ -1,0 +1,92 @@
+/*
+ * A survey asks the clients that watch a znode a question, and collects their answers in the memory of their member.
+ *
+ * A client takes part by a recursive watch on one of the channels. The question arrives as a watch event below that channel, so a
+ * client never sends `answerSurvey` to a server that lacks it.
+ */
+import type { RecordReader } from '../record-reader.js';
+import type { RecordWriter } from '../record-writer.js';
+
+/** Below a survey's root. Clients on `watchers` are asked about the znodes that they watch, and those on `relays` about all. */
+export const SURVEY_CHANNELS = { watchers: '.surveys', relays: '.relayed-surveys' } as const;
+export const SURVEY_ANSWER_BYTES_MAX = 400_000;
+
+/** Repeating it collects new answers, and asks those again whose answer was not final. */
+export interface SurveyRequest {
+  /** Chosen by the asker. Empty: ask nobody, and only describe the member. */
+  readonly id: string;
+  readonly root: string;
+  /** The watched znode. Asker and clients require the permission to read it. */
+  readonly subject: string;
+  readonly question: string;
+}
+
+export interface SurveyAnswer {
+  readonly id: string;
+  readonly text: string;
+  readonly isFinal: boolean;
+}
+
+export interface SurveyedSession {
+  readonly session: string;
+  readonly address: string;
+  /** Each answer is delivered once. */
+  readonly answer?: Omit<SurveyAnswer, 'id'> | undefined;
+}
+
+export interface SurveyResponse {
+  readonly serverId: number;
+  readonly isLeader: boolean;
+  /** Including observers. */
+  readonly memberCount: number;
+  /** The clients whose final answer was not delivered before. */
+  readonly asked: readonly SurveyedSession[];
+  /** Some of the clients that watch the subject and take no part in surveys. */
+  readonly others: readonly SurveyedSession[];
+}
+
+export function readSurveyRequest(reader: RecordReader): SurveyRequest {
+  const text = (): string => reader.readString() ?? '';
+  return { id: text(), root: text(), subject: text(), question: text() };
+}
+
+export function writeSurveyRequest(writer: RecordWriter, { id, question, root, subject }: SurveyRequest): void {
+  for (const text of [id, root, subject, question]) writer.writeString(text);
+}
+
+/** JSON, so that later versions can say more. */
+export function readSurveyResponse(reader: RecordReader): SurveyResponse {
+  return JSON.parse(reader.readString() ?? '') as SurveyResponse;
+}
+
+export function writeSurveyResponse(writer: RecordWriter, response: SurveyResponse): void {
+  writer.writeString(JSON.stringify(response));
+}
+
+export function readSurveyAnswer(reader: RecordReader): SurveyAnswer {
+  return { id: reader.readString() ?? '', text: reader.readString() ?? '', isFinal: reader.readBool() };
+}
+
+export function writeSurveyAnswer(writer: RecordWriter, { id, isFinal, text }: SurveyAnswer): void {
+  writer.writeString(id);
+  writer.writeString(text);
+  writer.writeBool(isFinal);
+}
+
+type Question = Omit<SurveyRequest, 'root'>;
+
+/** The last segment of the event's path. */
+export function encodeSurveyQuestion({ id, question, subject }: Question): string {
+  return Buffer.from(JSON.stringify([id, subject, question])).toString('base64url');
+}
+
+/** `undefined` for the name of a real znode below the channel. */
+export function decodeSurveyQuestion(name: string): Question | undefined {
+  try {
+    const [id, subject, question] = JSON.parse(Buffer.from(name, 'base64url').toString()) as unknown[];
+    const isValid = typeof id === 'string' && typeof subject === 'string' && typeof question === 'string';
+    return isValid ? { id, subject, question } : undefined;
+  } catch {
+    return undefined;
+  }
+}

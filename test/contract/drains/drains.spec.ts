@@ -1,0 +1,13 @@
+/** Callers, confirmed drains and evacuations. */
+import { beforeEach, describe } from '@jest/globals';
+import { useCliStage } from '../cli/cli-stage.js';
+import { callersSuite } from './callers.suite.js';
+import { evacuateSuite } from './evacuate.suite.js';
+
+const stage = useCliStage();
+
+// The callers of a platform that has just started or stopped may be reconnecting, so drains take their fixed time then.
+beforeEach(() => stage.pass(6000));
+
+describe('callers', () => callersSuite(stage));
+describe('corral evacuate', () => evacuateSuite(stage));
