@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createServer } from 'node:http';
-import { HOUR_MS, TwoPlatforms } from '../support/two-platforms.js';
+import { TwoPlatforms } from '../support/two-platforms.js';
 import { CONSUL_ON, ConsulCaller } from './consul-caller.js';
 
 const INSTANCES = '/v1/registry/services/shop-web/instances';
@@ -35,7 +35,8 @@ describe("registration through Consul's API", () => {
     }
     expect((await first.get('health/service/shop-web')).index).toBe(index);
     expect(await first.health()).toEqual(['127.0.0.1 passing']);
-    await two.stage.sleep(HOUR_MS / 10);
+    // The lost platform, which has heard the check too, must not prolong its TTL.
+    await two.stage.sleep(10_500);
     expect(await first.health()).toEqual(['127.0.0.1 critical']);
   });
 

@@ -90,7 +90,10 @@ export class CheckReports {
     const heard = this.#hear(instance, check);
     const stored = resultNamed(heard.view.healthRecordOf(instance.id)?.checks, name);
     const isStored = isSameResult(heard.written, result) && isSameResult(stored, result);
-    if (isStored && stored?.heardBy?.includes(membership.id) === true) return undefined;
+    const heardBy = stored?.heardBy ?? [];
+    // A platform that has gone would keep the check passing for a second TTL after the last report.
+    if (isStored && heardBy.includes(membership.id) && heardBy.every((id) => membership.living.includes(id)))
+      return undefined;
     heard.written = undefined;
     const writing: Promise<void> = this.#inTurn(heard, async () => {
       await writeResult(this.#client, this.#registry.layout, instance, name, (present) => {
