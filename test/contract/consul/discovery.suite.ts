@@ -46,6 +46,14 @@ describe("discovery through Consul's API", () => {
     expect(await lookUp('shop-none.service')).toBe('NXDOMAIN');
   });
 
+  it("shows no service to a caller without a token, which is how Spring's health indicator asks", async () => {
+    await add(1);
+    const nobody = new ConsulCaller(two, { token: '' });
+    expect(await nobody.get('catalog/services')).toMatchObject({ status: 200, text: '{}' });
+    for (const path of ['catalog/services?index=1', 'catalog/services?token=wrong', WEB])
+      expect((await nobody.get(path)).status).toBe(403);
+  });
+
   it('shows a failover group as a service, and follows a switchover', async () => {
     for (const id of ['1', '2']) {
       const options = { id, address: `127.0.0.${id}:5432`, fence: async () => undefined };

@@ -36,7 +36,11 @@ describeWith("Consul's clients on Corral", [needsConsulTools, needsCorral, needs
     prometheus = await programs.prometheus(corral.address);
     programs.run(corral.address, [tool('consul-template'), `-template=${programs.write('in.tpl', TEMPLATE)}:out`]);
     for (const kind of KINDS) services.push(await programs.service(kind, corral.address, `${TOKEN}@${kind}`));
-    for (const { process } of services.slice(-2)) await process.untilOutput(/Started Shop/, START_MS_MAX);
+    for (const { port, process } of services.slice(-2)) {
+      await process.untilOutput(/Started Shop/, START_MS_MAX);
+      // Spring ignores a refresh until it is ready, which is a moment later.
+      await becomes('Spring', async () => (await fetch(`http://127.0.0.1:${port}/actuator/health/readiness`)).ok, true);
+    }
   }, START_MS_MAX);
 
   afterAll(async () => {

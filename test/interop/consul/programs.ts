@@ -136,6 +136,7 @@ function springFlags(kind: Kind, { id, name, port }: Omit<Service, 'process'>, a
   return [
     ...[`--spring.application.name=${name}`, '--server.address=127.0.0.1', `--server.port=${port}`],
     ...['--spring.config.import=consul:', '--spring.profiles.active=eu'],
+    '--management.endpoint.health.probes.enabled=true',
     ...consul.map((flag) => `--spring.cloud.consul.${flag}`),
   ];
 }

@@ -18,7 +18,7 @@ import type { PlatformConfig } from '../../../core/settings/load-platform-config
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';
 import { RequestEdge } from '../../../transport/http/request-edge.js';
 import { UnreadAnswers } from '../../../transport/http/unread-answers.js';
-import { NotServedError, textAnswer } from './answer.js';
+import { jsonAnswer, NotServedError, textAnswer } from './answer.js';
 import { ConsulCall } from './consul-call.js';
 import { credentialsOf } from './credentials.js';
 import { findRoute, type Route } from './router.js';
@@ -105,8 +105,10 @@ export class ConsulEdge {
       return call.send(textAnswer(error.message, 501));
     }
     const { detail, extras, kind, status } = problemOf(error);
-    call.problem = kind;
     if (kind === 'internal-error') this.log.error({ path: call.path, err: error }, 'failed to answer a Consul request');
+    if (kind === 'unauthenticated' && isSpringHealthCheck(call))
+      return call.send(NO_SERVICES, [...NO_SERVICES_HEADERS]);
+    call.problem = kind;
     // Consul's clients recognize a refusal by this status and these words.
     if (status === 401 || status === 403) return call.send(textAnswer(`Permission denied: ${detail}`, 403));
     call.send(textAnswer(detail, status), Object.entries(extras.headers ?? {}).flat());
@@ -131,6 +133,18 @@ export class ConsulEdge {
       'Consul request',
     );
   }
+}
+
+const NO_SERVICES = jsonAnswer({});
+const NO_SERVICES_HEADERS = ['X-Consul-Index', '1', 'X-Consul-KnownLeader', 'true', 'X-Consul-LastContact', '0'];
+
+/**
+ * Spring's health indicator lists the services without its token, and takes the application down if that fails. It gets Consul's
+ * answer, an empty list. A client that goes on to watch is told that it needs a token.
+ */
+function isSpringHealthCheck(call: ConsulCall): boolean {
+  const isPlainList = call.path === '/v1/catalog/services' && !call.query.has('index');
+  return isPlainList && credentialsOf(call).authorization === undefined;
 }
 
 function readBody(request: IncomingMessage, bytesMax: number): Promise<string> {
