@@ -12,7 +12,7 @@ export interface ConsulReply {
 
 export interface HealthEntry {
   readonly Service: { readonly ID: string; readonly Address: string; readonly Tags: readonly string[] };
-  readonly Checks: readonly { readonly Status: string }[];
+  readonly Checks: readonly { readonly Status: string; readonly Type: string }[];
 }
 
 export interface CallerOptions {
@@ -70,5 +70,5 @@ export class ConsulCaller {
 
 export const summaryOf = ({ text }: ConsulReply): string[] =>
   (JSON.parse(text) as HealthEntry[]).map(({ Checks, Service }) =>
-    [Service.Address, ...Checks.slice(1).map(({ Status }) => Status)].join(' '),
+    [Service.Address, ...Checks.filter(({ Type }) => Type !== '').map(({ Status }) => Status)].join(' '),
   );

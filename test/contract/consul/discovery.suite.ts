@@ -54,6 +54,13 @@ describe("discovery through Consul's API", () => {
       expect((await nobody.get(path)).status).toBe(403);
   });
 
+  it('changes the list of checks, which Traefik watches, for an instance that has none', async () => {
+    await add(1);
+    const before = await first.get('health/state/any?consistent');
+    await add(2, { address: '127.0.0.1', port: 81 });
+    expect((await first.get('health/state/any?consistent')).index).toBeGreaterThan(before.index);
+  });
+
   it('shows a failover group as a service, and follows a switchover', async () => {
     for (const id of ['1', '2']) {
       const options = { id, address: `127.0.0.${id}:5432`, fence: async () => undefined };

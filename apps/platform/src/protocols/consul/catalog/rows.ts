@@ -109,6 +109,11 @@ function checksOf(instance: ServiceInstance, id: string): CheckFacts[] {
       Type: kind,
     };
   });
+  // Traefik watches only the checks and the names of services, so it would miss an instance that has no check.
+  if (checks.length === 0 && record === undefined) {
+    const Notes = `address ${instance.address}, port ${instance.port ?? instance.sslPort ?? 0}`;
+    checks.push({ CheckID: `service:${id}`, Name: 'Registered in Corral', Status: 'passing', Notes });
+  }
   if (isInMaintenance(instance)) {
     checks.push({
       CheckID: `_service_maintenance:${id}`,
