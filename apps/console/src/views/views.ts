@@ -2,7 +2,10 @@ import {
   mdiAccountMultipleOutline,
   mdiFileCog,
   mdiFileTree,
+  mdiGraphOutline,
+  mdiHistory,
   mdiLan,
+  mdiServer,
   mdiServerNetwork,
   mdiSwapHorizontalCircleOutline,
   mdiViewColumnOutline,
@@ -16,12 +19,20 @@ import type { View } from './view.js';
 /** The views in the order of the navigation, by the first part of their paths. */
 export const VIEWS: { readonly [Name in ViewName | '']?: View } = {
   '': { title: 'Overview', icon: mdiViewDashboard, pages: lazy(() => import('./overview/pages.js')) },
+  timeline: { title: 'Timeline', icon: mdiHistory, pages: lazy(() => import('./timeline/pages.js')) },
   services: {
     title: 'Services',
     icon: mdiServerNetwork,
     isAbout: ['services'],
     pages: lazy(() => import('./services/pages.js')),
   },
+  calls: {
+    title: 'Call map',
+    icon: mdiGraphOutline,
+    isAbout: ['services'],
+    pages: lazy(() => import('./calls/pages.js')),
+  },
+  hosts: { title: 'Hosts', icon: mdiServer, pages: lazy(() => import('./hosts/pages.js')) },
   configuration: {
     title: 'Configuration',
     icon: mdiFileCog,

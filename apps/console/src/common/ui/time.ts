@@ -25,3 +25,12 @@ const moment = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeSty
 export function describeTime(atMs: number): string {
   return moment.format(atMs);
 }
+
+const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium', hourCycle: 'h23' });
+const day = new Intl.DateTimeFormat(undefined, { month: 'short', day: 'numeric' });
+
+/** The time of day, with the day unless it is today. */
+export function describeClock(atMs: number): string {
+  const date = day.format(atMs);
+  return `${date === day.format(Date.now()) ? '' : `${date} `}${timeOfDay.format(atMs)}`;
+}

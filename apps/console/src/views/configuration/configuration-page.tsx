@@ -46,7 +46,7 @@ export function ConfigurationPage(): React.JSX.Element {
         retry={reload}
       />
       {data?.namespaces.length === 0 && (
-        <Empty title="No configuration yet" command="npx corral config set hello/cart currency=EUR">
+        <Empty title="No configuration yet" command="corral config set hello/cart currency=EUR">
           Applications reload their configuration while they run. Publish a first release:
         </Empty>
       )}

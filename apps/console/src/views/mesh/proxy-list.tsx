@@ -51,7 +51,7 @@ const textOf = ({ id, rejection, service }: ProxyStatus): string => `${id} ${ser
 export function ProxyList({ proxies }: { readonly proxies: readonly ProxyStatus[] }): React.JSX.Element {
   if (proxies.length === 0) {
     return (
-      <Empty title="No proxy is connected" command="npx corral mesh bootstrap shop > envoy.yaml">
+      <Empty title="No proxy is connected" command="corral mesh bootstrap shop > envoy.yaml">
         Envoy and proxyless gRPC get their routes and certificates from the platform.
       </Empty>
     );

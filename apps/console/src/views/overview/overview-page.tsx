@@ -2,13 +2,13 @@ import type { EnsembleView, ProblemList, RolloutList } from '@corral/platform/in
 import { SimpleGrid, Stack } from '@mantine/core';
 import { useSees } from '../../common/access/identity.js';
 import { useAnswer } from '../../common/api/use-answer.js';
+import { EventsCard } from '../../common/events/events-card.js';
 import { useLive } from '../../common/live/use-live.js';
 import { useSummary } from '../../common/registry/summary.js';
 import { Card } from '../../common/ui/card.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { EnsemblePicture } from './ensemble-picture.js';
-import { RecentChanges } from './recent-changes.js';
 import { Rollouts } from './rollouts.js';
 import { ServiceTiles } from './service-tiles.js';
 import { Traffic } from './traffic.js';
@@ -46,7 +46,7 @@ export function OverviewPage(): React.JSX.Element {
         <Stack>
           <Traffic />
           <Rollouts rollouts={rollouts?.rollouts ?? []} />
-          <RecentChanges />
+          <EventsCard />
         </Stack>
       </SimpleGrid>
     </Page>

@@ -35,7 +35,7 @@ export function ServiceTiles({
           <Text size="sm" c="dimmed">
             No service is registered. This registers one:
           </Text>
-          <Command>npx corral service register quotes 127.0.0.1:8080</Command>
+          <Command>corral service register quotes 127.0.0.1:8080</Command>
         </Stack>
       )}
       <Lines>

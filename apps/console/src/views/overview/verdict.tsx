@@ -6,8 +6,8 @@ import { path } from '../../common/api/request.js';
 import { troubleOf } from '../../common/registry/summary.js';
 import { countOf } from '../../common/ui/count-of.js';
 import { Icon } from '../../common/ui/icon.js';
+import { placeOf } from '../../common/ui/place-of.js';
 import { leads, memberTrouble } from './ensemble.js';
-import { placeOf } from './place-of.js';
 
 const SHOWN_MAX = 6;
 

@@ -1,13 +1,16 @@
-import type { CheckResult, InstanceState } from '@corral/platform/internal';
+import type { CheckResult, InstanceState, Subscriber } from '@corral/platform/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { Text } from '@mantine/core';
+import { path } from '../../common/api/request.js';
 import { INSTANCE_STATES, stateOf } from '../../common/registry/instance-state.js';
 import { StateBadge } from '../../common/registry/state-badge.js';
 import type { Column } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
-import { RowButton } from '../../common/ui/link.js';
+import { RowButton, RowLink } from '../../common/ui/link.js';
 import { shortenIds } from '../../common/ui/short-ids.js';
+import { toView } from '../../common/ui/to-view.js';
 import { InstanceMenu } from './instance-menu.js';
+import type { ServiceConfiguration } from './use-configuration.js';
 
 const SEVERITY = Object.keys(INSTANCE_STATES) as InstanceState[];
 
@@ -18,6 +21,14 @@ const FACTS: readonly Column<ServiceInstance>[] = [
     sortBy: (instance) => SEVERITY.indexOf(stateOf(instance)),
     cell: (instance) => <StateBadge state={stateOf(instance)} />,
     width: 110,
+  },
+  {
+    name: 'host',
+    title: 'Host',
+    sortBy: ({ host }) => host,
+    cell: ({ host }) => host !== undefined && <RowLink to={toView(path`/hosts/${host}`)}>{host}</RowLink>,
+    isIn: ({ host }) => host !== undefined,
+    isExtra: true,
   },
   {
     name: 'address',
@@ -71,6 +82,7 @@ const LAST: readonly Column<ServiceInstance>[] = [
 /** What the table of instances shows of each. */
 export function instanceColumns(
   checks: ReadonlyMap<string, CheckResult>,
+  subscriberOf: ServiceConfiguration['subscriberOf'],
   onSelect: (id: string) => void,
 ): readonly Column<ServiceInstance>[] {
   return [
@@ -86,6 +98,13 @@ export function instanceColumns(
     },
     ...FACTS,
     {
+      name: 'release',
+      title: 'Release',
+      sortBy: (instance) => subscriberOf(instance)?.release,
+      cell: (instance) => releaseOf(subscriberOf(instance)),
+      isIn: (instance) => subscriberOf(instance) !== undefined,
+    },
+    {
       name: 'check',
       title: 'Last check',
       cell: (instance) => hasChecks(instance) && <LastCheck result={checks.get(instance.id)} />,
@@ -94,6 +113,13 @@ export function instanceColumns(
     },
     ...LAST,
   ];
+}
+
+function releaseOf(subscriber: Subscriber | undefined): string {
+  if (subscriber === undefined) return 'unknown';
+  const { failed, release, unconfirmed } = subscriber;
+  if (failed !== undefined) return `${release}, rejected ${failed.release === release ? 'defaults' : failed.release}`;
+  return unconfirmed === true ? `${release}, unconfirmed` : String(release);
 }
 
 const hasChecks = ({ check, checks }: ServiceInstance): boolean => check !== undefined || checks !== undefined;

@@ -52,6 +52,7 @@ function factsOf(instance: ServiceInstance): readonly Fact[] {
     ...Object.entries(instance.ports ?? {}).map(([name, number]) => [`Port ${name}`, number] as const),
     ['Zone', zone],
     ['Version', version],
+    ['Host', instance.host],
     ['Incarnation', instance.incarnation],
     ['Tags', tags?.join(', ')],
     ['Weight', weight],

@@ -7,18 +7,20 @@ import { stateOf } from '../../common/registry/instance-state.js';
 import { Table } from '../../common/table/table.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import { instanceColumns } from './instance-columns.js';
+import type { ServiceConfiguration } from './use-configuration.js';
 
 /** The instances of a service. */
 export interface InstanceTableProps {
   readonly instances: readonly ServiceInstance[];
   readonly checks: ReadonlyMap<string, CheckResult>;
+  readonly subscriberOf: ServiceConfiguration['subscriberOf'];
   readonly onSelect: (id: string) => void;
 }
 
 /** The instances, which can be filtered by zone. */
-export function InstanceTable({ instances, checks, onSelect }: InstanceTableProps): React.JSX.Element {
+export function InstanceTable({ instances, checks, onSelect, subscriberOf }: InstanceTableProps): React.JSX.Element {
   const [zone, setZone] = useUrlState('zone');
-  const columns = useMemo(() => instanceColumns(checks, onSelect), [checks, onSelect]);
+  const columns = useMemo(() => instanceColumns(checks, subscriberOf, onSelect), [checks, subscriberOf, onSelect]);
   const shown = useMemo(
     () => (zone === '' ? instances : instances.filter((instance) => (instance.zone ?? 'none') === zone)),
     [instances, zone],
@@ -29,8 +31,8 @@ export function InstanceTable({ instances, checks, onSelect }: InstanceTableProp
       rows={shown}
       columns={columns}
       keyOf={({ id }) => id}
-      textOf={({ address, id, metadata, port, version = '', zone = '' }) =>
-        [id, `${address}:${port}`, zone, version, ...Object.values(metadata)].join(' ')
+      textOf={({ address, host = '', id, metadata, port, version = '', zone = '' }) =>
+        [id, host, `${address}:${port}`, zone, version, ...Object.values(metadata)].join(' ')
       }
       sorting="state"
       filters={<Zones instances={instances} zone={zone} onChange={setZone} />}

@@ -1,28 +1,38 @@
-import type { ServiceInstance } from '@corral/registry';
-import { Alert, Badge, Skeleton } from '@mantine/core';
+import { Alert, Badge, SimpleGrid, Skeleton, Stack } from '@mantine/core';
 import { useMemo } from 'react';
 import { path } from '../../common/api/request.js';
+import { EventsCard } from '../../common/events/events-card.js';
 import { useLive } from '../../common/live/use-live.js';
 import { stateOf } from '../../common/registry/instance-state.js';
+import { isStoppedOnPurpose, useDepartures } from '../../common/registry/summary.js';
 import { Empty } from '../../common/ui/empty.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
+import { CallersCard } from './callers-card.js';
+import { ConfigurationCard } from './configuration-card.js';
+import { HealthCard } from './health-card.js';
 import { InstanceDetails } from './instance-details.js';
 import { foldInstances } from './instances.js';
 import { InstanceTable } from './instance-table.js';
 import { TimeLine } from './time-line.js';
 import { useChecks } from './use-checks.js';
+import { useConfiguration } from './use-configuration.js';
 
-/** One service: its instances, and how they came and went. */
+/** One service: its health, events, callers, configuration and instances. */
 export function ServicePage({ service }: { readonly service: string }): React.JSX.Element {
   const { data, problem } = useLive(path`v1/registry/services/${service}/watch`, foldInstances);
   const instances = useMemo(() => [...(data?.byId.values() ?? [])], [data]);
   const checks = useChecks(service, instances);
   const [selected, select] = useUrlState('instance');
   const instance = data?.byId.get(selected);
+  const configuration = useConfiguration(service);
+  const departures = useDepartures()?.find((each) => each.service === service);
+  const countIn = (state: string): number => instances.filter((each) => stateOf(each) === state).length;
+  const isStopped = isStoppedOnPurpose({ ...departures, instances: instances.length, draining: countIn('draining') });
+  const counts = { isStopped, up: countIn('up'), total: instances.length, lost: departures?.lost ?? 0 };
   return (
-    <Page title={service} up="All services" info={data && <UpCount instances={instances} />}>
+    <Page title={service} up="All services" info={data && <UpCount {...counts} />}>
       <ProblemNotice problem={data === undefined ? problem : undefined} />
       {data === undefined && problem === undefined && <Skeleton h={200} />}
       {data?.preserved === true && (
@@ -31,27 +41,46 @@ export function ServicePage({ service }: { readonly service: string }): React.JS
           are down.
         </Alert>
       )}
-      {data !== undefined && <TimeLine service={service} instances={data} onSelect={select} />}
+      {data !== undefined && <HealthCard service={service} healthy={counts.up} />}
+      <SimpleGrid cols={{ base: 1, md: 2 }}>
+        <EventsCard service={service} />
+        <Stack>
+          <CallersCard service={service} />
+          <ConfigurationCard {...configuration} />
+        </Stack>
+      </SimpleGrid>
       {data !== undefined && instances.length === 0 && (
         <Empty
-          title="No instance is registered"
+          title={isStopped ? 'All instances have deregistered' : 'No instance is registered'}
           command={`curl -H 'Content-Type: application/json' -d '{"address": "127.0.0.1", "port": 8080, "ttlMs": 60000}' ${new URL(path`v1/registry/services/${service}/instances`, document.baseURI).href}`}
         >
           Calls to the service fail. This registers one for a minute:
         </Empty>
       )}
-      {instances.length > 0 && <InstanceTable instances={instances} checks={checks} onSelect={select} />}
+      {instances.length > 0 && (
+        <InstanceTable
+          instances={instances}
+          checks={checks}
+          subscriberOf={configuration.subscriberOf}
+          onSelect={select}
+        />
+      )}
+      {data !== undefined && <TimeLine service={service} instances={data} onSelect={select} />}
       <InstanceDetails instance={instance} check={checks.get(selected)} onClose={() => select('')} />
     </Page>
   );
 }
 
-function UpCount({ instances }: { readonly instances: readonly ServiceInstance[] }): React.JSX.Element {
-  const up = instances.filter((instance) => stateOf(instance) === 'up').length;
-  const color = up === 0 ? 'red' : up < instances.length ? 'yellow' : 'teal';
+function UpCount({
+  isStopped,
+  lost,
+  total,
+  up,
+}: Record<'lost' | 'total' | 'up', number> & { isStopped: boolean }): React.JSX.Element {
+  const color = up === 0 ? 'red' : up < total + lost ? 'yellow' : 'teal';
   return (
-    <Badge variant="light" color={color} size="lg" tt="none">
-      {up} of {instances.length} healthy
+    <Badge variant="light" color={isStopped ? 'gray' : color} size="lg" tt="none">
+      {isStopped && total === 0 ? 'stopped' : `${up} of ${total} healthy${lost > 0 ? `, ${lost} lost` : ''}`}
     </Badge>
   );
 }

@@ -2,7 +2,7 @@ import type { ServiceSummary } from '@corral/platform/internal';
 import { SegmentedControl, Skeleton, Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
 import { InstancesBar } from '../../common/registry/instances-bar.js';
-import { troubleOf, useSummary } from '../../common/registry/summary.js';
+import { isStoppedOnPurpose, troubleOf, useSummary } from '../../common/registry/summary.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Empty } from '../../common/ui/empty.js';
@@ -31,8 +31,9 @@ const COLUMNS: readonly Column<ServiceSummary>[] = [
   },
   {
     name: 'state',
-    title: 'Problems',
+    title: 'State',
     cell: (summary) => {
+      if (isStoppedOnPurpose(summary)) return summary.instances === 0 ? 'stopped' : 'drained';
       const trouble = troubleOf(summary);
       return (
         trouble && (
@@ -42,7 +43,7 @@ const COLUMNS: readonly Column<ServiceSummary>[] = [
         )
       );
     },
-    isIn: (summary) => troubleOf(summary) !== undefined,
+    isIn: (summary) => isStoppedOnPurpose(summary) || troubleOf(summary) !== undefined,
     isExtra: true,
   },
   {
@@ -80,7 +81,7 @@ export function ServicesPage(): React.JSX.Element {
       <ProblemNotice problem={data === undefined ? problem : undefined} />
       {data === undefined && problem === undefined && <Skeleton h={200} />}
       {data?.services.length === 0 && (
-        <Empty title="No service is registered" command="npx corral service register quotes 127.0.0.1:8080">
+        <Empty title="No service is registered" command="corral service register quotes 127.0.0.1:8080">
           Services register themselves, with a library, over HTTP or gRPC. This command does it for a program that does
           not.
         </Empty>

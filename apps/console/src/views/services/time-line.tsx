@@ -1,5 +1,4 @@
 import type { InstanceEvents } from '@corral/platform/internal';
-import { SegmentedControl } from '@mantine/core';
 import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { INSTANCE_STATES } from '../../common/registry/instance-state.js';
@@ -11,14 +10,8 @@ import { shortenIds } from '../../common/ui/short-ids.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import type { Instances } from './instances.js';
 import { lanesOf } from './lanes.js';
+import { MINUTE_MS, MINUTES } from './periods.js';
 
-const MINUTE_MS = 60_000;
-const PERIODS = [
-  { value: '15', label: '15 min' },
-  { value: '60', label: '1 h' },
-  { value: '1440', label: '1 day' },
-];
-const MINUTES = PERIODS.map(({ value }) => value);
 const LANES_MAX = 12;
 
 /** How the instances of a service came, changed and went: a line for each, those that changed last first. */
@@ -31,7 +24,7 @@ export function TimeLine({
   readonly instances: Instances;
   readonly onSelect: (id: string) => void;
 }): React.JSX.Element | null {
-  const [minutes, setMinutes] = useUrlState('minutes', '60', MINUTES);
+  const [minutes] = useUrlState('minutes', '60', MINUTES);
   const { data } = useAnswer<InstanceEvents>(path`v1/registry/services/${service}/events`, {
     after: instances,
   });
@@ -41,10 +34,7 @@ export function TimeLine({
   if (lanes.length === 0) return null;
   const hidden = lanes.length - LANES_MAX;
   return (
-    <Card
-      title="Instance history"
-      aside={<SegmentedControl aria-label="Period" size="xs" data={PERIODS} value={minutes} onChange={setMinutes} />}
-    >
+    <Card title="Instance history">
       <Lanes
         lanes={lanes.slice(0, LANES_MAX).map(({ id, spans }) => ({
           id,

@@ -18,7 +18,7 @@ export function GroupsPage(): React.JSX.Element {
     <Page title="Sharding">
       <ProblemNotice problem={problem} retry={reload} />
       {data?.groups.length === 0 && (
-        <Empty title="No shard groups yet" command="npx corral shard create indexer 64">
+        <Empty title="No shard groups yet" command="corral shard create indexer 64">
           The workers of a group share out its shards. Each shard has one owner.
         </Empty>
       )}

@@ -37,7 +37,7 @@ export function DocumentsTab({
   if (document === undefined) {
     return (
       <Stack align="center">
-        <Empty title="No documents" command={`npx corral config set ${nameOf(scope)} currency=EUR`}>
+        <Empty title="No documents" command={`corral config set ${nameOf(scope)} currency=EUR`}>
           A document is a text in YAML, JSON or properties. Applications see all of them merged.
         </Empty>
         {mayWrite && <NewDocumentButton onCreate={create} />}

@@ -1,8 +1,8 @@
-import type { ChangeView } from '@corral/platform/internal';
-import { path } from '../../common/api/request.js';
+import type { EventSubject } from '@corral/platform/internal';
+import { path } from '../api/request.js';
 
 /** Where the console shows it. */
-export function placeOf({ kind, name }: Pick<ChangeView, 'kind' | 'name'>): string {
+export function placeOf({ kind, name }: EventSubject): string {
   switch (kind) {
     case 'application': {
       const [namespace = '', application = '_defaults'] = name.split('/');
@@ -14,6 +14,11 @@ export function placeOf({ kind, name }: Pick<ChangeView, 'kind' | 'name'>): stri
       return path`/failover/${name}`;
     case 'shard-group':
       return path`/sharding/${name}`;
+    case 'host':
+      return path`/hosts/${name}`;
+    case 'server':
+    case 'timeline':
+      return '/';
     case 'session':
       return path`/sessions?session=${name}`;
     case 'znode':

@@ -1,0 +1,72 @@
+import type { EventPage, TimelineEvent } from '@corral/platform/internal';
+import { Alert, Skeleton, Text } from '@mantine/core';
+import { Link } from 'wouter';
+import { path } from '../api/request.js';
+import type { Answer } from '../api/use-answer.js';
+import { placeOf } from '../ui/place-of.js';
+import { ProblemNotice } from '../ui/problem-notice.js';
+import { shortenIds } from '../ui/short-ids.js';
+import { describeClock, describeTime } from '../ui/time.js';
+import { toView } from '../ui/to-view.js';
+import classes from './event-list.module.css';
+
+const COLORS = [
+  [/\.(lost|failing|rejected)$/, 'red'],
+  [/\.(gone|replaced|revoked|warning|rolled_back|blocked)$|^preservation\.started/, 'yellow'],
+  [/^(release|failover|shards|leader|evacuation)\./, 'violet'],
+  [/\.(registered|passing|up|started)$/, 'teal'],
+] as const;
+
+/** Events, the newest first, with links to what they are about. */
+export function EventList({ data, problem }: Pick<Answer<EventPage>, 'data' | 'problem'>): React.JSX.Element {
+  return (
+    <>
+      <ProblemNotice problem={problem} />
+      {data === undefined && problem === undefined && <Skeleton h={80} />}
+      {data?.isRecording === false && (
+        <Alert color="yellow">No platform is recording, so recent events are missing.</Alert>
+      )}
+      {data?.events.length === 0 && (
+        <Text size="sm" c="dimmed">
+          {data.hasMore ? 'None among the newest events. Older ones may match.' : 'No events.'}
+        </Text>
+      )}
+      <ol className={classes['list']}>
+        {data?.events.map((event) => (
+          <Line key={event.id} event={event} />
+        ))}
+      </ol>
+    </>
+  );
+}
+
+function Line({ event }: { readonly event: TimelineEvent }): React.JSX.Element {
+  const { atMs, author = 'anonymous', host, kind, subject, text } = event;
+  const color = COLORS.find(([pattern]) => pattern.test(kind))?.[1] ?? 'gray';
+  const hasPage = subject.name !== '*' && subject.kind !== 'server' && subject.kind !== 'timeline';
+  return (
+    <li data-gap={kind === 'timeline.gap'}>
+      <time dateTime={new Date(atMs).toISOString()} title={describeTime(atMs)}>
+        {describeClock(atMs)}
+      </time>
+      <span className={classes['dot']} style={{ background: `var(--mantine-color-${color}-filled)` }} title={kind} />
+      <span>
+        {hasPage && (
+          <Link href={toView(placeOf(subject))}>
+            <b>{subject.name}</b>
+          </Link>
+        )}{' '}
+        {shortenIds(text)}
+        <span className={classes['note']}>
+          {author !== 'anonymous' && kind !== 'operator.acted' && ` · by ${author}`}
+          {host !== undefined && subject.kind !== 'host' && (
+            <>
+              {' · on '}
+              <Link href={toView(path`/hosts/${host}`)}>{host}</Link>
+            </>
+          )}
+        </span>
+      </span>
+    </li>
+  );
+}

@@ -1,0 +1,91 @@
+import { useElementSize } from '@mantine/hooks';
+import { Link } from 'wouter';
+import { path } from '../../common/api/request.js';
+import { isStoppedOnPurpose, type ServiceStatus, troubleOf } from '../../common/registry/summary.js';
+import { toView } from '../../common/ui/to-view.js';
+import { type Call, layersOf } from './call-layers.js';
+import classes from './call-map.module.css';
+
+/** In pixels. */
+const BOX = { width: 136, height: 46, gapX: 16, gapY: 44 };
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+interface CallMapProps {
+  readonly services: readonly string[];
+  readonly calls: readonly Call[];
+  readonly statuses: ReadonlyMap<string, ServiceStatus>;
+  readonly focus: string;
+}
+
+/** Services as links, with an arrow from each caller. Layers wrap, so it fits any width. */
+export function CallMap({ calls, focus, services, statuses }: CallMapProps): React.JSX.Element {
+  const { ref, width } = useElementSize();
+  const shown = calls.filter(({ from, to }) => from !== to && services.includes(from) && services.includes(to));
+  const points = place(layersOf(services, shown), width);
+  const height = Math.max(0, ...[...points.values()].map(({ y }) => y)) + BOX.height;
+  return (
+    <div ref={ref} className={classes['map']} style={{ height }}>
+      <svg aria-hidden>
+        <marker id="call-arrow" markerWidth="8" markerHeight="8" refX="8" refY="4" orient="auto">
+          <path d="M0 0L8 4L0 8z" fill="currentColor" />
+        </marker>
+        {shown.map(({ from, to }) => (
+          <path
+            key={`${from}/${to}`}
+            d={arrow(points.get(from)!, points.get(to)!)}
+            fill="none"
+            stroke="currentColor"
+            markerEnd="url(#call-arrow)"
+          />
+        ))}
+      </svg>
+      {[...points].map(([service, { x, y }]) => {
+        const { color, text } = lookOf(statuses.get(service));
+        const box = { left: x - BOX.width / 2, top: y, width: BOX.width, height: BOX.height };
+        return (
+          <Link
+            key={service}
+            href={toView(path`/services/${service}`)}
+            title={`${service}: ${text}`}
+            data-focus={service === focus}
+            style={{ ...box, borderColor: `var(--mantine-color-${color}-filled)` }}
+          >
+            <b>{service}</b>
+            <span>{text}</span>
+          </Link>
+        );
+      })}
+    </div>
+  );
+}
+
+function lookOf(status: ServiceStatus | undefined): { readonly color: string; readonly text: string } {
+  if (status === undefined) return { color: 'gray', text: 'unknown' };
+  if (isStoppedOnPurpose(status)) return { color: 'gray', text: 'stopped' };
+  return troubleOf(status) ?? { color: 'teal', text: `${status.up} healthy` };
+}
+
+/** The middle of the upper edge of each box. */
+function place(layers: readonly (readonly string[])[], width: number): Map<string, Point> {
+  const perRow = Math.max(1, Math.floor(width / (BOX.width + BOX.gapX)));
+  const points = new Map<string, Point>();
+  let y = 0;
+  for (const layer of layers) {
+    for (let from = 0; from < layer.length; from += perRow, y += BOX.height + BOX.gapY) {
+      const row = layer.slice(from, from + perRow);
+      row.forEach((service, at) => points.set(service, { x: ((at + 0.5) * width) / row.length, y }));
+    }
+  }
+  return points;
+}
+
+/** An arrow that skips a row bends, so that it does not seem to come from a box in that row. */
+function arrow(from: Point, to: Point): string {
+  const [startY, endY] = to.y > from.y ? [from.y + BOX.height, to.y] : [from.y, to.y + BOX.height];
+  const bend = endY - startY === BOX.gapY || Math.abs(from.x - to.x) > BOX.width ? 0 : BOX.width * 1.2;
+  return `M${from.x} ${startY}Q${(from.x + to.x) / 2 + bend} ${(startY + endY) / 2} ${to.x} ${endY}`;
+}

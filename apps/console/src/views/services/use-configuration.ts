@@ -1,0 +1,38 @@
+import type { ApplicationSummaries, ApplicationSummary, Subscriber, SubscriberList } from '@corral/platform/internal';
+import type { ServiceInstance } from '@corral/registry';
+import { useQueries } from '@tanstack/react-query';
+import { useMemo } from 'react';
+import { path, request } from '../../common/api/request.js';
+import { useAnswer } from '../../common/api/use-answer.js';
+
+const REFRESH_MS = 5_000;
+
+export interface ServiceConfiguration {
+  /** Those that have the name of the service, in any namespace; `undefined` until they are read. */
+  readonly applications: readonly ApplicationSummary[] | undefined;
+  /** For each application. */
+  readonly lists: readonly (SubscriberList | undefined)[];
+  readonly subscriberOf: (instance: ServiceInstance) => Subscriber | undefined;
+}
+
+const combine = (results: readonly { data: SubscriberList | undefined }[]): ServiceConfiguration['lists'] =>
+  results.map(({ data }) => data);
+
+export function useConfiguration(service: string): ServiceConfiguration {
+  const { data } = useAnswer<ApplicationSummaries>('v1/overview/applications', { refreshMs: REFRESH_MS });
+  const applications = data?.applications.filter(({ application }) => application === service);
+  const queries = (applications ?? []).map(({ namespace }) => {
+    const url = path`v1/config/namespaces/${namespace}/applications/${service}/subscribers`;
+    return { queryKey: [url], queryFn: () => request<SubscriberList>(url), refetchInterval: REFRESH_MS, retry: false };
+  });
+  const lists = useQueries({ queries, combine });
+  const subscriberOf = useMemo(() => {
+    const all = lists.flatMap((list) => list?.subscribers ?? []);
+    const byRun = new Map(all.map((each) => [each.incarnation, each]));
+    const byName = new Map(all.map((each) => [each.instanceId, each]));
+    // What an earlier run of the process reported says nothing about this one.
+    return ({ id, incarnation }: ServiceInstance) =>
+      incarnation === undefined ? byName.get(id) : byRun.get(incarnation);
+  }, [lists]);
+  return { applications, lists, subscriberOf };
+}
