@@ -35,6 +35,8 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
   const directory = mkdtempSync(join(tmpdir(), 'corral-soak-fleet-'));
   console.log(`fleet of ${instances} instances for ${minutes} minutes, seed ${seed}, in ${directory}`);
   const nodeArguments = ['--import', new URL('report-memory.js', import.meta.url).href];
+  // The platforms inherit it. The timeline must reach its bound within the first third, or it would count as growth.
+  process.env['CORRAL_PLATFORM_EVENTS_SIZE_BYTES_MAX'] = '131072';
   const cluster = await Cluster.start({ directory, sessionTimeoutMs: TIMES.sessionTimeoutMs, nodeArguments });
   const prng = new Prng(seed);
   const fleet = new Fleet(cluster, { instances, ...TIMES, random: () => prng.next() });
