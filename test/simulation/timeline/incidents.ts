@@ -140,7 +140,7 @@ export class Incidents {
     isBad = true;
     await this.#publish();
     this.expect('release.rejected', instanceId);
-    await this.world.sleep(this.dice.between(100, 1500));
+    await this.#until(async () => (await this.#api.config.subscribers(SCOPE)).subscribers.some(({ failed }) => failed));
     isBad = false;
     await this.#api.config.rollback({ ...SCOPE, release: good });
     this.expect('release.rolled_back', ++this.#release);

@@ -1,7 +1,6 @@
 import { Client } from '@corral/client';
 import { ConfigStore } from '@corral/live-config';
 import { Registry } from '@corral/registry';
-import { HttpApi } from '../../../contract/support/http-api.js';
 import { startCorral } from '../../../harness/index.js';
 import { RunningProgram } from '../../../harness/running-program.js';
 import { until } from '../../../harness/until.js';
@@ -45,6 +44,7 @@ export class IncidentStage {
     // Neither of these has to do with an incident.
     const job = await this.registry.register({ service: 'nightly-report', id: 'report-1', address: '127.0.0.1' });
     await this.#publish('storefront', 12, 'ada', 'Prepare for the sale');
+    await this.#untilEvent('nightly-report', 'instance.registered');
     await job.leave();
     await this.#untilEvent('nightly-report', 'instance.left');
   }
@@ -87,7 +87,7 @@ export class IncidentStage {
   }
 
   async #untilEvent(service: string, kind: string): Promise<void> {
-    const read = () => new HttpApi(this.url).get(`/v1/events?service=${service}&kinds=${kind}`);
-    await until(`${kind} of ${service}`, read, ({ body }) => JSON.stringify(body).includes(kind));
+    const read = async () => (await fetch(`${this.url}/v1/events?service=${service}&kinds=${kind}`)).text();
+    await until(`${kind} of ${service}`, read, (body) => body.includes(kind));
   }
 }

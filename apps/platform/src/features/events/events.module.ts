@@ -1,8 +1,7 @@
 import { EVENTS } from '@corral/api/internal';
-import { EventLog } from '@corral/recipes/internal';
+import { EventLog, ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { Module } from '@nestjs/common';
-import { hostname } from 'node:os';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -23,7 +22,7 @@ const RECORDER = Symbol('EventRecorder');
 type Dependencies = [Ensemble, Registry, EnsembleSurvey, PlatformConfig, Logger, PlatformMetrics];
 
 function recorderWorkers(...[ensemble, registry, survey, config, log, metrics]: Dependencies): Workers {
-  const host = hostname();
+  const host = ownHostName();
   const recorder = config.eventsEnabled
     ? createRecorder(ensemble.client, registry, {
         configRoot: config.configRoot,

@@ -49,7 +49,7 @@ export class FleetService {
     for (const lost of (await this.departures(call)).services)
       for (const host of lost.hosts) add(host, lost.service, 0, 0);
     for (const instance of this.services.instances()) {
-      const { address, host = address, service } = instance as typeof instance & { host?: string };
+      const { address, host = address, service } = instance;
       if (mayDo(call.caller, 'reader', { kind: 'service', service }))
         add(host, service, 1, Number(stateOf(instance) === 'up'));
     }

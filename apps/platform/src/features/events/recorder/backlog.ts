@@ -49,7 +49,7 @@ export class Backlog {
   through(zxid: number): { readonly changes: Observation[]; readonly done: () => void } {
     const taken = new Set(this.#pending.filter((each) => each.zxid <= zxid));
     const isReplaced = (each: Observation, next: Observation | undefined): boolean =>
-      each.fact === undefined && next?.path === each.path && next.zxid === each.zxid;
+      next?.path === each.path && next.zxid === each.zxid;
     return {
       changes: [...taken].sort((a, b) => a.zxid - b.zxid).filter((each, at, all) => !isReplaced(each, all[at + 1])),
       done: () => (this.#pending = this.#pending.filter((each) => !taken.has(each))),

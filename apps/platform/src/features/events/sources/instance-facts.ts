@@ -13,7 +13,7 @@ export interface HealthFact extends Health {
 }
 
 export interface InstanceFact extends Partial<
-  Pick<ServiceInstance & { host?: string }, 'address' | 'host' | 'incarnation' | 'port' | 'version'>
+  Pick<ServiceInstance, 'address' | 'host' | 'incarnation' | 'port' | 'version'>
 > {
   /** Differs for each registration under the same id. */
   readonly registration: number;
@@ -26,7 +26,7 @@ export interface InstanceFact extends Partial<
 const SEVERITY = { unknown: 0, passing: 1, warning: 2, failing: 3 } as const;
 const UNKNOWN: Health = { health: 'unknown' };
 
-export function instanceFactOf(instance: RegisteredInstance & { host?: string }, { stat }: Znode): InstanceFact {
+export function instanceFactOf(instance: RegisteredInstance, { stat }: Znode): InstanceFact {
   const { address, checks, host, incarnation, lease, port, status, version } = instance;
   const own = checks && withRecord(instance, undefined);
   return {

@@ -17,6 +17,8 @@ import { type FactChange, type Facts, intact, type Source } from './source.js';
 type Step = Pick<EventDraft, 'author' | 'kind' | 'reason' | 'text'> & { readonly of: Partial<InstanceFact> };
 type Availability = ReturnType<typeof availabilityIn>;
 
+const UNREAD: InstanceFact = { registration: 0, status: 'UP' };
+
 const ENDINGS = {
   left: 'left',
   lost: 'was lost',
@@ -53,7 +55,7 @@ export class RegistrySources {
     this.instances = {
       pattern: layout.instance('*', '*'),
       isShared: ([service]) => registry.isWatching(service!),
-      unread: { registration: 0, status: 'UP' },
+      unread: UNREAD,
       factOf: (znode, [service, id]) => instanceFactOf(decodeInstance(service!, id!, znode.data), znode),
       describe: (change, facts) => this.#instanceChanged(change, facts),
     };
@@ -70,7 +72,9 @@ export class RegistrySources {
     const { after, before, names } = change;
     const [service, id] = names as [string, string];
     const record = facts.get<HealthFact>(this.#layout.record(service, 'health', id));
-    const same = before?.registration === after?.registration ? before : undefined;
+    // A read may still arrive for a znode that was taken for unread.
+    const isSame = after !== undefined && [after.registration, UNREAD.registration].includes(before?.registration ?? NaN);
+    const same = isSame ? before : undefined;
     const steps: Step[] = [];
     if (before !== undefined && same === undefined) {
       const ending = this.#endingOf(change);
@@ -128,7 +132,7 @@ function preservationSource(layout: Layout): Source<Partial<InstanceFact>> {
     pattern: layout.record('*', 'vanished', '*'),
     factOf({ data }, [service, id]) {
       const { instance, verdict } = intact(decodeVanishedRecord(service!, id!, data));
-      const { address, host, incarnation }: Partial<InstanceFact> = instance;
+      const { address, host, incarnation } = instance;
       return verdict === 'dead' ? undefined : { address, host, incarnation };
     },
     describe({ after, before, names }) {
