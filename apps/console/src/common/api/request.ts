@@ -22,6 +22,8 @@ export async function send(to: string, options: RequestOptions = {}): Promise<Re
   const request: RequestInit = {
     method,
     headers: {
+      // Otherwise an open page would count as a caller, and drains would wait for it.
+      'Corral-Caller': 'kind=observer',
       ...(token !== undefined && { Authorization: `Bearer ${token}` }),
       ...(body !== undefined && { 'Content-Type': 'application/json' }),
       ...headers,

@@ -47,7 +47,7 @@ export function HealthChart({ marks, steps, toMs }: HealthChartProps): React.JSX
         <path d={line} fill="none" stroke={color('teal-filled')} strokeWidth={2} />
         {marks.map((mark) => {
           const at = x(mark.atMs);
-          const end = Math.max(at, LABEL_WIDTH);
+          const end = at < LABEL_WIDTH ? at + LABEL_WIDTH : at;
           const row = freeUntil.findIndex((free) => end <= free);
           if (row >= 0) freeUntil[row] = end - LABEL_WIDTH;
           return (
@@ -60,7 +60,12 @@ export function HealthChart({ marks, steps, toMs }: HealthChartProps): React.JSX
                 strokeDasharray="4 3"
               />
               {row >= 0 && (
-                <text x={end - 4} y={10 + row * LABEL_HEIGHT} textAnchor="end" fill={color('text')}>
+                <text
+                  x={end > at ? at + 4 : at - 4}
+                  y={10 + row * LABEL_HEIGHT}
+                  textAnchor={end > at ? 'start' : 'end'}
+                  fill={color('text')}
+                >
                   {labelOf(mark)}
                 </text>
               )}

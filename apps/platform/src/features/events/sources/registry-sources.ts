@@ -73,7 +73,8 @@ export class RegistrySources {
     const [service, id] = names as [string, string];
     const record = facts.get<HealthFact>(this.#layout.record(service, 'health', id));
     // A read may still arrive for a znode that was taken for unread.
-    const isSame = after !== undefined && [after.registration, UNREAD.registration].includes(before?.registration ?? NaN);
+    const isSame =
+      after !== undefined && [after.registration, UNREAD.registration].includes(before?.registration ?? NaN);
     const same = isSame ? before : undefined;
     const steps: Step[] = [];
     if (before !== undefined && same === undefined) {
