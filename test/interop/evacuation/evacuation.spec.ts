@@ -7,19 +7,22 @@ import { silentLogger } from '@corral/primitives';
 import { Registry } from '@corral/registry';
 import { ShardGroup } from '@corral/sharding';
 import { existsSync, rmSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { postgres } from '../../databases/harness/databases.js';
 import { makeHome, PORTS } from '../../databases/harness/host.js';
 import { Writer } from '../../databases/harness/writer.js';
 import { returnPorts, takeFreePorts } from '../../harness/free-ports.js';
 import { describeWith } from '../../harness/requirements.js';
 import { inheritedEnvironment, TestProcess } from '../../harness/test-process.js';
-import { until } from '../../harness/until.js';
+import { until as poll } from '../../harness/until.js';
 import { needsMeshTools } from '../mesh/tools.js';
 import { Load, SERVICES } from './load.js';
 import { AUTH, CORRAL, Machine, NGINX, NUMBERS, PORT_NAMES, type Ports } from './machine.js';
 
 const WAIT_MS = 120_000;
 const TEST_MS = 400_000;
+/** The probes are costly, and share the machine with about 40 processes. */
+const until: typeof poll = (what, probe, ...rest) => poll(what, () => delay(400).then(probe), ...rest);
 const needsNginx = (): string | undefined => (existsSync(NGINX) ? undefined : `${NGINX} is missing`);
 
 describeWith('three hosts under load', [needsMeshTools, needsNginx, postgres.whyMissing], () => {

@@ -55,6 +55,8 @@ export class Machine {
     this.#write('member/myid', String(number));
     const lines = [
       ...['tickTime=1000', 'initLimit=20', 'syncLimit=10', 'admin.enableServer=false', 'maxClientCnxns=0'],
+      // Connections between loopback addresses come from this one.
+      'corral.peerAddresses=127.0.0.1',
       `dataDir=${this.#directory}/member`,
       `DigestAuthenticationProvider.superDigest=${SUPER_DIGEST}`,
       ...NUMBERS.map(

@@ -184,8 +184,7 @@ export class DnsAnswers {
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
     const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
-      if (state?.instances.size)
-        this.#sources.callers.sawRead(subject.service, 'dns', 'DNS clients', (this.#ttlS + DNS_CACHE_S) * 1000);
+      if (state?.instances.size) this.#sawRead(subject.service);
       const instances = chooseInstances(state?.instances.values() ?? [], subject, this.#random, registry.region);
       if (type === 'SRV') return serviceRecords(instances, subject.portName, options);
       if (subject.portName !== undefined) return { answers: [] };
@@ -219,6 +218,7 @@ export class DnsAnswers {
       service === undefined
         ? undefined
         : await services.during(service, ensemble.deadline(), async ({ state }) => {
+            this.#sawRead(service);
             const usable = [...(state?.instances.values() ?? [])].filter((each) => consulStatusOf(each) !== 'critical');
             return chooseInstances(usable, { tags: tag === undefined ? [] : [tag] }, this.#random, registry.region);
           });
@@ -226,6 +226,10 @@ export class DnsAnswers {
     if (instances !== undefined && (instances.length > 0 || roles.length === 0)) return instances;
     const status = await groups.find(name);
     return status === undefined ? instances : this.#rotated(roles.flatMap((role) => endpointsOf(status, role)));
+  }
+
+  #sawRead(service: string): void {
+    this.#sources.callers.sawRead(service, 'dns', 'DNS clients', (this.#ttlS + DNS_CACHE_S) * 1000);
   }
 
   /** Tells callers how long they may remember that there is nothing. */

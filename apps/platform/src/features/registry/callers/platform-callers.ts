@@ -117,7 +117,9 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
         });
     }
     const listed = new Set(rows.map(({ name }) => name));
-    for (const [name, { kind, untilMs }] of readers) {
+    // Consul's names ignore case.
+    const folded = this.#services.get(service.toLowerCase())?.readers ?? [];
+    for (const [name, { kind, untilMs }] of new Map([...folded, ...readers])) {
       if (untilMs > nowMs && !listed.has(name)) rows.push({ name, kind, confirms: false, hasReleased: false });
     }
     const evidence = [...reports].map(([key, { confirms = true, released = [], revision, sequence }]) => ({

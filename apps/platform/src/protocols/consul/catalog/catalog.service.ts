@@ -3,6 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { anyGrant } from '../../../core/operations/operation.decorator.js';
 import { type Caller, mayDo, type Subject } from '../../../core/security/access.js';
 import { authorize } from '../../../core/security/authorize.js';
+import { PlatformCallers } from '../../../features/registry/callers/platform-callers.js';
 import { type Answer, jsonAnswer } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import { BlockingQueries } from '../queries/blocking-queries.js';
@@ -10,6 +11,9 @@ import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
 import type { Indexed } from '../queries/indexed-view.js';
 import type { CatalogQuery } from './catalog-queries.js';
 import { Catalog } from './catalog.js';
+
+/** Longer than the longest blocking query. */
+const CALLER_MS = 660_000;
 
 const render = ({ value }: Indexed<Answer>): Answer => value;
 
@@ -29,12 +33,14 @@ export class CatalogService {
   constructor(
     private readonly catalog: Catalog,
     private readonly queries: BlockingQueries,
+    private readonly callers: PlatformCallers,
   ) {}
 
   async read(call: ConsulCall, query: CatalogQuery): Promise<void> {
     const { caller, name, path } = call;
     if (name === '' && path.endsWith('/')) throw invalidField('the path', 'must end with a name');
     authorize(caller, 'reader', query.isOfService ? subjectNamed(caller, name) : anyGrant());
+    if (query.isOfService) this.callers.sawRead(name.toLowerCase(), 'poll', 'Consul clients', CALLER_MS);
     const loading = this.catalog.loading();
     if (loading !== undefined) await loading;
     await this.catalog.views.during(caller, this.#define(call, query), (view) =>

@@ -1,0 +1,20 @@
+import { describe, expect, it } from '@jest/globals';
+import { askDns } from '../support/ask-dns.js';
+import { TwoPlatforms } from '../support/two-platforms.js';
+import { CONSUL_ON, ConsulCaller } from './consul-caller.js';
+
+describe('callers that cannot confirm a drain', () => {
+  const two = new TwoPlatforms({ ...CONSUL_ON, CORRAL_PLATFORM_DNS_ENABLED: 'true' });
+  const route = '/v1/registry/services/shop-web';
+
+  it("include the clients of DNS and of Consul's API at another platform", async () => {
+    await two.apis[1].send('PUT', `${route}/static-instances/a`, { address: '127.0.0.1', port: 80 });
+    await two.stage.sleep(1000);
+    await new ConsulCaller(two, { platform: 1 }).health('SHOP-WEB');
+    await askDns(two.platforms[1], 'shop-web.service.consul', 'A');
+    expect((await two.apis[0].get(`${route}/callers`)).body.callers).toMatchObject([
+      { name: 'Consul clients', confirms: false },
+      { name: 'DNS clients', confirms: false },
+    ]);
+  });
+});
