@@ -12,7 +12,7 @@ import { median } from './statistics.js';
 import type { Figure } from './table.js';
 
 const CALLERS = 100;
-const DRAINS = 15;
+const DRAINS = 9;
 const CALL_MS = 10;
 const INSTANCE = { service: 'pricing', address: '127.0.0.1', port: 1 };
 /** The defaults of Nest's shutdown. */

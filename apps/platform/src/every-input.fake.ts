@@ -87,6 +87,7 @@ const instance = {
   weight: 2.5,
   version: '1.0',
   incarnation: 'run-1',
+  host: 'web-3',
   status: 'UP',
   check: { kind: 'http' },
   checks: [{ name: 'db', kind: 'ttl' }],
