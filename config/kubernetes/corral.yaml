@@ -155,6 +155,9 @@ spec:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
           args: [corral, platform, /conf/platform.yaml]
+          env:
+            # What `corral evacuate` calls this host.
+            - { name: CORRAL_HOST_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
           ports:
             - { name: http, containerPort: 8181 }
             - { name: grpc, containerPort: 8182 }

@@ -80,7 +80,11 @@ describeWith('the chart', [needsHelm], () => {
       podWith({ containers: [{ env: expect.arrayContaining(env) }] }),
     );
     expect(resourceOf(text, 'Deployment', 'corral-platform')).toMatchObject(
-      podWith({ containers: [{ env, lifecycle: { preStop: { exec: { command: ['sleep', '5'] } } } }] }),
+      podWith({
+        containers: [
+          { env: expect.arrayContaining(env), lifecycle: { preStop: { exec: { command: ['sleep', '5'] } } } },
+        ],
+      }),
     );
     expect(render('--set', 'platformPreStopSeconds=0')).not.toContain('preStop');
   });

@@ -53,11 +53,11 @@ spec:
         - name: platform
           {{- include "corral.container" . | nindent 10 }}
           args: [corral, platform, /conf/platform.yaml]
-          {{- if or .Values.tracingEndpoint .Values.platformEnv }}
           env:
+            # What `corral evacuate` calls this host.
+            - { name: CORRAL_HOST_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
             {{- include "corral.tracing" . }}
             {{- include "corral.env" .Values.platformEnv }}
-          {{- end }}
           ports:
             - { name: http, containerPort: 8181 }
             - { name: grpc, containerPort: 8182 }
