@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { answerSurveys, readMembers, Survey, type SurveyState } from '@corral/client/internal';
+import { answerSurveys, readMembers, Survey, type SurveyState, transferLeadership } from '@corral/client/internal';
 import { TestEnsemble } from '@corral/client/testing';
 import { OpCode, Perms } from '@corral/model';
 
@@ -75,12 +75,14 @@ describe('a survey', () => {
     expect([(await ask()).gap, asker.state]).toEqual(['unsupported', 'connected']);
   });
 
-  it('tells the leader, also after a change', async () => {
-    const leaders = async () => (await ensemble.result(readMembers(asker))).filter(({ state }) => state === 'leading');
-    const before = await leaders();
-    ensemble.restart();
-    await ensemble.pass(5000);
-    const after = await leaders();
-    expect([before.length, after.length, after[0]?.id === before[0]?.id]).toEqual([1, 1, false]);
+  it('tells the leader after each handover', async () => {
+    ensemble = new TestEnsemble({ skipAcl: true });
+    asker = await ensemble.connect();
+    for (const id of [1, 2]) {
+      await ensemble.result(transferLeadership(asker, id));
+      await ensemble.pass(5000);
+      const members = await ensemble.result(readMembers(asker));
+      expect(members.filter(({ state }) => state !== 'following')).toMatchObject([{ id, state: 'leading' }]);
+    }
   });
 });

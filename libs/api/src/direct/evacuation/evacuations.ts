@@ -50,8 +50,10 @@ export class Evacuations {
   }
 
   async evacuate(request: HostRef & EvacuateDto, author: string, call: Call): Promise<Evacuation> {
-    if (request.dryRun === true)
-      return refusalOrPlan(await this.#propose(request, author, await this.#records.read(call), call));
+    const stored = await this.#records.read(call);
+    if (request.dryRun === true) return refusalOrPlan(await this.#propose(request, author, stored, call));
+    // An unknown host is rejected before the lock writes anything.
+    if (recordOf(request.host, stored) === undefined) await this.#propose(request, author, stored, call);
     return this.#locked(request.host, call, async (held) => {
       await this.#finishUndo(request.host, held);
       const { isAdmitted, look } = await compareAndSet(() => this.#admit(request, author, held));
@@ -76,7 +78,8 @@ export class Evacuations {
     });
   }
 
-  undo(host: string, author: string, call: Call): Promise<void> {
+  async undo(host: string, author: string, call: Call): Promise<void> {
+    if (recordOf(host, await this.#records.read(call)) === undefined) throw notEvacuated(host);
     return this.#locked(host, call, async (held) => {
       const record = recordOf(host, await this.#records.read(held));
       if (record === undefined) throw notEvacuated(host);

@@ -96,7 +96,7 @@ export class EvacuationRecords {
 
 /** To skip a damaged record would count its host as available. */
 function recordIn(path: string, data: Buffer): EvacuationRecord {
-  const record = decodeRecord(data.toString()) as EvacuationRecord | undefined;
+  const record = decodeRecord<EvacuationRecord>(data.toString());
   const lists = [record?.names, record?.keptInstances, record?.drainedWorkers];
   if (typeof record?.host === 'string' && lists.every((list) => Array.isArray(list))) return record;
   throw new ProblemError(
