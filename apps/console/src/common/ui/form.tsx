@@ -48,5 +48,10 @@ export function Form(props: FormProps): React.JSX.Element {
 
 /** Opens a form above the page. It is given what closes it. */
 export function openForm(title: string, form: (close: () => void) => ReactNode, size: 'lg' | 'md' | 'xl' = 'md'): void {
-  const id = modals.open({ title, size, children: form(() => modals.close(id)) });
+  const id = modals.open({
+    title,
+    size,
+    closeButtonProps: { 'aria-label': 'Close' },
+    children: form(() => modals.close(id)),
+  });
 }
