@@ -109,7 +109,8 @@ export class Incidents {
   }
 
   async #flipCheck(instance: Instance): Promise<void> {
-    const health = (instance.isFailing = !instance.isFailing) ? 'failing' : 'passing';
+    instance.isFailing = !instance.isFailing;
+    const health = instance.isFailing ? 'failing' : 'passing';
     await instance.registration.report('self', { health, reason: 'disk full' });
     this.expect(`check.${health}`, instance.id);
   }

@@ -54,13 +54,8 @@ export function registryOperations(
       await changed(which, call, 'deregistered');
     },
     changeAvailability: async ({ id, service, ...change }, { actor, signal }) => {
-      const changing = changeAvailability(
-        client,
-        registry,
-        { id, service },
-        change,
-        (act) => journal.record(act, actor.name),
-        actor.name,
+      const changing = changeAvailability(client, registry, { id, service }, { ...change, author: actor.name }, (act) =>
+        journal.record(act, actor.name),
       );
       if (!(await unlessAborted(changing, signal))) throw noInstance({ id, service });
       const view = registry.observe(service);

@@ -48,7 +48,7 @@ export function packList(list: readonly unknown[]): Buffer {
 export function unpackLists<Item>(data: Buffer): Item[][] {
   try {
     const lines = gunzipSync(data, { maxOutputLength: UNPACKED_BYTES_MAX }).toString('utf8').trimEnd().split('\n');
-    return lines.map((line) => JSON.parse(line) as Item[]).filter(Array.isArray);
+    return lines.map((line) => JSON.parse(line) as Item[]).filter((list) => Array.isArray(list));
   } catch {
     return [];
   }

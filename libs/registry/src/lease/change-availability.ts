@@ -19,9 +19,8 @@ export async function changeAvailability(
   client: Client,
   registry: Registry,
   instance: { readonly service: string; readonly id: string },
-  change: OperatorChange,
+  { author, ...change }: OperatorChange & { readonly author?: string },
   record: (act: JournalAct) => void,
-  author?: string,
 ): Promise<boolean> {
   if (!(await write(client, registry, instance, change, author))) return false;
   const verb = change.status === 'DRAINING' ? 'drained' : 'changed status or weight of';

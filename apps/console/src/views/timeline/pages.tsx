@@ -1,5 +1,6 @@
 import { Autocomplete, Button, Checkbox, Group, NativeSelect, SimpleGrid } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
+import { useEffect } from 'react';
 import { EventList } from '../../common/events/event-list.js';
 import { useEvents } from '../../common/events/use-events.js';
 import { useSummary } from '../../common/registry/summary.js';
@@ -50,10 +51,7 @@ export default function TimelinePage(): React.JSX.Element {
   });
   const services = useSummary().data?.services.map((each) => each.service) ?? [];
   const hosts = useHosts().data?.hosts.map((each) => each.host) ?? [];
-  const turnTo = (next: string): void => {
-    setCursor(next);
-    window.scrollTo(0, 0);
-  };
+  useEffect(() => void window.scrollTo(0, 0), [cursor]);
   const storms = (
     <Checkbox
       size="xs"
@@ -94,12 +92,12 @@ export default function TimelinePage(): React.JSX.Element {
       </Card>
       <Group>
         {cursor !== '' && (
-          <Button variant="default" onClick={() => turnTo('')}>
+          <Button variant="default" onClick={() => setCursor('')}>
             Newest
           </Button>
         )}
         {events.data?.hasMore === true && (
-          <Button variant="default" onClick={() => turnTo(String(events.data?.cursor))}>
+          <Button variant="default" onClick={() => setCursor(String(events.data?.cursor))}>
             Older
           </Button>
         )}

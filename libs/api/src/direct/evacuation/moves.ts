@@ -70,7 +70,7 @@ export class Moves {
     const { client, journal } = this.parts;
     signal?.throwIfAborted();
     await unlessAborted(
-      changeAvailability(client, this.registry, instance, { status }, (act) => journal.record(act, author), author),
+      changeAvailability(client, this.registry, instance, { status, author }, (act) => journal.record(act, author)),
       signal,
     );
   }

@@ -1,6 +1,6 @@
 import { Failover, type Transition } from '@corral/failover';
 import { EventLog, Journal } from '@corral/recipes/internal';
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { inBatches } from '../../../core/in-batches.js';
 import type { Call } from '../../../core/operations/call.js';
@@ -19,6 +19,7 @@ const SHARED_MS = 2_000;
 /** Puts together what the ensemble knows of the recent past. */
 @Injectable()
 export class ChangesService {
+  @Inject(EventLog) private readonly log!: EventLog;
   #last: { readonly atMs: number; readonly changes: Promise<readonly ChangeView[]> } | undefined;
 
   constructor(
@@ -27,7 +28,6 @@ export class ChangesService {
     private readonly failover: Failover,
     private readonly registrations: Registrations,
     private readonly journal: Journal,
-    private readonly log: EventLog,
   ) {}
 
   /** Newest first. */
