@@ -29,6 +29,8 @@ export class MemoryTreeStore implements TreeStore {
   #live: Contents;
   #durable: Contents;
   #flushing: Contents | undefined;
+  /** The paths whose record or children differ from the last copy. Simulations flush every virtual second, mostly without a change. */
+  readonly #changed = new Set<string>();
 
   constructor(options: { readonly flushesLater?: boolean } = {}) {
     this.#flushesLater = options.flushesLater ?? false;
@@ -45,9 +47,10 @@ export class MemoryTreeStore implements TreeStore {
   }
 
   insert(path: string, znode: NewRecord): void {
-    this.#live.records.set(path, newRecord(znode, allocate));
+    this.put(path, newRecord(znode, allocate));
     if (path === ROOT_PATH) return;
     const parent = parentPath(path);
+    this.#changed.add(path).add(parent);
     const names = this.#live.children.get(parent);
     if (names === undefined) this.#live.children.set(parent, new Set([nodeName(path)]));
     else names.add(nodeName(path));
@@ -55,11 +58,13 @@ export class MemoryTreeStore implements TreeStore {
 
   put(path: string, record: ZnodeRecord): void {
     this.#live.records.set(path, record);
+    this.#changed.add(path);
   }
 
   remove(path: string): void {
     this.#live.records.delete(path);
     const parent = parentPath(path);
+    this.#changed.add(path).add(parent);
     const names = this.#live.children.get(parent);
     if (names?.delete(nodeName(path)) === true && names.size === 0) this.#live.children.delete(parent);
   }
@@ -114,7 +119,8 @@ export class MemoryTreeStore implements TreeStore {
   /** Makes all writes and the state durable, or starts to, unless a flush is running. */
   flush(): void {
     if (this.#flushing !== undefined) return;
-    this.#flushing = copyOf(this.#live);
+    this.#flushing = copyOfChanges(this.#live, this.#durable, this.#changed);
+    this.#changed.clear();
     if (!this.#flushesLater) this.completeFlush();
   }
 
@@ -140,6 +146,7 @@ export class MemoryTreeStore implements TreeStore {
   /** Simulates a crash: discards everything since the last flush. */
   crash(): void {
     this.#flushing = undefined;
+    this.#changed.clear();
     const found = copyOf(this.#durable);
     Object.assign(this.state, found.state);
     this.#live = { ...found, state: this.state };
@@ -167,5 +174,25 @@ function copyOf(contents: Contents): Contents {
     children: new Map([...contents.children].map(([path, names]) => [path, new Set(names)])),
     sessions: new Map(contents.sessions),
     owned: new Map(contents.owned),
+  };
+}
+
+/** A copy of `live` that shares what is unchanged with the copy before. Copies are never modified. */
+function copyOfChanges(live: Contents, before: Contents, changed: ReadonlySet<string>): Contents {
+  const updated = <T>(copies: Map<string, T>, originals: Map<string, T>, copy: (original: T) => T): Map<string, T> => {
+    const result = changed.size === 0 ? copies : new Map(copies);
+    for (const path of changed) {
+      const original = originals.get(path);
+      if (original === undefined) result.delete(path);
+      else result.set(path, copy(original));
+    }
+    return result;
+  };
+  return {
+    state: { ...live.state },
+    records: updated(before.records, live.records, (record) => new Uint8Array(record)),
+    children: updated(before.children, live.children, (names) => new Set(names)),
+    sessions: new Map(live.sessions),
+    owned: new Map(live.owned),
   };
 }
