@@ -4,7 +4,7 @@ import { type HealthState, type Probe, stepHealth } from '@corral/probes';
 import { messageOf } from './errors.js';
 import type { RunOptions, Timing } from './options.js';
 import type { Registrar } from './registrar.js';
-import { pause, withLimit } from './waiting.js';
+import { pause, within, withLimit } from './waiting.js';
 
 const THRESHOLDS = { rise: 2, fall: 3 };
 const STARTING_INTERVAL_MS = 250;
@@ -61,7 +61,7 @@ export class Presence {
   async drain(skip: AbortSignal): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
-    await Promise.race([this.#registrar.set('DRAINING'), pause(this.#clock, this.#timing.drainMs, skip)]);
+    await within(this.#clock, this.#timing.drainMs, this.#registrar.set('DRAINING'), skip);
     const { confirmWithinMs, drainMs: graceMs } = this.#timing;
     if (confirmWithinMs === undefined) return pause(this.#clock, graceMs, skip);
     const { awaitDrain } = await import('./await-drain.js');
