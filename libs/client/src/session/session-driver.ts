@@ -196,7 +196,7 @@ export class SessionDriver {
     this.#connection = undefined;
     this.session.reset();
     this.#dialer.again();
-    this.#scheduleAttempt(false);
+    this.#scheduleAttempt(true);
   }
 
   /** Credentials are sent first, then watches, then requests. */
