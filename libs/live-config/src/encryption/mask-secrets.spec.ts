@@ -24,6 +24,7 @@ it.each([
   [URL, `${URL} is down`, '*** is down'],
   [URL, `postgres: wrong password ${PASSWORD} for cart`, 'postgres: wrong password *** for cart'],
   ['host=db password=hunter2 user=cart', 'db rejects hunter2', 'db rejects ***'],
+  ['Quokka7734#Wombat991', "unknown keyword 'Quokka7734'", "unknown keyword '***'"],
   ['abc', 'abc is too short to be masked', 'abc is too short to be masked'],
   ['aaaa', 'aaaaa', '***'],
 ])('masks %s in "%s"', (secret, text, masked) => {

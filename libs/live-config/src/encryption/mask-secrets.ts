@@ -4,6 +4,9 @@
 const SECRET_LENGTH_MIN = 4;
 /** A secret that was cut is recognized by so many of its first or last characters. Fewer would match `postgres://`. */
 const EXCERPT_LENGTH_MIN = 12;
+/** A parser of configuration files cuts a password at these, and quotes one piece. */
+const DELIMITERS = /[\s#;,"'`$\\{}]+/;
+const PASSWORD_LENGTH_MAX = 128;
 const URL_PASSWORD = /:\/\/[^/:\s]*:(\S+)@/g;
 const NAMED_PASSWORD = /(?:pass(?:word|wd)?|pwd|secret|token|key)"?\s*[=:]\s*["']?([^\s"';&]+)/gi;
 const JSON_ESCAPE = /\\(?:u[\da-fA-F]{4}|["'\\/bfnrt])/g;
@@ -43,7 +46,8 @@ function partsOf(secret: string): string[] {
       : [...line.matchAll(URL_PASSWORD), ...line.matchAll(NAMED_PASSWORD)].map((match) => match[1]!),
   );
   const decoded = passwords.map((password) => password.replace(PERCENT_ESCAPE, percentDecoded));
-  return [secret, secret.replaceAll(/\s+/g, ' ').trim(), ...passwords, ...decoded];
+  const words = secret.length > PASSWORD_LENGTH_MAX ? [] : secret.split(DELIMITERS);
+  return [secret, secret.replaceAll(/\s+/g, ' ').trim(), ...passwords, ...decoded, ...words];
 }
 
 /** Where the text has the secret, its beginning or its end. */
