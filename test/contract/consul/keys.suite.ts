@@ -35,6 +35,7 @@ describe("keys of Consul's API", () => {
       'shop/till/motd': 'hello',
       'shop/till/rate': '1.10',
     });
+    expect(valuesOf(await first.get('kv/shop/till/db.pool'))).toEqual({ 'shop/till/db.pool': '4' });
     expect(valuesOf(await first.get('kv/shop/till,eu/?recurse'))).toEqual({
       'shop/till,eu/currency': 'EUR',
       'shop/till,eu/db/pool': '8',

@@ -47,7 +47,7 @@ export class ReleaseKeys {
   }
 
   get(key: string): Pair[] {
-    const value = this.#listed.get(key) ?? this.#unlisted.get(key)?.();
+    const value = this.#listed.get(key) ?? this.#unlisted.get(key)?.() ?? this.#listed.get(nested(key));
     return value === undefined ? [] : [[key, value]];
   }
 
@@ -67,6 +67,13 @@ export class ReleaseKeys {
     if (dataFormat !== 'none') this.#listed.set(`${context}/data`, files[dataFormat]());
   }
 }
+
+/** A dot in a key nests, so a key that was `log.level` in Consul is listed as `log/level`. */
+const nested = (key: string): string =>
+  key
+    .split('/')
+    .map((part, index) => (index < 2 ? part : part.replaceAll('.', '/')))
+    .join('/');
 
 /** A property without its list indexes: a list is replaced whole. */
 const stemOf = (name: string): string => name.replace(/\[\d+\].*/s, '');
