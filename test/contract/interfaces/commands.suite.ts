@@ -42,6 +42,15 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(await json(`config get ${scope}`)).toMatchObject({ debug: 'off', tag: '1.10' });
     });
 
+    it('warns that a later document overrides a value', async () => {
+      const scope = `${way}/overridden`;
+      const warningOf = async (value: string) =>
+        (await stage.corral(['config', 'set', scope, value], environment())).stderr;
+      await text(`config set ${scope} log.level=info --document properties`);
+      expect(await warningOf('log.level=debug')).toContain('add --document properties');
+      expect(await warningOf('log.file=out')).toBe('');
+    });
+
     it('warns that a rollback to release 0 empties the scope', async () => {
       const scope = `${way}/emptied`;
       const warningOf = async (release: string) =>

@@ -3,6 +3,7 @@ import { checkScope } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
+import { warnIfOverridden } from './overridden-values.js';
 import { isRespelled, type SettableFormat, setValue } from './set-value.js';
 import { editableDocument, warnIfSimilar, withStore } from './with-store.js';
 
@@ -35,6 +36,13 @@ export function defineSet(parent: Command): void {
         for (const one of values.filter(({ value }) => format !== 'properties' && isRespelled(value))) {
           console.error(`corral: ${one.name} is set to a string; write a number without trailing zeros or an exponent`);
         }
+        if (status.release > 0)
+          await warnIfOverridden(
+            store,
+            scope,
+            key,
+            values.map((one) => one.name),
+          );
         const changes = [
           { ...key, format, content: values.reduce((text, one) => withValue(text, one, format), content) },
         ];

@@ -20,6 +20,11 @@ export async function runServer(file: string | undefined): Promise<void> {
 async function preparePlatform(file: string | undefined): Promise<StartCompanion | undefined> {
   const { checkPlatformFiles, loadPlatformConfiguration } = await import('@corral/platform/internal');
   const config = await loadPlatformConfiguration({ file, environment: process.env });
+  if (file !== undefined && config.enabled === undefined) {
+    const { groupsIn } = await import('../../start/settings-groups.js');
+    if (groupsIn(file).includes('platform'))
+      console.error(`corral: no platform starts, because ${file} lacks platform.enabled`);
+  }
   if (!(config.enabled ?? file === undefined)) return undefined;
   await checkPlatformFiles(config);
   return (member) => startPlatformBeside(config, member);

@@ -5,7 +5,7 @@ import { parseCredentials } from '@corral/client/internal';
 import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { parse } from 'yaml';
+import { groupsIn } from '../../start/settings-groups.js';
 import { type Facts, joinFacts, type PartialFacts } from '../facts.js';
 import { isDenied } from '../probes/read-tree.js';
 import type { Credentials } from './client-port.js';
@@ -75,15 +75,6 @@ export async function surveyDefaults(own: Credentials): Promise<Facts> {
     ports: facts.ports?.filter(({ isAnswering }) => isAnswering) ?? [],
   }));
   return joinFacts(undefined, [...(await surveyCoordinator(config, own)), ...answering]);
-}
-
-/** The names of the groups at the top. An invalid file has none, and its loader says why. */
-function groupsIn(file: string): string[] {
-  try {
-    return Object.keys((parse(readFileSync(file, 'utf8')) as object | null) ?? {});
-  } catch {
-    return [];
-  }
 }
 
 /** What the platform itself uses, unless the operator says otherwise. */
