@@ -28,9 +28,9 @@ const ENDINGS = {
 } as const;
 
 const STATUSES = {
-  UP: { kind: 'instance.up', text: 'was set up' },
+  UP: { kind: 'instance.up', text: 'is UP again' },
   DRAINING: { kind: 'instance.draining', text: 'is draining' },
-  DOWN: { kind: 'instance.down', text: 'was set down' },
+  DOWN: { kind: 'instance.down', text: 'is DOWN' },
 } as const;
 
 const CHECKS = {
