@@ -183,7 +183,7 @@ export class Tenure {
     signal.throwIfAborted();
     const wanted = context.replication.synchronousCount;
     const isShort = (context.recorded?.synchronousCount ?? wanted) < wanted;
-    const short = isShort ? `synchronousCount is ${wanted}, and so many standbys have not caught up yet` : undefined;
+    const short = isShort ? `synchronousCount is ${wanted}, but fewer standbys have caught up` : undefined;
     const before = this.#condition && JSON.stringify({ ...this.#condition, notes: undefined });
     this.#condition = { ...condition, notSynchronous: condition.notSynchronous ?? short };
     // Notes change all the time, and wait for the next report of the position.
