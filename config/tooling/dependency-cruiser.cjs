@@ -17,8 +17,8 @@ const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.ts$';
 const NEST_USERS = [
   '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/e2e/nest/|test/smoke/|test/bench/peers/)',
-  // Nest applications that take part in rollouts.
-  '^test/(contract/config/nest\\.suite|soak/rollouts/nest-service)\\.ts$',
+  // Nest applications that take part in rollouts and evacuations.
+  '^test/(contract/config/nest\\.suite|soak/rollouts/nest-service|interop/evacuation/pricing)\\.ts$',
   // Its X.509 library requires reflect-metadata.
   '^libs/identity/src/x509\\.ts$',
 ];

@@ -6,10 +6,7 @@ import type { Client } from '@corral/client';
 import type { Failover } from './failover.js';
 import { type Actor, FailoverStage, GROUP, SESSION_TIMEOUT_MS } from './failover-stage.fake.js';
 
-const LISTED = listedZnodes(
-  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
-  'Failover znodes',
-);
+const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Failover znodes');
 
 let stage: FailoverStage;
 let operator: Client;

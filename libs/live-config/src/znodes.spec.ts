@@ -14,10 +14,7 @@ import type { ConfigStore } from './store/config-store.js';
 import type { ConfigSubscription } from './subscription/config-subscription.js';
 import type { ConfigSnapshot } from './subscription/types.js';
 
-const LISTED = listedZnodes(
-  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
-  'Configuration znodes',
-);
+const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Configuration znodes');
 /** Does not compress below its entropy, and needs two znodes. */
 const BIG = randomBytes(limits.znodeBytesMax + 1).toString('base64');
 const yaml = (content: string) => [{ name: 'main', format: 'yaml', content }] as const;

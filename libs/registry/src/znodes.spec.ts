@@ -9,10 +9,7 @@ import { changeAvailability } from './lease/change-availability.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
 import { type Actor, collect, RegistryStage } from './registry-stage.fake.js';
 
-const LISTED = listedZnodes(
-  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
-  'Registry znodes',
-);
+const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Registry znodes');
 const TTL_MS = 600_000;
 const spec = (id: string) => ({ service: 'web', id, address: '127.0.0.1', port: 80 });
 

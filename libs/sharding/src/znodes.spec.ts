@@ -5,10 +5,7 @@ import type { Client } from '@corral/client';
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
 import { SESSION_TIMEOUT_MS, ShardingStage } from './sharding-stage.fake.js';
 
-const LISTED = listedZnodes(
-  readFileSync(new URL('../README.md', import.meta.url), 'utf8'),
-  'Sharding znodes',
-);
+const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Sharding znodes');
 /** An operator who deletes these ends the group. */
 const GROUP_ROOTS = ['/sharding', '/sharding/<group>'];
 /** The session of a worker, or of the controller: nothing tells them in time that another one may begin. */

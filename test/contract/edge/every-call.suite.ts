@@ -61,7 +61,7 @@ const samples = {
     incarnation: 'a1',
     host: 'web-7',
   },
-  Applied: { revision: '1.0', error: '' },
+  Applied: { revision: '1.0', error: '', harmful: true, unconfirmed: true },
   Change: change,
   Wait: { share: 1, timeoutMs: 1 },
   PublishRequest: {

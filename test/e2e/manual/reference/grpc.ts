@@ -20,6 +20,10 @@ export function grpcReference(): string {
   return paragraphs([
     INTRODUCTION,
     services.map(({ name }) => linkTo(name)).join(' · '),
-    ...services.flatMap(({ file, name, text }) => [`## ${name}`, `[${file}](../../${PROTOS}/${file})`, codeBlock('protobuf', text)]),
+    ...services.flatMap(({ file, name, text }) => [
+      `## ${name}`,
+      `[${file}](../../${PROTOS}/${file})`,
+      codeBlock('protobuf', text),
+    ]),
   ]);
 }

@@ -29,7 +29,13 @@ interface Operation {
   readonly operationId: string;
   readonly summary?: string;
   readonly description?: string;
-  readonly parameters?: readonly { name: string; in: string; required?: boolean; description?: string; schema?: Schema }[];
+  readonly parameters?: readonly {
+    name: string;
+    in: string;
+    required?: boolean;
+    description?: string;
+    schema?: Schema;
+  }[];
   readonly requestBody?: Message;
   readonly responses: Readonly<Record<string, Message>>;
 }
@@ -56,9 +62,14 @@ export async function httpReference(): Promise<string> {
   return paragraphs([
     INTRODUCTION,
     [...groups, 'Schemas'].map(linkTo).join(' · '),
-    ...groups.flatMap((name) => [`## ${name}`, ...operations.filter(({ group }) => group === name).map(({ text }) => text)]),
+    ...groups.flatMap((name) => [
+      `## ${name}`,
+      ...operations.filter(({ group }) => group === name).map(({ text }) => text),
+    ]),
     '## Schemas',
-    ...Object.keys(components.schemas).sort().map((name) => schemaText(name, components.schemas[name]!)),
+    ...Object.keys(components.schemas)
+      .sort()
+      .map((name) => schemaText(name, components.schemas[name]!)),
   ]);
 }
 
@@ -66,7 +77,10 @@ function operationText(route: string, operation: Operation): string {
   const { description, operationId, parameters = [], requestBody, responses, summary } = operation;
   const rows = (place: string, { content = {}, description: text = '' }: Message): string[][] => {
     const schemas = Object.values(content).flatMap(({ schema }) => schema ?? []);
-    return [[place, '', schemas.map(typeOf).join(' or '), text], ...schemas.flatMap((each) => fieldsOf(each)).map((row) => ['', ...row])];
+    return [
+      [place, '', schemas.map(typeOf).join(' or '), text],
+      ...schemas.flatMap((each) => fieldsOf(each)).map((row) => ['', ...row]),
+    ];
   };
   return paragraphs([
     `### ${operationId}`,
@@ -78,9 +92,16 @@ function operationText(route: string, operation: Operation): string {
       [
         ...parameters
           .filter((each) => each.in !== 'path')
-          .map(({ schema = {}, ...each }) => [each.in, nameOf(each.name, each.required), typeOf(schema), each.description ?? '']),
+          .map(({ schema = {}, ...each }) => [
+            each.in,
+            nameOf(each.name, each.required),
+            typeOf(schema),
+            each.description ?? '',
+          ]),
         ...(requestBody === undefined ? [] : rows('body', requestBody)),
-        ...Object.entries(responses).flatMap(([status, response]) => (status === 'default' ? [] : rows(status, response))),
+        ...Object.entries(responses).flatMap(([status, response]) =>
+          status === 'default' ? [] : rows(status, response),
+        ),
       ],
     ),
   ]);
@@ -88,7 +109,12 @@ function operationText(route: string, operation: Operation): string {
 
 function schemaText(name: string, schema: Schema): string {
   const type = schema.properties === undefined ? `Type: ${typeOf(schema)}` : undefined;
-  return paragraphs([`### ${name}`, schema.description, type, table(['Field', 'Type', 'Description'], fieldsOf(schema))]);
+  return paragraphs([
+    `### ${name}`,
+    schema.description,
+    type,
+    table(['Field', 'Type', 'Description'], fieldsOf(schema)),
+  ]);
 }
 
 /** The fields of objects without a name follow their parent, as `parent.field`. */

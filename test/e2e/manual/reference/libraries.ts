@@ -4,36 +4,63 @@ import ts from 'typescript';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { codeBlock, linkTo, paragraphs } from './markdown.js';
 
-export const LIBRARIES = ['nest', 'registry', 'live-config', 'failover', 'sharding', 'recipes', 'client', 'api', 'platform-client', 'agent'];
+export const LIBRARIES = [
+  'nest',
+  'registry',
+  'live-config',
+  'failover',
+  'sharding',
+  'recipes',
+  'client',
+  'api',
+  'platform-client',
+  'agent',
+];
 
 const SECTIONS = ['Classes', 'Functions and constants', 'Types', 'Errors'] as const;
 
 const entryPoints = (library: string): string[] =>
-  ['index.d.ts', ...(library === 'nest' ? ['test-kit/index.d.ts'] : [])].map((file) => join(repositoryRoot(), 'libs', library, 'dist', file));
+  ['index.d.ts', ...(library === 'nest' ? ['test-kit/index.d.ts'] : [])].map((file) =>
+    join(repositoryRoot(), 'libs', library, 'dist', file),
+  );
 
 let program: ts.Program | undefined;
 
 export function libraryReference(library: string): string {
-  const compiled = (program ??= ts.createProgram(LIBRARIES.flatMap(entryPoints), { module: ts.ModuleKind.NodeNext, noLib: true, types: [] }));
+  const compiled = (program ??= ts.createProgram(LIBRARIES.flatMap(entryPoints), {
+    module: ts.ModuleKind.NodeNext,
+    noLib: true,
+    types: [],
+  }));
   const checker = compiled.getTypeChecker();
   const entries = entryPoints(library)
     .flatMap((file) => checker.getExportsOfModule(checker.getSymbolAtLocation(compiled.getSourceFile(file)!)!))
     .filter(isDocumented)
-    .map((exported) => ({ name: exported.name, symbol: exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported }))
+    .map((exported) => ({
+      name: exported.name,
+      symbol: exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported,
+    }))
     .filter(({ symbol }) => isDocumented(symbol))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
-  const sections = SECTIONS.map((title) => ({ title, members: entries.filter(({ symbol }) => sectionOf(symbol) === title) })).filter(
-    ({ members }) => members.length > 0,
-  );
+  const sections = SECTIONS.map((title) => ({
+    title,
+    members: entries.filter(({ symbol }) => sectionOf(symbol) === title),
+  })).filter(({ members }) => members.length > 0);
   return paragraphs([
     ...sections.map(({ members, title }) => `**${title}:** ${members.map(({ name }) => linkTo(name)).join(', ')}`),
-    ...sections.flatMap(({ members, title }) => [`## ${title}`, ...members.map(({ name, symbol }) => entryText(name, symbol))]),
+    ...sections.flatMap(({ members, title }) => [
+      `## ${title}`,
+      ...members.map(({ name, symbol }) => entryText(name, symbol)),
+    ]),
   ]);
 }
 
 /** Deprecated names are left out, and so are the types that repeat the HTTP reference. */
 const isDocumented = ({ declarations = [] }: ts.Symbol): boolean =>
-  declarations.some((node) => !ts.getJSDocDeprecatedTag(node) && !/\/(?:deprecated|openapi)\.d\.ts$/.test(node.getSourceFile().fileName));
+  declarations.some(
+    (node) =>
+      !ts.getJSDocDeprecatedTag(node) && !/\/(?:deprecated|openapi)\.d\.ts$/.test(node.getSourceFile().fileName),
+  );
 
 function sectionOf({ flags, name }: ts.Symbol): (typeof SECTIONS)[number] {
   if (flags & ts.SymbolFlags.Class) return name.endsWith('Error') ? 'Errors' : 'Classes';

@@ -4,7 +4,9 @@ import { withServer } from './with-server.js';
 const INTRODUCTION = `Members serve Prometheus metrics at \`/metrics\` on the admin port, and platforms on their HTTP port. The standard \`process_*\` and \`nodejs_*\` metrics are omitted here. See [Monitoring](monitoring.md) for alerts and dashboards.`;
 
 export function metricsReference(): Promise<string> {
-  return withServer(async (member, platform) => [INTRODUCTION, '## Member', await tableOf(member), '## Platform', await tableOf(platform)].join('\n\n'));
+  return withServer(async (member, platform) =>
+    [INTRODUCTION, '## Member', await tableOf(member), '## Platform', await tableOf(platform)].join('\n\n'),
+  );
 }
 
 async function tableOf(url: string): Promise<string> {

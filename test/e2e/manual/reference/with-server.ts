@@ -30,4 +30,3 @@ export async function withServer<T>(read: (member: string, platform: string) => 
     rmSync(directory, { recursive: true });
   }
 }
-

@@ -1,3 +1,4 @@
+/* global console */
 /** service.cjs NAME PORT CLIENT: registers with a TCP check, and serves the greeting and the instances that it watches. */
 const { createServer } = require('node:http');
 
