@@ -23,6 +23,7 @@ export default {
   // A CI machine has nothing else to do; elsewhere Jest leaves one core free, unless that is half of the machine.
   // Failures are printed once more at the end, where the summary of `.ci/run` takes them from.
   ...((isCi || availableParallelism() <= 2) && { maxWorkers: '100%' }),
+  testSequencer: '<rootDir>/config/tooling/spec-order.cjs',
   reporters: [
     ['default', isCi ? { summaryThreshold: 0 } : {}],
     ...(process.env['CORRAL_REQUIRE_ALL'] === '1' ? ['<rootDir>/config/tooling/no-skips-reporter.cjs'] : []),

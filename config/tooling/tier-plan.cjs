@@ -47,8 +47,7 @@ function commandOf(suite, specs) {
 
 function steps() {
   const specs = allSpecs();
-  const selected = suites.filter(({ ci }) => !isCiSelection() || ci === ALL || Object.keys(ci).length > 0);
-  return selected.map((suite) => [suite.tier, suite.name, suite.place, commandOf(suite, specs)].join('\t'));
+  return suites.map((suite) => [suite.tier, suite.name, suite.place, commandOf(suite, specs)].join('\t'));
 }
 
 function omitted() {
