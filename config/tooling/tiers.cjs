@@ -151,15 +151,6 @@ const suites = [
     },
   },
   {
-    name: 'consul',
-    tier: 'ecosystem',
-    // Compiling Consul takes minutes, so CI has only test/contract/consul.
-    specs: /^test\/interop\/consul\//,
-    place: 'online',
-    variables: { CORRAL_CONSUL: '/tmp/corral-consul' },
-    ci: {},
-  },
-  {
     name: 'published',
     tier: 'ecosystem',
     command: 'test/interop/published/run.sh $CLASSES',
@@ -182,6 +173,8 @@ const suites = [
     tier: 'ecosystem',
     specs: /^test\/interop\//,
     place: 'online',
+    // Compiling Consul takes minutes, so CI has only test/contract/consul.
+    variables: { CORRAL_CONSUL: '/tmp/corral-consul' },
     ci: {
       'test/interop/configuration/alerts.spec.ts': ALL,
       'test/interop/documents/round-trip.spec.ts': ['in the format dotenv is', 'in YAML'],

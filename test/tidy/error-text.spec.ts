@@ -7,6 +7,7 @@ import { filesBelow, readText } from './repository.js';
 const ALLOWED: Readonly<Record<string, string>> = {
   'apps/cli/src/command-line/usage-error.ts': 'commander',
   'apps/console/src/common/editor/locate.ts': "the browser's JSON parser",
+  'apps/platform/src/features/events/sources/config-sources.ts': 'the reasons that released controllers store',
   'apps/platform/src/transport/grpc/grpc-transport.ts': 'gRPC',
   'libs/agent/src/failover/drivers/postgres/connections.ts': 'PostgreSQL',
   'libs/agent/src/failover/drivers/postgres/liveness.ts': 'PostgreSQL',

@@ -35,6 +35,7 @@ beforeEach(async () => {
   [consumer, platform] = [await stage.actor(), await stage.actor()];
   const { client, registry } = platform;
   const { timers } = stage.ensemble;
+  registry.localCallers.relayFor({ callersOf: () => ({}) as never, edges: () => [] });
   leases = new LeaseKeeper(client, registry, { timers });
   const probes = { http: () => Promise.resolve(), tcp: () => Promise.resolve() };
   const checker = new HealthChecker(client, registry, { timers, probes });

@@ -48,10 +48,10 @@ describe("discovery through Consul's API", () => {
 
   it("shows no service to a caller without a token, which is how Spring's health indicator asks", async () => {
     await add(1);
-    const nobody = new ConsulCaller(two, { token: '' });
-    expect(await nobody.get('catalog/services')).toMatchObject({ status: 200, text: '{}' });
+    const anonymous = new ConsulCaller(two, { token: '' });
+    expect(await anonymous.get('catalog/services')).toMatchObject({ status: 200, text: '{}' });
     for (const path of ['catalog/services?index=1', 'catalog/services?token=wrong', WEB])
-      expect((await nobody.get(path)).status).toBe(403);
+      expect((await anonymous.get(path)).status).toBe(403);
   });
 
   it('changes the list of checks, which Traefik watches, for an instance that has none', async () => {

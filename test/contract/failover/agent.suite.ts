@@ -103,7 +103,7 @@ export function failoverAgentSuite(stage: CliStage): void {
     const [a, b] = [await startAgent('a'), await startAgent('b', { offset: OFFSET - 7n })];
     expect(await corral('status')).toEqual([
       0,
-      expect.stringMatching(/^b +standby .* standby +1:18446744073709551608 +7$/m),
+      expect.stringMatching(/^b +standby .* standby +1:18446744073709551608 +7 +\S+$/m),
     ]);
 
     const c = await startAgent('c');

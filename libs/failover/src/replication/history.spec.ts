@@ -25,7 +25,7 @@ it('adopts a running primary without missing a write, and turns synchronous once
   expect(await stage.status()).toMatchObject({
     active: { id: 'a' },
     replication: { timeline: 5, synchronousCount: 0 },
-    readiness: { state: 'not-ready', notSynchronous: expect.stringContaining('have not caught up') },
+    readiness: { state: 'not-ready', notSynchronous: expect.stringContaining('fewer standbys have caught up') },
   });
   for (const id of 'bc') stage.launch(id);
   await stage.pass(4000);

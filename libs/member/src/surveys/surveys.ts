@@ -63,7 +63,7 @@ export class Surveys {
     return ErrorCode.ok;
   };
 
-  /** An answer that nobody waits for is dropped. */
+  /** An answer that no asker waits for is dropped. */
   readonly takeAnswer: ReadHandler = (_context, connection, reader) => {
     const { id, ...answer } = readSurveyAnswer(reader);
     if (Buffer.byteLength(answer.text) > SURVEY_ANSWER_BYTES_MAX) return ErrorCode.badArguments;

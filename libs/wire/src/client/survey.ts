@@ -13,7 +13,7 @@ export const SURVEY_ANSWER_BYTES_MAX = 400_000;
 
 /** Repeating it collects new answers, and asks those again whose answer was not final. */
 export interface SurveyRequest {
-  /** Chosen by the asker. Empty: ask nobody, and only describe the member. */
+  /** Chosen by the asker. Empty: ask no client, and only describe the member. */
   readonly id: string;
   readonly root: string;
   /** The watched znode. Asker and clients require the permission to read it. */

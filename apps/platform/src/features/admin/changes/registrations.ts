@@ -54,8 +54,8 @@ export const INSTANCE_KINDS = [
 /** Events, newest first, as changes. The timeline lags a little, so present registrations are listed already, and are not repeated. */
 export function instanceChanges(events: readonly TimelineEvent[], listed: readonly ChangeView[]): ChangeView[] {
   const known = new Set(listed.map(({ name, text }) => `${name} ${text}`));
-  return events.flatMap(({ atMs, subject: { kind, name }, text: sentence }) => {
-    const text = sentence.replace(/^I/u, 'i');
+  return events.flatMap(({ atMs, subject: { kind, name }, text: title }) => {
+    const text = title.replace(/^I/u, 'i');
     if (kind !== 'service' || known.delete(`${name} ${text.split(' with version ')[0]}`)) return [];
     return [{ atMs, kind, name, text }];
   });
