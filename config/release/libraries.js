@@ -24,8 +24,8 @@ function isExternal(id) {
 async function bundle(input, output) {
   const { rolldown } = await import('rolldown');
   const build = await rolldown({ input, platform: 'node', external: isExternal, tsconfig: false });
-  // NestJS shows the names of classes.
-  await build.write({ keepNames: true, ...output });
+  // NestJS shows the names of classes. Editors take doc comments from the declarations.
+  await build.write({ keepNames: true, comments: false, ...output });
   await build.close();
 }
 
