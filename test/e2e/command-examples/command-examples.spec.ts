@@ -7,10 +7,14 @@ import { Stage } from './stage.js';
 /** Examples that need what this test does not have, and where they are tried instead. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral acl close acl.yaml --apply': 'test/e2e/production.spec.ts',
+  'corral bridge consul 127.0.0.1:8500 --service "shop-*"': 'test/interop/consul',
   'corral certificate billing --ca shop/ca': 'test/e2e/production.spec.ts',
   'corral certificate member-1 --ca shop/ca --hosts zk1.shop,127.0.0.1': 'test/e2e/production.spec.ts',
   'corral config approve bank ID': 'test/e2e/platform/contract-delivery.suite.ts',
   'corral config reject bank ID "not today"': 'test/e2e/platform/contract-delivery.suite.ts',
+  'corral evacuate web-7 --dry-run': 'test/contract/drains',
+  'corral evacuate web-7 --timeout 5m': 'test/contract/drains',
+  'corral evacuate web-7 --undo': 'test/contract/drains',
   'corral export data zookeeper-data': 'test/interop/foreign/export.spec.ts',
   'corral failover check --driver postgres --config db-1.yaml': 'test/databases',
   'corral failover confirm orders-db': 'test/e2e/failover',
@@ -37,7 +41,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
 };
 
 /** They run until Ctrl-C. */
-const ENDLESS = /^corral (?:watch|service watch|service register) /;
+const ENDLESS = /^corral (?:watch|service watch|service register|timeline .*--follow) /;
 
 /** What has to be there before an example. */
 const BEFORE: Readonly<Record<string, (stage: Stage) => Promise<unknown>>> = {

@@ -95,6 +95,8 @@ describeWith('with nginx', [needs('nginx', '-v'), needs('test', '-w', '/var/lib/
     const backend = serve('backend', backendPort, '--drain', '600000');
     await becomes('nginx lists the backend', () => get(port), `a"; } ${backendPort}`);
     backend.signal('SIGTERM');
+    // A worker from before the last reload may still answer, and lists none either.
+    await becomes('it drains', () => statuses('backend'), ['a DRAINING']);
     await becomes('nginx lists none', () => get(port), 'a"; }');
     expect([await statuses('backend'), await get(backendPort)]).toEqual([['a DRAINING'], 'default']);
     expect((await backend.stop()).code).toBe(0);
