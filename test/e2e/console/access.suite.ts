@@ -70,12 +70,15 @@ export function accessSuite(stage: () => ConsoleStage): void {
         await signIn('unknown');
         await page.getByText('the token is unknown').waitFor();
         await signIn('a-reader');
-        expect([await offered(), await actions.count()]).toEqual([['Overview', 'Services'], 0]);
+        expect([await offered(), await actions.count()]).toEqual([
+          ['Overview', 'Timeline', 'Services', 'Call map', 'Hosts'],
+          0,
+        ]);
         await page.getByRole('button', { name: 'Account and settings' }).click();
         await page.getByRole('menuitem', { name: 'Sign out' }).click();
         await signIn('a-writer');
         expect([await offered(), await actions.count()]).toEqual([
-          ['Overview', 'Services', 'Configuration', 'Mesh'],
+          ['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration', 'Mesh'],
           2,
         ]);
       });
