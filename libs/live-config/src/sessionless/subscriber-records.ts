@@ -15,6 +15,7 @@ const STALL_MS = 250;
 const RECOVERY_MS = 5000;
 /** How often it looks whether the records are still there: an operator may have deleted them. */
 const CHECK_MS = 60_000;
+const CHECKS_PER_BATCH = 200;
 
 /** One connection of a subscriber. */
 export interface SubscriberRegistration {
@@ -189,16 +190,22 @@ export class SubscriberRecords {
     });
   }
 
+  /** In batches, because a round trip for each of thousands of applications costs far more than its answer. */
   async #check(): Promise<void> {
+    const applications = [...this.#applications.values()];
+    while (applications.length > 0) {
+      await Promise.all(applications.splice(0, CHECKS_PER_BATCH).map((each) => this.#checkApplication(each)));
+    }
+  }
+
+  async #checkApplication({ entries }: Application): Promise<void> {
     const { client, reader } = this.#parts;
-    for (const { entries } of [...this.#applications.values()]) {
-      const claimed = [...entries].filter(({ record }) => record.isClaimed);
-      if (claimed[0] === undefined) continue;
-      const { acks } = reader.paths(claimed[0].record.tenant.scope);
-      const names = new Set(await childrenOf(client, acks));
-      for (const entry of claimed) {
-        if (!names.has(entry.record.tenant.path.slice(acks.length + 1)) && entries.has(entry)) this.#forget(entry);
-      }
+    const claimed = [...entries].filter(({ record }) => record.isClaimed);
+    if (claimed[0] === undefined) return;
+    const { acks } = reader.paths(claimed[0].record.tenant.scope);
+    const names = new Set(await childrenOf(client, acks));
+    for (const entry of claimed) {
+      if (!names.has(entry.record.tenant.path.slice(acks.length + 1)) && entries.has(entry)) this.#forget(entry);
     }
   }
 

@@ -42,6 +42,24 @@ export class LeaseTable implements Iterable<readonly [string, KnownLease]> {
     this.dueAtMs = Math.min(this.dueAtMs, dueAtMs(lease));
   }
 
+  /**
+   * The leases that may have a duty by then; the others count for `dueAtMs`. Only time gives a listed lease a duty, and in a quiet fleet
+   * that rules out nearly all of them.
+   */
+  toReview(nowMs: number): KnownLease[] {
+    const found: KnownLease[] = [];
+    let nextMs = this.dueAtMs;
+    for (const lease of this.#leases.values()) {
+      // No lease falls silent before half of its time.
+      const isPlain = lease.state === 'listed' && lease.drainedAtMs === undefined && lease.revokedAtMs === undefined;
+      const earliestMs = isPlain ? lease.renewedAtMs + lease.record.ttlMs / 2 : -Infinity;
+      if (earliestMs <= nowMs) found.push(lease);
+      else if (earliestMs < nextMs) nextMs = earliestMs;
+    }
+    this.dueAtMs = nextMs;
+    return found;
+  }
+
   /** Lets `heldFor` find a lease that was claimed. */
   index(lease: KnownLease): void {
     if (this.#leases.get(lease.leaseId) !== lease) return;

@@ -222,19 +222,20 @@ export class LeaseUpkeep {
     const nowMs = timers.nowMs();
     const revoked = this.#parts.revokedOwners();
     const dueAtMs = Math.max(this.leases.dueAtMs, this.#sweptAtMs + this.leases.size * SWEEP_PAUSE_MS_PER_LEASE);
-    if (stallMs === 0 && nowMs < dueAtMs && revoked === this.#revokedOwners) return;
+    const isRoutine = stallMs === 0 && revoked === this.#revokedOwners;
+    if (isRoutine && nowMs < dueAtMs) return;
     this.#sweptAtMs = nowMs;
     this.#revokedOwners = revoked;
     this.leases.dueAtMs = nowMs + REVIEW_MS;
     let marksLeft = MARKS_PER_SWEEP_MAX;
-    for (const [leaseId, lease] of this.leases) {
+    for (const lease of this.leases.toReview(isRoutine ? nowMs : Infinity)) {
       // Renewals may have arrived during a stall, so it does not count.
       if (stallMs > 0) refund(lease, stallMs, nowMs);
       ownersRevoked(lease, revoked, nowMs);
       this.#checkListed(lease, nowMs);
       if (lease.record.keeper === registry.membership.id) this.leases.mayEnd(lease);
       const duty = this.#dutyOf(lease, nowMs);
-      if (duty === 'forget') this.leases.delete(leaseId);
+      if (duty === 'forget') this.leases.delete(lease.leaseId);
       else if (duty === 'markSilent' ? (marksLeft -= 1) >= 0 : duty !== undefined) this.#doLater(lease);
     }
   }
