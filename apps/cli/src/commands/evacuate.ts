@@ -40,7 +40,7 @@ export const evacuateCommand: DefineCommand = (command) =>
     .option('--min-healthy <n>', 'healthy instances that each service must keep; 1', wholeNumber)
     .option('--address <names>', 'further names and addresses of the host; repeatable', listed)
     .option('--timeout <duration>', 'how long to wait until the host is safe; 2m', durationMs)
-    .addOption(new Option('--undo', 'let the host take work again').conflicts(['dryRun', 'minHealthy', 'address']))
+    .addOption(new Option('--undo', 'put the host back in service').conflicts(['dryRun', 'minHealthy', 'address']))
     .addOption(outputOption())
     .addHelpText(
       'after',
