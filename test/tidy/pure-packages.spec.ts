@@ -92,7 +92,7 @@ function compile(source: string): string {
     writeFileSync(join(root, 'package.json'), '{ "type": "module" }');
     writeFileSync(join(home, 'tsconfig.json'), '{ "extends": "../../config/tooling/tsconfig.pure.json" }');
     writeFileSync(join(home, 'src/index.ts'), source);
-    const tsc = inRoot('node_modules/typescript/bin/tsc');
+    const tsc = inRoot('node_modules/@typescript/native/bin/tsc');
     return spawnSync(process.execPath, [tsc, '-p', home, '--noEmit', '--pretty', 'false'], { encoding: 'utf8' }).stdout;
   } finally {
     rmSync(root, { recursive: true, force: true });
