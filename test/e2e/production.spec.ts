@@ -115,6 +115,13 @@ it('lets callers of the platform in by their token only', async () => {
   expect((await new HttpsApi(base, { ca }).get('/v1/registry/services')).status).toBe(401);
 });
 
+it('shows the version of every server, but only members in JSON', async () => {
+  const { output } = await corral('operator', 'status');
+  expect(output.match(/ corral \d+\.\d+\.\d+/g)).toHaveLength(4);
+  expect(output).toContain(`:${ports[12]}  registered`);
+  expect(JSON.parse((await corral('operator', 'status', '--output', 'json')).output)).toHaveLength(3);
+});
+
 it('has no problems that the doctor could find', async () => {
   const healthy = { code: 0, output: expect.stringMatching(/^0 problems, \d warnings?$/m) as unknown };
   expect(await corral('operator', 'doctor')).toMatchObject(healthy);

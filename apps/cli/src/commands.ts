@@ -48,7 +48,11 @@ const SERVERS: readonly Row[] = [
 ];
 
 const MONITORING: readonly Row[] = [
-  ['status', 'show the members of an ensemble', async () => (await import('./commands/monitoring/status.js')).status],
+  [
+    'status',
+    'show the members and platforms of a cluster',
+    async () => (await import('./commands/monitoring/status.js')).status,
+  ],
   [
     'health',
     'check if servers and platforms are ready',

@@ -33,6 +33,7 @@ export { availabilityIn } from './instance/availability-record.js';
 export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
 export { decodeVanishedRecord } from './self-preservation/vanished-record.js';
 export { AllServices } from './platform/all-services.js';
+export { listPlatforms } from './platform/platform-list.js';
 export type { OperatorChange } from './instance/operator-change.js';
 export { changeAvailability } from './lease/change-availability.js';
 export { takesWork } from './instance/instance.js';

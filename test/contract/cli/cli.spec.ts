@@ -7,6 +7,7 @@ import { shardCommandSuite } from '../sharding/command.suite.js';
 import { useCliStage } from './cli-stage.js';
 import { heldCommandsSuite } from './held-commands.suite.js';
 import { platformClientSuite } from './platform-client.suite.js';
+import { platformStatusSuite } from './platform-status.suite.js';
 import { waitingSuite } from './waiting.suite.js';
 
 const stage = useCliStage();
@@ -18,3 +19,4 @@ describe('corral failover', () => failoverCommandSuite(stage));
 describe('the failover agent', () => failoverAgentSuite(stage));
 describe('PlatformClient', () => platformClientSuite(stage));
 describe('corral bridge consul', () => bridgeSuite(stage));
+describe('corral status --platforms', () => platformStatusSuite(stage));

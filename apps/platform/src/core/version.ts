@@ -1,9 +1,12 @@
 import { readFileSync } from 'node:fs';
 
-/** The platform's version. */
-export const PLATFORM_VERSION = readVersion();
+const { version, gitHead } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
+  readonly version: string;
+  readonly gitHead?: string;
+};
 
-function readVersion(): string {
-  const manifest = readFileSync(new URL('../../package.json', import.meta.url), 'utf8');
-  return (JSON.parse(manifest) as { version: string }).version;
-}
+/** The platform's version. */
+export const PLATFORM_VERSION: string = version;
+
+/** With the abbreviated commit, which only bundles and tarballs record. */
+export const PLATFORM_BUILD: string = gitHead === undefined ? version : `${version}+${gitHead.slice(0, 8)}`;

@@ -5,6 +5,7 @@ import { TreeCache } from '@corral/recipes';
 import { hash32 } from '../hash.js';
 import type { Layout } from '../layout.js';
 import { whileConnected } from '../signals.js';
+import type { PlatformDescription } from './platform-list.js';
 
 /**
  * Which platforms are alive. Each has an ephemeral, and work is divided among them by rendezvous hashing. The leases, checks and probes of
@@ -12,6 +13,8 @@ import { whileConnected } from '../signals.js';
  */
 export class PlatformMembership {
   readonly id: string;
+  /** For `corral status`. Set it before `start`. */
+  description: PlatformDescription | undefined;
   readonly #client: Client;
   readonly #layout: Layout;
   readonly #logger: Logger;
@@ -100,7 +103,7 @@ export class PlatformMembership {
   /** Publishes a few JSON fields to the other platforms, beside those that it has reported before. */
   async report(value: object): Promise<void> {
     this.#report = { ...this.#report, ...value };
-    await this.#client.set(this.#path, JSON.stringify(this.#report));
+    await this.#client.set(this.#path, JSON.stringify({ ...this.description, ...this.#report }));
   }
 
   /** Calls the listener when a platform's report changes; the function that comes back removes it. */
@@ -135,7 +138,7 @@ export class PlatformMembership {
     try {
       for (;;) {
         try {
-          await this.#client.create(this.#path, null, { mode: 'ephemeral' });
+          await this.#client.create(this.#path, JSON.stringify(this.description ?? {}), { mode: 'ephemeral' });
           break;
         } catch (error) {
           if (error instanceof NodeExistsError) break;

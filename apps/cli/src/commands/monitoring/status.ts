@@ -8,7 +8,7 @@ import { memberStateOf, ownCertificateProblems } from '../../ensemble/member-sta
 import { withClient } from '../../ensemble/with-client.js';
 import { type MemberProblem, sendFourLetterWord } from '@corral/net';
 import { hostOf } from '../../host/system-host.js';
-import { outputOption, show } from '../../output/output-option.js';
+import { outputOption, type OutputOptions, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 
 const DEFAULT_PORT = 2181;
@@ -18,7 +18,8 @@ const HEADINGS = ['member', 'state', 'zxid', 'znodes', 'clients', 'waiting', 'ms
 
 const DESCRIPTION = `Show the members of an ensemble of Corral or Apache ZooKeeper.
 clients: connections; waiting: requests without an answer; ms: mean latency.
-Problems that a Corral member reports, such as a full disk, follow the table.`;
+Problems that a Corral member reports, such as a full disk, follow the table.
+Unless hosts are named, the platforms follow too, with their versions.`;
 
 /** `corral status HOSTS` */
 export const status: DefineCommand = (command) =>
@@ -28,6 +29,7 @@ export const status: DefineCommand = (command) =>
       '[hosts...]',
       'HOST or HOST:PORT, separated by spaces or commas; by default those of --server, and the other members',
     )
+    .option('--platforms', 'show only the platforms, which JSON and YAML otherwise omit')
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -37,19 +39,23 @@ export const status: DefineCommand = (command) =>
       }),
     )
     .action(async (named, options) => {
+      if (options.platforms === true) return showPlatforms(named, options);
       const server = options.server ?? (process.env['CORRAL_SERVER'] || '127.0.0.1');
       const texts = (named.length === 0 ? [server.replace(/\/.*/, '')] : named).flatMap((text) => text.split(','));
       const hosts = texts.filter((text) => text !== '').map(parseHost);
       const tls = tlsOf(options);
       const asked = await Promise.all(hosts.map((host) => askMember(host, tls)));
       const isWhole = named.length > 0 || !asked.some(({ state }) => MEMBER_STATES.has(state));
-      const others = isWhole ? [] : await othersThan(hosts, options);
+      const canConnect = named.length === 0 && asked.some(({ state }) => !NOT_SERVING.has(state));
+      const cluster = canConnect ? await readCluster(options) : { members: [], platformLines: [] };
+      const isAsked = ({ host, port }: Host): boolean => hosts.some((each) => each.host === host && each.port === port);
+      const others = isWhole ? [] : cluster.members.filter((member) => !isAsked(member));
       const members = [...asked, ...(await Promise.all(others.map((host) => askMember(host, tls))))];
       const values = members.map(({ cells, problems }) => ({
         ...Object.fromEntries(cells.map((cell, i): [string, string] => [HEADINGS[i]!, cell])),
         ...(problems.length > 0 && { problems }),
       }));
-      await show(options, values, () => textOf(members));
+      await show(options, values, () => [...textOf(members), ...cluster.platformLines]);
       for (const { cause, remedy } of ownCertificateProblems(tls, hostOf(options).clock.wallClockMs())) {
         console.error(`corral: ${cause}; ${remedy}`);
       }
@@ -85,13 +91,24 @@ function textOf(members: readonly Row[]): string[] {
   return [...tableOf([HEADINGS, ...members.map(({ cells }) => cells)]), ...problems];
 }
 
-/** The members that the ensemble has beside these. None if it does not tell. */
-async function othersThan(known: readonly Host[], options: ConnectionOptions): Promise<Host[]> {
+/** What only a session can read. The members' own states are worth showing even if this fails. */
+async function readCluster(options: ConnectionOptions): Promise<{ members: Host[]; platformLines: string[] }> {
   const { addressesOf } = await import('../../ensemble/member-clients.js');
+  const { platformTable, readPlatformRows } = await import('./platform-status.js');
   const { connect } = connectOptionsOf(options);
-  const addresses = await withClient(options, (client) => addressesOf(client, connect)).catch(() => []);
-  const hosts = addresses.map(parseHost);
-  return hosts.filter(({ host, port }) => !known.some((each) => each.host === host && each.port === port));
+  let addresses: string[] = [];
+  const lines = await withClient(options, async (client) => {
+    addresses = await addressesOf(client, connect).catch(() => []);
+    return platformTable(await readPlatformRows(client));
+  }).catch((error: Error) => [`platforms: unknown (${error.message})`]);
+  return { members: addresses.map(parseHost), platformLines: ['', ...lines] };
+}
+
+async function showPlatforms(named: readonly string[], options: ConnectionOptions & OutputOptions): Promise<void> {
+  if (named.length > 0) throw new UsageError('--platforms takes no hosts; select the cluster with --server');
+  const { platformTable, readPlatformRows } = await import('./platform-status.js');
+  const rows = await withClient(options, readPlatformRows);
+  await show(options, rows, () => platformTable(rows));
 }
 
 async function askMember({ host, port }: Host, tls: TlsOptions | undefined): Promise<Row> {

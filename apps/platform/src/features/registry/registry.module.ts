@@ -1,4 +1,5 @@
 import { REGISTRY } from '@corral/api/internal';
+import { ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { CheckReports, LeaseKeeper } from '@corral/registry/internal';
 import { Inject, Module, type OnApplicationShutdown } from '@nestjs/common';
@@ -10,6 +11,7 @@ import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
+import { PLATFORM_BUILD } from '../../core/version.js';
 import { apiController } from '../../transport/api-controller.js';
 import { HeartbeatsController } from './heartbeats.controller.js';
 import { HealthRecords } from './history/health-records.js';
@@ -42,13 +44,17 @@ const STOP_MS_MAX = 1_000;
     {
       provide: Registry,
       inject: [Ensemble, PLATFORM_CONFIG, LOG],
-      useFactory: ({ client }: Ensemble, { region, registryRoot, registryPayload }: PlatformConfig, log: Logger) =>
-        new Registry(client, {
+      useFactory: ({ client }: Ensemble, config: PlatformConfig, log: Logger) => {
+        const { httpPort, region, registryRoot, registryPayload } = config;
+        const registry = new Registry(client, {
           root: registryRoot,
           payload: registryPayload,
           region,
           logger: libraryLogger(log, 'registry'),
-        }),
+        });
+        registry.membership.description = { name: `${ownHostName()}:${httpPort}`, version: PLATFORM_BUILD };
+        return registry;
+      },
     },
     {
       provide: LeaseKeeper,

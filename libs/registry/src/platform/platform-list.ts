@@ -1,0 +1,29 @@
+import type { Client } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
+import { objectIn } from '../instance/curator-json.js';
+import type { Layout } from '../layout.js';
+
+export interface PlatformDescription {
+  /** Its host name and HTTP port. */
+  readonly name: string;
+  /** Such as `0.2.0+1a2b3c4d`. */
+  readonly version: string;
+}
+
+/** Platforms of earlier releases have no description. */
+export interface ListedPlatform extends Partial<PlatformDescription> {
+  readonly id: string;
+}
+
+/** The platforms that have a session, by name. A killed platform is listed until its session expires. */
+export async function listPlatforms(client: Client, layout: Layout): Promise<ListedPlatform[]> {
+  const read = async (id: string): Promise<ListedPlatform | []> => {
+    const znode = await client.getOrUndefined(`${layout.platforms}/${id}`);
+    if (znode === undefined) return [];
+    const { name, version } = objectIn(znode.data) ?? {};
+    return typeof name === 'string' && typeof version === 'string' ? { id, name, version } : { id };
+  };
+  const ids = await client.children(layout.platforms).catch(noneIfMissing);
+  const platforms = (await Promise.all(ids.map(read))).flat();
+  return platforms.sort((a, b) => (a.name ?? a.id).localeCompare(b.name ?? b.id));
+}
