@@ -94,7 +94,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.current.get<T>(path);
   }
 
-  /** Whether what is shown may be out of date: it is a copy, there is no connection to a quorum, or the ensemble has lost the configuration. */
+  /** Whether what is shown may be out of date: it is a copy, there is no connection to a quorum, an ACL denies reading, or the ensemble has lost the configuration. */
   get isStale(): boolean {
     return this.#machine.isStale;
   }

@@ -1,8 +1,9 @@
 import { isConnected } from '@corral/client';
 import { isCurrent } from '@corral/client/internal';
+import { ErrorCode } from '@corral/model';
 import { pause } from '../clock.js';
 import { maskSecrets } from '../encryption/mask-secrets.js';
-import { type ConfigClient, isConnectionLost } from '../ensemble/client-port.js';
+import { type ConfigClient, hasCode, isConnectionLost } from '../ensemble/client-port.js';
 import { type CurrentZnode, ScopeReader } from '../ensemble/scope-reader.js';
 import { type AckDetails, cutError } from '../layout/ack.js';
 import { ackName } from '../layout/paths.js';
@@ -21,6 +22,7 @@ import { answerPreflights } from './preflight-answers.js';
 import { numbersOf, ReleaseChooser } from './release-chooser.js';
 import { type CurrentReleases, type Releases, releasesFor, sameReleases } from './release-loader.js';
 import type { Choice, ReleaseSource, Subscriber } from './release-source.js';
+import { watchRenewed } from './renewed-watch.js';
 import type { Origin, SubscriberState } from './snapshot.js';
 import { SoakTimers } from './soak-timers.js';
 import { chooseStale } from './stale-start.js';
@@ -47,6 +49,8 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   readonly #chooser: ReleaseChooser;
   readonly #catchUp: CatchUp;
   readonly #damage: DamageTracker;
+  /** The znodes that it has read before, and may no longer read. */
+  readonly #denied = new Set<Which>();
   /** All three are absent if the subscriber does not acknowledge. */
   readonly #acks: AckWriter | undefined;
   readonly #ending: OwnEnding | undefined;
@@ -92,7 +96,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   }
 
   get isStale(): boolean {
-    return !isCurrent(this.#client.state) || this.#catchUp.isBehind || this.#damage.isLost;
+    return !isCurrent(this.#client.state) || this.#catchUp.isBehind || this.#damage.isLost || this.#denied.size > 0;
   }
 
   get outage(): string | undefined {
@@ -208,19 +212,42 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   async #follow(which: Which): Promise<void> {
     const scope = this.#scopeOf(which);
     const signal = this.#subscriber.closed;
+    const path = this.#paths[which];
+    const { clock } = this.#settings;
     while (!signal.aborted) {
       try {
-        for await (const znode of this.#client.watchData(this.#paths[which], { signal })) {
+        // A platform has thousands of views, and checks its own access as part of its readiness.
+        const znodes =
+          this.#view === undefined
+            ? watchRenewed(this.#client, path, clock, signal)
+            : this.#client.watchData(path, { signal });
+        for await (const znode of znodes) {
           this.#currentReleaseRead(which, await this.#reader.pointerIn(scope, znode, signal));
+          this.#denied.delete(which);
         }
         return;
       } catch (error) {
         if (signal.aborted || this.#client.state === 'closed') return;
         const isLost = isConnectionLost(error);
-        if (!isLost) this.#subscriber.unreadable(error);
-        await pause(this.#settings.clock, isLost ? RETRY_MS_MIN : RETRY_MS_MAX, signal);
+        if (hasCode(error, ErrorCode.noAuth) && this.#currentReleases[which] !== undefined) this.#accessLost(which);
+        else if (!isLost) this.#subscriber.unreadable(error);
+        await pause(clock, isLost ? RETRY_MS_MIN : RETRY_MS_MAX, signal);
       }
     }
+  }
+
+  /** No release was rejected, so it reports no failure, which would outlast its cause. */
+  #accessLost(which: Which): void {
+    if (this.#denied.has(which)) return;
+    this.#denied.add(which);
+    this.#settings.logger(
+      'warn',
+      'failed to follow configuration, because an ACL denies reading it; kept last release',
+      {
+        path: this.#paths[which],
+        remedy: 'list this identity under config in the roles of corral acl close',
+      },
+    );
   }
 
   #currentReleaseRead(which: Which, read: CurrentZnode): void {
