@@ -42,6 +42,9 @@ export function memberAddresses(configuration: string, connect: string): readonl
     const there = members.filter((member) => member.host === host);
     const known = hosts.filter((each) => each.host === host);
     if (there.length === 1) return [{ id: there[0]!.id, host, port: (known[0] ?? there[0]!).port ?? hosts[0]!.port }];
+    // The lines name plain ports, also for a client that uses TLS.
+    const hasOtherPorts = !there.some(({ port }) => known.some((each) => each.port === port));
+    if (hasOtherPorts && known.length === there.length) return known;
     if (there.every(({ port }) => port !== undefined)) return there;
     // Which of them is which member is not known.
     const others = there.filter(({ port }) => port !== undefined && !known.some((each) => each.port === port));

@@ -46,6 +46,14 @@ describe('the addresses of members', () => {
     expect(one.map(({ port }) => port)).toEqual([2181, undefined]);
   });
 
+  it('have the TLS ports of the connect string where members share a host and their lines name plain ports', () => {
+    const configuration = 'server.1=127.0.0.1:1:2:participant;2181\nserver.2=127.0.0.1:3:4:participant;2182';
+    expect(memberAddresses(configuration, '127.0.0.1:2281,127.0.0.1:2282').map(({ port }) => port)).toEqual([
+      2281, 2282,
+    ]);
+    expect(memberAddresses(configuration, '127.0.0.1:2182,127.0.0.1:2181').map(({ id }) => id)).toEqual([1, 2]);
+  });
+
   it('are those of the connect string for a server without an ensemble', () => {
     expect(memberAddresses('', 'localhost:2181')).toEqual([{ host: 'localhost', port: 2181 }]);
   });
