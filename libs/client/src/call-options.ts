@@ -8,28 +8,28 @@ import { systemTimers, type Timers } from './ports/timers.js';
 export interface CallOptions {
   /** Ends the wait; the call then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Ends the wait after so many milliseconds, retries and reconnects included; the call then rejects with a `CallTimeoutError`. */
+  /** Ends the wait after this many milliseconds, retries and reconnects included; the call then rejects with a `CallTimeoutError`. */
   readonly timeoutMs?: number | undefined;
 }
 
 /** Identifies a grant: a lock, a permit, leadership. A server rejects writes that carry it once the grant has passed on. */
 export interface Fence {
-  /** The fencing token: the czxid of the holder's znode. It grows from grant to grant. */
+  /** The fencing token: the czxid of the holder's znode. It increases with each grant. */
   readonly token: number;
   /** The holder's znode. It exists as long as the grant does, and no later znode has its name. */
   readonly path: string;
 }
 
-/** What writes accept. */
+/** Options of writes. */
 export interface FencedCallOptions extends CallOptions {
   /**
    * The write fails with `FencedError` once the grant has passed on. The leader checks this together with the write, so a write that was
-   * delayed on its way is rejected too. Needs ZooKeeper 3.5 or later.
+   * delayed in transit is rejected too. Requires ZooKeeper 3.5 or later.
    */
   readonly fence?: Fence | undefined;
 }
 
-/** What changes of an existing znode accept. */
+/** Options of changes to an existing znode. */
 export interface VersionOptions extends CallOptions {
   /** The call fails with `BadVersionError` if the znode has another version; any version by default. */
   readonly version?: number;

@@ -75,7 +75,7 @@ export class Client {
   readonly #driver: SessionDriver;
   readonly #context: Context;
   readonly #staleReads: StaleReads<Client> | undefined;
-  /** How long the session lives at least. */
+  /** A lower bound on the session's lifetime. */
   readonly lifetime: SessionLifetime;
 
   /** Connects on `start()`, on `connected()` or with the first request. @throws InvalidOptionError */
@@ -317,7 +317,7 @@ export class Client {
     return watchEvents(this.#context, path, options);
   }
 
-  /** Yields the znode's data now, then the newest after each change, over reconnects and sessions; `undefined` while it does not exist. */
+  /** Yields the znode's data now, then the newest after each change, across reconnects and sessions; `undefined` while it does not exist. */
   watchData(path: string, call?: Pick<CallOptions, 'signal'>): AsyncIterable<operations.Znode | undefined> {
     return watchData(this.#context, path, call);
   }

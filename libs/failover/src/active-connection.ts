@@ -8,7 +8,7 @@ import {
 } from '@corral/client/internal';
 import type { Active, GroupStatus } from './group/group-status.js';
 
-/** How a connection to the active is made and ended. */
+/** How to open and close a connection to the active. */
 export interface ConnectionOptions<T> {
   /** Connects to the active, which is at `active.address`. Called when the connection is needed. */
   readonly connect: (active: Active) => Promise<T> | T;

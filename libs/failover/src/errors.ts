@@ -1,4 +1,4 @@
-/** The group has not begun to change its active: nothing was asked of it. */
+/** The switchover was rejected before it changed anything. */
 export class SwitchoverRejectedError extends Error {
   override readonly name: string = 'SwitchoverRejectedError';
 

@@ -26,7 +26,7 @@ import { comparePositions } from './replication/position.js';
 export interface SwitchoverOptions extends CallOptions {
   /** The next active; the best healthy standby by default. */
   readonly to?: string;
-  /** Who asks: it is kept with the transition. Default: the name of this host. */
+  /** The requester, recorded with the transition. Default: the name of this host. */
   readonly askedBy?: string;
 }
 
@@ -92,7 +92,7 @@ export class Failover {
   }
 
   /**
-   * Has the active stop and another candidate take over, and resolves with the transition. When the wait ends early, the request is withdrawn.
+   * Switches over to another candidate, and resolves with the transition. When the wait ends early, the request is withdrawn.
    * @throws NoHealthyStandbyError; SwitchoverRejectedError if `to` is no healthy standby, there is no active, or another request;
    * CallTimeoutError, the signal's reason
    */
@@ -131,7 +131,7 @@ export class Failover {
   }
 
   /**
-   * Tells the group that the last active can do no more harm, after its hook has failed or its record was damaged.
+   * Confirms that the last active is fenced, after its hook has failed or its record was damaged.
    * @throws SwitchoverRejectedError if it holds its grant
    */
   confirmFenced(group: string, call: CallOptions = {}): Promise<void> {

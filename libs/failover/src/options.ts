@@ -32,7 +32,7 @@ export interface FencingPolicy {
   /** How long the hook may take; 10,000 by default. */
   readonly timeoutMs?: number;
   /**
-   * `wait`: try again until it succeeds. `manual`: try once, then wait for an operator. `proceed`: become active all the same. An operator can always
+   * `wait`: try again until it succeeds. `manual`: try once, then wait for an operator. `proceed`: become active anyway. An operator can always
    * confirm that the old active is fenced. `wait` by default.
    */
   readonly onFailure?: 'wait' | 'manual' | 'proceed';
@@ -47,7 +47,7 @@ export interface FencingPolicy {
  * target as JSON, `commandFence(program, ...args)`, which sets `CORRAL_FENCE_ID`, or any async function. A hook must be idempotent.
  */
 export interface CandidateOptions extends GroupLocation, ProcessReference {
-  /** Names the candidate in its group. It belongs to one process at a time, and stays the same over restarts. */
+  /** Names the candidate in its group. It belongs to one process at a time, and stays the same across restarts. */
   readonly id: string;
   /** The healthy candidate with the highest priority takes over; 0 by default. */
   readonly priority?: number;
@@ -62,7 +62,7 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly stopTimeoutMs?: number;
   /** With fewer healthy candidates there is no automatic failover; 1 by default. */
   readonly healthyMin?: number;
-  /** A candidate with a higher priority becomes active again after it was healthy for so long. Without it, there is no fail-back. */
+  /** A candidate with a higher priority becomes active again after it was healthy for this long. By default, there is no fail-back. */
   readonly failBackAfterMs?: number;
   /** By default, three failovers with less than 10 minutes between them cause a quarantine of 1 minute, then 2, 4, … up to 1 hour. */
   readonly flapping?: Partial<FlappingPolicy>;

@@ -3,7 +3,7 @@
  * connection are the client's own errors and pass through unchanged.
  */
 
-/** What all errors of this module have in common. */
+/** The base class of this package's errors. */
 export abstract class LiveConfigError extends Error {}
 
 /** Invalid input. `field` names it: `namespace`, `changes[2].name`. */
@@ -58,7 +58,7 @@ export interface ValidationIssue {
   readonly document: string;
   /** JSON pointer to the value: `/database/port`. Empty for the whole. */
   readonly path: string;
-  /** What would be right. */
+  /** The constraint that the field violates. */
   readonly message: string;
   /** The combination of profiles in which it was found. */
   readonly profiles: readonly string[];
@@ -92,7 +92,7 @@ export class ConflictError extends LiveConfigError {
   }
 }
 
-/** A gradual release is on its way: promote or abort it first. */
+/** A rollout is in progress: promote or abort it first. */
 export class RolloutActiveError extends ConflictError {
   override readonly name = 'RolloutActiveError';
 

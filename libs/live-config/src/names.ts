@@ -7,7 +7,7 @@ import { limits } from './limits.js';
  * module itself adds beside them (`_defaults`, `dev,eu:instance`) can never be mistaken for one.
  */
 
-/** What is released as one: an application of a namespace. Without an application: the defaults that all of them inherit. */
+/** The unit of a release: an application of a namespace. Without an application: the defaults that all of them inherit. */
 export interface Scope {
   readonly namespace: string;
   /** Absent for the namespace's defaults. */

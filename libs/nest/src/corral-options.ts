@@ -31,7 +31,7 @@ export interface CorralUses {
   readonly registry?: RegistryOptions;
   /** The services that `HttpService` and `ServiceHttp.fetch` call by name. */
   readonly http?: HttpOptions;
-  /** How long a shutdown waits for requests and `@Exclusive` jobs in progress, after the deregistration; 20 s. */
+  /** How long a shutdown waits for requests and `@Exclusive` jobs in progress, after the deregistration. Default: 20 s. */
   readonly shutdownTimeoutMs?: number;
 }
 
@@ -42,11 +42,11 @@ export interface ConfigOptions extends Omit<
 > {
   readonly namespace: string;
   readonly application: string;
-  /** A file for the last valid configuration. With it, the service starts while the ensemble is not reachable. */
+  /** A file for the last valid configuration. With it, the service starts while the ensemble is unreachable. */
   readonly localCopy?: string;
-  /** How long a start waits for the ensemble before it uses the local copy; 3 s. */
+  /** How long a start waits for the ensemble before it uses the local copy. Default: 3 s. */
   readonly localCopyAfterMs?: number;
-  /** How long a start waits for a valid configuration before it fails; 30 s. */
+  /** How long a start waits for a valid configuration before it fails. Default: 30 s. */
   readonly readyTimeoutMs?: number;
 }
 
@@ -115,7 +115,7 @@ export const OPTIONS_IN_FORCE = 'corral:options';
 
 /** Options of the NestJS module itself. */
 export interface CorralModuleExtras {
-  /** Whether the providers are visible in every module; true. `forFeature` and `forClients` need it. */
+  /** Whether the providers are visible in every module. Default: true. `forFeature` and `forClients` need it. */
   readonly isGlobal?: boolean;
 }
 

@@ -58,7 +58,7 @@ export class MemoryServer {
     return client.start();
   }
 
-  /** Resolves when no request, reply or watch event is on its way. */
+  /** Resolves when no request, reply or watch event is in flight. */
   async settle(): Promise<void> {
     for (let quietTurns = 0; quietTurns < 3; quietTurns = this.#pendingCount === 0 ? quietTurns + 1 : 0) {
       await new Promise((resolve) => setImmediate(resolve));

@@ -102,7 +102,7 @@ export class TestCorral {
     return this.#rivalIn(group).move(shards.map(String), 'application');
   }
 
-  /** Resolves when no request, reply or watch event is on its way. */
+  /** Resolves when no request, reply or watch event is in flight. */
   settle(): Promise<void> {
     return this.#server.settle();
   }

@@ -1,6 +1,6 @@
 /** The errors of the registry; those of the ensemble come through as the client throws them. */
 
-/** What all errors of the registry have in common. */
+/** The base class of this package's errors. */
 export class RegistryError extends Error {
   override readonly name: string = 'RegistryError';
 }
@@ -72,17 +72,17 @@ function reasonOf(error: unknown): string {
   return error.cause instanceof Error ? `${error.message}: ${reasonOf(error.cause)}` : error.message;
 }
 
-/** No instance of the service takes work. */
+/** The service has no healthy instance. */
 export class NoInstanceError extends RegistryError {
   override readonly name = 'NoInstanceError';
 
   constructor(
     readonly service: string,
-    /** How many instances the service has, none of which takes work. */
+    /** How many instances the service has, none of which is healthy. */
     readonly known: number,
     /** The filter of the pool; `known` counts only its matches. */
     filter?: object,
-    /** Why none takes work. */
+    /** Why none is healthy. */
     readonly reason?: string,
   ) {
     const matching = filter === undefined ? '' : ` matching ${JSON.stringify(filter)}`;

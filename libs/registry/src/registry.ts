@@ -67,7 +67,7 @@ export class Registry {
   readonly membership: PlatformMembership;
   /** The payload of instances. */
   readonly payload: PayloadStyle;
-  /** How long self-preservation keeps an instance of which nothing was found out. */
+  /** How long self-preservation keeps an instance without a probe result. */
   readonly preserveMs: number;
   /** See `RegistryOptions.region`. */
   readonly region: string | undefined;
@@ -145,7 +145,7 @@ export class Registry {
   }
 
   /**
-   * Registers an instance, and keeps it registered over reconnects and new sessions, until it leaves. While the ensemble is away this waits.
+   * Registers an instance, and keeps it registered across reconnects and new sessions, until it leaves. Waits while the ensemble is unreachable.
    * @throws InvalidInstanceError, the signal's reason, what the ensemble refuses
    */
   async register(spec: InstanceSpec, call?: CallOptions): Promise<Registration> {
@@ -214,7 +214,7 @@ export class Registry {
   }
 
   /**
-   * The client is about to create an instance: its views need not read it. The function that comes back takes the new znode, and has to be
+   * The client is about to create an instance: its views need not read it. The returned function takes the new znode, and has to be
    * called in any case. `undefined`: there is no view that could do without reading.
    */
   expect(service: string, id: string): ((created?: Znode) => void) | undefined {
@@ -250,7 +250,7 @@ export class Registry {
 
   /**
    * The state of a service, and then what changes. The first update comes as soon as the state is known, in any case: a full one, or with
-   * `since` what was missed. Ends when the signal says so, or the registry or the client is closed. @throws InvalidInstanceError
+   * `since` what was missed. Ends when the signal aborts, or the registry or the client is closed. @throws InvalidInstanceError
    */
   watch(service: string, options: WatchOptions = {}): AsyncIterable<ServiceUpdate> {
     return this.watchFor(PLAIN_WATCH, service, options);
@@ -264,7 +264,7 @@ export class Registry {
     return { [Symbol.asyncIterator]: () => watchService(this.observe(service, caller), checked, this.#end.signal) };
   }
 
-  /** The names of the services, and again whenever one comes or goes. */
+  /** Yields the service names, now and whenever one is added or removed. */
   watchServices(call: Pick<CallOptions, 'signal'> = {}): AsyncIterable<ServicesUpdate> {
     this.#checkOpen();
     const parts = { client: this.#client, root: this.layout.root, timers: this.#timers, region: this.region };
@@ -272,7 +272,7 @@ export class Registry {
   }
 
   /**
-   * The instances of a service that take work, balanced. Pools with the same options share what they know of the instances, so a service may
+   * A load balancer over the healthy instances of a service. Pools with the same options share what they know of the instances, so a service may
    * open one for each request. @throws InvalidInstanceError
    */
   pool(service: string, options: PoolOptions = {}): InstancePool {
@@ -299,7 +299,7 @@ export class Registry {
     return withinTimeout(this.#client.lifetime, 'call graph', call, ({ signal }) => this.surveys.graph({ signal }));
   }
 
-  /** Ends all watches, and lets all registrations leave. The client stays open. */
+  /** Ends all watches, and deregisters its instances. The client stays open. */
   async close(): Promise<void> {
     if (this.#end.signal.aborted) return;
     const left = [...this.#registrations].map((registration) => registration.leave());

@@ -11,9 +11,9 @@ import type { CallerIdentity } from './callers/caller.js';
 
 /** Options of `Registry`. */
 export interface RegistryOptions {
-  /** Where the instances are; `/services`, as Curator's and Spring Cloud's examples have it. */
+  /** The parent znode of all services. Default: `/services`, as in Curator's and Spring Cloud's examples. */
   readonly root?: string;
-  /** Where Corral keeps what Curator has no place for; `/corral/registry`. */
+  /** The parent znode of state that Curator's format cannot hold. Default: `/corral/registry`. */
   readonly stateRoot?: string;
   /** @deprecated Use `stateRoot`. */
   readonly notesRoot?: string;
@@ -57,12 +57,12 @@ export interface RegistryOptions {
 export interface LocalCopyOptions {
   /** Gets one file for each service. It is created if it is missing. */
   readonly directory: string;
-  /** How long a start waits for the ensemble before it uses the copy; 3,000. */
+  /** How long a start waits for the ensemble before it uses the copy. Default: 3,000. */
   readonly afterMs?: number | undefined;
 }
 
 export interface WatchOptions extends Omit<CallOptions, 'timeoutMs'> {
-  /** Go on from there: the first update is a delta when it is known what was missed, and a full one otherwise. It always comes. */
+  /** The revision to resume from: the first update is a delta when it is known what was missed, and a full one otherwise. It always comes. */
   readonly since?: Revision;
   /** Only instances that match. With a filter, the first update is always a full one. */
   readonly filter?: InstanceFilter | undefined;
@@ -84,9 +84,9 @@ export interface Registration {
   update(patch: InstancePatch, call?: CallOptions): Promise<void>;
   /** Reports one of its TTL checks. Only a changed report is written. @throws InvalidInstanceError, RegistryClosedError */
   report(check: string, report: CheckReport, call?: CallOptions): Promise<void>;
-  /** Says `DRAINING`, waits, and leaves. An abort ends the waiting, not the leaving. */
+  /** Sets the status `DRAINING`, waits, and deregisters. An abort ends the wait, but still deregisters. */
   drain(options: DrainOptions): Promise<void>;
-  /** Leaves at once. Leaving again is no error. */
+  /** Deregisters immediately. Idempotent. */
   leave(): Promise<void>;
 }
 
@@ -123,7 +123,7 @@ export interface PickOptions {
   readonly exclude?: ReadonlySet<string>;
 }
 
-/** How a call went. `ignored` counts neither for nor against the instance, as when the caller gave up. */
+/** The outcome of a call. `ignored` counts neither for nor against the instance, as when the caller gave up. */
 export type CallOutcome = 'success' | 'failure' | 'ignored';
 
 /** An instance that was chosen for one call. */
@@ -152,24 +152,24 @@ export interface CallTarget {
  */
 export interface PoolCallOptions extends CallOptions, PickOptions {
   /**
-   * Whether the request may arrive twice without harm. If so, every failure is retried on another instance, and each attempt gets an equal
+   * Whether the request is idempotent. If so, every failure is retried on another instance, and each attempt gets an equal
    * share of the time. Otherwise only an attempt that could not connect is retried, because nothing was sent. `false` by default.
    */
   readonly idempotent?: boolean;
-  /** Attempts in all, each on another instance; 3. */
+  /** Attempts in all, each on another instance. Default: 3. */
   readonly attemptsMax?: number;
-  /** For the whole call, including the wait for the registry and all attempts; 30,000. */
+  /** For the whole call, including the wait for the registry and all attempts. Default: 30,000. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** The instances of one service that take work, balanced. */
+/** A load balancer over the healthy instances of a service. */
 export interface InstancePool {
   readonly service: string;
-  /** All that are known now, whether they take work or not. */
+  /** All known instances, healthy or not. */
   readonly instances: readonly ServiceInstance[];
-  /** Whether the ensemble is not reachable; the pool goes on with the last known state. */
+  /** Whether the ensemble is unreachable; the pool continues with the last known state. */
   readonly isStale: boolean;
-  /** Resolves when the first state is there. */
+  /** Resolves when the first state is loaded. */
   ready(call?: CallOptions): Promise<void>;
   /**
    * Waits until the instances are known, runs `send` with one of them, and reports the outcome to the pool. A throw and a response with
@@ -180,7 +180,7 @@ export interface InstancePool {
   call<T>(send: (target: CallTarget) => T | Promise<T>, options?: PoolCallOptions): Promise<T>;
   /** Chooses an instance, for callers that report the outcome themselves. @throws NoInstanceError, RegistryClosedError */
   pick(options?: PickOptions): PickedInstance;
-  /** Calls the listener after every change; the function that comes back removes it. */
+  /** Calls the listener after every change; the returned function removes it. */
   onChange(listener: () => void): () => void;
   close(): void;
 }
@@ -192,7 +192,7 @@ export interface Lease {
   readonly instance: ServiceInstance;
 }
 
-/** What a lease can be granted for. */
+/** The options of a new lease. */
 export interface LeaseRequest {
   readonly spec: InstanceSpec;
   readonly ttlMs: number;

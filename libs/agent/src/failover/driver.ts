@@ -24,7 +24,7 @@ export interface Driver extends Omit<Lifecycle, 'renewLease'> {
 /** What a driver does with data that the new primary does not have: `keep` a copy and rejoin, `discard` it and rejoin, or `wait` for an operator. */
 export type DivergedPolicy = 'keep' | 'discard' | 'wait';
 
-/** What every driver is told. */
+/** The context that every driver receives. */
 export interface DriverContext {
   readonly group: string;
   readonly id: string;

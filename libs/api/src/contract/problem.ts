@@ -36,7 +36,7 @@ export type ProblemKind = keyof typeof PROBLEMS;
 export interface FieldProblem {
   /** As the caller writes it: `changes[2].name`, `query.wait`. */
   readonly field: string;
-  /** What would be right. */
+  /** The constraint that the field violates. */
   readonly message: string;
 }
 

@@ -73,7 +73,7 @@ export class NewConfigNoQuorumError extends refusal(
   ErrorCode.newConfigNoQuorum,
   'no quorum of the new members is in step with the leader',
 ) {}
-/** Another reconfiguration is under way. */
+/** Another reconfiguration is in progress. */
 export class ReconfigInProgressError extends refusal(
   'ReconfigInProgressError',
   ErrorCode.reconfigInProgress,

@@ -21,7 +21,7 @@ import { findProtected, isOwnCreation, protectedPath } from './protection.js';
 export interface CreateOptions extends FencedCallOptions {
   /** `persistent` by default. */
   readonly mode?: CreateMode;
-  /** For the TTL modes: the znode is deleted so long after its last change, if it has no children. */
+  /** For the TTL modes: the znode is deleted this long after its last change, if it has no children. */
   readonly ttlMs?: number;
   /** By default the one of the ensemble's policy, or the client's `defaultAcl`. */
   readonly acl?: readonly Acl[];

@@ -8,7 +8,7 @@ import { submit } from '../requests/submit.js';
 import { reportDelayMs } from './sent-marks.js';
 import type { SessionDriver } from './session-driver.js';
 
-/** Tells how long the session lives at least. The holder of a lock has to stop before that, so that no other client holds it at the same time. */
+/** A lower bound on the session's lifetime. The holder of a lock has to stop before that, so that no other client holds it at the same time. */
 export class SessionLifetime implements CallClient {
   readonly #driver: SessionDriver;
   readonly #closingListeners = new Set<() => void>();

@@ -4,7 +4,7 @@ export interface RequestTracer {
   startSpan(name: string, options: RequestSpanOptions): RequestSpan | undefined;
 }
 
-/** What a span begins with. */
+/** The initial properties of a span. */
 export interface RequestSpanOptions {
   /** `SpanKind` of OpenTelemetry. */
   readonly kind: number;

@@ -24,11 +24,11 @@ import { type ActionEnd, type Candidacy, Term } from './term.js';
 /** Every failover with positions passes through short waits, which are not worth a warning. */
 const QUIET_MS = 2000;
 
-/** What an action gets when its candidate becomes active. */
+/** The argument of the action while its candidate is active. */
 export interface ActiveTerm {
   /** Aborts when another candidate is to take over, and before the servers can let it. The action then has to end. */
   readonly signal: AbortSignal;
-  /** Goes along with writes: the servers reject them once another candidate has taken over. */
+  /** Pass it with writes: the servers reject them once another candidate has taken over. */
   readonly fence: Fence;
   /** Why this candidate became active. */
   readonly cause: TransitionCause;

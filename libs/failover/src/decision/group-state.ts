@@ -42,7 +42,7 @@ export type TransitionCause =
   | 'crash'
   /** The health check of the last active failed. */
   | 'unhealthy'
-  /** The last active ended in order. */
+  /** The last active shut down gracefully. */
   | 'shutdown'
   /** An operator asked for it. */
   | 'switchover'
@@ -52,7 +52,7 @@ export type TransitionCause =
   | 'fail-back';
 
 /**
- * How the time of an active ended. `stopped`: in order, so it needs no fencing. `fenced`: the hook succeeded, or an operator confirmed it.
+ * How an active's term ended. `stopped`: gracefully, so it needs no fencing. `fenced`: the hook succeeded, or an operator confirmed it.
  * `unfenced`: there is no hook, or it failed and the policy is to proceed.
  */
 export type ActiveEnd = 'stopped' | 'fenced' | 'unfenced';

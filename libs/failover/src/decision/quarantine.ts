@@ -3,9 +3,9 @@ import type { Transition, TransitionCause } from './group-state.js';
 
 /** When a group fails over too often. */
 export interface FlappingPolicy {
-  /** After so many automatic failovers in a row the group is in quarantine. */
+  /** After this many automatic failovers in a row the group is in quarantine. */
   readonly failoversMax: number;
-  /** Failovers are in a row when no more than this lies between them, quarantine not counted. */
+  /** Failovers count as consecutive if they are at most this far apart, excluding quarantine. */
   readonly windowMs: number;
   /** The first quarantine; each further failover in the row doubles it. */
   readonly quarantineMs: number;

@@ -4,7 +4,7 @@ import { activeIn, type Candidate, type CandidateReport, type GroupRecord, type 
 
 /** Whether the group would survive the loss of its active right now. */
 export interface Readiness {
-  /** `unknown`: nothing speaks against it, but some evidence is missing. */
+  /** `unknown`: no problem is known, but some evidence is missing. */
   readonly state: 'ready' | 'not-ready' | 'unknown';
   /** Why it is not `ready`. */
   readonly reasons: readonly string[];

@@ -1,6 +1,6 @@
 import { runCommand } from '@corral/probes';
 
-/** What a fencing hook is told. */
+/** The argument of a fencing hook. */
 export interface FenceTarget {
   /** The name of the failover group. */
   readonly group: string;
@@ -14,7 +14,7 @@ export interface FenceTarget {
 }
 
 /**
- * Makes sure that the old active can do no more harm: stops its machine, revokes its access, closes its port. Resolves when that is certain. It may be
+ * Makes sure that the old active can no longer act: stops its machine, revokes its access, closes its port. Resolves when that is certain. It may be
  * called again for the same target.
  */
 export type FenceHook = (target: FenceTarget, signal: AbortSignal) => Promise<unknown>;

@@ -17,7 +17,7 @@ import type { Layout } from './layout.js';
 export interface Active {
   readonly id: string;
   readonly address?: string;
-  /** The fencing token of its grant; it grows from active to active. */
+  /** The fencing token of its grant; it increases with each active. */
   readonly token: number;
   /** Milliseconds since 1970. */
   readonly sinceMs: number;
@@ -49,7 +49,7 @@ export interface GroupStatus {
   readonly replication?: ReplicationStatus;
   /** Absent only in the answer of a platform of an earlier release, which means unknown. */
   readonly readiness?: Readiness;
-  /** Whether the ensemble is not reachable, so that this is the last known state. */
+  /** Whether the ensemble is unreachable, so that this is the last known state. */
   readonly stale: boolean;
 }
 

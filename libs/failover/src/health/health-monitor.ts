@@ -10,9 +10,9 @@ export interface HealthCheck {
   readonly intervalMs?: number;
   /** A check that takes longer has failed; 1,000 by default. */
   readonly timeoutMs?: number;
-  /** So many good checks in a row make a candidate healthy again; 2 by default. */
+  /** Consecutive successes to become healthy. Default: 2. */
   readonly rise?: number;
-  /** So many failed checks in a row make it unhealthy; 3 by default. */
+  /** Consecutive failures to become unhealthy. Default: 3. */
   readonly fall?: number;
 }
 

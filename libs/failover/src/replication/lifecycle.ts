@@ -53,7 +53,7 @@ export interface Peer {
   readonly isReady: boolean;
 }
 
-/** What a running database should be. */
+/** The desired state of a running database. */
 export interface Duty {
   readonly role: 'primary' | 'standby';
   readonly peers: readonly Peer[];

@@ -1,4 +1,4 @@
-/** How far a copy of the data has come. A later timeline is ahead of every offset of an earlier one. */
+/** A replication position. A later timeline is ahead of every offset of an earlier one. */
 export interface Position {
   /** Grows with each promotion. A standby reports a timeline only once it has all data from before that promotion. */
   readonly timeline: number;

@@ -23,7 +23,7 @@ export interface PlanRequest {
   readonly resumes?: string | undefined;
   /** The stages to check against the running instances. Default: those of the required strategy. */
   readonly rollout?: RolloutSpec | undefined;
-  /** The same by the name of a strategy. */
+  /** A named strategy to check instead of stages. */
   readonly strategy?: string | undefined;
 }
 

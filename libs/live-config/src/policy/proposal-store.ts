@@ -26,7 +26,7 @@ export interface Decision {
   /** The authenticated identity, such as `token:bob`. */
   readonly by: string;
   readonly atMs: number;
-  /** Of a rejection. */
+  /** Why the proposal was rejected. */
   readonly reason?: string;
   /** The release that the approval made. */
   readonly release?: number;

@@ -5,7 +5,7 @@ import type { InstanceIdentity, StageSelector, StageSpec } from './spec.js';
 export interface RolloutReach {
   readonly release: number;
   readonly stages: readonly StageSpec[];
-  /** The stage that is on, from 0. */
+  /** The current stage, from 0. */
   readonly stage: number;
   readonly canaries?: readonly string[] | undefined;
 }

@@ -20,13 +20,13 @@ export type StageSelector = ByLabels | ByPercent | (ByLabels & ByPercent);
 /** Reserved for the stored form of a selector. It must be a valid name, or earlier versions report a policy as damaged. */
 export const PERCENT_LABEL = 'corral.stage-percent';
 
-/** One step of a gradual release. Stages add up: who was in an earlier one stays in. */
+/** One step of a rollout. Stages are cumulative. */
 export interface StageSpec {
   readonly name?: string | undefined;
   readonly select: StageSelector;
   /** Set by Corral if it has raised `select.percent` so that the stage selects a subscriber: the percentage that was asked for. @fractional */
   readonly requestedPercent?: number | undefined;
-  /** How long the stage is watched before it may be left. @fractional */
+  /** The minimum duration of the stage. @fractional */
   readonly soakMs: number;
   /** The name of the gate that must pass; absent: soaking is enough. A gate that fails at any time rolls the release back. */
   readonly gate?: string | undefined;
@@ -36,7 +36,7 @@ export interface StageSpec {
   readonly promote?: 'auto' | 'manual' | undefined;
 }
 
-/** A gradual release. After the last stage all subscribers have it; that needs no stage of its own. */
+/** A rollout. After the last stage all subscribers have it; that needs no stage of its own. */
 export interface RolloutSpec {
   readonly stages: readonly StageSpec[];
 }

@@ -3,16 +3,16 @@ import { GATE_TIMEOUT_MS_DEFAULT, type StageSpec } from './spec.js';
 /** What a gate says of a stage now. */
 export type GateVerdict = 'pass' | 'fail' | 'unknown' | { readonly failure: string };
 
-/** A gradual release on its way, as the `current` znode holds it: any platform can continue it. */
+/** A rollout in progress, as the `current` znode holds it: any platform can continue it. */
 export interface RolloutState {
   /** The release that is being rolled out. */
   readonly release: number;
   /** The release that all other subscribers see, and all of them again if this one fails. */
   readonly base: number;
   readonly stages: readonly StageSpec[];
-  /** The stage that is on, from 0. */
+  /** The current stage, from 0. */
   readonly stage: number;
-  /** `soaking`: being watched. `awaiting-promotion`: watched long enough, an operator has to promote it. */
+  /** `soaking`: under observation. `awaiting-promotion`: soaked, and waiting for an operator. */
   readonly status: 'soaking' | 'awaiting-promotion';
   /** Set once a stage has selected a subscriber. */
   readonly hasSelected?: boolean | undefined;
@@ -27,15 +27,15 @@ export interface RolloutState {
   readonly startedAtMs: number;
 }
 
-/** How a gradual release ended. */
+/** How a rollout ended. */
 export interface RolloutOutcome {
   readonly release: number;
   readonly base: number;
   /** `aborted`: by an operator. `rolled-back`: a gate failed. After either, no instance has the release. */
   readonly outcome: 'completed' | 'aborted' | 'rolled-back';
-  /** The stage it got to, from 0. */
+  /** The last stage that it reached, from 0. */
   readonly stage: number;
-  /** In words, for people. */
+  /** A human-readable reason. */
   readonly reason: string;
   readonly atMs: number;
 }

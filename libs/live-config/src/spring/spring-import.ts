@@ -31,7 +31,7 @@ export interface SpringImported {
   readonly reason?: string | undefined;
 }
 
-/** What an import did. */
+/** The result of an import. */
 export interface SpringImportResult {
   readonly applications: readonly SpringImported[];
   /** Contexts that were passed over, and why. */

@@ -71,7 +71,7 @@ import type {
 } from './types.js';
 
 /**
- * The writing side: publishes, rolls back, and tells what there is and was. Any number may work on one ensemble.
+ * Publishes, rolls back and reads releases. Any number of stores can share an ensemble.
  *
  * @example
  * ```ts
@@ -179,13 +179,13 @@ export class ConfigStore {
     return scopes;
   }
 
-  /** Where a scope stands; release 0 when it was never written to. */
+  /** The status of a scope; release 0 when it was never written to. */
   async status(scope: Scope | string, call: CallOptions = {}): Promise<ScopeStatus> {
     const checked = checkScope(scope);
     return statusOf(checked, (await this.#reader.current(checked, callSignal(call))).current);
   }
 
-  /** The number of the release that stands, now and after each change; nothing between two quick ones is promised. */
+  /** Yields the current release number, now and after each change. Rapid changes may be coalesced. */
   async *watchRelease(scope: Scope | string, { signal }: Pick<CallOptions, 'signal'> = {}): AsyncGenerator<number> {
     const checked = checkScope(scope);
     const { current } = this.#reader.paths(checked);
@@ -220,7 +220,7 @@ export class ConfigStore {
   }
 
   /**
-   * The release that `publish` would make now; nothing is written. During a gradual release it tells what the next one would be, after an
+   * The release that `publish` would make now; nothing is written. During a rollout it tells what the next one would be, after an
    * abort. @throws as `publish`
    */
   async check(request: ReleaseRequest, options: Pick<PublishOptions, 'signal'> = {}): Promise<ReleaseInfo> {
@@ -325,7 +325,7 @@ export class ConfigStore {
   /**
    * Removes the configuration of an application, or the defaults of a namespace. For 30 days a rollback brings it back.
    * @throws NotFoundError when there is none
-   * @throws ConflictError | RolloutActiveError when another release stands, or, unless forced, while it has live subscribers
+   * @throws ConflictError | RolloutActiveError when another release is current, or, unless forced, while it has live subscribers
    */
   async remove(scope: Scope | string, options: RemoveOptions = {}): Promise<ScopeStatus> {
     const checked = checkScope(scope);
@@ -356,8 +356,8 @@ export class ConfigStore {
   }
 
   /**
-   * Binds a JSON Schema to a document, or with `*` to the merged tree of the application; `undefined` takes it away. It is a release
-   * like any other: what stands must satisfy it. @throws as `publish`; NotFoundError when there is none to take away
+   * Binds a JSON Schema to a document, or with `*` to the merged tree of the application; `undefined` removes it. It is a release
+   * like any other: the current documents must satisfy it. @throws as `publish`; NotFoundError when there is none to remove
    */
   async setSchema(
     scope: Scope | string,
@@ -418,7 +418,7 @@ export class ConfigStore {
     return this.#history.diff(checkScope(scope), from, to, callSignal(call));
   }
 
-  /** The scopes in which a gradual release is on its way. */
+  /** The scopes in which a rollout is in progress. */
   async rollouts(call: CallOptions = {}): Promise<ScopeStatus[]> {
     const signal = callSignal(call);
     const scopes = await this.#rollouts.active(signal);
@@ -427,10 +427,9 @@ export class ConfigStore {
   }
 
   /**
-   * Takes a gradual release to its next stage, or, after the last, to all subscribers. Say which `release` and `stage` are meant, and a call that is
-   * repeated because its answer was lost goes no stage too far.
+   * Promotes a rollout to its next stage, or completes it. Pass `release` and `stage` to make retries safe.
    * @throws NotFoundError when there is none
-   * @throws ConflictError when another stage, or another release, is on
+   * @throws ConflictError if the current stage or release differs
    */
   async promote(scope: Scope | string, options: PromoteOptions = {}): Promise<ScopeStatus> {
     const checked = checkScope(scope);
@@ -438,7 +437,7 @@ export class ConfigStore {
     return statusOf(checked, await this.#rollouts.promote(checked, options, requiredStrategy));
   }
 
-  /** Ends a gradual release: all subscribers see the release before. @throws NotFoundError when there is none */
+  /** Aborts a rollout: all subscribers return to the previous release. @throws NotFoundError when there is none */
   async abort(scope: Scope | string, reason: string, call: CallOptions = {}): Promise<ScopeStatus> {
     const checked = checkScope(scope);
     checkText('reason', reason);

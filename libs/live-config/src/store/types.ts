@@ -14,11 +14,11 @@ export interface ConfigStoreOptions {
   readonly root?: string;
   /** Keys for encrypted values. Without them encrypted values can be carried along, not written or read. */
   readonly keys?: KeyRing | undefined;
-  /** Who publishes when the call does not say. */
+  /** The default author of releases. */
   readonly author?: string;
-  /** Checks of one's own, run on what every known combination of profiles would see, before anything is written. */
+  /** Custom validators, run on what every known combination of profiles would see, before anything is written. */
   readonly validators?: readonly ConfigValidator[];
-  /** The same for the applications with these names, in every namespace. */
+  /** Custom validators by application name, in every namespace. */
   readonly applicationValidators?: ReadonlyMap<string, ConfigValidator>;
   /** The names of the gates that exist. If given, a rollout that names another is rejected. */
   readonly gates?: readonly string[] | undefined;
@@ -41,17 +41,17 @@ export interface PromoteOptions extends Pick<CallOptions, 'signal'> {
 export interface ReleaseRequest {
   readonly scope: Scope | string;
   readonly changes: readonly DocumentChange[];
-  /** JSON Schemas by document, or `*` for the merged tree, that the same release binds; `undefined` takes one away. */
+  /** JSON Schemas by document, or `*` for the merged tree, that the same release binds; `undefined` removes one. */
   readonly schemas?: Readonly<Record<string, unknown>> | undefined;
   readonly author?: string | undefined;
   readonly comment?: string | undefined;
-  /** The release that the changes were made from. If another stands now, nothing is written: `ConflictError`. */
+  /** The release that the changes were made from. If another is current, nothing is written: `ConflictError`. */
   readonly expectedRelease?: number | undefined;
-  /** Of a grant, such as a lock. Once it has passed on, nothing is written: `FencedError`. */
+  /** The fence of a grant, such as a lock. Once it has passed on, nothing is written: `FencedError`. */
   readonly fence?: Fence | undefined;
-  /** Releases gradually. Absent: to all subscribers at once. */
+  /** Releases in stages. Default: to all subscribers at once. */
   readonly rollout?: RolloutSpec | undefined;
-  /** The same by the name of a strategy in the policy of the namespace. */
+  /** Releases in stages, by a named strategy of the namespace's policy. */
   readonly strategy?: string | undefined;
   readonly source?: ReleaseSource | undefined;
 }
@@ -81,7 +81,7 @@ export interface ReleaseNote extends Pick<CallOptions, 'signal'> {
   readonly comment?: string | undefined;
   /** If another release stands now, nothing is written. */
   readonly expectedRelease?: number | undefined;
-  /** Of a grant, such as a lock. Once it has passed on, nothing is written: `FencedError`. */
+  /** The fence of a grant, such as a lock. Once it has passed on, nothing is written: `FencedError`. */
   readonly fence?: Fence | undefined;
 }
 
@@ -102,14 +102,14 @@ export interface RemoveOptions extends ReleaseNote {
 
 /** That a configuration was removed on purpose. */
 export interface Removal {
-  /** The release that stood. A rollback to it brings the configuration back. */
+  /** The last release before the removal. A rollback to it restores the configuration. */
   readonly release: number;
   readonly author: string;
   readonly comment: string;
   readonly atMs: number;
 }
 
-/** What became of a release. */
+/** The result of a release. */
 export interface ReleaseResult {
   readonly release: ReleaseInfo;
   /** Only when `wait` was asked for. */
@@ -122,7 +122,7 @@ export interface ReleaseResult {
 
 /** Which subscribers have applied a release. */
 export interface AcknowledgementReport {
-  /** The report in words: who rejected the release, why, and what to do about it. */
+  /** A human-readable summary: who rejected the release, why, and what to do about it. */
   readonly summary: string;
   readonly release: number;
   /** Live subscribers that are meant to see it. */
@@ -190,15 +190,15 @@ export interface ReleaseInfo extends ReleaseOrigin {
   readonly schemas: readonly string[];
 }
 
-/** Where a scope stands. */
+/** The status of a scope. */
 export interface ScopeStatus {
   readonly scope: Scope;
   /** The release that subscribers see, except those that a rollout has reached; 0 before the first. */
   readonly release: number;
-  /** The highest number that was given. */
+  /** The highest release number so far. */
   readonly lastRelease: number;
   readonly rollout?: RolloutState | undefined;
-  /** How the last gradual release ended. */
+  /** How the last rollout ended. */
   readonly lastRollout?: RolloutOutcome | undefined;
   /** Only while the configuration is removed. */
   readonly removal?: Removal | undefined;
@@ -226,7 +226,7 @@ export interface SubscriberInfo {
   readonly host?: string | undefined;
   readonly profiles: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  /** What it runs with. */
+  /** The release that it runs. */
   readonly release: number;
   readonly defaultsRelease: number;
   /** That release is only delivered: its program has given no evidence of loading it. */

@@ -72,7 +72,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this;
   }
 
-  /** Resolves with the first snapshot, from the ensemble or, when that is away, from the local copy. Rejects when aborted or closed. */
+  /** Resolves with the first snapshot, from the ensemble or, while that is unreachable, from the local copy. Rejects when aborted or closed. */
   ready(call: { readonly signal?: AbortSignal | undefined } = {}): Promise<ConfigSnapshot> {
     return this.#machine.stream.first(call.signal);
   }
@@ -99,12 +99,12 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.#machine.isStale;
   }
 
-  /** Which znode of the configuration is damaged, and how. The last state stays; nothing when all is well. */
+  /** Which znode of the configuration is damaged, and how. The last state stays; `undefined` if none is damaged. */
   get damage(): string | undefined {
     return this.#machine.source.damage;
   }
 
-  /** The newest release that was not taken, and why; nothing when the newest was taken. */
+  /** The newest release, if it was rejected, and the reason. */
   get lastFailure(): SubscriptionFailure | undefined {
     return this.#machine.lastFailure;
   }
@@ -114,7 +114,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.#machine.source.removal;
   }
 
-  /** How this subscriber is known. */
+  /** The id of this subscriber. */
   get instanceId(): string {
     return this.#instanceId;
   }

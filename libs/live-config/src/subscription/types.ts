@@ -62,7 +62,7 @@ export interface SubscriptionOptions {
   readonly incarnation?: string;
   /** Shown to operators. The name of this machine by default. */
   readonly host?: string;
-  /** What gradual releases select by. */
+  /** What rollouts select by. */
   readonly labels?: Readonly<Record<string, string>>;
   /** `/corral/config` by default. */
   readonly root?: string;
@@ -75,9 +75,9 @@ export interface SubscriptionOptions {
    * `delivered`, which is reported with the release.
    */
   readonly apply?: (snapshot: ConfigSnapshot, superseded: AbortSignal) => Promise<ApplyOutcome | void>;
-  /** After a reload, changes are gathered for so long before the next. The first is never held back. 50 ms by default. */
+  /** Changes are coalesced for this long after a reload. The first is never delayed. Default: 50 ms. */
   readonly debounceMs?: number;
-  /** Acknowledgements are spread over so long by chance, that a thousand do not come at once. 250 ms by default. */
+  /** The maximum random delay of an acknowledgement, which avoids bursts. Default: 250 ms. */
   readonly ackSpreadMs?: number;
   /** Keeps the last valid state for a start without the ensemble. */
   readonly localCopy?: LocalCopyOptions;
@@ -105,20 +105,20 @@ export interface SubscriptionView {
 /** How `subscribe` waits for the first configuration. */
 export interface SubscribeOptions extends SubscriptionOptions {
   readonly signal?: AbortSignal | undefined;
-  /** How long the first configuration is waited for. 30 s by default. */
+  /** The timeout for the first configuration. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
 }
 
 /** Where the local copy is, and when it is used. */
 export interface LocalCopyOptions {
   readonly store: LocalCopyStore;
-  /** How long the ensemble is waited for at start before the copy is used. 3 s by default. */
+  /** How long a start waits for the ensemble before it uses the copy. Default: 3 s. */
   readonly afterMs?: number | undefined;
   /** Encrypts the copy with the key ring's first key. Values that are encrypted at rest are so in the copy in any case. */
   readonly encrypt?: boolean;
 }
 
-/** Somewhere to keep one piece of bytes. Writing is atomic: a crash leaves the old bytes or the new ones. */
+/** Storage for one byte array. Writing is atomic: a crash leaves the old bytes or the new ones. */
 export interface LocalCopyStore {
   /** For errors and logs. */
   readonly name: string;

@@ -12,13 +12,13 @@ export interface ValidatorIssue {
   readonly document?: string;
   /** JSON pointer. */
   readonly path: string;
-  /** What would be right. */
+  /** The constraint that the field violates. */
   readonly message: string;
   /** The release is made all the same, and its result has this in `warnings`. */
   readonly isWarning?: boolean;
 }
 
-/** A check of one's own: what one combination of profiles would see goes in, what is wrong with it comes out. */
+/** A custom validator: it gets what one combination of profiles would see, and returns the violations. */
 export type ConfigValidator = (
   config: EffectiveConfig,
   profiles: readonly string[],

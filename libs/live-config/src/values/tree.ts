@@ -1,7 +1,7 @@
 import { InvalidInputError, TooLargeError } from '../errors.js';
 import { limits } from '../limits.js';
 
-/** A value of a configuration: what JSON can say. */
+/** A configuration value: any JSON value. */
 export type ConfigValue = string | number | boolean | null | readonly ConfigValue[] | ConfigTree;
 
 /** Values by name. Read with `valueAt`: a key may hold dots, or be called `constructor`. */

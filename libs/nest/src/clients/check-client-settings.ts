@@ -9,11 +9,11 @@ const FUNCTIONS = ['keyOf', 'portOf'] as const;
 
 /** Options of a service client. */
 export interface ServiceClientSettings {
-  /** How long a request waits for the next answer before it fails; 5 s. */
+  /** How long a request waits for the next answer before it fails. Default: 5 s. */
   readonly timeoutMs?: number;
-  /** How long a connection may take before another instance is tried; 1 s. */
+  /** How long a connection may take before another instance is tried. Default: 1 s. */
   readonly connectTimeoutMs?: number;
-  /** How many instances are tried when there is no connection; 3. */
+  /** How many instances are tried when there is no connection. Default: 3. */
   readonly attemptsMax?: number;
   /** The key of a message for the strategies `sticky` and `consistent-hash`: messages with the same key go to the same instance. */
   readonly keyOf?: (pattern: unknown, data: unknown) => Key;

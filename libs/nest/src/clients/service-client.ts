@@ -78,7 +78,7 @@ export class ServiceClient extends ClientProxy implements OnApplicationShutdown 
     this.close();
   }
 
-  /** The pool, to see who is in it. */
+  /** The underlying instance pool. */
   unwrap<T = ServicePool>(): T {
     return this.#pool as T;
   }

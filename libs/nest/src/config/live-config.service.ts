@@ -19,7 +19,7 @@ import type { TypedConfigs } from './typed-configs.js';
 export interface ConfigSource {
   /** The current release. */
   readonly current: ConfigSnapshot;
-  /** Whether the ensemble is not reachable, so that there may be a newer release. */
+  /** Whether the ensemble is unreachable, so that there may be a newer release. */
   readonly isStale: boolean;
   /** The newest release that was not applied, and why. */
   readonly lastFailure: SubscriptionFailure | undefined;
@@ -31,7 +31,7 @@ export interface ConfigSource {
 
 /**
  * The current configuration of this service. Reads are synchronous look-ups in one snapshot, so all reads between two awaits see the same
- * release. Needs `config` in the options of `CorralModule`.
+ * release. Requires `config` in the options of `CorralModule`.
  *
  * @example
  * ```ts
@@ -123,7 +123,7 @@ export class LiveConfigService {
     return this.#source.current.release;
   }
 
-  /** Whether the ensemble is not reachable, so that there may be a newer release. */
+  /** Whether the ensemble is unreachable, so that there may be a newer release. */
   get isStale(): boolean {
     return this.#source.isStale;
   }

@@ -12,7 +12,7 @@ export const leaderMethods = new MethodMarks<string>('@Leader');
  *
  * The method is called with its `Leadership` after the application has started, and has to end when `leadership.signal` aborts. When it returns
  * earlier, the instance still leads, so no other instance runs it as well. When it throws, the instance logs the error, resigns, and
- * stands again after 5 s. Methods with the same name are led by the same instance. It works in singletons.
+ * campaigns again after 5 s. Methods with the same name are led by the same instance. It works in singletons.
  */
 export function Leader(name: string): MethodDecorator {
   checkJobName('@Leader', name);

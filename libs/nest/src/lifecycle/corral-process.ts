@@ -16,7 +16,7 @@ export abstract class CorralProcess implements ProcessIdentity {
   abstract readonly name: string;
   abstract readonly incarnation: string;
   abstract readonly host: string;
-  /** Those of `config`. */
+  /** The labels of the option `config`. */
   abstract readonly labels: Readonly<Record<string, string>>;
 }
 

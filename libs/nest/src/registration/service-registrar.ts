@@ -15,8 +15,8 @@ import { type Listener, portsOf } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';
 
 /**
- * `none`: this application registers no service. `waiting`: the server does not listen yet. `registering`: the request is on its way, or
- * the ensemble is not reachable. `left`: the registration was removed at shutdown.
+ * `none`: this application registers no service. `waiting`: the server does not listen yet. `registering`: the request is in flight, or
+ * the ensemble is unreachable. `left`: the registration was removed at shutdown.
  */
 export type RegistrarState = 'none' | 'waiting' | 'registering' | 'registered' | 'leaving' | 'left';
 

@@ -7,10 +7,8 @@ import { untilAnswered } from '../session-trouble.js';
 import { deleteIfAny } from '../update-znode.js';
 
 /**
- * Holds processes up from `set` until `remove`. The barrier is its znode, as in Curator's `DistributedBarrier`: it outlives the process that has
+ * Blocks processes from `set` until `remove`. The barrier is its znode, as in Curator's `DistributedBarrier`: it outlives the process that has
  * set it.
- *
- * Limits: outlives the process that set it.
  */
 export class Barrier {
   readonly path: string;
@@ -22,7 +20,7 @@ export class Barrier {
     this.path = checkPlace(client, path);
   }
 
-  /** From now on processes wait at it. Setting it again does nothing. */
+  /** Sets the barrier. Idempotent. */
   async set(call?: CallOptions): Promise<void> {
     try {
       await untilAnswered(() => this.#client.create(this.path, '', { ...call, createParents: true }));
@@ -31,7 +29,7 @@ export class Barrier {
     }
   }
 
-  /** Lets all processes go on. It is no error when there is no barrier. */
+  /** Removes the barrier, which releases all waiting processes. Idempotent. */
   async remove(call?: CallOptions): Promise<void> {
     await deleteIfAny(this.#client, this.path, call);
   }

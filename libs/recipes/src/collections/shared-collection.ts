@@ -16,7 +16,7 @@ import { TreeCache } from '../tree-cache/tree-cache.js';
 export interface CollectionOptions<V> {
   /** JSON by default, without validation. */
   readonly codec?: Codec<V>;
-  /** Is told of data that the codec rejects. The last valid value stays in force; one that was never valid is left out. */
+  /** Called with data that the codec rejects. The last valid value stays in force; one that was never valid is left out. */
   readonly onInvalid?: (error: InvalidValueError) => void;
 }
 
@@ -41,7 +41,7 @@ export abstract class SharedCollection<V> implements Disposable {
   protected readonly codec: ZnodeCodec<V>;
   readonly #onInvalid: (error: InvalidValueError) => void;
 
-  /** Begins to fill at once. @throws InvalidPathError, InvalidOptionError */
+  /** Starts loading immediately. @throws InvalidPathError, InvalidOptionError */
   constructor(client: Client, path: string, options: CollectionOptions<V> = {}) {
     const { codec, onInvalid = () => undefined } = checkOptionNames(options, COLLECTION_OPTIONS);
     this.path = checkPlace(client, path);
@@ -67,13 +67,13 @@ export abstract class SharedCollection<V> implements Disposable {
     return this.#cache.isStale;
   }
 
-  /** Resolves when the copy is there. @throws CallTimeoutError, the signal's reason, ClientClosedError */
+  /** Resolves when the copy is loaded. @throws CallTimeoutError, the signal's reason, ClientClosedError */
   ready(call?: CallOptions): Promise<void> {
     return this.#cache.ready(call);
   }
 
   /**
-   * Yields every value as `added`, then each change, over reconnects and sessions. Quick changes of one value may be told as one; the last is never missed.
+   * Yields every value as `added`, then each change, across reconnects and sessions. Quick changes of one value may be coalesced; the last is never missed.
    * Ends when the signal aborts, and with the collection.
    */
   async *changes(options: Pick<CallOptions, 'signal'> = {}): AsyncIterable<CollectionChange<V>> {

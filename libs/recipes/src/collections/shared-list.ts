@@ -34,7 +34,7 @@ export class SharedList<V> extends SharedCollection<V> implements Iterable<[stri
     return nodeName(created);
   }
 
-  /** Removes an item. It is no error if there is none with this id. @throws InvalidPathError, CallTimeoutError */
+  /** Removes an item. Succeeds even if there is none with this id. @throws InvalidPathError, CallTimeoutError */
   async delete(id: string, call: CallOptions = {}): Promise<void> {
     await this.write(id, call, async (path, { signal }) => {
       // Ids do not come again, so it can be repeated after a lost reply.

@@ -6,7 +6,7 @@ const NO_DATA: Codec<true> = { encode: () => '', decode: () => true };
 
 /** A `Set` of texts that several processes share. Its znodes have no data. */
 export class SharedSet extends SharedKeys<true> implements Iterable<string> {
-  /** Begins to fill at once. @throws InvalidPathError */
+  /** Starts loading immediately. @throws InvalidPathError */
   constructor(client: Client, path: string) {
     super(client, path, { codec: NO_DATA });
   }
@@ -16,7 +16,7 @@ export class SharedSet extends SharedKeys<true> implements Iterable<string> {
     for (const name of this.values.keys()) yield this.keyOf(name);
   }
 
-  /** It is no error if it is there already. @throws what `SharedValue.set` does, and for an empty text InvalidPathError */
+  /** Adds a value. Idempotent. @throws what `SharedValue.set` does, and for an empty text InvalidPathError */
   add(text: string, call?: CallOptions): Promise<void> {
     return this.writeKey(text, call, (shared, limited) => shared.set(true, limited));
   }

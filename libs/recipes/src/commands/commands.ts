@@ -81,8 +81,8 @@ export class Commands<Command, Answer = void> {
   }
 
   /**
-   * Sends a command to all that are members of a group now, or to members by their ids. Resolves with the id of the command when it is safe; members
-   * that are away get it when they are back.
+   * Sends a command to all that are members of a group now, or to members by their ids. Resolves with the id of the command when it is
+   * safe; disconnected members get it when they reconnect.
    * @throws InvalidPathError, InvalidValueError, ForeignZnodeError, CallTimeoutError, the signal's reason
    */
   async send(command: Command, to: Group | readonly string[], options: SendOptions = {}): Promise<string> {
@@ -118,7 +118,7 @@ export class Commands<Command, Answer = void> {
     });
   }
 
-  /** What has become of a command now, then after each change, over reconnects and sessions. Empty if there is no such command. */
+  /** The outcomes of a command now, then after each change, across reconnects and sessions. Empty if there is no such command. */
   watch(id: string, call?: Pick<CallOptions, 'signal'>): AsyncIterable<CommandOutcomes<Answer>> {
     const root = pathOfId(this.#commandsPath, id);
     return watchCache(this.#client, root, call, (cache) => {
@@ -127,7 +127,7 @@ export class Commands<Command, Answer = void> {
     });
   }
 
-  /** Deletes a command with its answers. Members that have not begun it never do. It is no error if there is none with this id. */
+  /** Deletes a command with its answers. Members that have not begun it never do. Succeeds even if there is none with this id. */
   async delete(id: string, call?: CallOptions): Promise<void> {
     const path = pathOfId(this.#commandsPath, id);
     for (;;) {

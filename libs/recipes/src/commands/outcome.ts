@@ -1,7 +1,7 @@
 import type { Znode } from '@corral/client';
 import { readRecord } from '../read-record.js';
 
-/** What has become of a command at one member. */
+/** The outcome of a command at one member. */
 export type CommandOutcome<Answer> =
   /** The member has not begun, or will try again; `error` says why. `attempt` is 0 before the first one. */
   | { readonly status: 'waiting'; readonly attempt: number; readonly error?: string }

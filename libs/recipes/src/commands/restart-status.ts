@@ -10,7 +10,7 @@ export interface RestartStatus {
   /** The id of the last batch, which is that of its command. */
   readonly batch?: string;
   readonly waiting: readonly string[];
-  /** The members of the batch under way, restarted or not, until all are healthy. */
+  /** The members of the batch in progress, restarted or not, until all are healthy. */
   readonly restarting: readonly string[];
   readonly restarted: readonly string[];
 }

@@ -33,11 +33,11 @@ const HISTORY_MAX = 10;
 
 export interface RollingRestartOptions {
   /**
-   * Says whether these members work again; asked once in a second until it is so. Then the next batch begins. An error counts as no. By default a member
+   * Whether these members are healthy; polled every second until true. Then the next batch begins. An error counts as no. By default a member
    * counts as healthy when its new process serves.
    */
   readonly isHealthy?: (members: readonly string[], signal: AbortSignal) => Promise<boolean> | boolean;
-  /** The restart pauses if a batch is not restarted and healthy after so long; 10 minutes by default. */
+  /** The restart pauses if a batch is not restarted and healthy after this long; 10 minutes by default. */
   readonly batchTimeoutMs?: number;
 }
 
@@ -51,7 +51,7 @@ const START_OPTIONS: OptionNames<StartOptions> = { ...CALL_OPTIONS, batchSize: t
 
 /**
  * Restarts the members of a group, some at a time. Its state is on the servers: one of the processes that call `coordinate` goes through the batches, and
- * another one goes on when it dies.
+ * another one continues when it dies.
  *
  * ```ts
  * const restart = new RollingRestart(client, '/restarts/indexers');
@@ -86,7 +86,7 @@ export class RollingRestart {
 
   /**
    * Begins to restart all that are members of a group now, or members by their ids.
-   * @throws InvalidEventError while another restart is under way; InvalidOptionError, ForeignZnodeError, CallTimeoutError, the signal's reason
+   * @throws InvalidEventError while another restart is in progress; InvalidOptionError, ForeignZnodeError, CallTimeoutError, the signal's reason
    */
   async start(to: Group | readonly string[], options: StartOptions = {}): Promise<void> {
     const { batchSize = 1, ...call } = checkOptionNames(options, START_OPTIONS);
@@ -96,12 +96,12 @@ export class RollingRestart {
     await this.#machine.send({ type: 'start', members, batchSize }, call);
   }
 
-  /** Begins no further batch until `resume`. @throws InvalidEventError if no restart is under way, as `resume` and `abort` do */
+  /** Begins no further batch until `resume`. @throws InvalidEventError if no restart is in progress, as `resume` and `abort` do */
   async pause(call?: CallOptions): Promise<void> {
     await this.#machine.send({ type: 'pause' }, call);
   }
 
-  /** Goes on, also after a batch that has failed. */
+  /** Resumes the restart, also after a failed batch. */
   async resume(call?: CallOptions): Promise<void> {
     await this.#machine.send({ type: 'resume' }, call);
   }
@@ -112,18 +112,18 @@ export class RollingRestart {
     if (batch !== undefined) await this.#commands.delete(batch, call);
   }
 
-  /** How far the last restart has come. */
+  /** The progress of the last restart. */
   status(call?: CallOptions): Promise<RestartStatus> {
     return this.#machine.state(call);
   }
 
-  /** The status now, unless it is idle, then after each change, over reconnects and sessions. */
+  /** The status now, unless it is idle, then after each change, across reconnects and sessions. */
   async *watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<RestartStatus> {
     for await (const { state } of this.#machine.watch(call)) yield state;
   }
 
   /**
-   * Restarts this member when its turn comes: `restart` has to end the process. The next process that serves the member says by that that it has begun,
+   * Restarts this member when its turn comes: `restart` has to end the process. The next process that serves the member thereby confirms the restart,
    * so it has to call this when it is ready to work.
    * @throws the signal's reason; ForeignZnodeError, ClientClosedError
    */

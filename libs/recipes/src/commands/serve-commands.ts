@@ -10,7 +10,7 @@ import { type CommandOutcome, isSettled, readOutcome } from './outcome.js';
 /** Before a member tries a command again; twice as long before the third attempt, and so on. */
 const RETRY_MS = 1000;
 
-/** What a handler may want to know besides the command. */
+/** The context of one attempt at a command. */
 export interface CommandAttempt {
   /** The id of the command: the same in each attempt. */
   readonly id: string;
@@ -24,7 +24,7 @@ export interface CommandAttempt {
   readonly fence: Fence;
 }
 
-/** Does what a command says, and returns the answer. */
+/** Executes a command, and returns the answer. */
 export type CommandHandler<Command, Answer> = (command: Command, attempt: CommandAttempt) => Promise<Answer> | Answer;
 
 export interface ServeOptions<Command, Answer> {

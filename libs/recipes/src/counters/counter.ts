@@ -107,7 +107,7 @@ export class Counter {
     });
   }
 
-  /** The number now, then the newest after each change, over reconnects and sessions. Quick changes may be seen as one. */
+  /** The number now, then the newest after each change, across reconnects and sessions. Quick changes may be coalesced. */
   async *watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<number> {
     let known: number | undefined;
     for await (const znode of this.#client.watchData(this.path, call)) {

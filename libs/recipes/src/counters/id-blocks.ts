@@ -11,7 +11,7 @@ import { Counter } from './counter.js';
 const BLOCK_SIZE = 1000;
 
 export interface IdBlocksOptions {
-  /** How many ids a process takes at once, 1000 by default: so many ids cost one write. What a process has not used when it ends is lost. */
+  /** How many ids a process takes at once, 1000 by default: this many ids cost one write. What a process has not used when it ends is lost. */
   readonly blockSize?: number;
 }
 

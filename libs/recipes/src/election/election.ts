@@ -32,7 +32,7 @@ export interface ElectionOptions extends ContenderOptions {
 
 const ELECTION_OPTIONS: OptionNames<ElectionOptions> = { ...CONTENDER_OPTIONS, layout: true };
 
-/** A process that leads, or would. */
+/** The leader, or a process that waits to lead. */
 export type Candidate = ContenderView;
 
 /**
@@ -76,7 +76,7 @@ export class Election {
   }
 
   /**
-   * Stands as a candidate, and resolves when this process leads. Releasing the grant is resigning.
+   * Campaigns, and resolves when this process leads. Releasing the grant is resigning.
    * @throws CallTimeoutError, the signal's reason, ForeignZnodeError, ClientClosedError
    */
   async campaign(call?: CallOptions): Promise<Grant> {
@@ -89,7 +89,7 @@ export class Election {
   }
 
   /**
-   * Runs the action whenever this process leads. When the leadership is lost, the action has to end; then the process stands again. Resigns and
+   * Runs the action whenever this process leads. When the leadership is lost, the action has to end; then the process campaigns again. Resigns and
    * resolves when the action ends by itself.
    * @param options.signal ends the candidacy: aborts the signal of the action, waits for its end, resigns, and rejects with the signal's reason
    * @throws what the action throws while the process leads; ForeignZnodeError, ClientClosedError
@@ -120,7 +120,7 @@ export class Election {
     return undefined;
   }
 
-  /** The leader now, then each next one, over reconnects and sessions; `undefined` while there is none. Ends when the signal says so. */
+  /** The leader now, then each next one, across reconnects and sessions; `undefined` while there is none. Ends when the signal aborts. */
   async *watchLeader(call?: Pick<CallOptions, 'signal'>): AsyncIterable<Candidate | undefined> {
     let known: string | undefined | null = null;
     let token: number | undefined;

@@ -18,10 +18,10 @@ export interface EventQuery extends EventFilter {
   readonly limit?: number | undefined;
 }
 
-/** A part of the timeline. */
+/** A page of the timeline. */
 export interface EventPage {
   readonly events: readonly TimelineEvent[];
-  /** Continues behind this page, with the same filter and order. */
+  /** Continues after this page, with the same filter and order. */
   readonly cursor: number;
   /** Another page may have events, even if this one has none. */
   readonly hasMore: boolean;

@@ -67,13 +67,13 @@ export interface EventDraft {
   readonly process?: string | undefined;
   readonly incarnation?: string | undefined;
   readonly host?: string | undefined;
-  /** Of an instance, without the port. */
+  /** The address of an instance, without the port. */
   readonly address?: string | undefined;
   readonly reason?: string | undefined;
   readonly release?: number | undefined;
   /** The registered instances of the service that were up and not failing before the event. */
   readonly healthyBefore?: number | undefined;
-  /** The same after the event. */
+  /** The number of healthy instances after the event. */
   readonly healthy?: number | undefined;
 }
 

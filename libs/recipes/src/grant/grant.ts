@@ -7,14 +7,14 @@ export interface Grant extends AsyncDisposable {
    * when the holder's znode was deleted, and on `release()`. A process that was stopped finds `aborted` true when it reads it.
    */
   readonly signal: AbortSignal;
-  /** Grows from grant to grant. A write that carries it fails with `FencedError` once the grant has passed on. */
+  /** Increases with each grant. A write that carries it fails with `FencedError` once the grant has passed on. */
   readonly fence: Fence;
   /** Whether the process still holds it, by the clock and not by the last event. */
   readonly isHeld: boolean;
   /** @throws GrantLostError unless the process still holds it */
   throwIfLost(): void;
   /**
-   * Gives it back, and resolves when the next process in line can have it. Calling it again does nothing. A caller that does not wait for it can
+   * Releases the grant, and resolves when the next process in line can have it. Idempotent. A caller that does not wait for it can
    * acquire again at once: the client sends both in order.
    * @throws ServerError if the server does not let the client delete its znode; then the grant ends with the session
    */

@@ -4,7 +4,7 @@ import { checkPlace } from '../check-path.js';
 import type { Grant } from '../grant/grant.js';
 import { thenRelease } from '../grant/then-release.js';
 
-/** What `Mutex`, `MultiLock`, `Semaphore` and both sides of a `ReadWriteLock` have in common: ways to wait for a grant, and to give it back. */
+/** The base class of `Mutex`, `MultiLock`, `Semaphore` and both sides of a `ReadWriteLock`. */
 export abstract class Lock<Held extends Grant = Grant, Options extends CallOptions = CallOptions> {
   protected readonly client: Client;
   /** The znode below which the contenders are. */
@@ -16,7 +16,7 @@ export abstract class Lock<Held extends Grant = Grant, Options extends CallOptio
     this.path = checkPlace(client, path);
   }
 
-  /** Resolves with a grant; with nothing if `mayWait` is false and another process is in the way. */
+  /** Resolves with a grant; with `undefined` if `mayWait` is false and it would have to wait. */
   protected abstract obtain(options: Options, mayWait: boolean): Promise<Held | undefined>;
 
   /**

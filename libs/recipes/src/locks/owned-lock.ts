@@ -7,7 +7,7 @@ import { Lock } from './lock.js';
 /** How to wait for a lock that an owner can take more than once. */
 export interface OwnerOptions extends CallOptions {
   /**
-   * Who asks: any value. An owner that holds the lock gets it again at once, and releases it as often. Without an owner, each call waits for
+   * Identifies the owner: any value. An owner that holds the lock gets it again at once, and releases it as often. Without an owner, each call waits for
    * all others, also for those of its own process.
    */
   readonly owner?: unknown;

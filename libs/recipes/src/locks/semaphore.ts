@@ -76,7 +76,7 @@ export class Semaphore extends Lock {
   }
 
   /**
-   * From now on so many processes may hold a permit. Those that hold one keep it. The number is in force as long as the semaphore is in use;
+   * Changes the number of permits. Processes that hold one keep it. The number is in force as long as the semaphore is in use;
    * afterwards it is again the one that processes begin with.
    * @throws InvalidOptionError
    */

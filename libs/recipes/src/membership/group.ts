@@ -73,8 +73,8 @@ export class Group {
   }
 
   /**
-   * The members now, then the newest list after each change of members or data, over reconnects and sessions. While no server is connected, the last list
-   * stands. Quick changes may be seen as one. @throws ForeignZnodeError
+   * The members now, then the newest list after each change of members or data, across reconnects and sessions. While no server is connected, the last list
+   * stands. Quick changes may be coalesced. @throws ForeignZnodeError
    */
   watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<GroupMembers> {
     return watchCache(this.#client, this.path, call, (cache) => {

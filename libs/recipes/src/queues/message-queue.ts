@@ -25,10 +25,10 @@ const TIMER_MS_MAX = 3_600_000;
 
 export interface QueueOptions {
   /**
-   * `put` fails with `QueueFullError` when there are so many messages; unlimited by default. Producers that put at the same moment can exceed it by one each.
+   * `put` fails with `QueueFullError` when there are this many messages; unlimited by default. Producers that put at the same moment can exceed it by one each.
    */
   readonly sizeMax?: number;
-  /** After so many deliveries without an acknowledgement a message goes to the dead letters, below `<path>/dead`; 10 by default. */
+  /** After this many deliveries without an acknowledgement a message goes to the dead letters, below `<path>/dead`; 10 by default. */
   readonly deliveriesMax?: number;
 }
 
@@ -47,14 +47,14 @@ export class QueueFullError extends Error {
 }
 
 export interface ConsumeOptions extends Pick<CallOptions, 'signal'> {
-  /** Is told why a message was not acknowledged. It is delivered again, and at last goes to the dead letters. */
+  /** Called with the reason why a message was not acknowledged. It is delivered again, and eventually goes to the dead letters. */
   readonly onError?: (error: unknown, message: Message) => void;
 }
 
 const CONSUME_OPTIONS: OptionNames<ConsumeOptions> = { ...SIGNAL_OPTION, onError: true };
 
 /**
- * What queues have in common. A message is delivered at least once: again when its consumer dies, or gives it back. The znodes are those of kazoo's
+ * The base class of queues. A message is delivered at least once: again when its consumer dies, or gives it back. The znodes are those of kazoo's
  * `LockingQueue`: messages below `entries`, and below `locks` an ephemeral for each that has a consumer.
  */
 export abstract class MessageQueue<PutOptions extends CallOptions = CallOptions> {

@@ -49,7 +49,7 @@ export class Message implements AsyncDisposable {
   }
 
   /**
-   * Removes the message from the queue: it is done. Calling it again does nothing.
+   * Removes the message from the queue: it is done. Idempotent.
    * @throws GrantLostError if another consumer may have got the message; ClientClosedError
    */
   async acknowledge(): Promise<void> {

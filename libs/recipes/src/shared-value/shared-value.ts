@@ -16,7 +16,7 @@ export interface SharedValueOptions<T> {
 }
 
 export interface WatchValueOptions extends Pick<CallOptions, 'signal'> {
-  /** Is told of data that the codec rejects; the last value stays in force. Without it, the watch ends with the error. */
+  /** Called with data that the codec rejects; the last value stays in force. Without it, the watch ends with the error. */
   readonly onInvalid?: (error: InvalidValueError) => void;
 }
 
@@ -69,7 +69,7 @@ export class SharedValue<T> {
   }
 
   /**
-   * Deletes the value. It is no error if there is none. When the reply is lost it deletes again: also what another process has written meanwhile.
+   * Deletes the value. Succeeds even if there is none. When the reply is lost it deletes again: also what another process has written meanwhile.
    * @throws NotEmptyError, FencedError, CallTimeoutError, the signal's reason
    */
   async delete(call?: FencedCallOptions): Promise<void> {
@@ -77,7 +77,7 @@ export class SharedValue<T> {
   }
 
   /**
-   * The value now, then the newest after each change, over reconnects and sessions; `undefined` while there is none. Quick changes may be seen as one.
+   * The value now, then the newest after each change, across reconnects and sessions; `undefined` while there is none. Quick changes may be coalesced.
    * @throws InvalidValueError without `onInvalid`
    */
   async *watch(options: WatchValueOptions = {}): AsyncIterable<T | undefined> {

@@ -130,7 +130,7 @@ export class StateMachine<State, Event> {
   }
 
   /**
-   * The last transition, if there was one, then each next one in order, over reconnects and sessions. None is left out, unless there were more than
+   * The last transition, if there was one, then each next one in order, across reconnects and sessions. None is left out, unless there were more than
    * `historyMax` at once; then `number` shows it. @throws ForeignZnodeError
    */
   async *watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<Transition<State, Event>> {

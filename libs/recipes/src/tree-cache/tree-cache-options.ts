@@ -5,11 +5,11 @@ export interface TreeCacheOptions {
   /** How far below the root znodes are kept: 0 keeps the root alone, 1 its children too; everything by default. */
   readonly maxDepth?: number;
   /**
-   * Whether the data of znodes is kept; yes by default. With `false` a listener finds the data in `node` when a znode is added or updated.
+   * Whether the data of znodes is kept; `true` by default. With `false` a listener finds the data in `node` when a znode is added or updated.
    * The data of `previous`, and of what `get` returns, is then empty.
    */
   readonly keepsData?: boolean;
-  /** Where trouble with single znodes and with listeners is told; nowhere by default. */
+  /** Logs failures of single znodes and of listeners. Default: no logging. */
   readonly logger?: Logger;
 }
 

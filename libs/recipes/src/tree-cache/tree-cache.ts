@@ -19,12 +19,12 @@ import { ReadQueue } from './read-queue.js';
 import { TREE_CACHE_OPTIONS, type TreeCacheOptions } from './tree-cache-options.js';
 import { whenCaughtUp, whenReady } from './when-ready.js';
 
-/** `filling`: the first reading is not done yet. `current`: what is kept is what the server has told. `stale`: it may be old. */
+/** `filling`: the initial load is in progress. `current`: in sync with the server. `stale`: possibly out of date. */
 export type TreeCacheState = 'filling' | 'current' | 'stale' | 'closed';
 
 /**
  * A copy of a subtree, kept current by one recursive watch; by one-shot watches on every znode, from servers before 3.6. While no server
- * is to be reached it keeps what it knows, and says that it is stale; afterwards it reads everything anew and tells what has changed.
+ * is reachable it keeps what it knows, and says that it is stale; afterwards it reads everything again and reports what has changed.
  *
  * Of a znode's stat, what counts its children is as old as the last reading of its data; `children` is always current.
  *
@@ -60,7 +60,7 @@ export class TreeCache {
   /** Paths whose lists of children have to be read too. Where the recursive watch tells of every child, that is when all is read anew. */
   readonly #deep = new Set<string>();
 
-  /** Begins to fill at once. The root need not exist. @throws InvalidPathError, InvalidOptionError */
+  /** Starts loading immediately. The root need not exist. @throws InvalidPathError, InvalidOptionError */
   constructor(client: Client, root: string, options: TreeCacheOptions = {}) {
     const { keepsData, logger = () => undefined, maxDepth = Infinity } = checkOptionNames(options, TREE_CACHE_OPTIONS);
     const events = checkClient(client).watchEvents(root, { recursive: true, signal: this.#end.signal });
@@ -145,13 +145,13 @@ export class TreeCache {
     return this.#tree.paths();
   }
 
-  /** Calls the listener for every change from now on, the first filling included; the function that comes back removes it. */
+  /** Calls the listener for every change from now on, the first filling included; the returned function removes it. */
   onChange(listener: (change: TreeChange) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Calls the listener at every change of state; the function that comes back removes it. */
+  /** Calls the listener at every change of state; the returned function removes it. */
   onState(listener: (state: TreeCacheState) => void): () => void {
     this.#stateListeners.add(listener);
     return () => void this.#stateListeners.delete(listener);

@@ -1,17 +1,17 @@
 /** Strategies without options. */
 export type PlainStrategy = 'round-robin' | 'random' | 'weighted' | 'least-outstanding';
 
-/** The same key goes to the same instance as long as that takes work; new keys are given out in turn. */
+/** A key stays with its instance while that is healthy; new keys are assigned round-robin. */
 export interface StickyStrategy {
   readonly kind: 'sticky';
-  /** How many keys are remembered; the one that was not used for longest is forgotten first; 10,000. */
+  /** How many keys are remembered; the least recently used is evicted. Default: 10,000. */
   readonly keysMax?: number;
 }
 
 /** The key's place on a hash ring decides; when instances come or go, only the keys of those move. */
 export interface ConsistentHashStrategy {
   readonly kind: 'consistent-hash';
-  /** Places on the ring for each unit of weight; 100. */
+  /** Places on the ring for each unit of weight. Default: 100. */
   readonly replicas?: number;
   /** No instance gets more than this many times the average of the outstanding requests; the next on the ring does. No bound by default. */
   readonly loadFactor?: number;
@@ -22,7 +22,7 @@ export interface ZoneFirstStrategy {
   readonly kind: 'zone-first';
   readonly within?: PlainStrategy | StickyStrategy | ConsistentHashStrategy;
   /**
-   * The weight of the own zone, compared with the average of all zones, at which it takes all of its consumers' load; 0.7. A zone with
+   * The weight of the own zone, compared with the average of all zones, at which it takes all of its consumers' load. Default: 0.7. A zone with
    * half of that takes half of it, and the other half spills over.
    */
   readonly enough?: number;
@@ -44,18 +44,18 @@ export type Strategy = PlainStrategy | StickyStrategy | ConsistentHashStrategy |
 
 /** When an instance that keeps failing is ejected from the pool. */
 export interface EjectionOptions {
-  /** Failures in a row that eject; 5. */
+  /** Failures in a row that eject. Default: 5. */
   readonly consecutiveFailures?: number;
-  /** Share of failures among the calls of a window that ejects, from 0 to 1; 0.5. */
+  /** Share of failures among the calls of a window that ejects, from 0 to 1. Default: 0.5. */
   readonly errorRate?: number;
-  /** Calls that the window must have seen for the rate to count; 20. */
+  /** Calls that the window must have seen for the rate to count. Default: 20. */
   readonly callsMin?: number;
-  /** 10,000. */
+  /** The window of the failure rate. Default: 10,000. */
   readonly windowMs?: number;
-  /** How long the first ejection lasts; each further one lasts twice as long; 5,000. */
+  /** How long the first ejection lasts; each further one lasts twice as long. Default: 5,000. */
   readonly baseMs?: number;
-  /** The longest ejection; 300,000. */
+  /** The longest ejection. Default: 300,000. */
   readonly maxMs?: number;
-  /** At most this share of the instances is ejected at the same time, from 0 to 1; 0.5. */
+  /** At most this share of the instances is ejected at the same time, from 0 to 1. Default: 0.5. */
   readonly shareMax?: number;
 }

@@ -8,7 +8,7 @@ export interface InstanceFilter {
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   readonly zone?: string | undefined;
   readonly version?: string | undefined;
-  /** Whether the instance takes work: it is `UP`, and its check does not fail. */
+  /** Whether the instance is healthy: it is `UP`, and its check does not fail. */
   readonly healthy?: boolean | undefined;
 }
 

@@ -1,34 +1,34 @@
 /** What a service says of one of its instances, and what consumers see of it. */
 
-/** `DRAINING`: finishes what it has, takes nothing new, leaves soon. */
+/** `DRAINING`: the instance finishes its calls, and gets no new ones. */
 export type InstanceStatus = 'UP' | 'DOWN' | 'DRAINING';
 
-/** The worst result of an instance's checks; `unknown` without any. An instance with a `warning` still takes work. */
+/** The worst result of an instance's checks; `unknown` without any. An instance with a `warning` still gets calls. */
 export type InstanceHealth = 'passing' | 'warning' | 'failing' | 'unknown';
 
 /** What all kinds of active checks have in common. */
 interface CheckTiming {
-  /** From one check to the next; 10,000. */
+  /** From one check to the next. Default: 10,000. */
   readonly intervalMs?: number;
-  /** How long one check may take; 2,000. */
+  /** How long one check may take. Default: 2,000. */
   readonly timeoutMs?: number;
-  /** How many good checks in a row make a failing instance a passing one; 2. */
+  /** Consecutive successes to become `passing`. Default: 2. */
   readonly rise?: number;
-  /** How many bad checks in a row make a passing instance a failing one; 3. */
+  /** Consecutive failures to become `failing`. Default: 3. */
   readonly fall?: number;
   /** One of the instance's `ports`, in place of `port`. */
   readonly portName?: string;
 }
 
-/** A request that must be answered with a status of 2xx, or with one of `statuses`. */
+/** An HTTP request that must return one of `statuses`, by default 2xx. */
 export interface HttpCheckSpec extends CheckTiming {
   readonly kind: 'http';
-  /** `/health`, on the instance's own address. */
+  /** The request path, on the instance's own address. Default: `/health`. */
   readonly path?: string;
   /** The instance's `port` by default; its `sslPort` with `tls`. */
   readonly port?: number;
   readonly tls?: boolean;
-  /** Status codes that count as success besides 2xx. */
+  /** The status codes that pass. Default: 2xx. */
   readonly statuses?: readonly number[];
   /** Status codes that count as a warning instead of a failure, such as 429. */
   readonly warningStatuses?: readonly number[];
@@ -46,12 +46,12 @@ export interface GrpcCheckSpec extends CheckTiming {
   /** Default: the instance's port. */
   readonly port?: number;
   readonly tls?: boolean;
-  /** Whose health to ask for; the whole server's by default. */
+  /** The gRPC service to check. Default: the whole server. */
   readonly serviceName?: string;
 }
 
 /**
- * An active check that an instance asks the platforms for.
+ * An active check that platforms run.
  *
  * | `check` field | Default | Meaning |
  * | --- | --- | --- |
@@ -68,7 +68,7 @@ export type HealthCheckSpec = HttpCheckSpec | TcpCheckSpec | GrpcCheckSpec;
 /** A check that the instance reports itself. It fails when no report comes in time. */
 export interface TtlCheckSpec {
   readonly kind: 'ttl';
-  /** How long a report counts; 30,000. */
+  /** How long a report counts. Default: 30,000. */
   readonly ttlMs?: number;
 }
 
@@ -97,7 +97,7 @@ export interface UriSpec {
 /** Curator's kinds of registration. Corral's static instances are `PERMANENT`, and all others `DYNAMIC`. */
 export type ServiceType = 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTIAL';
 
-/** What an instance says of itself when it registers. */
+/** The fields with which an instance registers. */
 export interface InstanceSpec {
   /** The service that it is an instance of. */
   readonly service: string;
@@ -118,7 +118,7 @@ export interface InstanceSpec {
   readonly tags?: readonly string[];
   /** Where it runs; consumers of the same zone may prefer it. */
   readonly zone?: string;
-  /** Its share of the load beside the others, from 0 (none) to 1,000,000; 1. */
+  /** Its relative share of the load, from 0 (none) to 1,000,000. Default: 1. */
   readonly weight?: number;
   readonly version?: string;
   /** `UP` by default. */
@@ -158,7 +158,7 @@ export interface ServiceInstance extends InstanceSpec {
   readonly guarded?: true;
 }
 
-/** What `Registration.update` can change; the rest of an instance is what it is. */
+/** The fields that `Registration.update` can change. */
 export type InstancePatch = Partial<Omit<InstanceSpec, 'service' | 'id'>>;
 
 /** Whether new work may be sent to the instance. */

@@ -2,13 +2,13 @@ import type { ServiceInstance } from '../instance/instance.js';
 
 /** When the loss of instances is taken for a fault of the network rather than of the instances. */
 export interface SelfPreservationOptions {
-  /** Begins when more than this share of the instances vanishes, from 0 to 1; 0.5. With 1 it never begins. */
+  /** Begins when more than this share of the instances vanishes, from 0 to 1. Default: 0.5. With 1 it never begins. */
   readonly share?: number;
-  /** And at least so many of them; 3. */
+  /** The minimum number of vanished instances. Default: 3. */
   readonly instancesMin?: number;
-  /** All within this time; 10,000. */
+  /** The window in which they must vanish. Default: 10,000. */
   readonly windowMs?: number;
-  /** Vanished instances of which nothing was found out are dropped after this time; 300,000. */
+  /** Vanished instances without a probe result are dropped after this time. Default: 300,000. */
   readonly keepMs?: number;
 }
 

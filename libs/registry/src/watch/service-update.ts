@@ -14,7 +14,7 @@ interface UpdateBase {
   readonly preserved: boolean;
   /** @deprecated Use `preserved`. */
   readonly guarded: boolean;
-  /** Whether the ensemble is not reachable, so that this is the last known state. */
+  /** Whether the ensemble is unreachable, so that this is the last known state. */
   readonly stale: boolean;
 }
 
@@ -24,19 +24,19 @@ export interface FullUpdate extends UpdateBase {
   readonly instances: readonly ServiceInstance[];
 }
 
-/** What is different from the update before; all three are empty when only `preserved` or `stale` changed, or when a resumed watch missed nothing. */
+/** The changes since the previous update; all three are empty when only `preserved` or `stale` changed, or when a resumed watch missed nothing. */
 export interface DeltaUpdate extends UpdateBase {
   readonly kind: 'delta';
   readonly added: readonly ServiceInstance[];
   readonly updated: readonly ServiceInstance[];
-  /** The ids. */
+  /** The ids of the removed instances. */
   readonly removed: readonly string[];
 }
 
 /** What `Registry.watch` yields. */
 export type ServiceUpdate = FullUpdate | DeltaUpdate;
 
-/** What `Registry.watchServices` yields: the names of all services, sorted, whenever one comes or goes. */
+/** What `Registry.watchServices` yields: the names of all services, sorted, whenever one is added or removed. */
 export interface ServicesUpdate {
   readonly services: readonly string[];
   readonly stale: boolean;

@@ -60,7 +60,7 @@ export class ServiceView {
     return this.#cache.isPreserving;
   }
 
-  /** Whether the ensemble is out of reach, so that this is the last known state. */
+  /** Whether the ensemble is unreachable, so that this is the last known state. */
   get isStale(): boolean {
     return this.#cache.isStale;
   }
@@ -94,12 +94,12 @@ export class ServiceView {
     return this.#cache.isRegistered(id);
   }
 
-  /** Resolves when the first state is there. @throws the signal's reason, RegistryClosedError, ClientClosedError */
+  /** Resolves when the first state is loaded. @throws the signal's reason, RegistryClosedError, ClientClosedError */
   async ready(call?: CallOptions): Promise<void> {
     if (!this.#cache.isReady) await this.#cache.ready(call);
   }
 
-  /** Calls the listener after every change, and when the state becomes stale or current again; the function that comes back removes it. */
+  /** Calls the listener after every change, and when the state becomes stale or current again; the returned function removes it. */
   onChange(listener: (change: ServiceChange) => void): () => void {
     const stop = this.#cache.onChange(listener);
     this.#stops.add(stop);

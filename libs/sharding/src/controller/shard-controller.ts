@@ -25,8 +25,8 @@ export interface ControllerOptions extends GroupLocation {
 const OPTIONS: OptionNames<ControllerOptions> = { id: true, logger: true, root: true, wallClockMs: true };
 
 /**
- * Stands for election as the controller of a group, which divides the shards among the workers. All that it decides is in the ensemble before any worker acts on
- * it, so the next one goes on where it has stopped.
+ * Campaigns to be the controller of a group, which divides the shards among the workers. All that it decides is in the ensemble before any worker acts on
+ * it, so the next one continues where it has stopped.
  */
 export class ShardController {
   readonly #client: Client;

@@ -11,21 +11,21 @@ import type { GroupState, OperatorSettings } from '../protocol/group-state.js';
 import { excludes, inheritedPins } from './inherited-pins.js';
 import { type Merge, mergeRanges, type Split, splitRange } from './key-ranges.js';
 
-/** What is to change about a group. What is left out stays as it is. */
+/** Changes to a group. Omitted fields stay unchanged. */
 export interface ChangeRequest {
-  /** Workers that are to have no shards, until they are named in `with`. */
+  /** Workers to drain, until they are named in `with`. */
   readonly without?: string | readonly string[];
-  /** Workers that are to have shards again. */
+  /** Drained workers to enable again. */
   readonly with?: string | readonly string[];
   /** Another number of shards, where keys are hashed: most keys get another shard. All names, where shards have names: the others stay where they are. */
   readonly shards?: number | readonly string[];
-  /** The worker that is to have a shard, whatever the strategy says. */
+  /** Pins a shard to a worker, overriding the strategy. */
   readonly pin?: Pin;
   /** A shard that the strategy decides on again. With a pin, others of the shard stay. */
   readonly unpin?: string | Pin;
   /** Divides a range of keys. */
   readonly split?: Split;
-  /** Joins two ranges of keys that follow each other. */
+  /** Merges two adjacent key ranges. */
   readonly merge?: Merge;
   readonly isPaused?: boolean;
 }

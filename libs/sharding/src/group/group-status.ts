@@ -11,7 +11,7 @@ import { ownershipsIn } from '../protocol/ownerships.js';
 export interface WorkerStatus extends Omit<Worker, 'shardLoads'> {
   /** How many it has now. */
   readonly shardCount: number;
-  /** Why a shard is not served as it should, by shard. */
+  /** Error messages by shard. */
   readonly problems: Readonly<Record<string, string>>;
 }
 
@@ -22,13 +22,13 @@ export interface GroupStatus {
   readonly pins: readonly Pin[];
   /** By id. */
   readonly workers: readonly WorkerStatus[];
-  /** Shards that no worker serves in the most wanted role. A worker that reports a problem with a shard does not serve it. */
+  /** Shards that no worker serves in the highest-priority role. A worker that reports a problem with a shard does not serve it. */
   readonly unserved: readonly string[];
-  /** How many shards are not where they are to be yet. */
+  /** The number of shards that have not reached their assigned workers. */
   readonly movingCount: number;
   /** Shards with too few replicas. */
   readonly shortages: readonly Shortage[];
-  /** The workers that vanished, if they are so many that nothing moves. */
+  /** The vanished workers, if there are enough of them to suspend all moves. */
   readonly maintenance?: Plan['maintenance'];
 }
 

@@ -34,7 +34,7 @@ const OPTIONS: OptionNames<ShardGroupOptions> = { root: true, wallClockMs: true 
 const PLANS_MAX = 100;
 
 /**
- * Creates and changes a group of shards. A change takes effect when the controller has seen it: shards move then, a few at a time.
+ * Creates and changes a shard group. A change takes effect when the controller has seen it: shards move then, a few at a time.
  *
  * ```ts
  * const group = new ShardGroup(client, 'indexer');
@@ -67,7 +67,7 @@ export class ShardGroup {
     this.#wallClockMs = wallClockMs ?? client.lifetime.host.clock.wallClockMs;
   }
 
-  /** Creates the group. One that exists stays as it is. Says whether it was created. @throws InvalidOptionError */
+  /** Creates the group. One that exists stays as it is. Returns whether it was created. @throws InvalidOptionError */
   create(options: GroupOptions, call: CallOptions = {}): Promise<boolean> {
     const { definition: path, root } = this.#layout;
     const definition = defineGroup(options);
@@ -145,7 +145,7 @@ export class ShardGroup {
     return this.#change({ isPaused: false }, call);
   }
 
-  /** Has a worker have a shard as long as it can, until `unpin()`. */
+  /** Pins a shard to a worker until `unpin()`, while that worker can serve it. */
   pin(pin: Pin, call?: CallOptions): Promise<void> {
     return this.#changeOne('pin', pin, call);
   }
@@ -178,7 +178,7 @@ export class ShardGroup {
     }
   }
 
-  /** Has the shards of a worker move to others. It gets none until `undrain()`. */
+  /** Moves the shards of a worker to others. It gets none until `undrain()`. */
   drain(worker: string, call?: CallOptions): Promise<void> {
     return this.#changeOne('without', worker, call);
   }
@@ -206,7 +206,7 @@ export class ShardGroup {
     return this.#changeOne('split', split, call);
   }
 
-  /** Joins two ranges of keys that follow each other. */
+  /** Merges two adjacent key ranges. */
   merge(merge: Merge, call?: CallOptions): Promise<void> {
     return this.#changeOne('merge', merge, call);
   }

@@ -22,7 +22,7 @@ export interface WorkerReport {
   readonly worker: Worker;
   /** Shards that have not ended yet included. */
   readonly holdings: Holdings;
-  /** Why a shard is not served as it should, by shard. */
+  /** Error messages by shard. */
   readonly problems?: Readonly<Record<string, string>> | undefined;
 }
 

@@ -18,7 +18,7 @@ export interface OwnerChange {
 }
 
 /**
- * Who has which shard. Answers come from memory, which is kept current. Without a connection it stays as it is.
+ * Maps shards to their owners. Answers come from memory, which is kept current. Without a connection it stays as it is.
  *
  * ```ts
  * const shards = new ShardMap(client, 'indexer');
@@ -88,7 +88,8 @@ export class ShardMap implements Disposable {
   }
 
   /**
-   * The worker that owns the key, with several replicas the one in the most wanted role; `undefined` while there is none. When the group is divided anew, that is
+   * The worker that owns the key, with several replicas the one in the highest-priority role; `undefined` while there is none. When the
+   * group is resharded, that is
    * the owner of the former shard until that is released.
    */
   ownerOf(key: Key): ShardOwner | undefined {
@@ -96,18 +97,18 @@ export class ShardMap implements Disposable {
     return this.#owners.first[this.#placeOf(text)] ?? this.#owners.former.ownerOf(text);
   }
 
-  /** All workers that have a shard, the most wanted role first. */
+  /** All workers that have a shard, the highest-priority role first. */
   ownersOf(shard: string | number): readonly ShardOwner[] {
     return this.#owners.of(keyText(shard));
   }
 
-  /** What a worker has. */
+  /** The shards of a worker. */
   shardsAt(instance: string): readonly ShardOwner[] {
     return this.#owners.at(instance);
   }
 
   /**
-   * Yields every shard that has an owner, then each change. Quick changes of one shard may be told as one; the last is never missed. Ends when the signal aborts,
+   * Yields every shard that has an owner, then each change. Quick changes of one shard may be coalesced; the last is never missed. Ends when the signal aborts,
    * and with the map.
    */
   async *watch({ signal }: Pick<CallOptions, 'signal'> = {}): AsyncIterable<OwnerChange> {

@@ -1,6 +1,6 @@
 import type { ShardKeys } from '../model/shard-keys.js';
 
-/** Who has a shard. */
+/** An owner of a shard. */
 export interface ShardOwner {
   /** The id of the worker. */
   readonly instance: string;

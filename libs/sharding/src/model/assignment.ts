@@ -7,7 +7,7 @@ export interface Replica {
   readonly role: string;
 }
 
-/** The replicas of one shard, the most wanted role first. Empty when no worker can have it. */
+/** The replicas of one shard, the highest-priority role first. Empty when no worker can have it. */
 export interface ShardAssignment {
   readonly shard: string;
   readonly replicas: readonly Replica[];
@@ -18,10 +18,10 @@ export function hasSameReplicas({ replicas: a }: ShardAssignment, { replicas: b 
   return a.length === b.length && a.every(({ role, worker }, i) => role === b[i]!.role && worker === b[i]!.worker);
 }
 
-/** Which workers are to have which shards. In the order of the group's shards. */
+/** The target workers of each shard. In the order of the group's shards. */
 export type Assignment = readonly ShardAssignment[];
 
-/** An operator's decision that a worker has a shard. It has no effect while the worker is away or draining. */
+/** An operator's decision that a worker has a shard. It has no effect while the worker is disconnected or draining. */
 export interface Pin {
   readonly shard: string;
   readonly worker: string;
@@ -29,10 +29,10 @@ export interface Pin {
   readonly role?: string;
 }
 
-/** What a worker is for a shard now. A worker without a record is `offline`. */
+/** A worker's current role for a shard. A worker without a record is `offline`. */
 export interface Ownership {
   readonly shard: string;
-  /** Those that it has the shard for. */
+  /** The keys that the worker holds the shard for. */
   readonly keys: ShardKeys;
   readonly worker: string;
   /** The role that the worker acknowledged last. */

@@ -37,7 +37,7 @@ export interface GroupOptions {
   readonly shardNeeds?: Readonly<Record<string, Amounts>>;
   /** 0.1 by default. */
   readonly loadTolerance?: number;
-  /** How long a worker that is away keeps its shards; 0 by default. Meanwhile no other worker serves those that have one replica. */
+  /** How long a disconnected worker keeps its shards; 0 by default. Meanwhile no other worker serves those that have one replica. */
   readonly patienceMs?: number;
   /** 0.5 by default: when more than half of all workers vanish at once, and at least three, nothing moves. 1 for never. */
   readonly lostWorkersMax?: number;
@@ -60,7 +60,7 @@ const OPTIONS: OptionNames<GroupOptions> = {
 };
 const HANDOFFS: OptionNames<HandoffLimits> = { total: true, perWorker: true, perZone: true };
 
-/** Checks the options of a group and adds what is left out. @throws InvalidOptionError */
+/** Validates the options of a group, and applies the defaults. @throws InvalidOptionError */
 export function defineGroup(options = {} as GroupOptions): GroupDefinition {
   const {
     handoffs = {},

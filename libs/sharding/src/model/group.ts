@@ -19,14 +19,14 @@ export type Strategy = 'even' | 'rendezvous' | 'bounded-hash';
 /** Amounts by dimension, for example `{ memoryMb: 512 }`. */
 export type Amounts = Readonly<Record<string, number>>;
 
-/** How many hand-offs may be under way at once. */
+/** Limits on concurrent hand-offs. */
 export interface HandoffLimits {
   readonly total: number;
   readonly perWorker: number;
   readonly perZone: number;
 }
 
-/** What is divided, and how. Complete: `defineGroup` checks it and adds what is left out. */
+/** A group's validated options with all defaults, as `defineGroup` returns them. */
 export interface GroupDefinition {
   readonly shards: ShardSpace;
   /** Per shard, the leader included. There are fewer while there are fewer workers. */
@@ -35,15 +35,15 @@ export interface GroupDefinition {
   readonly strategy: Strategy;
   /** Only workers with all of these tags have shards. */
   readonly tags: readonly string[];
-  /** What a replica takes of the capacities of its worker. @fractional */
+  /** The worker capacity that one replica uses. @fractional */
   readonly needs: Amounts;
-  /** The same, for shards that need something else. By shard. @fractional */
+  /** Overrides `needs`, by shard name. @fractional */
   readonly shardNeeds: Readonly<Record<string, Amounts>>;
-  /** The part of its share by which the load of a worker may differ from it before shards move. One shard more or less is always allowed. @fractional */
+  /** The fraction by which a worker's load may deviate from its share before shards move. One shard more or less is always allowed. @fractional */
   readonly loadTolerance: number;
-  /** How long a worker that is away keeps its shards. */
+  /** How long a disconnected worker keeps its shards. */
   readonly patienceMs: number;
-  /** The part of all workers that may vanish at once. When more do, the group is in maintenance: nothing moves until enough are back. @fractional */
+  /** The fraction of all workers that may vanish at once. When more do, the group is in maintenance: nothing moves until enough are back. @fractional */
   readonly lostWorkersMax: number;
   readonly handoffs: HandoffLimits;
 }

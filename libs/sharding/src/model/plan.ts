@@ -48,8 +48,8 @@ export interface Plan {
   /** By the id of the worker. */
   readonly loads: readonly LoadChange[];
   readonly shortages: readonly Shortage[];
-  /** The workers that vanished, if they are so many that nothing moves. */
+  /** The vanished workers, if there are enough of them to suspend all moves. */
   readonly maintenance?: { readonly lostWorkers: readonly string[] };
-  /** When the patience with a worker ends: the plan may be another one then, though nothing else has changed. */
+  /** When the `patienceMs` of a disconnected worker ends, which may change the plan. */
   readonly expiresAtMs?: number;
 }

@@ -1,7 +1,7 @@
 /** The role of a worker that does not have the shard. Every state model has it, unnamed. */
 export const OFFLINE = 'offline';
 
-/** What a worker can be for a shard that it has. */
+/** A role that a worker can have for a shard. */
 export interface RoleDefinition<Role extends string = string> {
   readonly name: Role;
   /**
@@ -13,7 +13,7 @@ export interface RoleDefinition<Role extends string = string> {
 
 /** A graph of roles. A worker goes from one role to another along its transitions only. */
 export interface StateModel<Role extends string = string> {
-  /** The most wanted one first. Each is filled up to its limit, and the last one has the other replicas. */
+  /** The highest-priority one first. Each is filled up to its limit, and the last one has the other replicas. */
   readonly roles: readonly RoleDefinition<Role>[];
   /** From and to. `offline` must lead to every role, and every role to `offline`. */
   readonly transitions: readonly (readonly [from: Role | typeof OFFLINE, to: Role | typeof OFFLINE])[];

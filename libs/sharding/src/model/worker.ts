@@ -5,18 +5,18 @@ import type { Amounts } from './group.js';
 export const AT_ONCE_MS = 10_000;
 
 /**
- * A process that has shards. One that has stopped in order is no longer listed. One that vanished is listed with `awaySinceMs` while shards are assigned
+ * A process that has shards. One that has shut down gracefully is no longer listed. One that vanished is listed with `awaySinceMs` while shards are assigned
  * to it.
  */
 export interface Worker extends ProcessReference {
-  /** Stays the same over restarts. */
+  /** Stays the same across restarts. */
   readonly id: string;
-  /** What fails together: a rack, a data centre. */
+  /** The failure domain, such as a rack or a data centre. */
   readonly zone?: string;
   /** A worker of weight 2 has twice the load of one of weight 1. 1 by default; 0 takes no shards. @fractional */
   readonly weight?: number;
   readonly tags?: readonly string[];
-  /** What it has for its shards. A dimension that is not named has no limit. @fractional */
+  /** Capacity by dimension. A dimension that is not named has no limit. @fractional */
   readonly capacities?: Amounts;
   /** The load of its shards as it measured it, in any unit that all workers use. A shard without a figure counts as an average one. */
   readonly shardLoads?: Readonly<Record<string, number>>;

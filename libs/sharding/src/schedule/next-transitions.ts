@@ -11,15 +11,15 @@ import { type ShardState, ShardSteps } from './shard-steps.js';
 export interface ScheduleInputs {
   readonly group: GroupDefinition;
   readonly workers: readonly Worker[];
-  /** What workers are to be. */
+  /** The target roles of the workers. */
   readonly assignment: Assignment;
-  /** What they are. A worker whose session has ended is nothing. */
+  /** The current roles of the workers. One whose session has ended has none. */
   readonly ownerships: readonly Ownership[];
 }
 
 /**
- * The transitions that may start now. A shard is on its way while one of its workers changes its role; the limits of the group are for such shards. Those that
- * no worker serves come first. No role ever has more workers than its limit. When the group is divided anew, a shard is acquired only when all former shards with
+ * The transitions that may start now. A shard is in hand-off while one of its workers changes its role; the limits of the group are for such shards. Those that
+ * no worker serves come first. No role ever has more workers than its limit. When the group is resharded, a shard is acquired only when all former shards with
  * keys of it are released.
  */
 export function nextTransitions({ assignment, group, ownerships, workers }: ScheduleInputs): Transition[] {

@@ -18,7 +18,7 @@ export interface OwnedShard {
   readonly keys: ShardKeys;
   /** Whether the shard has a key. */
   readonly hasKey: (key: Key) => boolean;
-  /** What the worker is for the shard: a role of the group's state model, `online` by default. */
+  /** The worker's role for the shard, from the group's state model, `online` by default. */
   readonly role: string;
   /**
    * Aborts before another worker can own the shard in a role that only one may have, with a `GrantLostError` as its reason. A process that was stopped finds

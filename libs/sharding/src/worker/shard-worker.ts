@@ -107,7 +107,7 @@ export class ShardWorker {
     this.#session?.update();
   }
 
-  /** Has all shards move to other workers, and stops then, or when they have not moved in time. @throws InvalidOptionError */
+  /** Moves all shards to other workers, and stops when they have moved or the timeout has passed. @throws InvalidOptionError */
   async drain(options: DrainOptions = {}): Promise<void> {
     const { moveTimeoutMs = 30_000 } = checkOptionNames(options, { moveTimeoutMs: true });
     checkAmount('moveTimeoutMs', moveTimeoutMs);
@@ -134,7 +134,7 @@ export class ShardWorker {
 
   /**
    * Aborts the signals of all shards, waits until the handlers have ended, and gives the shards up. A worker that starts with the same id while the patience of
-   * the group lasts gets them back. When a handler does not end, closing the client gives the shards up all the same.
+   * the group lasts gets them back. When a handler does not end, closing the client gives the shards up anyway.
    */
   async stop(): Promise<void> {
     this.#stopping.abort();

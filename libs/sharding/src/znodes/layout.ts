@@ -1,7 +1,7 @@
 import { InvalidOptionError } from '@corral/client';
 import { nodeName, pathFault } from '@corral/model';
 
-/** Where groups of shards are. */
+/** Where shard groups are. */
 export interface GroupLocation {
   /** The parent of all groups; `/sharding` by default. */
   readonly root?: string;

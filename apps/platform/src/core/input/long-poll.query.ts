@@ -7,7 +7,7 @@ const WAIT_MS_DEFAULT = 30_000;
 @FastPath()
 export class LongPollQuery {
   @TextField({
-    description: 'The revision that you have, from X-Corral-Index: the answer waits until there is another',
+    description: 'Last known revision, from X-Corral-Index; the request blocks until it changes',
     optional: true,
     min: 1,
     max: 64,
@@ -15,7 +15,7 @@ export class LongPollQuery {
   readonly index?: string;
 
   @DurationField({
-    description: 'How long the answer may wait: 500ms, 30s, or a number of milliseconds',
+    description: 'Maximum wait: 500ms, 30s, or a number of milliseconds',
     optional: true,
     example: '30s',
     max: WAIT_MS_MAX,

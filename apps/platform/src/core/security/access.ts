@@ -14,13 +14,13 @@ export interface Grant {
   readonly role: Role;
   /** A namespace, or `*` for all. */
   readonly namespace?: string | undefined;
-  /** The beginning of the names of services, or `*` for all. */
+  /** A prefix of service names, or `*` for all. */
   readonly services?: string | undefined;
-  /** The beginning of the names of locks, semaphores and elections, or `*` for all. */
+  /** A prefix of lock, semaphore and election names, or `*` for all. */
   readonly locks?: string | undefined;
-  /** The beginning of the names of failover groups, or `*` for all. */
+  /** A prefix of failover group names, or `*` for all. */
   readonly failover?: string | undefined;
-  /** The beginning of the names of groups of shards, or `*` for all. */
+  /** A prefix of shard group names, or `*` for all. */
   readonly sharding?: string | undefined;
 }
 

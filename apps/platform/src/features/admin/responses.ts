@@ -6,7 +6,7 @@ export interface Me {
   readonly name: string;
   /** False if authentication is off; every caller may then do everything. */
   readonly isAuthenticated: boolean;
-  /** May look at and change znodes and sessions. */
+  /** May read and change znodes and sessions. */
   readonly isAdminOfEverything: boolean;
   readonly grants: readonly Grant[];
 }
@@ -16,7 +16,7 @@ export interface Liveness {
   readonly status: 'live';
 }
 
-/** The platform can do its work. */
+/** The platform is ready to serve requests. */
 export interface Readiness {
   readonly status: 'ready';
   readonly ensemble: ConnectionState;
@@ -78,7 +78,7 @@ export interface ChangeView {
   readonly by?: string;
 }
 
-/** What changed last. */
+/** Recent changes. */
 export interface ChangeList {
   readonly changes: readonly ChangeView[];
 }
@@ -126,7 +126,7 @@ export interface SearchMatches {
   readonly matches: readonly SearchMatch[];
 }
 
-/** How data is written in JSON. */
+/** The encoding of znode data in JSON. */
 export type DataEncoding = 'utf8' | 'base64';
 
 /** The metadata of a znode. */
@@ -141,7 +141,7 @@ export interface ZnodeStat {
   readonly childrenZxid: string;
   readonly sizeBytes: number;
   readonly childCount: number;
-  /** Of an ephemeral znode. */
+  /** The session that owns an ephemeral znode. */
   readonly session?: string;
 }
 
@@ -156,7 +156,7 @@ export interface ZnodeState {
   readonly acl?: readonly string[];
 }
 
-/** The same as callers see it. */
+/** A znode with its data, metadata and ACL. */
 export interface ZnodeView extends ZnodeState {
   readonly revision: string;
 }
@@ -169,7 +169,7 @@ export interface ChildView {
   readonly isEphemeral: boolean;
 }
 
-/** A part of the children. */
+/** A page of child names. */
 export interface ChildPage {
   /** With `contains`, only the children that match. */
   readonly total: number;
@@ -222,14 +222,14 @@ export interface SilentMember {
   readonly problem: string;
 }
 
-/** A part of the sessions of the ensemble. */
+/** A page of sessions. */
 export interface SessionPage {
   readonly total: number;
   readonly sessions: readonly SessionView[];
   readonly silent: readonly SilentMember[];
 }
 
-/** The clients that hear of changes of a znode. */
+/** The sessions that watch a znode. */
 export interface WatcherList {
   /** Without this platform's own session. */
   readonly total: number;
@@ -243,9 +243,9 @@ export interface ServiceDepartures {
   readonly service: string;
   /** Instances that were lost in the last 15 minutes, and have no successor. */
   readonly lost: number;
-  /** Where those ran. */
+  /** The hosts of the lost instances. */
   readonly hosts: readonly string[];
-  /** None is lost, and the last to come or go has deregistered. If no instance is left, the service was stopped on purpose. */
+  /** No instance is lost, and the latest arrival or departure was a deregistration. If no instance is left, the service was stopped on purpose. */
   readonly isStopped: boolean;
 }
 

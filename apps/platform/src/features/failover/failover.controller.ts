@@ -20,7 +20,7 @@ export class FailoverController {
   @Serves(FailoverService, 'status')
   @ApiOperation({
     operationId: 'getFailoverGroup',
-    summary: 'The active, the candidates and the last transitions; with index, a long poll for the next change',
+    summary: 'Get the active, the candidates and recent transitions; with index, long-poll for a change',
   })
   @RespondsWithState('FailoverGroup', 'The group')
   async status(@Group group: string, @Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {

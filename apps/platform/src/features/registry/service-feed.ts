@@ -7,7 +7,7 @@ const GONE_MAX = 1000;
 /** A small service keeps so many changes and gone instances, and a larger one in proportion: there may be thousands of services. */
 const KEPT_MIN = 32;
 
-/** What is known of a service. */
+/** The current state of a service. */
 export interface ServiceState {
   readonly revision: string;
   readonly preserved: boolean;

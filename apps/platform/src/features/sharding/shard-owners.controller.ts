@@ -20,7 +20,7 @@ export class ShardOwnersController {
   @Serves(ShardingService, 'owners')
   @ApiOperation({
     operationId: 'getShardOwners',
-    summary: 'The owners of all shards; with index, a long poll for the next change',
+    summary: 'Get the owners of all shards; with index, long-poll for a change',
   })
   @RespondsWithState('ShardOwners', 'The owners')
   async owners(@Group group: string, @Query() query: LongPollQuery, @Res() { call }: HttpReply): Promise<void> {

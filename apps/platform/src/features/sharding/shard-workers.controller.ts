@@ -56,7 +56,7 @@ export class ShardWorkersController {
   @Serves(ShardingService, 'watchAssignment')
   @ApiOperation({
     operationId: 'watchShardAssignment',
-    summary: 'Server-sent events: what the worker is to have, now and after every change. Reports go on',
+    summary: 'Server-sent events: the assignment, now and after every change. The worker must keep reporting',
   })
   @RespondsWithEvents({ full: 'ShardAssignment' }, 'The assignment, and each change while the stream is open')
   watch(

@@ -18,9 +18,9 @@ export interface MayStopOptions extends CallOptions {
 /** Whether an instance may stop. */
 export interface StopAnswer {
   readonly mayStop: boolean;
-  /** Whether any service, failover group or group of shards has the id. A wrong id may always stop. */
+  /** Whether any service, failover group or shard group has the id. A wrong id may always stop. */
   readonly isKnown: boolean;
-  /** Why not. */
+  /** Why the instance may not stop. */
   readonly reasons: readonly string[];
   /** When the reservation ends, in milliseconds since 1970 by the clock of the caller. */
   readonly reservedUntilMs?: number;

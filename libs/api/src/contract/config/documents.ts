@@ -19,7 +19,7 @@ import { NAMESPACE_PATH, type NamespaceRef, RELEASE_MAX, RELEASE_WORK_MS, type S
 
 export class ApplicationsQuery {
   @FromWord()
-  @FlagField({ description: 'true: also those that were removed', optional: true })
+  @FlagField({ description: 'true: include removed applications', optional: true })
   readonly withRemoved?: boolean;
 }
 
@@ -71,7 +71,7 @@ export class EncryptDocumentDto {
   @NameField({ description: 'The profile under which it will be published', optional: true })
   readonly profile?: string;
 
-  @ChoiceField({ description: 'How the content is written', choices: ['yaml', 'json', 'properties', 'text'] })
+  @ChoiceField({ description: 'Format of the content', choices: ['yaml', 'json', 'properties', 'text'] })
   readonly format!: DocumentFormat;
 
   @TextField({

@@ -40,7 +40,7 @@ export class PlanDto {
   @PartField(() => RolloutDto, { description: 'Stages to check against the running instances', optional: true })
   readonly rollout?: RolloutDto;
 
-  @NameField({ description: 'The same by the name of a strategy. Default: the required one', optional: true })
+  @NameField({ description: 'A named strategy to check instead of stages. Default: the required one', optional: true })
   readonly strategy?: string;
 }
 

@@ -100,7 +100,7 @@ export class ChangeDto {
   readonly name!: string;
 
   @ChoiceField({
-    description: 'How the content is written; env and toml are stored as JSON',
+    description: 'Format of the content; env and toml are stored as JSON',
     choices: SOURCE_FORMATS,
     when: isWritten,
   })
@@ -168,7 +168,7 @@ export class PublishDto extends ReleaseNoteDto {
 }
 
 export class PreflightDto extends CheckReleaseDto {
-  @IntegerField({ description: 'How long answers are waited for. Default: 5000', optional: true, min: 0, max: 60_000 })
+  @IntegerField({ description: 'Timeout for the answers. Default: 5000', optional: true, min: 0, max: 60_000 })
   readonly timeoutMs?: number;
 
   @PartsField(() => ChangeDto, {
@@ -251,7 +251,7 @@ export class RemovalQuery {
   readonly force?: boolean;
 }
 
-/** A part of the history. */
+/** A page of the release history. */
 export class HistoryQuery {
   @FromDigits()
   @IntegerField({ description: 'Maximum number of releases', optional: true, min: 1, max: 200 })

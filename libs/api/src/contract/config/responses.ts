@@ -9,9 +9,9 @@ import type {
 } from '@corral/live-config';
 import type { DocumentInfo, Soak, SubscriberInfo } from '@corral/live-config/internal';
 
-/** An effective configuration as JSON shows it. */
+/** An effective configuration as JSON. */
 export interface EffectiveDocument {
-  /** Says which release of the application and of the namespace's defaults this is. */
+  /** Identifies the releases of the application and of the namespace's defaults. */
   readonly revision: string;
   /** The application's release; 0 before the first. */
   readonly release: number;
@@ -45,12 +45,12 @@ export interface DocumentList {
   readonly documents: readonly DocumentInfo[];
 }
 
-/** Which namespaces there are. */
+/** A list of namespaces. */
 export interface NamespaceList {
   readonly namespaces: readonly string[];
 }
 
-/** Which applications there are. */
+/** A list of applications. */
 export interface ApplicationList {
   readonly applications: readonly string[];
 }
@@ -59,18 +59,18 @@ export interface ApprovalList {
   readonly approvals: readonly Approval[];
 }
 
-/** A part of the history. */
+/** A page of the release history. */
 export interface ReleaseList {
   readonly releases: readonly ReleaseInfo[];
 }
 
-/** How one application stands in Spring's layout. */
+/** The status of one application in the Spring mirror. */
 export interface SpringState {
   /** `_defaults` for the namespace's defaults. */
   readonly application: string;
   readonly release: number;
   readonly contexts: readonly string[];
-  /** Znodes that differ from the release still. */
+  /** Znodes that still differ from the release. */
   readonly pending: number;
   /** Properties that the layout cannot hold, and why. */
   readonly skipped: Readonly<Record<string, string>>;
@@ -78,13 +78,13 @@ export interface SpringState {
   readonly refused: Readonly<Record<string, string>>;
 }
 
-/** How all applications of a namespace stand in Spring's layout. */
+/** The status of a namespace's applications in the Spring mirror. */
 export interface SpringStates {
   readonly root: string;
   readonly applications: readonly SpringState[];
 }
 
-/** What became of one application's contexts. */
+/** The import result for one application. */
 export interface SpringTaken {
   readonly application: string;
   readonly contexts: readonly string[];
@@ -93,14 +93,14 @@ export interface SpringTaken {
   readonly reason?: string | undefined;
 }
 
-/** What an import did. */
+/** The result of an import. */
 export interface SpringTakeover {
   readonly applications: readonly SpringTaken[];
   /** Contexts that were not imported, and why. */
   readonly skipped: Readonly<Record<string, string>>;
 }
 
-/** Gradual releases on their way. */
+/** Rollouts in progress. */
 export interface RolloutList {
   readonly rollouts: readonly ScopeStatus[];
 }
@@ -111,7 +111,7 @@ export interface Subscriber extends SubscriberInfo {
   readonly lags: boolean;
 }
 
-/** Who runs with an application's configuration. */
+/** The subscribers of an application. */
 export interface SubscriberList {
   readonly release: number;
   readonly subscribers: readonly Subscriber[];

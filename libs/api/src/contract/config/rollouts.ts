@@ -55,7 +55,7 @@ export class StageDto {
   readonly gate?: string;
 
   @IntegerField({
-    description: 'How long an undecided gate is waited for',
+    description: 'Timeout of an undecided gate',
     optional: true,
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
@@ -70,10 +70,10 @@ export class StageDto {
   readonly promote?: 'auto' | 'manual';
 }
 
-/** A gradual release. */
+/** A rollout. */
 export class RolloutDto {
   @PartsField(() => StageDto, {
-    description: 'One after the other; after the last, all instances have the release',
+    description: 'The stages, in sequence; after the last, all instances have the release',
     min: 1,
     max: 16,
   })

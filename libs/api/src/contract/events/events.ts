@@ -20,7 +20,7 @@ const WHOLE = { optional: true, min: 0, max: 10 ** 15 - 1 } as const;
 /** Which events are wanted. Gaps match every filter. */
 export class WatchEventsDto {
   @FromDigits()
-  @IntegerField({ description: 'Continue behind this cursor of a page, or id of an event', example: 0, ...WHOLE })
+  @IntegerField({ description: 'Continue after this cursor of a page, or id of an event', example: 0, ...WHOLE })
   readonly cursor?: number;
 
   @FromDigits()
@@ -60,7 +60,7 @@ export class WatchEventsDto {
 
 /** One page of the wanted events. */
 export class ListEventsDto extends WatchEventsDto {
-  @ChoiceField({ description: 'Which come first. Default: oldest', optional: true, choices: ['oldest', 'newest'] })
+  @ChoiceField({ description: 'Sort order. Default: oldest', optional: true, choices: ['oldest', 'newest'] })
   readonly order?: 'newest' | 'oldest';
 
   @FromDigits()

@@ -28,8 +28,7 @@ export class SwitchoverDto {
   readonly askedBy?: string;
 
   @IntegerField({
-    description:
-      'How long it may take until another candidate is active; 30000 without it. Then the request is withdrawn',
+    description: 'Time for another candidate to become active, after which the request is withdrawn. Default: 30000',
     optional: true,
     min: 1,
     max: WAIT_MS_MAX,

@@ -6,7 +6,7 @@ export interface GroupView extends Omit<GroupStatus, 'stale'> {
   readonly revision: string;
 }
 
-/** Which groups there are. */
+/** A list of group names. */
 export interface GroupList {
   readonly groups: readonly string[];
 }

@@ -81,13 +81,13 @@ export const HOSTS: Feature<HostsApi> = {
     },
     evacuation: {
       id: 'getEvacuation',
-      summary: 'Tell whether a host can be switched off, and what is holding it up',
+      summary: 'Check whether a host can be switched off, and what blocks that',
       http: 'GET /v1/evacuations/{host}',
       ...ON_HOST,
     },
     undoEvacuation: {
       id: 'undoEvacuation',
-      summary: 'Let an evacuated host take work again',
+      summary: 'Undo the evacuation of a host',
       http: 'DELETE /v1/evacuations/{host}',
       status: 204,
       ...ON_HOST,

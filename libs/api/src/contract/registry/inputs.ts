@@ -84,7 +84,7 @@ export class ProbeFieldsDto {
   @TextField({ description: 'grpc: service name. Default: the whole server', optional: true, ...TEXT })
   readonly serviceName?: string;
 
-  @IntegerField({ description: "Another port than the instance's own", optional: true, ...PORT })
+  @IntegerField({ description: 'Port to check. Default: the port of the instance', optional: true, ...PORT })
   readonly port?: number;
 
   @NameField({ description: "One of the instance's named ports, in place of port", optional: true }, PORT_NAME)

@@ -96,13 +96,13 @@ export const REGISTRY: Feature<RegistryOperations> = {
     },
     callGraph: {
       id: 'getCallGraph',
-      summary: 'Tell which service calls which',
+      summary: 'Get the call graph of all services',
       http: 'GET /v1/registry/calls',
       ...SURVEY,
     },
     confirmations: {
       id: 'getDrainConfirmations',
-      summary: 'Tell which callers still use a draining instance; waits up to a second for them',
+      summary: 'List the callers that still use a draining instance; waits up to a second for them',
       http: `GET ${SERVICE}/instances/{id}/confirmations`,
       ...SURVEY,
     },

@@ -7,30 +7,30 @@ export interface GoneInstance {
   readonly reason: string;
 }
 
-/** What became of many heartbeats. */
+/** The result of a batch of heartbeats. */
 export interface HeartbeatsReport {
   readonly renewed: number;
   /** Instances whose lease has ended; register them again. */
   readonly gone: readonly GoneInstance[];
 }
 
-/** Which services there are. */
+/** A list of service names. */
 export interface ServiceList {
   readonly services: readonly string[];
 }
 
-/** What is known of a service. */
+/** The current state of a service. */
 export interface InstanceList {
   readonly service: string;
   readonly revision: string;
-  /** Whether many instances vanished at once and are kept until the matter is clear. */
+  /** Whether self-preservation is keeping instances that vanished at once. */
   readonly preserved: boolean;
   /** @deprecated The same as `preserved`. */
   readonly guarded: boolean;
   readonly instances: readonly ServiceInstance[];
 }
 
-/** What is different from the revision before. */
+/** The changes since the previous revision. */
 export interface InstanceChanges {
   readonly service: string;
   readonly revision: string;
@@ -39,7 +39,7 @@ export interface InstanceChanges {
   readonly guarded: boolean;
   readonly added: readonly ServiceInstance[];
   readonly updated: readonly ServiceInstance[];
-  /** The ids. */
+  /** The ids of the removed instances. */
   readonly removed: readonly string[];
 }
 
@@ -49,15 +49,15 @@ export interface LeaseView {
   readonly lease: {
     readonly leaseId: string;
     readonly ttlMs: number;
-    /** A third of it leaves room for two that are lost. */
+    /** The recommended interval, a third of the TTL; it tolerates two lost heartbeats. */
     readonly heartbeatEveryMs: number;
   };
 }
 
-/** A service in figures. */
+/** The instance counts of a service. */
 export interface ServiceSummary {
   readonly service: string;
-  /** When an instance last came, changed or went. */
+  /** When an instance was last added, changed or removed. */
   readonly changedAtMs: number;
   readonly instances: number;
   readonly up: number;
@@ -70,7 +70,7 @@ export interface ServiceSummary {
   readonly versions: readonly string[];
 }
 
-/** All services in figures. */
+/** The instance counts of all services. */
 export interface ServiceSummaries {
   readonly revision: string;
   /** Those that the caller may read. A service without instances is listed for an hour. */

@@ -36,7 +36,7 @@ export class SplitDto {
   readonly at!: string;
 }
 
-/** What is to change about a group. What is left out stays as it is. */
+/** Changes to a group. Omitted fields stay unchanged. */
 export class ChangeGroupDto {
   @TextsField({ description: 'Drain these workers', optional: true, ...SHARD_NAMES, example: ['worker-2'] })
   readonly without?: readonly string[];
@@ -45,7 +45,7 @@ export class ChangeGroupDto {
   readonly with?: readonly string[];
 
   @IntegerField({
-    description: 'Another number of shards, for a group that hashes its keys',
+    description: 'New number of shards, for a group that hashes its keys',
     optional: true,
     min: 1,
     max: SHARDS_MAX,
@@ -61,17 +61,17 @@ export class ChangeGroupDto {
   })
   readonly names?: readonly string[];
 
-  @PartField(() => PinDto, { description: 'Have a worker have a shard as long as it can', optional: true })
+  @PartField(() => PinDto, { description: 'Pin a shard to a worker', optional: true })
   readonly pin?: PinDto;
 
-  @TextField({ description: 'A shard that is no longer pinned', optional: true, ...SHARD_NAME })
+  @TextField({ description: 'Unpin this shard', optional: true, ...SHARD_NAME })
   readonly unpin?: string;
 
-  @PartField(() => SplitDto, { description: 'Divide a range of keys', optional: true })
+  @PartField(() => SplitDto, { description: 'Split a key range', optional: true })
   readonly split?: SplitDto;
 
   @TextsField({
-    description: 'Join two ranges of keys that follow each other',
+    description: 'Merge two adjacent key ranges',
     optional: true,
     min: 2,
     max: 2,
@@ -86,7 +86,7 @@ export class ChangeGroupDto {
 /** The same, made. */
 export class ApplyDto extends ChangeGroupDto {
   @TextField({
-    description: 'Of the plan that you have read: 409 if the change no longer leads to it',
+    description: 'The hash of the reviewed plan; 409 if the plan has changed',
     optional: true,
     min: 1,
     max: 128,

@@ -12,7 +12,7 @@ import { DIMENSIONS_MAX, KEY_LENGTH_MAX, SHARD_NAME, SHARD_NAMES, SHARDS_MAX } f
 
 const COUNT = { optional: true, min: 1, max: Number.MAX_SAFE_INTEGER };
 
-/** How many hand-offs may be under way at once. */
+/** Limits on concurrent hand-offs. */
 export class HandoffsDto {
   @IntegerField({ description: 'In the whole group. Default: 100', ...COUNT })
   readonly total?: number;
@@ -27,7 +27,7 @@ export class HandoffsDto {
 /** A new group. */
 export class CreateGroupDto {
   @IntegerField({
-    description: 'How many shards, over which keys are spread by their hash. Or say names or splitAt',
+    description: 'Number of shards, for hashed keys. Alternatives: names or splitAt',
     when: ({ names, shards, splitAt }) => shards !== undefined || (names === undefined && splitAt === undefined),
     min: 1,
     max: SHARDS_MAX,
@@ -57,24 +57,24 @@ export class CreateGroupDto {
   readonly replicas?: number;
 
   @ChoiceField({
-    description: 'What workers are for a shard; OnlineOffline with one replica, else LeaderStandby',
+    description: 'The roles of the replicas. Default: OnlineOffline with one replica, else LeaderStandby',
     optional: true,
     choices: ['OnlineOffline', 'LeaderStandby', 'MasterSlave'],
   })
   readonly stateModel?: 'OnlineOffline' | 'LeaderStandby' | 'MasterSlave';
 
   @ChoiceField({
-    description: 'How shards are divided. Default: even',
+    description: 'Assignment strategy. Default: even',
     optional: true,
     choices: ['even', 'rendezvous', 'bounded-hash'],
   })
   readonly strategy?: 'even' | 'rendezvous' | 'bounded-hash';
 
-  @TextsField({ description: 'Only workers with all of these have shards', optional: true, ...SHARD_NAMES })
+  @TextsField({ description: 'Only workers with all of these tags get shards', optional: true, ...SHARD_NAMES })
   readonly tags?: readonly string[];
 
   @AmountsField({
-    description: 'What a replica takes of the capacities of its worker',
+    description: 'The worker capacity that one replica uses',
     optional: true,
     entriesMax: DIMENSIONS_MAX,
     example: { memoryMb: 512 },
@@ -83,14 +83,14 @@ export class CreateGroupDto {
 
   @MustBe((value) => Object.keys(value as object).length <= SHARDS_MAX, `must name at most ${SHARDS_MAX} shards`)
   @ObjectField({
-    description: 'The same for single shards, by their names',
+    description: 'Overrides needs, by shard name',
     optional: true,
     example: { 7: { memoryMb: 2048 } },
   })
   readonly shardNeeds?: Readonly<Record<string, Readonly<Record<string, number>>>>;
 
   @NumberField({
-    description: 'The part of its share by which the load of a worker may differ from it. Default: 0.1',
+    description: 'Fraction by which the load of a worker may deviate from its share. Default: 0.1',
     optional: true,
     min: 0.001,
     max: 1,
@@ -98,7 +98,7 @@ export class CreateGroupDto {
   readonly loadTolerance?: number;
 
   @IntegerField({
-    description: 'How long a worker that is away keeps its shards. Default: 0',
+    description: 'How long a disconnected worker keeps its shards. Default: 0',
     optional: true,
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
@@ -107,13 +107,13 @@ export class CreateGroupDto {
   readonly patienceMs?: number;
 
   @NumberField({
-    description: 'When a larger part of all workers vanishes at once, nothing moves. Default: 0.5',
+    description: 'If a larger fraction of the workers vanishes at once, no shard moves. Default: 0.5',
     optional: true,
     min: 0.001,
     max: 1,
   })
   readonly lostWorkersMax?: number;
 
-  @PartField(() => HandoffsDto, { description: 'How many shards may be on their way at once', optional: true })
+  @PartField(() => HandoffsDto, { description: 'Limits on concurrent hand-offs', optional: true })
   readonly handoffs?: HandoffsDto;
 }

@@ -1,7 +1,7 @@
 import type { Plan, ShardKeys, ShardOwner, ShardSpace } from '@corral/sharding';
 import type { HeldLease } from '../coordination/responses.js';
 
-/** Which groups there are. */
+/** A list of group names. */
 export interface ShardGroupList {
   readonly groups: readonly string[];
 }
@@ -12,23 +12,23 @@ export interface CreatedGroup {
   readonly created: boolean;
 }
 
-/** What a change does. */
+/** The planned effect of a change. */
 export type PlanView = Omit<Plan, 'assignment'>;
 
 /** The owners of one shard. */
 export interface ShardOwnersView {
   readonly shard: string;
-  /** The most wanted role first; empty during a handoff. */
+  /** The highest-priority role first; empty during a handoff. */
   readonly owners: readonly OwnerView[];
 }
 
-/** Who has a shard. */
+/** An owner of a shard. */
 export interface OwnerView extends Pick<ShardOwner, 'instance' | 'role' | 'epoch'> {
-  /** If the shard has others now. */
+  /** The keys that the worker still holds, if resharding has changed those of the shard. */
   readonly keys?: ShardKeys;
 }
 
-/** Some shards of a group. */
+/** The shards whose owners have changed. */
 export interface OwnerChanges {
   readonly group: string;
   readonly revision: string;
@@ -45,16 +45,16 @@ export interface KeyOwner extends ShardOwnersView {
   readonly key: string;
 }
 
-/** A shard that a worker is to have. */
+/** A shard that is assigned to a worker. */
 export interface AssignedShard {
   readonly shard: string;
   readonly role: string;
-  /** The fencing token; it grows from owner to owner. */
+  /** The fencing token; it increases with each owner. */
   readonly epoch: number;
   readonly keys: ShardKeys;
 }
 
-/** What a worker is to have. */
+/** The shards that are assigned to a worker. */
 export interface WorkerAssignment {
   /** Identifies this assignment; the next report sends it back. */
   readonly revision: string;
@@ -62,5 +62,5 @@ export interface WorkerAssignment {
   readonly shards: readonly AssignedShard[];
 }
 
-/** The same, and how long it may. */
+/** A worker's assignment and its lease. */
 export interface WorkerLease extends HeldLease, WorkerAssignment {}

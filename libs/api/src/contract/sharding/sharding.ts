@@ -43,7 +43,7 @@ export const SHARDING: Feature<ShardingOperations> = {
     list: { id: 'listShardGroups', summary: 'List shard groups', http: 'GET /v1/sharding', role: 'reader' },
     status: {
       id: 'getShardGroup',
-      summary: 'The definition, the workers with their problems, and the shards that are not served',
+      summary: 'Get the definition, the workers with their problems, and the shards that are not served',
       http: `GET ${GROUP}`,
       role: 'reader',
     },

@@ -26,7 +26,7 @@ export interface PublisherInputs extends ReadAheadSources {
   readonly collector: Collector;
   readonly subscribers: Subscribers;
   readonly proposals: ProposalStore;
-  /** Who publishes when the call does not say. */
+  /** The default author of releases. */
   readonly author: string;
   /** The gates that exist, if they are known. */
   readonly gates: readonly string[] | undefined;

@@ -33,7 +33,7 @@ export class Rollouts {
     this.#marks = new ScopeIndex(client, rolloutsPath(reader.root));
   }
 
-  /** The scopes in which a gradual release is on its way. */
+  /** The scopes in which a rollout is in progress. */
   active(signal?: AbortSignal): Promise<Scope[]> {
     return this.#marks.scopes(signal);
   }

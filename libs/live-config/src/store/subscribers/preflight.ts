@@ -18,7 +18,7 @@ import type { Subscribers } from './subscribers.js';
 const POLL_MS = 100;
 
 export interface PreflightOptions extends Pick<CallOptions, 'signal'> {
-  /** How long answers are waited for. 5 s by default. */
+  /** The timeout for answers. Default: 5 s. */
   readonly timeoutMs?: number | undefined;
   /**
    * Changes of the namespace's defaults that go with those of the application. Instances validate both together. Schemas are then not
@@ -33,7 +33,7 @@ export interface PreflightInstance {
   readonly instanceId: string;
 }
 
-/** What the running instances would make of a release. Each is in exactly one list. */
+/** Whether the running instances would accept a release. Each is in exactly one list. */
 export interface PreflightReport {
   readonly summary: string;
   readonly accepted: readonly PreflightInstance[];

@@ -42,7 +42,7 @@ export class MembersController {
   @Get('series')
   @Serves(MembersService, 'series')
   @ApiOperation({ operationId: 'getMemberSeries', summary: 'Requests per second and latency of the last 15 minutes' })
-  @RespondsWith(200, 'EnsembleSeries', 'Points for plots')
+  @RespondsWith(200, 'EnsembleSeries', 'The time series')
   series(@Req() { call }: HttpRequest): Promise<EnsembleSeries> {
     return this.members.series(call);
   }

@@ -31,7 +31,7 @@ export class SessionsController {
   @ApiTags('sessions')
   @Serves(SessionService, 'close')
   @ApiOperation({ operationId: 'closeSession', summary: 'Close a session and delete its ephemeral znodes' })
-  @RespondsWithNothing('It is closed')
+  @RespondsWithNothing('The session is closed')
   close(@Param('id') id: string, @Req() { call }: HttpRequest): Promise<void> {
     if (!SESSION_ID.test(id)) throw invalidField('id', SESSION_ID_RULE);
     return this.sessions.close(call, id);

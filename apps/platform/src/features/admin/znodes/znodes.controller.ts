@@ -41,7 +41,7 @@ export class ZnodesController {
   @Serves(ZnodeService, 'children')
   @ApiOperation({
     operationId: 'listChildren',
-    summary: 'The children of a znode, page by page; none when there is no such znode',
+    summary: 'List the children of a znode, in pages; empty if it does not exist',
   })
   @RespondsWith(200, 'ChildPage', 'A page')
   children(@Query() query: ChildrenQuery, @Req() { call }: HttpRequest): Promise<ChildPage> {

@@ -8,12 +8,12 @@ export class SpringImportDto {
   readonly applications?: string[];
 
   @FlagField({
-    description: 'What all applications share too, when applications are named; without names it is taken anyway',
+    description: 'With applications: also import the shared context, which is otherwise always imported',
     optional: true,
   })
   readonly defaults?: boolean;
 
-  @NameField({ description: 'What the documents are to be called. Default: spring', optional: true })
+  @NameField({ description: 'Name of the imported documents. Default: spring', optional: true })
   readonly document?: string;
 
   @TextField({

@@ -21,7 +21,7 @@ export class SpringController {
   @RespondsWith(
     200,
     'SpringStates',
-    'By application: the release, its znodes, how many differ still, what was left out or refused and why',
+    'By application: the release, its znodes, how many still differ, and what was skipped or refused and why',
   )
   state(@PathName('namespace') namespace: string, @Req() { call }: HttpRequest): Promise<SpringStates> {
     return this.spring.state(call, namespace);
@@ -33,7 +33,7 @@ export class SpringController {
     operationId: 'importSpring',
     summary: 'Import Spring Cloud Zookeeper data, with one release per application',
   })
-  @RespondsWith(200, 'SpringTakeover', 'By application: imported, unchanged or failed; and what was passed over')
+  @RespondsWith(200, 'SpringTakeover', 'By application: imported, unchanged or failed; and what was skipped')
   take(
     @PathName('namespace') namespace: string,
     @Body() input: SpringImportDto,

@@ -42,7 +42,7 @@ export class EffectiveQuery extends LongPollQuery {
   @FromWord()
   @FlagField({
     description:
-      'true: count as a subscriber, for whom a release can wait; POST …/subscribers/{instance}/acknowledgement says what came of it. Needs instance',
+      'true: count as a subscriber that releases wait for, and report to POST …/subscribers/{instance}/acknowledgement. Requires instance',
     optional: true,
   })
   readonly acknowledge?: boolean;
@@ -97,7 +97,7 @@ export class LeaveQuery {
   @NamesField({ description: 'The profiles of the watch, in its order', optional: true, max: limits.profilesMax })
   readonly profiles?: string[];
 
-  @NameField({ description: 'That of the watch, if it named one', optional: true, example: 'k3x9f2qa' })
+  @NameField({ description: 'The incarnation of the watch, if it has one', optional: true, example: 'k3x9f2qa' })
   readonly incarnation?: string;
 
   @FromWord()
@@ -149,7 +149,10 @@ export class AcknowledgementDto {
   @NamesField({ description: 'The profiles of the watch, in its order', optional: true, max: limits.profilesMax })
   readonly profiles?: string[];
 
-  @NameField({ description: 'That of the watch. The answer is 404 once another has replaced it', optional: true })
+  @NameField({
+    description: 'The incarnation of the watch. The answer is 404 once another has replaced it',
+    optional: true,
+  })
   readonly incarnation?: string;
 
   @RevisionField({

@@ -123,7 +123,7 @@ export class SubscriptionsController {
     summary: 'Acknowledge or reject a release, as an instance that watches or polls with acknowledge',
   })
   @ApiParam({ name: 'instance', schema: { type: 'string' }, example: 'pricing-1' })
-  @RespondsWithNothing('Recorded; publishers that wait for the release are told')
+  @RespondsWithNothing('Recorded; publishers that wait for the release are notified')
   acknowledge(
     @ScopeParam() scope: Scope,
     @PathName('instance') instance: string,
@@ -140,7 +140,7 @@ export class SubscriptionsController {
     summary: 'Leave as a subscriber, after the watch or the last poll has ended',
   })
   @ApiParam({ name: 'instance', schema: { type: 'string' }, example: 'pricing-1' })
-  @RespondsWithNothing('It has left, or was not present')
+  @RespondsWithNothing('The subscriber has left, or was not present')
   leave(
     @ScopeParam() scope: Scope,
     @PathName('instance') instance: string,

@@ -19,6 +19,6 @@ export class HeartbeatDto {
 /** The heartbeats of many instances, as an agent or a sidecar sends them. */
 @FastPath()
 export class HeartbeatsDto {
-  @PartsField(() => HeartbeatDto, { description: 'Whose leases are renewed', min: 1, max: HEARTBEATS_MAX })
+  @PartsField(() => HeartbeatDto, { description: 'The leases to renew', min: 1, max: HEARTBEATS_MAX })
   readonly heartbeats!: HeartbeatDto[];
 }

@@ -11,7 +11,7 @@ export interface InstanceEvent {
 
 const EVENTS_MAX = 500;
 
-/** How the instances of a service came, changed and went. */
+/** The instance history of a service. */
 export interface InstanceEvents {
   /** Oldest first, at most 500. From before its own start, a platform knows only the registrations. */
   readonly events: readonly InstanceEvent[];

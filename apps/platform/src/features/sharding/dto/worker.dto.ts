@@ -36,11 +36,11 @@ export class WorkerFieldsDto {
   @NumberField({ description: 'Relative share of the load. Default: 1', optional: true, min: 0, max: 1e6 })
   readonly weight?: number;
 
-  @TextsField({ description: 'For groups whose shards need some', optional: true, ...SHARD_NAMES })
+  @TextsField({ description: 'Tags that a group can require of its workers', optional: true, ...SHARD_NAMES })
   readonly tags?: readonly string[];
 
   @AmountsField({
-    description: 'What it has for its shards',
+    description: 'Capacity by dimension',
     optional: true,
     entriesMax: DIMENSIONS_MAX,
     example: { memoryMb: 4096 },
@@ -50,7 +50,7 @@ export class WorkerFieldsDto {
   @AmountsField({ description: 'The load that it measured, by shard', optional: true, entriesMax: SHARDS_MAX })
   readonly shardLoads?: Readonly<Record<string, number>>;
 
-  @FlagField({ description: 'Its shards move to others, because it is going to leave', optional: true })
+  @FlagField({ description: 'true: move its shards to other workers before it leaves', optional: true })
   readonly isDraining?: boolean;
 
   @NameField({ description: 'Identifies one run of its process', optional: true, example: '9c7bc6c7d1e04f52' })
@@ -62,7 +62,7 @@ export class WorkerFieldsDto {
 
 /** A process that becomes a worker. */
 export class JoinDto extends WorkerFieldsDto {
-  @NameField({ description: 'Stays the same over restarts', example: 'worker-2' })
+  @NameField({ description: 'Worker id; stable across restarts', example: 'worker-2' })
   readonly id!: string;
 
   @IntegerField({
@@ -74,7 +74,7 @@ export class JoinDto extends WorkerFieldsDto {
   readonly ttlMs!: number;
 
   @IntegerField({
-    description: 'How long to wait for the end of another process with this id; without it, the answer comes at once',
+    description: 'How long to wait for another process to release this id. Default: no wait',
     optional: true,
     min: 0,
     max: DAY_MS,
@@ -97,10 +97,10 @@ export class ShardKeysDto {
   })
   readonly count?: number;
 
-  @TextField({ description: 'range: its lowest key', optional: true, max: KEY_LENGTH_MAX })
+  @TextField({ description: 'range: lower bound, inclusive', optional: true, max: KEY_LENGTH_MAX })
   readonly from?: string;
 
-  @TextField({ description: 'range: the lowest key behind it', optional: true, max: KEY_LENGTH_MAX })
+  @TextField({ description: 'range: upper bound, exclusive', optional: true, max: KEY_LENGTH_MAX })
   readonly to?: string;
 }
 
@@ -116,18 +116,18 @@ export class HeldShardDto {
   @TextField({ description: 'The shard', ...SHARD_NAME, example: '7' })
   readonly shard!: string;
 
-  @TextField({ description: 'What the worker is for it', ...SHARD_NAME, example: 'online' })
+  @TextField({ description: 'The role of the worker for this shard', ...SHARD_NAME, example: 'online' })
   readonly role!: string;
 
   @IntegerField({
-    description: 'As it was assigned',
+    description: 'The epoch from the assignment',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
     example: 4_294_967_310,
   })
   readonly epoch!: number;
 
-  @PartField(() => ShardKeysDto, { description: 'As they were assigned' })
+  @PartField(() => ShardKeysDto, { description: 'The keys from the assignment' })
   readonly keys!: ShardKeysDto;
 }
 
@@ -138,11 +138,11 @@ const REVISION = /^(\d{1,10})\.([0-9a-f]{16})$/;
 @FastPath()
 export class ReportFieldsDto extends WorkerFieldsDto {
   @MustBe((value) => REVISION.test(value as string), 'must be that of the last answer to a join or a report')
-  @TextField({ description: 'That of the last answer to a join or a report', min: 1, max: 64 })
+  @TextField({ description: 'The revision of the last join or report response', min: 1, max: 64 })
   readonly revision!: string;
 
   @TextMapField({
-    description: 'Why a shard is not served as it should, by shard',
+    description: 'Error messages by shard',
     optional: true,
     entriesMax: PROBLEMS_MAX,
     valueLengthMax: 1000,
@@ -153,8 +153,7 @@ export class ReportFieldsDto extends WorkerFieldsDto {
 /** What a worker has now. */
 export class ReportDto extends ReportFieldsDto {
   @PartsField(() => HeldShardDto, {
-    description:
-      'All shards that it has, as they were assigned. Leave out those that have ended, and those that are not ready yet',
+    description: 'All shards that the worker holds, as assigned. Omit those that are stopped or not yet ready',
     max: SHARDS_MAX,
   })
   readonly shards!: readonly HeldShardDto[];

@@ -68,7 +68,7 @@ export function RespondsWithEvents(events: Readonly<Record<string, SchemaName>>,
   return applyDecorators(
     ApiHeader({
       name: 'Last-Event-ID',
-      description: 'The id of the last event that you have: the stream goes on behind it. Wins over `index`',
+      description: 'The id of the last received event, after which the stream resumes. Overrides `index`',
       required: false,
       schema: { type: 'string' },
     }),

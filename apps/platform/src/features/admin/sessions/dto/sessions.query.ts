@@ -16,6 +16,12 @@ export class SessionsQuery {
   readonly after?: string;
 
   @FromDigits()
-  @IntegerField({ description: 'How many at most. Default: 100', optional: true, min: 1, max: 1_000, example: 100 })
+  @IntegerField({
+    description: 'Maximum number of results. Default: 100',
+    optional: true,
+    min: 1,
+    max: 1_000,
+    example: 100,
+  })
   readonly limit?: number;
 }

@@ -16,11 +16,17 @@ export class PathQuery {
 /** Names a part of the children. */
 export class ChildrenQuery extends PathQuery {
   @FromDigits()
-  @IntegerField({ description: 'How many to skip', optional: true, min: 0, max: 100_000_000 })
+  @IntegerField({ description: 'Number of children to skip', optional: true, min: 0, max: 100_000_000 })
   readonly offset?: number;
 
   @FromDigits()
-  @IntegerField({ description: 'How many at most. Default: 100', optional: true, min: 1, max: 1_000, example: 100 })
+  @IntegerField({
+    description: 'Maximum number of results. Default: 100',
+    optional: true,
+    min: 1,
+    max: 1_000,
+    example: 100,
+  })
   readonly limit?: number;
 
   @TextField({ description: 'Only names that contain this', optional: true, min: 1, max: 256, example: 'pricing' })
@@ -39,7 +45,7 @@ export class DeleteQuery extends PathQuery {
 
   @FromDigits()
   @IntegerField({
-    description: 'How many znodes below it may go too. Default: 409 when there are more. 0',
+    description: 'Maximum number of descendants to delete; 409 if there are more. Default: 0',
     optional: true,
     min: 0,
     max: 1_000_000_000,
@@ -49,10 +55,10 @@ export class DeleteQuery extends PathQuery {
 
 /** Data for a znode. */
 export class ZnodeDataDto extends PathQuery {
-  @TextField({ description: 'What it is to hold', max: DATA_LENGTH_MAX, example: '10' })
+  @TextField({ description: 'The data of the znode', max: DATA_LENGTH_MAX, example: '10' })
   readonly data!: string;
 
-  @ChoiceField({ description: 'How `data` is written. Default: utf8', optional: true, choices: ['utf8', 'base64'] })
+  @ChoiceField({ description: 'Encoding of `data`. Default: utf8', optional: true, choices: ['utf8', 'base64'] })
   readonly encoding?: 'utf8' | 'base64';
 }
 
