@@ -91,6 +91,23 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  * @Module({ imports: [CorralModule.forRoot({ connect: '127.0.0.1:2181', registerService: { name: 'pricing' } })] })
  * class AppModule {}
  * ```
+ *
+ * @example
+ * ```ts
+ * import { CorralModule } from '@corral/nest';
+ * import { Module } from '@nestjs/common';
+ *
+ * @Module({
+ *   imports: [
+ *     CorralModule.forRoot({
+ *       connect: '127.0.0.1:2181',
+ *       registerService: { name: 'pricing' },
+ *       config: { namespace: 'shop', application: 'pricing' },
+ *     }),
+ *   ],
+ * })
+ * class PricingModule {}
+ * ```
  */
 export class CorralModule extends ConfigurableModuleClass implements OnApplicationShutdown {
   constructor(

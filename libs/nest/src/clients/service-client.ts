@@ -33,6 +33,22 @@ export interface ServiceClientParts {
  *   with `NoInstanceError` while there is none. With a `connect` function it provides an `ActiveConnection` of any kind.
  * - `route: (message) => message.customerId` in `forClients` sends each message to the owner of its key. Messages wait during a hand-off,
  *   then fail with `NoShardOwnerError` after `timeoutMs`. A message already in flight may reach the previous owner.
+ *
+ * @example
+ * ```ts
+ * import { ServiceClient } from '@corral/nest';
+ * import { Inject, Injectable } from '@nestjs/common';
+ *
+ * @Injectable()
+ * class Products {
+ *   // Provided by CorralModule.forClients([{ provide: 'catalog', service: 'catalog' }]).
+ *   constructor(@Inject('catalog') private readonly catalog: ServiceClient) {}
+ *
+ *   find(id: string) {
+ *     return this.catalog.send('product', { id });
+ *   }
+ * }
+ * ```
  */
 export class ServiceClient extends ClientProxy implements OnApplicationShutdown {
   readonly #service: string;

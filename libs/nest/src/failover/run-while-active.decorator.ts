@@ -24,6 +24,21 @@ export const activeMethods = new MethodMarks<ActiveMethod>('@RunWhileActive');
  * instance is a candidate again after 5 s. With `registerService`, it takes part once it is registered, and `address` is that of the registration.
  * It works in singletons.
  * @throws TypeError
+ *
+ * @example
+ * ```ts
+ * import { type ActiveTerm, RunWhileActive } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ * import { once } from 'node:events';
+ *
+ * @Injectable()
+ * class Orders {
+ *   @RunWhileActive('orders', { priority: 10 })
+ *   async serve({ signal }: ActiveTerm) {
+ *     if (!signal.aborted) await once(signal, 'abort');
+ *   }
+ * }
+ * ```
  */
 export function RunWhileActive(group: string, options: ActiveMethodOptions = {}): MethodDecorator {
   checkJobName('@RunWhileActive', group);

@@ -36,6 +36,25 @@ export type CorralHealthResult<Key extends string> = Record<
  * restarted it would turn a lost ensemble into a second outage. With `{ strict: true }` a degraded service is `down`.
  *
  * A failing check only sets `isDegraded`: the check may probe this very indicator, and could then never pass again.
+ *
+ * @example
+ * ```ts
+ * import { CorralHealthIndicator } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ * import { HealthCheckService } from '@nestjs/terminus';
+ *
+ * @Injectable()
+ * class Health {
+ *   constructor(
+ *     private readonly health: HealthCheckService,
+ *     private readonly corral: CorralHealthIndicator,
+ *   ) {}
+ *
+ *   check() {
+ *     return this.health.check([() => this.corral.check()]);
+ *   }
+ * }
+ * ```
  */
 @Injectable()
 export class CorralHealthIndicator {

@@ -16,6 +16,20 @@ const INTERVAL = 'SCHEDULE_INTERVAL_OPTIONS';
  * The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another one runs
  * it. If the method throws, it counts as run. The method gets a `Grant`, with `signal` and `fence`, and returns `undefined` where it does not run.
  * Without `CorralModule`, as in a unit test, every call runs it.
+ *
+ * @example
+ * ```ts
+ * import { Exclusive } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ * import { Cron } from '@nestjs/schedule';
+ *
+ * @Injectable()
+ * class Reports {
+ *   @Cron('0 3 * * *')
+ *   @Exclusive('nightly-report')
+ *   async send() {}
+ * }
+ * ```
  */
 export function Exclusive(name: string): MethodDecorator {
   checkJobName('@Exclusive', name);

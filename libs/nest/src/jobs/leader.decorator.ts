@@ -13,6 +13,21 @@ export const leaderMethods = new MethodMarks<string>('@Leader');
  * The method is called with its `Leadership` after the application has started, and has to end when `leadership.signal` aborts. When it returns
  * earlier, the instance still leads, so no other instance runs it as well. When it throws, the instance logs the error, resigns, and
  * campaigns again after 5 s. Methods with the same name are led by the same instance. It works in singletons.
+ *
+ * @example
+ * ```ts
+ * import { Leader, type Leadership } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ * import { once } from 'node:events';
+ *
+ * @Injectable()
+ * class Billing {
+ *   @Leader('billing')
+ *   async settle({ signal }: Leadership) {
+ *     if (!signal.aborted) await once(signal, 'abort');
+ *   }
+ * }
+ * ```
  */
 export function Leader(name: string): MethodDecorator {
   checkJobName('@Leader', name);

@@ -36,6 +36,17 @@ const RETRY_AFTER_REFUSAL_MS = 5000;
  *
  * An HTTP application is registered automatically. NestJS has no hook for a microservice that starts to listen, so `main.ts` calls `app.get(ServiceRegistrar).announce()` after `await app.listen()`.
  * Without an argument, that registers the port of the TCP or gRPC transport. Every port is also registered under the name of its protocol.
+ *
+ * @example
+ * ```ts
+ * import { ServiceRegistrar } from '@corral/nest';
+ * import type { INestMicroservice } from '@nestjs/common';
+ *
+ * async function start(app: INestMicroservice) {
+ *   await app.listen();
+ *   await app.get(ServiceRegistrar).announce();
+ * }
+ * ```
  */
 export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #options: ServiceOptions | undefined;

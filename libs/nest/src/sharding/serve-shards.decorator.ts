@@ -16,6 +16,22 @@ export const shardMethods = new MethodMarks<ServedGroup>('@ServeShards');
  * The method serves the shard until `owned.signal` aborts, and ends then. When it returns earlier, the instance keeps the shard. When it throws, it is called
  * again after 0.1 to 30 s. With `options`, the group is created, or gets the shards that it lacks, and other differences are logged; without them, the instance waits for it. It works in singletons.
  * @throws TypeError, InvalidOptionError
+ *
+ * @example
+ * ```ts
+ * import { type OwnedShard, ServeShards } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ * import { once } from 'node:events';
+ *
+ * @Injectable()
+ * class Indexer {
+ *   @ServeShards('indexer', { shards: 16 })
+ *   async index({ shard, signal }: OwnedShard) {
+ *     console.log('indexing shard', shard);
+ *     if (!signal.aborted) await once(signal, 'abort');
+ *   }
+ * }
+ * ```
  */
 export function ServeShards(group: string, options?: GroupOptions): MethodDecorator {
   checkJobName('@ServeShards', group);

@@ -9,6 +9,18 @@ import { deleteIfAny } from '../update-znode.js';
 /**
  * Blocks processes from `set` until `remove`. The barrier is its znode, as in Curator's `DistributedBarrier`: it outlives the process that has
  * set it.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Barrier } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const barrier = new Barrier(client, '/barriers/migration');
+ * await barrier.set();
+ * // Other processes now block in barrier.wait().
+ * await barrier.remove();
+ * ```
  */
 export class Barrier {
   readonly path: string;

@@ -19,6 +19,18 @@ const MEMBER = /^[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
  * that. Its znodes are those of Curator's `DistributedDoubleBarrier`. One object stands for one process.
  *
  * Limits: does not keep extra processes out.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { DoubleBarrier } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const barrier = new DoubleBarrier(client, '/barriers/load-test', 3);
+ * await barrier.enter();
+ * console.log('all three processes have entered');
+ * await barrier.leave();
+ * ```
  */
 export class DoubleBarrier {
   readonly path: string;

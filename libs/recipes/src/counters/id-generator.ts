@@ -48,6 +48,17 @@ interface Lease {
  * worker number. What time the number was used for is written down first, so that a clock that goes back cannot repeat an id.
  *
  * Limits: 1,024 processes; years 2020 to 2089.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { IdGenerator } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const ids = new IdGenerator(client, '/ids/orders');
+ * console.log(await ids.next());
+ * await ids.close();
+ * ```
  */
 export class IdGenerator implements AsyncDisposable {
   readonly path: string;

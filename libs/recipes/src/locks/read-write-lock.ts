@@ -30,6 +30,17 @@ export function readerRule(ownWriter?: string): HolderRule {
  * Their znodes are those of Curator's `InterProcessReadWriteLock`.
  *
  * An owner that writes can also read, and then stop writing. An owner that reads cannot begin to write.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { ReadWriteLock } from '@corral/recipes';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const lock = new ReadWriteLock(client, '/locks/catalog');
+ * await lock.read.run(async () => console.log('shared with other readers'));
+ * await lock.write.run(async () => console.log('exclusive'));
+ * ```
  */
 export class ReadWriteLock {
   readonly read: OwnedLock;

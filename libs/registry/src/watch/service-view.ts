@@ -6,7 +6,21 @@ import type { ServiceChange } from './history.js';
 import type { ServiceCache } from './service-cache.js';
 import type { FullUpdate, Revision } from './service-update.js';
 
-/** The present state of one service, kept current until it is closed. Views of the same service share one watch. */
+/**
+ * The present state of one service, kept current until it is closed. Views of the same service share one watch.
+ *
+ * @example
+ * ```ts
+ * import { Client } from '@corral/client';
+ * import { Registry } from '@corral/registry';
+ *
+ * const client = await Client.connect('127.0.0.1:2181');
+ * const view = new Registry(client).view('pricing');
+ * await view.ready();
+ * console.log(view.instances);
+ * view.close();
+ * ```
+ */
 export class ServiceView {
   readonly #cache: ServiceCache;
   readonly #release: () => void;
