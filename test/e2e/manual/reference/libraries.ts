@@ -70,12 +70,23 @@ function sectionOf({ flags, name }: ts.Symbol): (typeof SECTIONS)[number] {
 function entryText(name: string, { declarations = [] }: ts.Symbol): string {
   const nodes = declarations.map((node) => (ts.isVariableDeclaration(node) ? node.parent.parent : node));
   const code = nodes
-    .map((node) => node.getText().replace(/^(?:export )?(?:declare )?/, ''))
+    .map((node) => publicText(node).replace(/^(?:export )?(?:declare )?/, ''))
     .join('\n')
     .replaceAll(/^ *(?:#private|private .*);\n/gm, '')
     .replaceAll(/import\("[^"]*"\)\./g, '')
     .replaceAll('readonly ', '');
   return paragraphs([`### ${name}`, ...declarations.map(commentOf), codeBlock('typescript', code)]);
+}
+
+/** A declaration without its internal and deprecated members. */
+function publicText(node: ts.Node): string {
+  const members: readonly ts.Node[] =
+    ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? node.members : [];
+  return members
+    .filter((member) =>
+      ts.getJSDocTags(member).some(({ tagName }) => ['internal', 'deprecated'].includes(tagName.text)),
+    )
+    .reduce((text, member) => text.replace(member.getFullText(), ''), node.getText());
 }
 
 /** CI compiles `ts` blocks, so only an example with its imports stays one. */

@@ -1,6 +1,12 @@
 /** Markdown for the generated pages. */
 
-const cell = (text: string): string => text.replaceAll(/\s+/g, ' ').replaceAll('|', '\\|').trim();
+/** Markdown cannot nest tables, so a cell omits those of its text. */
+const cell = (text: string): string =>
+  text
+    .replaceAll(/\| .* \|\s+\| --- \|[^]*\|/g, '')
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll('|', '\\|')
+    .trim();
 
 /** Empty without rows. */
 export function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
