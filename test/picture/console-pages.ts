@@ -1,4 +1,4 @@
-/** `npm run picture`: runs an ensemble of three with the demo, and takes the pictures of the console that the README shows. */
+/** `npm run picture`: runs an ensemble of three with the demo, and takes the pictures of the console that docs/console.md shows. */
 import { DemoMesh } from '../e2e/demo/demo-mesh.js';
 import { HttpApi } from '../contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
