@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Body } from '../support/http-api.js';
-import type { Environment, InterfaceStage } from './interface-stage.js';
+import type { Environment, InterfaceStage, Ran } from './interface-stage.js';
 
 export function commandsSuite(stage: InterfaceStage): void {
   describe.each(['ensemble', 'platform'])('the command on the %s', (way) => {
@@ -117,6 +117,21 @@ export function commandsSuite(stage: InterfaceStage): void {
         stopping.abort();
         await stage.wait(Promise.all(candidates));
       }
+    });
+  });
+
+  describe('an import from Consul', () => {
+    const importKeys = (...keys: string[]): Promise<Ran> => {
+      const file = join(stage.home, 'consul.json');
+      writeFileSync(file, JSON.stringify(keys.map((key) => ({ key, flags: 0, value: 'Mw==' }))));
+      return stage.corral(['config', 'import', 'consul', file, '--namespace', 'billing'], stage.direct);
+    };
+
+    it('names the required form if no key has it', async () => {
+      const { code, stderr } = await importKeys('billing/rate');
+      expect(code).toBe(1);
+      expect(stderr).toMatch(/no configuration to import; .*billing\/APPLICATION\/NAME/);
+      expect(stderr).not.toContain('is not the output');
     });
   });
 

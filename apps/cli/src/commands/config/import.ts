@@ -100,14 +100,16 @@ export function defineImport(parent: Command): void {
       const { dryRun = false, namespace } = options;
       const own = options as SourceOptions;
       const files = readFiles(path);
-      const preserved = read && preserveValues(read(files, own), own.profiles);
+      const source = read?.(files, own);
+      const remedy = source?.requiredForm ?? `check the options, and that it is ${what}`;
+      const preserved = source && preserveValues(source, own.profiles);
       const imported =
         preserved === undefined
           ? { documents: fromCorral(files), schemas: schemasFromCorral(files) }
           : { documents: preserved.documents, schemas: [] };
       printNotes(preserved?.notes);
       if (imported.documents.length + imported.schemas.length === 0)
-        throw new CommandFailedError(`${path} is not ${what}: no document was found`);
+        throw new CommandFailedError(`${path} has no configuration to import; ${withoutControls(remedy)}`);
       const results = await withStore(options, async (store) => {
         printNotes(preserved && (await checkExisting(store, namespace, preserved)));
         return importAll(store, imported, { namespace, comment: `imported from ${name}`, isPlan: dryRun });
