@@ -133,6 +133,13 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(stderr).toMatch(/no configuration to import; .*billing\/APPLICATION\/NAME/);
       expect(stderr).not.toContain('is not the output');
     });
+
+    it('ends with the keys that it has skipped', async () => {
+      const { code, stderr, stdout } = await importKeys('billing/app/rate', 'billing/top');
+      expect([code, stdout]).toEqual([0, expect.stringMatching(/billing\/app +properties +release 1\n$/)]);
+      expect(stderr).toMatch(/1 not imported: billing\/top; .*billing\/APPLICATION\/NAME.*\n$/);
+      expect((await importKeys('billing/app/rate')).stderr).toBe('');
+    });
   });
 
   describe('the command through a platform', () => {

@@ -56,6 +56,7 @@ export function fromConsul(files: readonly SourceFile[], options: ConsulOptions 
   return {
     parts,
     served: inLayers(parts),
+    skipped: ignored,
     requiredForm: `keys must have the form ${prefix}APPLICATION/NAME, or ${prefix}APPLICATION.yml with --format files; rename them, or check --prefix and --format`,
     notes: noteOn(`ignored keys that are not configuration below ${prefix}`, ignored),
   };

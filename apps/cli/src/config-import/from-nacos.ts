@@ -80,17 +80,15 @@ export function fromNacos(files: readonly SourceFile[], { applications, group: w
       name: group === DEFAULT_GROUP ? 'main' : group,
     })),
   );
+  const skipped = entries.filter(({ stem }) => places.get(stem) === undefined).map(({ path }) => path);
   const notes = [
     ...noteOn(
       'imported as plain text, without values',
       placed.filter(({ format }) => format === 'text').map(({ path }) => path),
     ),
-    ...noteOn(
-      'skipped data ids of other applications',
-      entries.filter(({ stem }) => places.get(stem) === undefined).map(({ path }) => path),
-    ),
+    ...noteOn('skipped data ids of other applications', skipped),
   ];
-  return { parts, served: inLayers(parts), notes };
+  return { parts, served: inLayers(parts), skipped, notes };
 }
 
 /** The older export format has no such file, and no types. */

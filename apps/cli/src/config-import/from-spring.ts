@@ -75,22 +75,19 @@ export function fromSpring(all: readonly SourceFile[], options: SpringOptions = 
   const imported = new Set(parts.map(({ file }) => file));
   const isLatin1 = ({ ending, source }: SpringFile): boolean =>
     ending === '.properties' && /^(?!\s*[#!]).*\P{ASCII}/mu.test(source.text);
+  const unserved = files.map(({ path }) => path).filter((path) => !imported.has(path));
+  const unsupported = visible.map(({ path }) => path).filter((path) => /\.(?:json|xml)$/u.test(path));
   return {
     parts,
     otherProfiles: parts.flatMap(({ named }) => named),
     served,
     remedy:
       'In Corral a profile cannot remove values, and the last of several profiles wins. Replace a negation such as "!prod" by a list of profiles, and documents within a file by files of their profiles.',
+    skipped: [...unserved, ...unsupported],
     notes: [
       ...noteOn('assumed the search paths', options.searchPaths === undefined ? searchPaths : []),
-      ...noteOn(
-        'skipped files that are empty, or that the server does not serve to these applications',
-        files.map(({ path }) => path).filter((path) => !imported.has(path)),
-      ),
-      ...noteOn(
-        'skipped files that are neither YAML nor properties',
-        visible.map(({ path }) => path).filter((path) => /\.(?:json|xml)$/u.test(path)),
-      ),
+      ...noteOn('skipped files that are empty, or that the server does not serve to these applications', unserved),
+      ...noteOn('skipped files that are neither YAML nor properties', unsupported),
       ...noteOn(
         'letters beyond ASCII are imported as written; if these files are UTF-8, Spring garbles them',
         read.filter(isLatin1).map(({ path }) => path),

@@ -29,6 +29,8 @@ export interface Source {
   served(application: string | undefined, profiles: readonly string[]): readonly Part[];
   /** What to do if the values cannot be preserved. */
   readonly remedy?: string;
+  /** The keys or files that are not imported. */
+  readonly skipped?: readonly string[];
   /** The form that keys or files must have to be imported. */
   readonly requiredForm?: string;
   /** What the user has to know, such as files that were skipped. */

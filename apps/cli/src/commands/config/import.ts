@@ -10,7 +10,7 @@ import { fromSpring, type SpringOptions } from '../../config-import/from-spring.
 import type { SourceFile } from '../../config-import/imported-document.js';
 import { preserveValues } from '../../config-import/preserve-values.js';
 import { readFiles } from '../../config-import/read-files.js';
-import type { Source } from '../../config-import/source.js';
+import { some, type Source } from '../../config-import/source.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
@@ -120,9 +120,17 @@ export function defineImport(parent: Command): void {
           ...results.map((row) => [row.scope, row.documents.join(' '), row.result]),
         ]),
       );
+      printNotes(source && skippedSummary(source));
       if (results.some(({ isFailed }) => isFailed)) throw new Exit();
     });
   }
+}
+
+/** Follows the table of releases, which alone would suggest that everything was imported. */
+function skippedSummary({ requiredForm, skipped = [] }: Source): string[] {
+  if (skipped.length === 0) return [];
+  const summary = `${skipped.length} not imported: ${some(skipped)}`;
+  return [requiredForm === undefined ? summary : `${summary}; ${requiredForm}`];
 }
 
 function printNotes(lines: readonly string[] = []): void {
