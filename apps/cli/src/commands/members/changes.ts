@@ -4,7 +4,7 @@ import { notes } from '../../command-line/help-text.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { checkVoters } from './check-voters.js';
-import { CHANGES } from './member-change.js';
+import { CHANGES, clientPortNotes } from './member-change.js';
 import { withEnsemble } from './with-ensemble.js';
 
 const NEW_MEMBER = '4=zk4:2888:3888;2181';
@@ -13,7 +13,7 @@ const NEW_MEMBER = '4=zk4:2888:3888;2181';
 export function defineChanges(parent: Command): void {
   change(parent, 'add', 'add members, or change their addresses')
     .description('Add members. Start them first, as observers: they follow the leader before they are added.')
-    .argument('<servers...>', 'as in a zoo.cfg, with the client port')
+    .argument('<servers...>', 'as in a zoo.cfg, with the client port unless all members serve only TLS')
     .addHelpText('after', notes({ examples: [`corral members add "${NEW_MEMBER}"`] }))
     .action((servers, options) => make('add', servers, options));
   change(parent, 'delete', 'remove members from the ensemble, the leader too')
@@ -40,6 +40,7 @@ async function make(
     const { after: members, joining, leaving } = CHANGES[name](ensemble, args);
     await checkVoters(client, members, options);
     const { data } = await client.reconfig({ joining, leaving, fromVersion: BigInt(ensemble.version) });
+    for (const note of clientPortNotes(ensemble.members, members)) console.error(`corral: ${note}`);
     return parseEnsemble(Buffer.from(data).toString());
   });
   await show(options, after?.members ?? [], () => [

@@ -14,11 +14,10 @@ export const CHANGES: Readonly<
   Record<'add' | 'delete' | 'promote', (current: EnsembleServers, args: readonly string[]) => MemberChange>
 > = {
   add: (current, lines) => {
-    const needsClientPort = current.members.some(({ client }) => client !== undefined);
-    return joined(
-      current,
-      lines.map((line) => parseLine(line, needsClientPort)),
-    );
+    const joining = lines.map(parseLine);
+    const change = joined(current, joining);
+    checkClientPorts(current.members, joining, change.after);
+    return change;
   },
   delete: ({ members }, ids) => {
     for (const id of ids) memberOf(members, id);
@@ -44,13 +43,36 @@ function joined({ members }: EnsembleServers, joining: readonly EnsembleServer[]
   };
 }
 
-/** Members that take clients by TLS only have no client port here. */
-function parseLine(text: string, needsClientPort: boolean): EnsembleServer {
+const hasClientPort = ({ client }: EnsembleServer): boolean => client !== undefined;
+
+/** A missing client port is a mistake, unless the whole ensemble is or becomes TLS-only. The leader rejects new members in that transition. */
+function checkClientPorts(
+  before: readonly EnsembleServer[],
+  joining: readonly EnsembleServer[],
+  after: readonly EnsembleServer[],
+): void {
+  const portless = joining.find((member) => !hasClientPort(member));
+  if (portless === undefined || !before.some(hasClientPort)) return;
+  if (!after.some(hasClientPort) && after.length === before.length) return;
+  const ids = before.map(({ id }) => id).join(', ');
+  throw new UsageError(
+    `give member ${String(portless.id)} with a client port like the others, such as ";2181"; to serve only TLS, list exactly the members ${ids}, all without one`,
+  );
+}
+
+/** A reconfig moves a client listener, but never closes it. */
+export function clientPortNotes(before: readonly EnsembleServer[], after: readonly EnsembleServer[]): string[] {
+  if (!before.some(hasClientPort) || after.some(hasClientPort)) return [];
+  return [
+    'the plain client ports stay open until you restart each member with secureClientPort and without clientPort (corral.yaml: clients.plainEnabled: false)',
+  ];
+}
+
+function parseLine(text: string): EnsembleServer {
   const [, id = '', value = ''] = /^(?:server\.)?(\d{1,10})=(.+)$/.exec(text) ?? [];
   const member = id === '' ? undefined : parseServer(Number(id), value);
-  if (member !== undefined && (member.client !== undefined || !needsClientPort)) return member;
-  const port = needsClientPort ? ', with a client port like the others' : '';
-  throw new UsageError(`a member is <number>=${SERVER_FORM}${port}, not ${JSON.stringify(text)}`);
+  if (member !== undefined) return member;
+  throw new UsageError(`a member is <number>=${SERVER_FORM}, not ${JSON.stringify(text)}`);
 }
 
 function memberOf(members: readonly EnsembleServer[], id: string): EnsembleServer {

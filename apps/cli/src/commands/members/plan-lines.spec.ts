@@ -27,3 +27,12 @@ it('takes members without a client port where all clients connect by TLS', () =>
   const tlsOnly = parseEnsemble('server.1=h1:1:2\nserver.2=h2:1:2\nserver.3=h3:1:2\nversion=5')!;
   expect(CHANGES.add(tlsOnly, ['4=h4:1:2']).joining).toEqual(['server.4=h4:1:2:participant']);
 });
+
+it('drops the client ports of all members at once, but not of some', () => {
+  const lines = ['1=h1:1:2', '2=h2:1:2', '3=h3:1:2', '4=h4:1:2:observer'];
+  expect(CHANGES.add(ensemble, lines).after.filter(({ client }) => client === undefined)).toHaveLength(4);
+  expect(planOf('add', ...lines)).toContain('stay open until');
+  expect(planOf('promote', '4')).not.toContain('stay open until');
+  expect(() => planOf('add', ...lines.slice(1))).toThrow('list exactly the members 1, 2, 3, 4');
+  expect(() => planOf('add', ...lines, '5=h5:1:2')).toThrow('list exactly the members 1, 2, 3, 4');
+});

@@ -1,5 +1,6 @@
 import type { EnsembleServer, EnsembleServers } from '@corral/model';
 import { tableOf } from '../../table.js';
+import { clientPortNotes } from './member-change.js';
 
 /** What a change does to the quorum, and what an operator should know before it is made. */
 export function planLines({ groups, members }: EnsembleServers, after: readonly EnsembleServer[]): string[] {
@@ -28,6 +29,7 @@ function warningsOf(before: readonly EnsembleServer[], after: readonly EnsembleS
       ? [`${String(voters)} voting members survive no more failures than ${String(voters - 1)}`]
       : []),
     ...(failuresOf(voters) === 0 ? ['the loss of any voting member stops all writes'] : []),
+    ...clientPortNotes(before, after),
   ];
 }
 
