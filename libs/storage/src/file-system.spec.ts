@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
@@ -12,6 +12,16 @@ it('makes a directory whose relative path begins with a name of one character', 
     expect(existsSync(join(directory, 'b/version-2'))).toBe(true);
   } finally {
     process.chdir(before);
+    rmSync(directory, { recursive: true });
+  }
+});
+
+it('makes a directory and its missing parents private', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'corral-file-system-'));
+  try {
+    makeDirectory(join(directory, 'data/version-2'));
+    for (const made of ['data', 'data/version-2']) expect(statSync(join(directory, made)).mode & 0o777).toBe(0o700);
+  } finally {
     rmSync(directory, { recursive: true });
   }
 });

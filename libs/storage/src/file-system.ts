@@ -30,11 +30,11 @@ export async function syncFileAside(path: string): Promise<void> {
   }
 }
 
-/** Creates a directory and its parents, durably. */
-export function makeDirectory(path: string): void {
+/** Creates a directory and its parents, durably. By default they are private, since znodes hold secrets. */
+export function makeDirectory(path: string, mode = 0o700): void {
   // Absolute, so that the walk up the parents ends.
   const absolute = resolve(path);
-  const first = mkdirSync(absolute, { recursive: true });
+  const first = mkdirSync(absolute, { recursive: true, mode });
   if (first === undefined) return;
   for (let made = absolute; made.length >= first.length; made = dirname(made)) syncDirectory(dirname(made));
 }

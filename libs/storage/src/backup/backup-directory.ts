@@ -29,7 +29,8 @@ export class BackupDirectory {
   constructor(path: string, logger: Logger = silentLogger) {
     this.#directory = join(path, 'version-2');
     this.#logger = logger;
-    makeDirectory(this.#directory);
+    // The umask decides: another user may copy backups off the host.
+    makeDirectory(this.#directory, 0o777);
   }
 
   /** The last transaction of the directory; undefined without a full copy. */
