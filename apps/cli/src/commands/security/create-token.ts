@@ -15,18 +15,20 @@ it when it changes.`;
 const LIFETIME_MS_MAX = 99_999 * 86_400_000;
 
 /** `corral token create NAME` */
-export const defineCreate = (command: Command): unknown =>
-  command
+export function defineCreate(command: Command): unknown {
+  const roles = new Set<string>();
+  command.on('option:role', (role: string) => roles.add(role));
+  return command
     .description(DESCRIPTION)
     .argument('<name>', 'who uses the token; the audit log has it')
     .addOption(
       new Option('--role <role>', 'what it permits').choices(['viewer', 'reader', 'writer', 'admin']).default('reader'),
     )
-    .option('--namespace <name>', 'allowed configuration namespace; * for all')
-    .option('--services <prefix>', 'allowed services, by name prefix; * for all')
-    .option('--locks <prefix>', 'allowed locks, semaphores and elections, by prefix')
-    .option('--failover <prefix>', 'allowed failover groups, by prefix')
-    .option('--sharding <prefix>', 'allowed shard groups, by prefix')
+    .option('--namespace <name>', 'allowed configuration namespace; * for all; repeatable', repeated)
+    .option('--services <prefix>', 'allowed services, by name prefix; * for all; repeatable', repeated)
+    .option('--locks <prefix>', 'allowed locks, semaphores and elections, by prefix; repeatable', repeated)
+    .option('--failover <prefix>', 'allowed failover groups, by prefix; repeatable', repeated)
+    .option('--sharding <prefix>', 'allowed shard groups, by prefix; repeatable', repeated)
     .option('--expires-in <duration>', 'lifetime, such as 12h or 30d; by default unlimited', lifetimeMs)
     .option('--certificate <file>', 'the client has this certificate instead of a token')
     .addOption(outputOption())
@@ -36,11 +38,13 @@ export const defineCreate = (command: Command): unknown =>
         const parts = '--namespace, --services, --locks, --failover or --sharding';
         throw new UsageError(`say what the token is for: ${parts}; * for all`);
       }
+      const grants = scopesOf(on).map((scope) => ({ role, ...scope }));
+      if (roles.size > 1 && grants.length > 1)
+        throw new UsageError('one --role applies to all scopes; for several roles, edit the grants in the token file');
       const secret = makeToken();
       const sha256 = certificate === undefined ? hashToken(secret).toString('hex') : undefined;
       const x509 = certificate === undefined ? undefined : subjectIn(certificate);
       const expires = expiresIn === undefined ? undefined : new Date(Date.now() + expiresIn).toISOString();
-      const grants = [{ role, ...on }];
       await show({ output }, { entry: { name, sha256, x509, expires, grants }, token: sha256 && secret }, () => [
         `  - name: ${JSON.stringify(name)}`,
         sha256 === undefined ? `    x509: ${JSON.stringify(x509)}` : `    sha256: ${sha256}`,
@@ -49,6 +53,18 @@ export const defineCreate = (command: Command): unknown =>
       ]);
       if (output === 'table' && sha256 !== undefined) console.error(secret);
     });
+}
+
+const repeated = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
+
+/** A grant holds one value of each option, so the nth values form the nth grant. */
+function scopesOf(options: Readonly<Record<string, readonly string[]>>): Record<string, string>[] {
+  const scopes: Record<string, string>[] = [];
+  for (const [part, values] of Object.entries(options)) {
+    for (const [at, value] of values.entries()) scopes[at] = { ...scopes[at], [part]: value };
+  }
+  return scopes;
+}
 
 /** A bare number is rejected: `--expires-in 30` would be 30 ms. */
 function lifetimeMs(text: string): number {

@@ -51,3 +51,15 @@ it('the spellings of earlier releases work, even for a token with the name of a 
     /grants\nlist +never +reader .*\ncreate +never +writer .*\n$/i,
   );
 });
+
+it.each(['namespace', 'services', 'locks', 'failover', 'sharding'])('grants each repeated --%s', async (part) => {
+  const { out } = await corral('token', 'create', 'd', `--${part}`, 'a', `--${part}`, 'b', '-o', 'json');
+  expect(JSON.parse(out)).toMatchObject({
+    entry: { grants: ['a', 'b'].map((name) => ({ role: 'reader', [part]: name })) },
+  });
+});
+
+it('does not extend the last of several roles to repeated scopes', async () => {
+  const line = 'token create d --role reader --namespace a --role admin --namespace b';
+  expect(await corral(...line.split(' '))).toEqual({ code: 2, out: '', err: expect.stringContaining('one --role') });
+});
