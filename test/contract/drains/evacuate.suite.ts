@@ -65,7 +65,7 @@ export function evacuateSuite(stage: CliStage): void {
       await stage.pass(3000);
       expect((await state()).slice(0, 2)).toEqual(['b', 'a 0, b 6, new 0']);
 
-      expect(await evacuate('a', '--undo')).toEqual(saying(0, 'takes work again'));
+      expect(await evacuate('a', '--undo')).toEqual(saying(0, 'is back in service'));
       await stage.pass(5000);
       expect(await state()).toEqual(['a', 'a 2, b 2, new 2', 'a UP, b UP, new UP, old DRAINING']);
     });

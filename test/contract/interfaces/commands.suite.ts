@@ -3,7 +3,7 @@ import { FailoverGroup } from '@corral/failover';
 import { silentLogger } from '@corral/primitives';
 import { describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Body } from '../support/http-api.js';
 import type { Environment, InterfaceStage, Ran } from './interface-stage.js';
@@ -148,6 +148,26 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(stderr + stdout).not.toContain('secret-of');
       return `${code} ${stderr}`;
     };
+
+    it.each([
+      ['set shop/web a=1', 'writer'],
+      ['edit shop/web main', 'writer'],
+      ['publish shop/web FOLDER/web/main.yaml', 'writer'],
+      ['rollback shop/web 0', 'writer'],
+      ['reencrypt shop', 'writer'],
+      ['apply FOLDER --namespace shop', 'writer'],
+      ['import spring FOLDER/web --namespace shop', 'writer'],
+      ['copy shop/web shop/api', 'writer'],
+      ['copy shop/web prod/web', 'reader'],
+      ['get shop/web', 'reader'],
+    ])('names the role that config %s lacks', async (line, role) => {
+      const folder = join(stage.home, 'denied');
+      mkdirSync(join(folder, 'web'), { recursive: true });
+      writeFileSync(join(folder, 'web/main.yaml'), 'a: 1');
+      expect(await failureOf(`config ${line.replace('FOLDER', folder)}`, stage.as('ci'))).toContain(
+        `"ci" needs the role ${role} on namespace "shop"`,
+      );
+    });
 
     it('explains a missing token, a wrong one and a missing role', async () => {
       expect(await failureOf('service list', stage.as(undefined))).toMatch(/^1 .*requires a token; set CORRAL_TOKEN/);

@@ -64,7 +64,7 @@ export const evacuateCommand: DefineCommand = (command) =>
         if (host === undefined) return list(hosts, options);
         if (!undo) return conclude(await follow(hosts, { host, addresses, dryRun, minHealthy }, options), options);
         await hosts.undoEvacuation({ host });
-        return show(options, { host, state: 'undone' }, () => [`${host} takes work again`]);
+        return show(options, { host, state: 'undone' }, () => [`${host} is back in service`]);
       };
       await withApi(options, ({ hosts }) =>
         run(hosts).catch((error: unknown) => {

@@ -9,7 +9,7 @@ import { problemIn } from '../../platform/with-api.js';
 import { printLines } from '../../print-lines.js';
 import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
 import { EditedFile } from './edited-file.js';
-import { editableDocument, isRejection, withStore } from './with-store.js';
+import { editableDocument, isRejection, withStore, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
 const DESCRIPTION = `Open a document in $VISUAL or $EDITOR, show the diff, and publish it. On a
@@ -25,7 +25,7 @@ export function defineEdit(parent: Command): void {
     .addHelpText('after', notes({ examples: ['corral config edit shop/web', 'corral config edit shop/web logging'] }))
     .action(async (scope, name, { comment, profile, ...options }) => {
       const key = keyOf(name, profile);
-      const [before, expectedRelease] = await withStore(options, async (store) => {
+      const [before, expectedRelease] = await withWritableStore(options, scope, async (store) => {
         const { release } = await store.status(checkScope(scope));
         return [await editableDocument(store, scope, key), release];
       });

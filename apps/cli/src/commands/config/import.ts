@@ -18,7 +18,7 @@ import { tableOf } from '../../table.js';
 import { keyFileOption } from './document-options.js';
 import { importAll } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
-import { withStore } from './with-store.js';
+import { withWritableStore } from './with-store.js';
 
 type SourceOptions = ApolloOptions &
   ConsulOptions &
@@ -110,7 +110,7 @@ export function defineImport(parent: Command): void {
       printNotes(preserved?.notes);
       if (imported.documents.length + imported.schemas.length === 0)
         throw new CommandFailedError(`${path} has no configuration to import; ${withoutControls(remedy)}`);
-      const results = await withStore(options, async (store) => {
+      const results = await withWritableStore(options, namespace, async (store) => {
         printNotes(preserved && (await checkExisting(store, namespace, preserved)));
         return importAll(store, imported, { namespace, comment: `imported from ${name}`, isPlan: dryRun });
       });

@@ -5,7 +5,7 @@ import { notes } from '../../command-line/help-text.js';
 import { sourceFormatOf } from '../../config-import/format-of.js';
 import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
 import { readText } from './read-text.js';
-import { documentIfAny, warnIfSimilar, withStore } from './with-store.js';
+import { documentIfAny, warnIfSimilar, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
 export function definePublish(parent: Command): void {
@@ -29,7 +29,7 @@ export function definePublish(parent: Command): void {
         );
       }
       const key = keyOf(name, profile);
-      const result = await withStore(options, async (store) => {
+      const result = await withWritableStore(options, scope, async (store) => {
         await warnIfSimilar(store, await store.status(checkScope(scope)));
         if (given === undefined && format === 'text') checkIsText(file, await documentIfAny(store, scope, key));
         return store.publish({

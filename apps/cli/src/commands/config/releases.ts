@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { ConfigApi } from '@corral/api';
+import { type ConfigApi, isProblem } from '@corral/api';
 import type { ReleaseInfo } from '@corral/live-config';
 import { checkScope, documentId } from '@corral/live-config/internal';
 import { UsageError } from '../../command.js';
@@ -62,7 +62,12 @@ export function defineReleases(parent: Command): void {
       const result = await withStore(options, async (store) => {
         if (emergency !== undefined)
           return store.emergencyRollback({ ...checkScope(scope), release, reason: emergency });
-        if (release === 0) await warnOfEmptying(store, scope);
+        if (release === 0) {
+          await warnOfEmptying(store, scope).catch((error: unknown) => {
+            // The rollback's own denial names the role that it requires.
+            if (!isProblem(error, 'forbidden')) throw error;
+          });
+        }
         return store.rollback({ ...checkScope(scope), release, comment, withSchemas, ...rolloutOf(options) });
       });
       await printRelease(options, scope, result);

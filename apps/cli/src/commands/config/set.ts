@@ -5,7 +5,7 @@ import { notes } from '../../command-line/help-text.js';
 import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
 import { warnIfOverridden } from './overridden-values.js';
 import { isRespelled, type SettableFormat, setValue } from './set-value.js';
-import { editableDocument, warnIfSimilar, withStore } from './with-store.js';
+import { editableDocument, warnIfSimilar, withWritableStore } from './with-store.js';
 
 const DESCRIPTION = `Set values in a document and publish it. Other values and comments are kept. A
 value is parsed as JSON if possible, and is otherwise a string, as is a number that
@@ -23,7 +23,7 @@ export function defineSet(parent: Command): void {
       notes({ examples: ['corral config set shop/web currency=EUR', 'corral config set shop/web server.port=8080'] }),
     )
     .action(async (scope, values, { comment, document: name, profile, ...options }) => {
-      const result = await withStore(options, async (store) => {
+      const result = await withWritableStore(options, scope, async (store) => {
         const key = keyOf(name, profile);
         const status = await store.status(checkScope(scope));
         await warnIfSimilar(store, status);

@@ -32,6 +32,24 @@ export async function withStore<T>(
   }
 }
 
+/** `withStore` for a command that reads before it releases to `scope`. A denial names the role for the release, not the lesser one for the read. */
+export function withWritableStore<T>(
+  options: StoreOptions,
+  scope: string,
+  run: (store: ConfigApi) => Promise<T>,
+): Promise<T> {
+  return withStore(options, async (store) => {
+    try {
+      return await run(store);
+    } catch (error) {
+      if (!isProblem(error, 'forbidden')) throw error;
+      // A check requires the same role as a release, and writes nothing.
+      const denial = await store.check({ ...checkScope(scope), changes: [] }).catch((cause: unknown) => cause);
+      throw isProblem(denial, 'forbidden') ? denial : error;
+    }
+  });
+}
+
 /** Whether a release was rejected for its content or for the state of its scope, so that the next one may still succeed. */
 export function isRejection(error: unknown): error is ProblemError {
   return isProblem(

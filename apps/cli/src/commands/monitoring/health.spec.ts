@@ -43,6 +43,10 @@ describe('corral health', () => {
     expect(printed).toEqual([`${server}: ready`, `${other}/health: ready`]);
   });
 
+  it('accepts http://', async () => {
+    expect(await health(`http://${await answering('/health/ready', 200, '{}')}`)).toBe(ExitCode.ok);
+  });
+
   it.each([
     ['{"status":"not ready","reason":"the member is read-only"}', 'not ready: the member is read-only'],
     ['{"title":"x","detail":"the ensemble is not reached"}', 'not ready: the ensemble is not reached'],
@@ -111,7 +115,7 @@ describe('corral health', () => {
     expect(printed).toEqual([`${place}: silent (ECONNREFUSED)`, `${place}/health/live: silent (ECONNREFUSED)`]);
   });
 
-  it.each(['host', 'http://host:1', 'user@host:1', 'host:99999', ''])('takes no %j for a place', async (place) => {
+  it.each(['host', 'ftp://host:1', 'user@host:1', 'host:99999', ''])('takes no %j for a place', async (place) => {
     const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
     expect(await health(place)).toBe(ExitCode.usage);
     expect(print.mock.calls).toEqual([[expect.stringMatching(/^corral: a place is HOST:PORT, /)]]);

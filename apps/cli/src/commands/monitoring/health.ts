@@ -56,7 +56,7 @@ interface Answer {
 
 function urlOf(place: string): URL {
   const [, scheme = 'http://', host, path] =
-    /^(https:\/\/)?((?:\[[\da-fA-F:.]+\]|[^\s:/@[\]]+):\d{1,5})(\/\S*)?$/.exec(place) ?? [];
+    /^(https?:\/\/)?((?:\[[\da-fA-F:.]+\]|[^\s:/@[\]]+):\d{1,5})(\/\S*)?$/.exec(place) ?? [];
   if (host === undefined || !URL.canParse(`${scheme}${host}`)) {
     throw new UsageError(`a place is HOST:PORT, [IPV6]:PORT or either with a path, not ${JSON.stringify(place)}`);
   }

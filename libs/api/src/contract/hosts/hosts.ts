@@ -52,7 +52,7 @@ export interface HostOperations {
   /** Begins an evacuation or carries it on. Platforms carry it on too; without one, repeat this until the host is safe. */
   readonly evacuate: Operation<HostRef & EvacuateDto, Evacuation>;
   readonly evacuation: Operation<HostRef, Evacuation>;
-  /** The host takes work again. Primaries stay where they are, unless their group fails back. */
+  /** Puts the host back in service. Primaries stay where they are, unless their group fails back. */
   readonly undoEvacuation: Operation<HostRef, void>;
 }
 
@@ -87,7 +87,7 @@ export const HOSTS: Feature<HostsApi> = {
     },
     undoEvacuation: {
       id: 'undoEvacuation',
-      summary: 'Undo the evacuation of a host',
+      summary: 'Put an evacuated host back in service',
       http: 'DELETE /v1/evacuations/{host}',
       status: 204,
       ...ON_HOST,

@@ -8,7 +8,7 @@ import { ask } from '../../../output/ask.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
 import { keyFileOption, releasing, rolloutOf } from '../document-options.js';
-import { withStore } from '../with-store.js';
+import { withWritableStore } from '../with-store.js';
 import { applyPlan } from './apply-plan.js';
 import { APPLY_EXIT_CODES, reviewPlan, showResults } from './plan-and-apply.js';
 
@@ -25,7 +25,7 @@ export function defineCopy(parent: Command): void {
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config copy shop/web staging/web'], exitCodes: APPLY_EXIT_CODES }))
     .action((from, to, { comment, dryRun, prune, wait, ...options }) =>
-      withStore(options, async (store) => {
+      withWritableStore(options, to, async (store) => {
         const rollout = rolloutOf(options);
         const { application, namespace } = checkScope(to);
         const { release } = await store.status(checkScope(from));

@@ -7,7 +7,7 @@ import { type OutputOptions, outputOption, show } from '../../../output/output-o
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
 import { keyFileOption, releasing, rolloutOf } from '../document-options.js';
-import { withStore } from '../with-store.js';
+import { withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
 import { commitOf } from './commit-of.js';
@@ -60,7 +60,7 @@ export function definePlanAndApply(parent: Command): void {
       async (folder, { comment, commit, namespace, plan: expected, preflight = false, prune, wait, ...options }) => {
         const request: PlanRequest = { namespace, scopes: readFolder(folder), prune, resumes: expected };
         const note = { comment, ...rolloutOf(options) };
-        await withStore(options, async (store) => {
+        await withWritableStore(options, namespace, async (store) => {
           const plan = await checkedPlan(store, request, preflight);
           await reviewPlan(options, plan);
           if ((expected ?? plan.hash) !== plan.hash) {
