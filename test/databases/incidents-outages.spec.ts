@@ -123,6 +123,16 @@ describeWith('PostgreSQL stays available', [needsPostgres], () => {
     expect(unready).toMatch(/from b: .*pg_hba\.conf/);
   });
 
+  it("warns of a standby whose client rules differ from the primary's", async () => {
+    const [a, b] = await group.startPair();
+    appendFileSync(join(a.data, 'pg_hba.conf'), 'host all app 127.0.0.1/32 trust\n');
+    const { unready, warnings } = await group.untilCondition(b, 'it warns', (seen) => seen.warnings !== undefined);
+    expect([unready, warnings]).toEqual([undefined, [expect.stringContaining('pg_hba.conf')]]);
+    const ofMembers = 'host replication all 127.0.0.2/32 reject\nhost all postgres 127.0.0.2/32 reject\n';
+    appendFileSync(join(b.data, 'pg_hba.conf'), `${ofMembers}# Copied.\nhost  all  app  127.0.0.1/32  trust\n`);
+    await group.untilCondition(b, 'the warning ends', (seen) => (seen.warnings ?? seen.unready) === undefined);
+  });
+
   it('starts after a reboot has removed the socket directory', async () => {
     // Outside /run, the agent creates it only where the server's user may.
     const sockets = makeHostDirectory(makeHostDirectory(group.home, 'run'), 'postgresql');

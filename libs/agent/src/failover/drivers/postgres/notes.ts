@@ -10,6 +10,8 @@ export interface Notes {
   /** The logical slots that have to survive a failover. */
   readonly logicalSlots: readonly string[];
   readonly timelineMax: number;
+  /** See `Configuration`. Absent from agents of earlier releases. */
+  readonly clientRulesHash?: string;
 }
 
 /** A primary of an earlier release has none. */

@@ -84,6 +84,11 @@ export interface Configuration {
   readonly asynchronous: readonly string[];
   /** The archive's settings and `synchronous_commit` in all files but `postgresql.auto.conf`. */
   readonly inFiles: Readonly<Record<string, string>>;
+  /**
+   * Covers the rules of `pg_hba.conf` in their order, except those only for replication or the agent's user, which may differ between members. It is
+   * stored in the ensemble, so it omits the secrets of LDAP and RADIUS.
+   */
+  readonly clientRulesHash: string;
 }
 
 const CONFIGURATION_QUERY = `
@@ -96,6 +101,10 @@ const CONFIGURATION_QUERY = `
     'asynchronous', array(
       select concat_ws(' in ', coalesce('the role ' || nullif(setrole, 0)::regrole, 'every role'), (select 'the database ' || datname from pg_database where oid = setdatabase))
         from pg_db_role_setting, unnest(setconfig) setting where setting ~* '^synchronous_commit=(off|false|no|0|local|remote_write)$'),
+    'clientRulesHash', encode(sha256(textsend(array(
+      select row(type, database, user_name, address, netmask, auth_method,
+          array(select entry from unnest(options) entry where entry !~ '^(ldapbindpasswd|radiussecrets)='))::text
+        from pg_hba_file_rules where error is null and database <> '{replication}' and user_name <> array[session_user::text])::text)), 'hex'),
     'inFiles', (select coalesce(jsonb_object_agg(lower(name), setting order by seqno), '{}') from files
       where lower(name) in ('archive_command', 'archive_library', 'restore_command', 'synchronous_commit') and sourcefile !~ '/postgresql.auto.conf$'))`;
 

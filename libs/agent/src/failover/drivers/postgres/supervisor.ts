@@ -132,6 +132,7 @@ export class Supervisor {
       keptSegment,
       timelineMax,
       logicalSlots: subscribers.map((slot) => slot.slot_name),
+      clientRulesHash: configuration.clientRulesHash,
     };
     const warnings = [
       judge.whyDiskIsFull(freeBytes, seen),
@@ -210,6 +211,9 @@ export class Supervisor {
       notes?.archive !== undefined &&
         (progress === undefined || commands.archive + commands.library === '') &&
         'it would not archive WAL as a primary; set archive_mode and archive_command as on the primary',
+      notes?.clientRulesHash !== undefined &&
+        notes.clientRulesHash !== configuration.clientRulesHash &&
+        "its client rules in pg_hba.conf differ from the primary's, so it may refuse applications after a failover; make them equal, and reload PostgreSQL",
       !hasSlot && NO_SLOT_LEFT,
       intent.upstream?.slot === '' && 'it replicates without a slot; raise max_replication_slots on the primary',
     ].filter((warning) => typeof warning === 'string');
