@@ -54,6 +54,8 @@ export async function measureSharding(options: BenchOptions, progress: (line: st
         group.movedForOneMore,
         SHARDING_GOALS.movedForOneMore,
       ),
+      figure(`${group.title}: one more worker, imbalance`, '%', group.offShareForOneMorePercent),
+      figure(`${group.title}: one more worker, CPU`, 'ms', group.cpuForOneMoreMs),
     ]),
     {
       title: 'sharding, one of 100 workers lost: all shards served again, and known',

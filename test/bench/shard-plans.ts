@@ -13,6 +13,7 @@ import {
   planAssignment,
   type Worker,
 } from '@corral/sharding';
+import { median } from './statistics.js';
 
 const SHARDS = 10_000;
 const WORKERS = 100;
@@ -32,6 +33,9 @@ export interface PlanFigures {
   readonly offSharePercent: number;
   /** Replicas moved for one more worker, divided by its share. */
   readonly movedForOneMore: number;
+  readonly offShareForOneMorePercent: number;
+  /** Of the whole process, and the median of five, as helix/run.sh measures it. */
+  readonly cpuForOneMoreMs: number;
 }
 
 /** What the program prints. */
@@ -53,6 +57,11 @@ interface Setup {
 
 const SETUPS: readonly Setup[] = [
   { title: 'one replica', options: { shards: SHARDS }, worker: (number) => ({ id: `worker-${number}` }) },
+  {
+    title: '3 replicas, 3 zones',
+    options: { shards: SHARDS, replicas: 3 },
+    worker: (number) => ({ id: `worker-${number}`, zone: `zone-${number % 3}` }),
+  },
   {
     title: '3 replicas, 3 zones, weights 1 to 3',
     options: { shards: SHARDS, replicas: 3 },
@@ -89,6 +98,12 @@ function measureSetup(setup: Setup): PlanFigures {
   });
   const added = setup.worker(WORKERS);
   const joined = planFor(setup, [...workers, added], assignment);
+  const cpuMs = Array.from({ length: 5 }, () => {
+    const before = process.cpuUsage();
+    planFor(setup, [...workers, added], assignment);
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / 1000;
+  });
   const share = joined.loads.find(({ worker }) => worker === added.id)!.share;
   return {
     title: setup.title,
@@ -96,6 +111,8 @@ function measureSetup(setup: Setup): PlanFigures {
     planMs: Math.max(...losses.map(({ planMs }) => planMs)),
     offSharePercent: Math.max(offShareIn(joined), ...losses.map(({ offShare }) => offShare)),
     movedForOneMore: movedIn(joined) / share,
+    offShareForOneMorePercent: offShareIn(joined),
+    cpuForOneMoreMs: median(cpuMs),
   };
 }
 
@@ -115,7 +132,7 @@ function keysPerSecond(): number {
 }
 
 function znodes(): Pick<ShardPlansResult, 'largestZnodeKb' | 'znodes' | 'znodesWritten'> {
-  const setup = { ...SETUPS[1]!, options: { shards: MANY_SHARDS, replicas: 3 } };
+  const setup = { ...SETUPS[2]!, options: { shards: MANY_SHARDS, replicas: 3 } };
   const workers = Array.from({ length: WORKERS }, (_, number) => setup.worker(number));
   const { assignment } = planFor(setup, workers, []);
   const { written } = partChanges([], assignment);
