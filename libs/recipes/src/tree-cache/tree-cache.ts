@@ -5,6 +5,7 @@ import {
   ConnectionLossError,
   InvalidOptionError,
   isConnected,
+  NoAuthError,
   SessionExpiredError,
   UnimplementedError,
   type Watcher,
@@ -13,6 +14,7 @@ import {
 import { checkClient, checkOptionNames, withinTimeout } from '@corral/client/internal';
 import { childPath, isSameOrBelow } from '@corral/model';
 import { type Logger, type Zxid, ZXID_ZERO } from '@corral/primitives';
+import { AccessChecks } from './access-checks.js';
 import { CachedTree, depthBelow, type TreeChange } from './cached-tree.js';
 import { ReadBudget } from './read-budget.js';
 import { ReadQueue } from './read-queue.js';
@@ -27,6 +29,8 @@ export type TreeCacheState = 'filling' | 'current' | 'stale' | 'closed';
  * is reachable it keeps what it knows, and says that it is stale; afterwards it reads everything again and reports what has changed.
  *
  * Of a znode's stat, what counts its children is as old as the last reading of its data; `children` is always current.
+ *
+ * It is also stale while an ACL denies reading a root that it has read before. A client checks up to 200 caches a minute for that.
  *
  * Limits: rapid changes may be merged; unreadable znodes are omitted.
  *
@@ -59,6 +63,9 @@ export class TreeCache {
   #isOneShot = false;
   /** Paths whose lists of children have to be read too. Where the recursive watch tells of every child, that is when all is read anew. */
   readonly #deep = new Set<string>();
+  /** The version of the root's ACL under which the tree was read. Under any other, events may have been dropped. */
+  #aclVersion: number | undefined;
+  #isDenied = false;
 
   /** Starts loading immediately. The root need not exist. @throws InvalidPathError, InvalidOptionError */
   constructor(client: Client, root: string, options: TreeCacheOptions = {}) {
@@ -166,13 +173,14 @@ export class TreeCache {
     if (this.#state === 'closed') return;
     this.#failure = failure;
     this.#stopListening();
+    AccessChecks.of(this.#client).remove(this.#checkAccess);
     this.#reads.stop();
     this.#end.abort();
     this.#become('closed');
   }
 
   #become(state: TreeCacheState): void {
-    if (this.#state === state || this.#state === 'closed') return;
+    if (this.#state === state || this.#state === 'closed' || (state === 'current' && this.#isDenied)) return;
     this.#state = state;
     for (const listener of [...this.#stateListeners]) this.#tell(listener, state);
   }
@@ -206,8 +214,24 @@ export class TreeCache {
     this.#reads.stop();
     this.#reads = this.#newReads();
     this.#deep.clear();
+    this.#aclVersion = undefined;
     this.#readDeep(this.root);
   }
+
+  readonly #checkAccess = (): void => {
+    if (!isConnected(this.#client.state) || this.#tree.get(this.root) === undefined) return;
+    if (this.#isDenied) return this.#refill();
+    if (this.#state !== 'current') return;
+    void this.#client
+      .getOrUndefined(this.root)
+      .then(
+        (root) => root?.stat.aversion !== this.#aclVersion,
+        (error: unknown) => error instanceof NoAuthError,
+      )
+      .then((hasChanged) => {
+        if (hasChanged && this.#state === 'current') this.#refill();
+      });
+  };
 
   #readDeep(path: string): void {
     if (depthBelow(this.root, path) < this.#maxDepth) this.#deep.add(path);
@@ -229,6 +253,8 @@ export class TreeCache {
 
   #happened(type: string, path: string, zxid: Zxid | undefined): void {
     if (!this.#isKept(path)) return;
+    // The parent of this znode may be among what the cache has missed.
+    if (this.#isDenied) return this.#refill();
     this.#saw(zxid);
     if (type === 'deleted') {
       this.#reads.outdate(path);
@@ -248,6 +274,7 @@ export class TreeCache {
     const node = await this.#readData(path);
     if (node === undefined) {
       return () => {
+        if (path === this.root) this.#isDenied = false;
         this.#deep.delete(path);
         this.#emit(this.#tree.remove(path));
       };
@@ -260,6 +287,11 @@ export class TreeCache {
   }
 
   #put(path: string, node: Znode): void {
+    if (path === this.root) {
+      this.#isDenied = false;
+      this.#aclVersion ??= node.stat.aversion;
+      AccessChecks.of(this.#client).add(this.#checkAccess);
+    }
     this.#emit(this.#tree.put(path, node));
     this.#saw(node.stat.czxid, node.stat.mzxid, node.stat.pzxid);
   }
@@ -304,6 +336,12 @@ export class TreeCache {
       // The watch says `resync` when it stands again. One-shot watches say nothing, so the reading goes on by itself.
       if (this.#isOneShot) this.#reads.ask(path);
       return;
+    }
+    if (error instanceof NoAuthError && path === this.root && this.#tree.get(path) !== undefined) {
+      if (!this.#isDenied)
+        this.#logger('warn', 'an ACL denies reading; the cache is stale until it allows it', { path });
+      this.#isDenied = true;
+      return this.#become('stale');
     }
     this.#logger('warn', 'a znode cannot be read, and is left out', { path, cause: String(error) });
     this.#emit(this.#tree.remove(path));
