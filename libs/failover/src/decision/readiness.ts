@@ -18,7 +18,7 @@ export interface Readiness {
 
 /** Applies the rules of a failover to the reports as they are, with the active taken away. */
 export function readinessOf(group: GroupState, record: GroupRecord, isStale: boolean): Readiness {
-  if (isStale) return { state: 'unknown', reasons: ['the ensemble is unreachable'], warnings: [] };
+  if (isStale) return { state: 'unknown', reasons: ['the ensemble is unreachable or denies access'], warnings: [] };
   const { candidates, paused } = group;
   const warnings = candidates.flatMap(({ id, replication }) =>
     (replication?.condition?.warnings ?? []).map((warning) => `${id}: ${warning}`),

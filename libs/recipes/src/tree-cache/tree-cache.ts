@@ -21,7 +21,7 @@ import { ReadQueue } from './read-queue.js';
 import { TREE_CACHE_OPTIONS, type TreeCacheOptions } from './tree-cache-options.js';
 import { whenCaughtUp, whenReady } from './when-ready.js';
 
-/** `filling`: the initial load is in progress. `current`: in sync with the server. `stale`: possibly out of date. */
+/** `filling`: the initial load is in progress. `current`: all reads are done; see also `isStale`. `stale`: possibly out of date. */
 export type TreeCacheState = 'filling' | 'current' | 'stale' | 'closed';
 
 /**
@@ -30,7 +30,7 @@ export type TreeCacheState = 'filling' | 'current' | 'stale' | 'closed';
  *
  * Of a znode's stat, what counts its children is as old as the last reading of its data; `children` is always current.
  *
- * It is also stale while an ACL denies reading a root that it has read before. A client checks up to 200 caches a minute for that.
+ * While an ACL denies reading the root, it keeps what it knows and `isStale` is true. A client checks up to 200 caches a minute for that.
  *
  * Limits: rapid changes may be merged; unreadable znodes are omitted.
  *
@@ -93,7 +93,7 @@ export class TreeCache {
 
   /** Whether what is kept may be older than what the ensemble has. */
   get isStale(): boolean {
-    return this.#state !== 'current' || this.#client.state === 'read-only';
+    return this.#state !== 'current' || this.#client.state === 'read-only' || this.#isDenied;
   }
 
   /** The newest transaction that any of the znodes read so far has shown. */
@@ -180,7 +180,7 @@ export class TreeCache {
   }
 
   #become(state: TreeCacheState): void {
-    if (this.#state === state || this.#state === 'closed' || (state === 'current' && this.#isDenied)) return;
+    if (this.#state === state || this.#state === 'closed') return;
     this.#state = state;
     for (const listener of [...this.#stateListeners]) this.#tell(listener, state);
   }
@@ -215,13 +215,13 @@ export class TreeCache {
     this.#reads = this.#newReads();
     this.#deep.clear();
     this.#aclVersion = undefined;
+    AccessChecks.of(this.#client).add(this.#checkAccess);
     this.#readDeep(this.root);
   }
 
   readonly #checkAccess = (): void => {
-    if (!isConnected(this.#client.state) || this.#tree.get(this.root) === undefined) return;
-    if (this.#isDenied) return this.#refill();
     if (this.#state !== 'current') return;
+    if (this.#isDenied) return this.#refill();
     void this.#client
       .getOrUndefined(this.root)
       .then(
@@ -257,6 +257,7 @@ export class TreeCache {
     if (this.#isDenied) return this.#refill();
     this.#saw(zxid);
     if (type === 'deleted') {
+      if (path === this.root) this.#aclVersion = undefined;
       this.#reads.outdate(path);
       this.#emit(this.#tree.remove(path));
     } else if (type === 'created' && this.#isOneShot) {
@@ -290,7 +291,6 @@ export class TreeCache {
     if (path === this.root) {
       this.#isDenied = false;
       this.#aclVersion ??= node.stat.aversion;
-      AccessChecks.of(this.#client).add(this.#checkAccess);
     }
     this.#emit(this.#tree.put(path, node));
     this.#saw(node.stat.czxid, node.stat.mzxid, node.stat.pzxid);
@@ -337,11 +337,15 @@ export class TreeCache {
       if (this.#isOneShot) this.#reads.ask(path);
       return;
     }
-    if (error instanceof NoAuthError && path === this.root && this.#tree.get(path) !== undefined) {
+    if (error instanceof NoAuthError && path === this.root) {
       if (!this.#isDenied)
-        this.#logger('warn', 'an ACL denies reading; the cache is stale until it allows it', { path });
+        this.#logger('warn', 'an ACL denies reading; the cache is stale until it allows it', {
+          path,
+          remedy: 'list this identity under readers in the roles of corral acl close',
+        });
       this.#isDenied = true;
-      return this.#become('stale');
+      if (this.#state === 'current') this.#become('stale');
+      return;
     }
     this.#logger('warn', 'a znode cannot be read, and is left out', { path, cause: String(error) });
     this.#emit(this.#tree.remove(path));

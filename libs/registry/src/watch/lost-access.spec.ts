@@ -69,3 +69,21 @@ it('gets a change that it missed during a short loss of access, and then stays q
   await stage.ensemble.pass(180_000);
   expect(updates).toHaveLength(count);
 });
+
+it('is stale if it starts without access, and has the whole list once it hears of an instance', async () => {
+  updates = collect((await stage.actor()).registry.watch('web'));
+  await stage.ensemble.settle();
+  expect(seen()).toEqual({ ids: [], stale: true });
+  await setAcl(OPEN, 'a');
+  await register('c');
+  await stage.ensemble.pass(1000);
+  expect(seen()).toEqual({ ids: ['a', 'c'], stale: false });
+});
+
+it('notices a service that was created without access for it', async () => {
+  updates = collect(caller.registry.watch('later'));
+  await stage.ensemble.settle();
+  await stage.result(owner.client.create(owner.registry.layout.service('later'), null, { acl: CLOSED }));
+  await stage.ensemble.pass(61_000);
+  expect(seen()).toEqual({ ids: [], stale: true });
+});
