@@ -103,6 +103,7 @@ const suites = [
     place: 'online',
     ci: {
       'test/interop/differential/differential.spec.ts': ['with every operation', 'with defaults', 'with short ticks'],
+      'test/interop/ensemble/fuzzy-snapshot.spec.ts': ALL,
       'test/interop/ensemble/mixed.spec.ts': ['of apache, apache and corral replicates'],
     },
   },

@@ -8,6 +8,8 @@ export interface TreeState {
   znodeCount: number;
   /** Bytes of all paths and data. */
   dataSizeBytes: number;
+  /** Znodes may show transactions after `appliedZxid`. Set from the installation of a leader's snapshot until the member has caught up. */
+  isFuzzy?: true | undefined;
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   ttlOwner,
 } from '@corral/model';
 import type { AclCodec } from './acl-codec.js';
+import { FuzzyTree } from './fuzzy-tree.js';
 import { createInitialZnodes } from './initial-znodes.js';
 import { OwnedZnodes } from './owned-znodes.js';
 import { QuotaTracker } from './quota-tracker.js';
@@ -45,6 +46,7 @@ export class Tree<W extends object = object> {
   readonly #allocate: records.Allocate;
   readonly #deliver: DeliverEvent<W>;
   readonly #quotas: QuotaTracker;
+  readonly #fuzzy: FuzzyTree;
   /** Its memory is used again by the next reply. */
   readonly #allocateReply: records.Allocate;
 
@@ -57,6 +59,7 @@ export class Tree<W extends object = object> {
     if (this.#store.get(ROOT_PATH) === undefined) createInitialZnodes(this.#store, this.#aclCodec);
     this.owned = new OwnedZnodes(this.#store);
     this.#quotas = new QuotaTracker(this.#store, this.#allocate);
+    this.#fuzzy = new FuzzyTree(this.#store, this.#delete.bind(this));
   }
 
   /** The newest applied transaction. */
@@ -149,6 +152,7 @@ export class Tree<W extends object = object> {
 
   /** The answer to a plain create has no stat, but the same change inside a multi may stand for a create2. */
   #applyChange(header: TransactionHeader, change: NodeChange, isInMulti = false): ChangeResult {
+    if (this.#store.state.isFuzzy === true && !this.#fuzzy.prepare(header.zxid, change)) return undefined;
     switch (change.type) {
       case OpCode.create:
       case OpCode.create2: {
@@ -262,6 +266,7 @@ export class Tree<W extends object = object> {
     for (const path of [...(paths ?? []), ...this.owned.ofSession(sessionId)]) {
       const record = this.#store.get(path);
       if (record !== undefined && records.ownerOf(record) === sessionId) this.#delete(zxid, path);
+      else if (this.#store.state.isFuzzy === true) this.#fuzzy.skipDelete(zxid, path);
     }
     this.#store.removeSession(sessionId);
   }

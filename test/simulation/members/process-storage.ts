@@ -72,6 +72,7 @@ export class ProcessStorage implements ReplicaStorage {
     return new IncomingMemoryTree(disk.newStore(), (store, zxid) => {
       const completed = new VirtualPromise<void>();
       process.later(diskDelayMs() * 2, () => {
+        store.state.isFuzzy = true;
         store.completeAs(zxid);
         disk.ready = store;
         completed.resolve();

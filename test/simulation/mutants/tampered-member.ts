@@ -129,7 +129,7 @@ export function tamperedStorage(
       storage.storeEpochs(acceptedEpoch, currentEpoch);
     },
     openSnapshot: parts.openSnapshot ?? (() => storage.openSnapshot()),
-    receiveSnapshot: () => storage.receiveSnapshot(),
+    receiveSnapshot: (zxid) => storage.receiveSnapshot(zxid),
     install: () => storage.install(),
   };
 }

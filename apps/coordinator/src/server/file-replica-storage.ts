@@ -8,7 +8,7 @@ import {
   installSnapshot,
   LmdbTreeStore,
 } from '@corral/storage';
-import type { Logger } from '@corral/primitives';
+import type { Logger, Zxid } from '@corral/primitives';
 import { memberFilesOf, type StorageLayout } from './storage-layout.js';
 import { verifyAtStart } from './tree-care.js';
 
@@ -89,8 +89,8 @@ export class FileReplicaStorage implements ReplicaStorage {
     return this.#store.openSnapshot();
   }
 
-  receiveSnapshot(): IncomingTree {
-    const snapshot = new IncomingSnapshot(this.#options.layout.treeFile, this.#options.logger);
+  receiveSnapshot(announcedZxid: Zxid): IncomingTree {
+    const snapshot = new IncomingSnapshot(this.#options.layout.treeFile, this.#options.logger, announcedZxid);
     return {
       get znodeCount() {
         return snapshot.znodeCount;

@@ -53,7 +53,7 @@ export class SnapshotInstaller {
     logger('info', 'receiving snapshot from leader', { zxid: formatZxid(zxid) });
     let incoming: IncomingTree;
     try {
-      incoming = storage.receiveSnapshot();
+      incoming = storage.receiveSnapshot(zxid);
     } catch (error) {
       this.#retryLater(link, error);
       return;

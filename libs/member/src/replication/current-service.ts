@@ -17,6 +17,8 @@ export interface CurrentServiceInputs {
   readonly logger: Logger;
   readonly create: (kind: ServiceKind) => Service;
   readonly appliedZxid: () => Zxid;
+  /** Whether the tree shows one moment of the history. After a snapshot, only a leader's transactions make it so. */
+  readonly isTreeReady: (kind: ServiceKind) => boolean;
 }
 
 /**
@@ -84,11 +86,11 @@ export class CurrentService {
 
   /** Serves clients once all committed transactions are applied. Called at every tick, because the read-only mode starts after a delay. */
   serveIfReady(): void {
-    const { applier, monotonicMs, options } = this.#in;
+    const { applier, isTreeReady, monotonicMs, options } = this.#in;
     if (this.#transfer.hasTimedOut(monotonicMs())) this.endTransfer('it takes too long');
     if (this.isCurrent || !applier.isCaughtUp) return;
     const kind = serviceKindOf(this.#state, monotonicMs() - this.#inStateSinceMs, options.readOnlyGraceMs);
-    if (kind !== undefined) this.#serve(kind);
+    if (kind !== undefined && isTreeReady(kind)) this.#serve(kind);
   }
 
   #serve(kind: ServiceKind): void {

@@ -99,6 +99,8 @@ export class EnsembleMember {
       monotonicMs: () => clock.monotonicMs(),
       logger: ports.logger,
       appliedZxid: () => this.#tree.appliedZxid,
+      isTreeReady: (kind) =>
+        kind === 'read-only' ? storage.store.state.isFuzzy !== true : this.#flushes.finishReplay(),
       create: this.#createService.bind(this),
     });
     this.#flushes = new TreeFlushes(options, ports, {

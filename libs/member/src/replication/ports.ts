@@ -75,7 +75,8 @@ export interface ReplicaStorage {
   storeEpochs(acceptedEpoch: number, currentEpoch: number): void;
   /** The tree as of the last flush. */
   openSnapshot(): OutgoingTree;
-  receiveSnapshot(): IncomingTree;
+  /** The tree is installed as fuzzy: it may show transactions after `announcedZxid`. */
+  receiveSnapshot(announcedZxid: Zxid): IncomingTree;
   /** Replaces the tree by the completed snapshot, and the log by an empty one. Must not be called during a sync of the log. */
   install(): PromiseLike<void>;
 }

@@ -19,6 +19,8 @@ export class TreeFlushes {
   readonly #member: FlushingMember;
   readonly #intervalMs: number;
   #nextAtMs = 0;
+  /** From this transaction on, the tree is not fuzzy. */
+  #consistentZxid = 0;
 
   constructor({ serverId, treeFlushIntervalMs }: MemberOptions, ports: EnsemblePorts, member: FlushingMember) {
     this.comparison = compareTrees(serverId, ports, member.driver);
@@ -42,6 +44,20 @@ export class TreeFlushes {
     } catch (error) {
       this.#member.failed(error instanceof Error ? error : new Error(String(error)));
     }
+  }
+
+  /**
+   * Ends the fuzzy state that a snapshot leaves. Call it when all that a leader has committed is applied, which includes all that its snapshot showed.
+   * @returns whether the file is consistent too. Backups and comparisons read it.
+   */
+  finishReplay(): boolean {
+    const { store } = this.#ports.storage;
+    if (store.state.isFuzzy === true) {
+      store.state.isFuzzy = undefined;
+      this.#consistentZxid = store.state.appliedZxid;
+    }
+    if (store.flushedZxid < this.#consistentZxid) this.flush();
+    return store.flushedZxid >= this.#consistentZxid;
   }
 
   /** The store has ended a flush. */

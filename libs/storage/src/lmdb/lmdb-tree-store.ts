@@ -31,6 +31,7 @@ export type { LmdbTreeStoreOptions };
  */
 export class LmdbTreeStore implements TreeStore {
   readonly state: TreeState;
+  #isFileFuzzy: TreeState['isFuzzy'];
   readonly #environment: Environment;
   readonly #options: LmdbTreeStoreOptions;
   readonly #logger: Logger;
@@ -65,8 +66,9 @@ export class LmdbTreeStore implements TreeStore {
       this.#isAbandoned = true;
       options.onDamaged?.(error);
     };
-    const { appliedZxid, znodeCount, dataSizeBytes, longPathCount } = readState(this.#environment);
-    this.state = { appliedZxid: appliedZxid as Zxid, znodeCount, dataSizeBytes };
+    const { appliedZxid, znodeCount, dataSizeBytes, longPathCount, isFuzzy } = readState(this.#environment);
+    this.state = { appliedZxid: appliedZxid as Zxid, znodeCount, dataSizeBytes, isFuzzy };
+    this.#isFileFuzzy = isFuzzy;
     this.#flushedZxid = appliedZxid as Zxid;
     this.#longPathCount = longPathCount;
   }
@@ -264,12 +266,14 @@ export class LmdbTreeStore implements TreeStore {
     this.#flushUnderWay = undefined;
     this.#spareSlab = changes.slab.clear();
     this.#flushedZxid = state.appliedZxid;
+    this.#isFileFuzzy = state.isFuzzy;
     this.#options.onFlushed?.(performance.now() - startedAtMs, changes.records.size);
     this.#flushWhenDue();
   }
 
   #hasUnflushed(): boolean {
-    return !this.#changes.isEmpty || this.state.appliedZxid !== this.#flushedZxid;
+    const { appliedZxid, isFuzzy } = this.state;
+    return !this.#changes.isEmpty || appliedZxid !== this.#flushedZxid || isFuzzy !== this.#isFileFuzzy;
   }
 
   #overBound(times: number): boolean {

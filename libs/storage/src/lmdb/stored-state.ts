@@ -11,12 +11,14 @@ export interface StoredState {
   readonly dataSizeBytes: number;
   /** The number of znodes with long keys. With 0, a list of children is a single range. */
   readonly longPathCount: number;
+  /** Omitted unless it is set, so that the text is otherwise that of the first release with this format. */
+  readonly isFuzzy?: true | undefined;
 }
 
 const EMPTY_STATE: StoredState = { appliedZxid: 0, znodeCount: 0, dataSizeBytes: 0, longPathCount: 0 };
 
-export function formatState({ appliedZxid, znodeCount, dataSizeBytes, longPathCount }: StoredState): string {
-  const state = { appliedZxid, znodeCount, dataSizeBytes, longPathCount };
+export function formatState({ appliedZxid, znodeCount, dataSizeBytes, longPathCount, isFuzzy }: StoredState): string {
+  const state = { appliedZxid, znodeCount, dataSizeBytes, longPathCount, isFuzzy };
   return JSON.stringify({ ...state, checksum: crc32(JSON.stringify(state)) });
 }
 
@@ -27,8 +29,8 @@ export function parseState(text: string | undefined, hasChecksums: boolean, dama
   const isValid =
     Number.isInteger(state?.appliedZxid) && (hasChecksums ? formatState(state!) === text : !text.includes('checksum'));
   if (!isValid) damaged('has a damaged state record');
-  const { appliedZxid, znodeCount, dataSizeBytes, longPathCount } = state!;
-  return { appliedZxid, znodeCount, dataSizeBytes, longPathCount };
+  const { appliedZxid, znodeCount, dataSizeBytes, longPathCount, isFuzzy } = state!;
+  return { appliedZxid, znodeCount, dataSizeBytes, longPathCount, isFuzzy };
 }
 
 function parseJson(text: string): unknown {

@@ -33,7 +33,7 @@ describe('a tree built from a snapshot', () => {
   });
 
   /** Builds from znodes that hold their own paths as data. */
-  const build = async (paths: readonly string[], aclKey = OPEN_ACL_KEY): Promise<void> => {
+  const build = async (paths: readonly string[], aclKey = OPEN_ACL_KEY, replayedAfter?: number): Promise<void> => {
     const writer = new RecordWriter();
     const stat = new Uint8Array(PERSISTED_STAT_SIZE_BYTES);
     writeLong(stat, PersistedStatAt.czxid, ZXID);
@@ -45,7 +45,7 @@ describe('a tree built from a snapshot', () => {
       writeSnapshotZnode(writer, { path: whole, data: whole, aclKey, stat });
     }
     writeSnapshotEnd(writer);
-    const builder = TreeBuilder.open(file());
+    const builder = TreeBuilder.open(file(), replayedAfter);
     try {
       const decoder = new SnapshotDecoder('stream', builder, { maxRecordBytes: 10_000 });
       builder.write(() => {
@@ -92,5 +92,11 @@ describe('a tree built from a snapshot', () => {
     );
     rmSync(file());
     await expect(build([''], 7)).rejects.toThrow(SnapshotIncompleteError);
+  });
+
+  it('may lack the ACL of a znode that the replay creates again, and of no other', async () => {
+    await expect(build([''], 7, ZXID)).rejects.toThrow(SnapshotIncompleteError);
+    rmSync(file());
+    await expect(build([''], 7, ZXID - 1)).resolves.toBeUndefined();
   });
 });

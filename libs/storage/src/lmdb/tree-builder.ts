@@ -25,6 +25,7 @@ const PARENTS_MAX = 4_096;
 const APPEND = { append: true };
 const ANYWHERE = { append: false };
 const NO_OWNER = 0n as SessionId;
+const NO_ACCESS = [{ perms: 0, scheme: 'world', id: 'anyone' }];
 
 /**
  * Writes a snapshot to a new tree file. It is faster than a tree store: it creates no object per record, and appends keys that arrive in order.
@@ -35,6 +36,7 @@ const NO_OWNER = 0n as SessionId;
  */
 export class TreeBuilder implements SnapshotVisitor {
   readonly #environment: Environment;
+  readonly #replayedAfterZxid: number;
   readonly #slab = new ValueSlab();
   readonly #aclCodec = new JuteAclCodec();
   readonly #acls = new Map<number, Uint8Array>([[OPEN_ACL_KEY, this.#aclCodec.encode(OPEN_ACL)]]);
@@ -52,13 +54,14 @@ export class TreeBuilder implements SnapshotVisitor {
   #dataSizeBytes = 0;
   #longPathCount = 0;
 
-  private constructor(environment: Environment) {
+  private constructor(environment: Environment, replayedAfterZxid: number) {
     this.#environment = environment;
+    this.#replayedAfterZxid = replayedAfterZxid;
   }
 
-  /** The file must be new. */
-  static open(file: string): TreeBuilder {
-    return new TreeBuilder(openEnvironment(file, 'unsynced'));
+  /** The file must be new. With `replayedAfterZxid` the tree is marked as fuzzy, so that a replay replaces the znodes that were created after it. */
+  static open(file: string, replayedAfterZxid = Infinity): TreeBuilder {
+    return new TreeBuilder(openEnvironment(file, 'unsynced'), replayedAfterZxid);
   }
 
   get znodeCount(): number {
@@ -103,10 +106,7 @@ export class TreeBuilder implements SnapshotVisitor {
   /** @throws SnapshotIncompleteError if it refers to something that is missing. */
   znode(znode: SnapshotZnodeView): void {
     const { pathStart, pathEnd } = znode;
-    const acl = this.#acls.get(znode.aclKey);
-    if (acl === undefined) {
-      throw new SnapshotIncompleteError(`the ACL ${String(znode.aclKey)} of ${znode.path} is missing`);
-    }
+    const acl = this.#acls.get(znode.aclKey) ?? this.#aclUntilReplay(znode);
     const assembler = this.#assembler;
     assembler.assemble(znode, acl);
     if (pathEnd > pathStart && this.#key.take(znode.buffer, pathStart, pathEnd)) {
@@ -120,6 +120,13 @@ export class TreeBuilder implements SnapshotVisitor {
     this.#noteZxid(znode, PersistedStatAt.pzxid);
     this.#znodeCount += 1;
     this.#dataSizeBytes += Math.max(znode.dataLength, 0);
+  }
+
+  /** Apache writes its ACLs before its znodes, so they may lack that of a znode that was created in between. */
+  #aclUntilReplay(znode: SnapshotZnodeView): Uint8Array {
+    const createdZxid = readLong(znode.buffer, znode.statAt + PersistedStatAt.czxid);
+    if (createdZxid > this.#replayedAfterZxid) return this.#aclCodec.encode(NO_ACCESS);
+    throw new SnapshotIncompleteError(`the ACL ${String(znode.aclKey)} of ${znode.path} is missing`);
   }
 
   #noteZxid(znode: SnapshotZnodeView, at: number): void {
@@ -197,6 +204,7 @@ export class TreeBuilder implements SnapshotVisitor {
         znodeCount: this.#znodeCount,
         dataSizeBytes: this.#dataSizeBytes,
         longPathCount: this.#longPathCount,
+        isFuzzy: this.#replayedAfterZxid === Infinity ? undefined : true,
       };
       this.#environment.meta.putSync('state', formatState(state));
     });

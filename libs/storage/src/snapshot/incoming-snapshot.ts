@@ -5,7 +5,7 @@ import { namesIn, renameDurably, syncDirectory, syncFileAside } from '../file-sy
 import { LmdbTreeStore } from '../lmdb/lmdb-tree-store.js';
 import { TreeBuilder } from '../lmdb/tree-builder.js';
 import type { Logger } from '@corral/primitives';
-import { addSystemZnodes } from '../zookeeper/complete-tree.js';
+import { addSystemZnodes, recountQuotas } from '../zookeeper/complete-tree.js';
 
 /** No record of a snapshot is larger: `jute.maxbuffer` bounds them, and is lower in practice. */
 const RECORD_BYTES_MAX = 256 * 1024 * 1024;
@@ -30,11 +30,12 @@ export class IncomingSnapshot {
   readonly #decoder: SnapshotDecoder;
   readonly #signature = new RecordStream(SIGNATURE_BYTES_MAX);
 
-  constructor(treeFile: string, logger: Logger) {
+  /** `announcedZxid` is the last transaction that the snapshot is certain to contain. An Apache leader's may show later ones in part. */
+  constructor(treeFile: string, logger: Logger, announcedZxid?: Zxid) {
     this.#treeFile = treeFile;
     this.#logger = logger;
     removeTree(this.#file);
-    this.#builder = TreeBuilder.open(this.#file);
+    this.#builder = TreeBuilder.open(this.#file, announcedZxid);
     this.#decoder = new SnapshotDecoder('stream', this.#builder, { maxRecordBytes: RECORD_BYTES_MAX });
   }
 
@@ -79,7 +80,7 @@ export class IncomingSnapshot {
   /** Makes the tree durable as of `zxid`. If the process crashes afterwards, the next start installs it. */
   async complete(zxid: Zxid): Promise<void> {
     await this.#builder.finish(zxid);
-    await addMissingZnodes(this.#file, this.#logger);
+    await completeTree(this.#file, this.#logger);
     await syncFileAside(this.#file);
     rmSync(`${this.#file}-lock`, { force: true });
     renameDurably(this.#file, readyFileOf(this.#treeFile));
@@ -93,10 +94,11 @@ export class IncomingSnapshot {
   }
 }
 
-/** The snapshot of an old version of ZooKeeper lacks some system znodes. */
-async function addMissingZnodes(file: string, logger: Logger): Promise<void> {
+/** The snapshot of an old version of ZooKeeper lacks some system znodes, and a fuzzy one has the usage of its quotas from another moment. */
+async function completeTree(file: string, logger: Logger): Promise<void> {
   const store = LmdbTreeStore.open({ file, logger, mode: 'unsynced' });
   addSystemZnodes(store);
+  recountQuotas(store);
   await store.close();
 }
 

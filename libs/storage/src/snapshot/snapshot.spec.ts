@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Acl, type Change, CreateFlag, OPEN_ACL, OpCode, parentPath } from '@corral/model';
 import type { SessionId, Zxid } from '@corral/primitives';
 import { JuteAclCodec, SNAPSHOT_SIGNATURE } from '@corral/wire';
-import { Tree, type TreeStore } from '@corral/znode';
+import { dataOf, Tree, type TreeStore } from '@corral/znode';
 import { allocate } from '../allocate.js';
 import { LmdbTreeStore } from '../lmdb/lmdb-tree-store.js';
 import type { OutgoingSnapshot } from '../lmdb/outgoing-snapshot.js';
@@ -99,11 +99,14 @@ describe('a snapshot for a learner', () => {
     rmSync(directory, { recursive: true });
   });
 
-  const transfer = (chunkBytes: number): { incoming: IncomingSnapshot; zxid: Zxid; rest: Buffer } => {
+  const transfer = (
+    chunkBytes: number,
+    announcedZxid?: Zxid,
+  ): { incoming: IncomingSnapshot; zxid: Zxid; rest: Buffer } => {
     const outgoing = source.openSnapshot();
     const bytes = Buffer.concat([bytesOf(outgoing), Buffer.from('what follows')]);
     outgoing.close();
-    const incoming = new IncomingSnapshot(target(), silentLogger);
+    const incoming = new IncomingSnapshot(target(), silentLogger, announcedZxid);
     let rest: Buffer | undefined;
     for (let at = 0; at < bytes.length; at += chunkBytes) {
       const chunk = bytes.subarray(at, at + chunkBytes);
@@ -120,6 +123,36 @@ describe('a snapshot for a learner', () => {
     expect(installSnapshot(target(), logDirectory())).toBe(true);
     const copy = LmdbTreeStore.open({ file: target() });
     expect(contentsOf(copy)).toEqual(contentsOf(source));
+    await copy.abandon();
+  });
+
+  it('stays fuzzy through restarts, until the member clears the mark', async () => {
+    const { incoming, zxid } = transfer(1_000, source.state.appliedZxid);
+    await incoming.complete(zxid);
+    installSnapshot(target(), logDirectory());
+    const marks = [];
+    for (const isCleared of [false, true, false]) {
+      const copy = LmdbTreeStore.open({ file: target() });
+      marks.push(copy.state.isFuzzy);
+      if (isCleared) copy.state.isFuzzy = undefined;
+      else new Writer(copy).apply({ type: OpCode.createSession, timeoutMs: 1 });
+      await copy.close();
+    }
+    expect(marks).toEqual([true, true, undefined]);
+  });
+
+  it('has the usage of quotas counted again, because a fuzzy one shows it at another moment', async () => {
+    const stats = '/zookeeper/quota/dir0/zookeeper_stats';
+    writer.create('/zookeeper/quota/dir0');
+    writer.create(stats);
+    const counted = Buffer.from(dataOf(source.get(stats)!)!).toString();
+    writer.apply({ type: OpCode.setData, path: stats, data: Buffer.from('count=9,bytes=9'), version: 1 });
+    await source.flushAll();
+    const { incoming, zxid } = transfer(1_000, source.state.appliedZxid);
+    await incoming.complete(zxid);
+    installSnapshot(target(), logDirectory());
+    const copy = LmdbTreeStore.open({ file: target() });
+    expect(Buffer.from(dataOf(copy.get(stats)!)!).toString()).toBe(counted);
     await copy.abandon();
   });
 

@@ -243,6 +243,16 @@ describe('a follower', () => {
     expect(member.sentMessages()).toEqual([{ kind: 'ack', zxid: zxid(2, 0) }]);
   });
 
+  it('skips the proposals that its snapshot contains, which Apache sends after it', () => {
+    const member = acceptedFollower();
+    hears(member, { kind: 'snap', zxid: zxid(1, 9) });
+    member.replica.snapshotInstalled(zxid(1, 9));
+    for (const counter of [8, 9]) hears(member, proposal(zxid(1, counter)), commit(zxid(1, counter)));
+    hears(member, newLeader);
+    member.replica.epochsStored(2, 2);
+    expect(member.sentMessages()).toEqual([{ kind: 'ack', zxid: zxid(2, 0) }]);
+  });
+
   it.each<[string, QuorumMessage]>([
     ['a gap', proposal(zxid(1, 9))],
     ['a step back', proposal(zxid(1, 1))],

@@ -29,6 +29,8 @@ export class Learner {
   #state: LearnerState = 'connecting';
   /** The end of the log that this member shared with the leader when it synchronized. Committed with UPTODATE. */
   #sharedZxid = 0 as Zxid;
+  /** The last transaction of the snapshot that this leader has sent, if any. */
+  #snapshotZxid = -1;
   /** The newest transaction that the leader has committed. */
   #leaderCommittedZxid = 0 as Zxid;
   /** The end of the log when NEWLEADER arrived. It must be durable before NEWLEADER is acknowledged. */
@@ -113,6 +115,7 @@ export class Learner {
     this.#state = 'catching-up';
     this.#silentTicks = 0;
     this.#sharedZxid = zxid;
+    this.#snapshotZxid = zxid;
   }
 
   /** Handles the message. Returns the protocol violation, if there is one. */
@@ -182,6 +185,8 @@ export class Learner {
 
   #append(zxid: Zxid, transaction: Uint8Array): string | undefined {
     if (!this.#acceptsProposals()) return `transaction ${formatZxid(zxid)} out of turn`;
+    // Apache queues proposals before it decides where its snapshot begins.
+    if (zxid <= this.#snapshotZxid) return undefined;
     const { log } = this.#context;
     const last = log.lastZxid;
     if (zxid <= last || (zxid !== last + 1 && epochOf(zxid) === epochOf(last))) {
