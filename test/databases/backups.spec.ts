@@ -122,6 +122,27 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
     );
   });
 
+  it('is not blocked by a segment that a new copy has no archive status for', async () => {
+    const [a, b] = await group.startPair(archiving({ max_wal_size: '1GB' }));
+    await group.write();
+    const [segment] = (await a.sql('select pg_walfile_name(pg_switch_wal())')) as [string];
+    await group.write();
+    await group.writesOn(b);
+    await until('the primary has archived it', async () => existsSync(join(archive(), segment)), Boolean);
+    // pg_basebackup sometimes leaves its last segment like this.
+    rmSync(join(b.data, 'pg_wal/archive_status', `${segment}.done`));
+    for (const server of [a, b]) await group.maintain(server);
+    await group.failOverTo(b);
+    await group.follow(a);
+    const isRemoved = async () => {
+      await writeSegments(1);
+      await recycle(a);
+      expect(await b.sql('select last_failed_wal from pg_stat_archiver')).toEqual([null]);
+      return !existsSync(join(b.data, 'pg_wal', segment));
+    };
+    await until('the new primary has removed it', isRemoved, Boolean, 30_000);
+  });
+
   it('gets what was written while an empty archive_command had paused it', async () => {
     const { archive_command: command, ...settings } = archiving().settings;
     const [a, b] = await group.startPair({ settings });

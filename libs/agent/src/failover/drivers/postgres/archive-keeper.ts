@@ -92,6 +92,19 @@ export class ArchiveKeeper {
     }
   }
 
+  /**
+   * `pg_basebackup` can leave its last segment without a status. After a promotion PostgreSQL would archive it again, and a command that refuses
+   * an existing file would block the archive for good. Segments from `current` on may be recycled files, which must get no status.
+   */
+  #dismissReplayed(current: number, segmentBytes: number): void {
+    const statuses = new Set(readdirSync(this.#data.path('pg_wal', 'archive_status')));
+    for (const name of readdirSync(this.#data.path('pg_wal'))) {
+      if (!SEGMENT_NAME.test(name) || statuses.has(`${name}.done`) || statuses.has(`${name}.ready`)) continue;
+      if (segmentOf(segmentStart(name, segmentBytes), segmentBytes) < current)
+        this.#data.write(`pg_wal/archive_status/${name}.done`, '');
+    }
+  }
+
   /** Before a rewind or a new copy: saves the segments up to `endLsn` that are not known to be archived and that the primary does not have. */
   async rescue(source: Source, endLsn: bigint, signal: AbortSignal): Promise<void> {
     const data = this.#data;
@@ -134,6 +147,7 @@ export class ArchiveKeeper {
       return undefined;
     }
     if (isStandby) {
+      this.#dismissReplayed(current, segmentBytes);
       if (primary?.timeline === progress.timeline)
         progress = merged(this.#settle(progress, Math.min(primary.from, current), history, seen, debts), primary);
     } else {
