@@ -89,6 +89,21 @@ export function canarySuite(stage: CliStage): void {
       ]);
     });
 
+    it.each(['--reload SIGUSR2', '--service late --address 127.0.0.1 --port 1 --check none'])(
+      'falls back if a server without a check crashes at its first start, with %s',
+      async (flags) => {
+        const [replicas] = await startSoaking(via);
+        stage.programs.set('proxy', (proxy) => void (proxy.env['STATE'] === 'two' && proxy.exitWith(1)));
+        const late = stage.start(
+          via,
+          `run --id late --config ${replicas.scope} --env --label track=canary ${flags} -- proxy`,
+        );
+        expect(await outcomeOf(replicas)).toBe('rolled-back');
+        await stage.pass(15_000);
+        expect([late.process.env['STATE'], late.process.exit]).toEqual(['one', undefined]);
+      },
+    );
+
     it('is lost if a program without a check crashes at its first start', async () => {
       const [replicas] = await startSoaking(via);
       stage.programs.set('worker', (worker) => worker.exitWith(3));

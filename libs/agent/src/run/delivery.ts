@@ -186,8 +186,7 @@ export class Delivery implements ReleaseTarget {
     } catch (error) {
       // A short command has done its work.
       if (program.hasFinished) return;
-      // Only a server may be started again on an earlier release: any other command may have had effects.
-      if (stopping.aborted || options.check === undefined) throw error;
+      if (stopping.aborted || !program.canFallBack) throw error;
       await program.stop();
       restore();
       throw error;

@@ -77,6 +77,12 @@ export class Program {
     return this.exit?.code === 0 && !this.#parts.isServer;
   }
 
+  /** Whether it may be started again on an earlier release. Only servers are checked, registered or reloaded; another command may have had effects. */
+  get canFallBack(): boolean {
+    const { check, reload } = this.#parts.options;
+    return this.#parts.isServer || check !== undefined || (reload.kind !== 'restart' && reload.kind !== 'none');
+  }
+
   /** Whether there was a crash or a failed trial that the subscription may not have reported. */
   get hasFault(): boolean {
     return this.#hasFault;

@@ -241,7 +241,7 @@ export class Run {
       return;
     }
     // During the start, the delivery decides: a short command has succeeded, and a server may get an earlier release.
-    const isUndecided = code === 0 || (hasStarted && this.#options.check !== undefined && !this.#isInterrupted);
+    const isUndecided = code === 0 || (hasStarted && this.#program!.canFallBack && !this.#isInterrupted);
     if (this.#isStarted || !isUndecided) this.#stopping.abort();
   }
 

@@ -18,7 +18,8 @@ export class StalenessLog {
       for (const each of this.#stale) if (each.aborted) this.#stale.delete(each);
       if (this.#stale.size > 0 === this.#wasStale || signal.aborted) return;
       this.#wasStale = !this.#wasStale;
-      if (this.#wasStale) this.#logger('warn', 'configuration and instances may be stale: the ensemble is unreachable');
+      if (this.#wasStale)
+        this.#logger('warn', 'configuration and instances may be stale: Corral is unreachable or denies access');
       else this.#logger('info', 'configuration and instances are current again');
     };
   }
