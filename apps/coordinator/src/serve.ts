@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type * as AdminModule from './admin/admin-server.js';
 import { loadConfiguration, type LoadedConfiguration } from './configuration/load-configuration.js';
 import { type OpenPort, openPortsOf } from './configuration/open-ports.js';
-import { type LineLogger, stdoutLineLogger } from '@corral/server-kit';
+import { type LineLogger, stdoutLineLogger, type StopSignal, stopSignalListener } from '@corral/server-kit';
 import type { Coordinator } from './server/coordinator.js';
 import type { OpenTokens } from './server/authentication-options.js';
 import { CoordinatorServer } from './server/coordinator-server.js';
@@ -15,8 +15,6 @@ import { CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
 
 /** A stop that takes longer has failed. Supervisors kill the process soon after. */
 const STOP_MS_MAX = 10_000;
-
-const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 /** Something else in this process, that works with the member: it ends before the member does. */
 export interface Companion {
@@ -145,7 +143,12 @@ class ProcessLife {
   }
 
   watchProcess(): void {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => this.#onSignal(signal));
+    const exit = (signal: StopSignal, exitCode: number): void => {
+      this.#log('warn', 'second signal, exiting at once', { signal });
+      process.exit(exitCode);
+    };
+    const listener = stopSignalListener({ stop: (signal) => this.#onSignal(signal), exit }, () => performance.now());
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => listener(signal));
     process.on('uncaughtException', (error) => {
       this.#log('error', 'stopping after an uncaught exception; acknowledged writes are on disk');
       process.stderr.write(`${error.stack ?? error.message}\n`);
@@ -183,11 +186,7 @@ class ProcessLife {
     await this.#coordinator.stop();
   }
 
-  #onSignal(signal: keyof typeof SIGNAL_EXIT_CODES): void {
-    if (this.#stopping !== undefined) {
-      this.#log('warn', 'second signal, exiting at once', { signal });
-      process.exit(SIGNAL_EXIT_CODES[signal]);
-    }
+  #onSignal(signal: StopSignal): void {
     this.#log('info', 'stopping', { signal });
     setTimeout(() => {
       this.#log('error', 'failed to stop in time, exiting; the next start replays the log', {

@@ -1,5 +1,6 @@
 /** Runs a platform as a process: from the configuration to the exit code. */
 import type { Audit, Logger as LibraryLogger } from '@corral/primitives';
+import { type StopSignal, stopSignalListener } from '@corral/server-kit';
 import type { Logger } from 'pino';
 import { libraryLogger, openLog } from './core/logging/log.js';
 import { checkPlatformFiles } from './core/settings/check-files.js';
@@ -13,8 +14,6 @@ import { type RunningPlatform, startPlatform } from './platform.js';
 
 /** A stop that takes longer has failed. Supervisors kill the process soon after. */
 const STOP_MS_MAX = 10_000;
-
-const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 /** An audit log that is open. */
 export interface OpenAudit {
@@ -62,14 +61,18 @@ export async function startEmbeddedPlatform(
 class PlatformLife {
   readonly #log: Logger;
   #platform: RunningPlatform | undefined;
-  #stopping = false;
 
   constructor(log: Logger) {
     this.#log = log;
   }
 
   watchProcess(): void {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => this.#onSignal(signal));
+    const exit = (signal: StopSignal, exitCode: number): void => {
+      this.#log.warn({ signal }, 'second signal, exiting at once');
+      process.exit(exitCode);
+    };
+    const listener = stopSignalListener({ stop: (signal) => this.#onSignal(signal), exit }, () => performance.now());
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => listener(signal));
     process.on('uncaughtException', (err) => {
       this.#log.error({ err }, 'stopping after an uncaught exception');
       process.exit(1);
@@ -80,12 +83,7 @@ class PlatformLife {
     this.#platform = platform;
   }
 
-  #onSignal(signal: keyof typeof SIGNAL_EXIT_CODES): void {
-    if (this.#stopping) {
-      this.#log.warn({ signal }, 'second signal, exiting at once');
-      process.exit(SIGNAL_EXIT_CODES[signal]);
-    }
-    this.#stopping = true;
+  #onSignal(signal: StopSignal): void {
     this.#log.info({ signal }, 'stopping');
     setTimeout(() => {
       this.#log.error({ stopMsMax: STOP_MS_MAX }, 'failed to stop in time, exiting');

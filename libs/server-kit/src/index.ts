@@ -5,3 +5,4 @@ export { entriesOf, readSection } from './settings/read-section.js';
 export { readSettingsFile } from './settings/read-settings-file.js';
 export { IsDefined, ValidateNested } from './settings/validation.js';
 export { type SettingsVisitor, YamlSettings } from './settings/yaml-settings.js';
+export { type StopSignal, stopSignalListener } from './stop-signals.js';
