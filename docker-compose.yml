@@ -1,6 +1,6 @@
 # Three coordinators, two platforms and the demo, with TLS and authentication: `docker compose up --build --wait`.
 # All ports are published on the host's loopback only. `docker compose run --rm operator status` runs a command of `corral` as the operator.
-# test/e2e/compose reads this file and starts the same commands, with the same configuration, as processes.
+# test/system/e2e/compose reads this file and starts the same commands, with the same configuration, as processes.
 x-corral:
   &corral # Only `init` builds it, because parallel builds of one tag can fail. A registry would have an unrelated image of this name.
   image: corral

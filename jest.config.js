@@ -6,11 +6,17 @@ import tiersModule from './config/tooling/tiers.cjs';
 
 const { jestProject } = jestProjectModule;
 const { EXHAUSTIVE } = tiersModule;
-const inTest = (folder) => [`<rootDir>/test/${folder}/**/*.spec.ts`];
+const inTest = (...folders) => folders.map((folder) => `<rootDir>/test/${folder}/**/*.spec.ts`);
 const unit = ['<rootDir>/libs/*/src/**/*.spec.ts', '<rootDir>/apps/*/src/**/*.spec.ts'];
 
 /** Other projects' programs that `npm run test:interop` leaves to `npm run test:projects`. */
-const ON_DEMAND = 'interop/projects/on-demand';
+const ON_DEMAND = 'ecosystem/programs/projects/on-demand';
+/** `npm run test:fuzz` also fuzzes a real server, although that spec belongs to the suite `chaos`. */
+const FUZZED_SERVER = 'system/chaos/fuzz';
+const INTEROP = [
+  'system/apache',
+  ...['consul', 'discovery', 'mesh', 'programs', 'secured'].map((suite) => `ecosystem/${suite}`),
+];
 
 // A limit is there to end a test that hangs; it is far above what the test needs on a busy machine.
 const seconds = (count) => count * 1000;
@@ -31,18 +37,19 @@ export default {
   projects: [
     { ...jestProject('unit', unit, seconds(120)), testPathIgnorePatterns: [EXHAUSTIVE] },
     { ...jestProject('exhaustive', undefined, seconds(120)), testRegex: `/(?:libs|apps)/[^/]+/src\\b.*${EXHAUSTIVE}` },
-    jestProject('platform', inTest('contract'), seconds(120)),
-    jestProject('smoke', inTest('smoke'), seconds(120)),
-    jestProject('compatibility', inTest('compatibility'), seconds(300)),
-    jestProject('tidy', inTest('tidy'), seconds(180)),
-    jestProject('fuzz', inTest('fuzz'), seconds(180)),
-    jestProject('simulation', inTest('simulation'), seconds(600)),
-    jestProject('e2e', inTest('e2e'), seconds(120)),
-    jestProject('packages', inTest('packages'), seconds(300)),
-    jestProject('scenarios', inTest('scenarios'), seconds(120)),
-    jestProject('interop', [...inTest('interop'), `!**/${ON_DEMAND}/**`], seconds(180)),
+    jestProject('platform', inTest('virtual/contract'), seconds(120)),
+    jestProject('smoke', inTest('virtual/smoke'), seconds(120)),
+    jestProject('compatibility', inTest('system/compatibility'), seconds(300)),
+    jestProject('tidy', inTest('virtual/tidy'), seconds(180)),
+    jestProject('fuzz', inTest('virtual/fuzz', FUZZED_SERVER), seconds(180)),
+    jestProject('simulation', inTest('virtual/simulation'), seconds(600)),
+    jestProject('fleet', inTest('virtual/fleet'), seconds(600)),
+    jestProject('e2e', inTest('system/e2e', 'ecosystem/manual'), seconds(120)),
+    jestProject('packages', inTest('ecosystem/packages'), seconds(300)),
+    jestProject('scenarios', inTest('system/scenarios'), seconds(120)),
+    jestProject('interop', [...inTest(...INTEROP), `!**/${ON_DEMAND}/**`], seconds(180)),
     jestProject('on-demand', inTest(ON_DEMAND), seconds(300)),
-    jestProject('databases', inTest('databases'), seconds(300)),
-    jestProject('chaos', inTest('chaos'), seconds(600)),
+    jestProject('databases', inTest('ecosystem/databases'), seconds(300)),
+    jestProject('chaos', [...inTest('system/chaos'), `!**/${FUZZED_SERVER}/**`], seconds(600)),
   ],
 };

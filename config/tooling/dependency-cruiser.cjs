@@ -1,4 +1,4 @@
-/** The import directions, made from the table in layers.cjs. test/tidy plants a violation of each rule and sees it caught. */
+/** The import directions, made from the table in layers.cjs. test/virtual/tidy plants a violation of each rule and sees it caught. */
 
 const { layers, fakes } = require('./layers.cjs');
 
@@ -16,9 +16,9 @@ const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.ts$';
 const NEST_USERS = [
-  '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/e2e/nest/|test/smoke/|test/bench/peers/)',
+  '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/smoke/|test/bench/peers/)',
   // Nest applications that take part in rollouts and evacuations.
-  '^test/(contract/config/nest\\.suite|soak/rollouts/nest-service|interop/evacuation/pricing)\\.ts$',
+  '^test/(virtual/contract/config/nest\\.suite|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/pricing)\\.ts$',
   // Its X.509 library requires reflect-metadata.
   '^libs/identity/src/x509\\.ts$',
 ];

@@ -2,7 +2,7 @@
  * The one table of who may import whom.
  *
  * dependency-cruiser enforces it, ESLint takes the list of pure packages from it, Jest takes the entry points from it, and
- * test/tidy holds package.json and tsconfig.json of every package to it. To change a direction, change a row.
+ * test/virtual/tidy holds package.json and tsconfig.json of every package to it. To change a direction, change a row.
  *
  * @typedef {object} Layer
  * @property {'pure' | 'bytes' | 'io' | 'shell' | 'client' | 'module' | 'nest' | 'app'} floor  Pure packages see no Node, no npm package, no clock.

@@ -1,7 +1,7 @@
 /** Without timings, Jest starts the largest files first. A contract spec is a few imports that run for minutes, and would end last. */
 const { default: Sequencer } = require('@jest/test-sequencer');
 
-const isLong = ({ path }) => path.includes('/test/contract/');
+const isLong = ({ path }) => path.includes('/test/virtual/contract/');
 
 module.exports = class SpecOrder extends Sequencer {
   async sort(specs) {

@@ -8,15 +8,28 @@
 const { execFileSync } = require('node:child_process');
 const { existsSync } = require('node:fs');
 const path = require('node:path');
-const { ALL, suites } = require('./tiers.cjs');
+const { ALL, EXHAUSTIVE, suites } = require('./tiers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
 /** The test that `describeWith` declares in place of a suite whose tools are missing. It must not be deselected. */
 const MISSING_TOOLS = 'can run here$';
 
 const isCiSelection = () => process.env['CORRAL_SELECTION'] === 'ci';
-const suiteOf = (spec) => suites.find(({ specs }) => specs?.test(spec));
+const foldersOf = ({ folders, tier, name }) => folders ?? [`test/${tier}/${name}`];
 const selectionOf = ({ ci }, spec) => (ci === ALL ? ALL : ci[spec]);
+
+/** Returns the suite that owns the spec, or undefined if the spec lies in no suite's folder. */
+function suiteOf(spec) {
+  if (!spec.startsWith('test/')) {
+    const owner = new RegExp(EXHAUSTIVE).test(spec) ? 'exhaustive' : 'test';
+    return suites.find(({ name }) => name === owner);
+  }
+  for (let folder = path.dirname(spec); folder !== '.'; folder = path.dirname(folder)) {
+    const owner = suites.find((suite) => foldersOf(suite).includes(folder));
+    if (owner) return owner;
+  }
+  return undefined;
+}
 
 /** The paths of all specs, from the root of the repository. */
 function allSpecs() {
@@ -41,13 +54,18 @@ function commandOf(suite, specs) {
   const own = specs.filter((spec) => suiteOf(spec) === suite);
   // Jest fails if a selected path does not exist.
   const selected = isCiSelection() && suite.ci !== ALL ? Object.keys(suite.ci) : own;
+  // Without any path, Jest would run every spec of the repository.
+  if (suite.command === undefined && selected.length === 0) return undefined;
   const alone = suite.tier === 'virtual' ? '' : ' --runInBand --forceExit --verbose';
   return exports.join('') + (suite.command ?? `npm run -s jest --${alone} --runTestsByPath ${selected.join(' ')}`);
 }
 
 function steps() {
   const specs = allSpecs();
-  return suites.map((suite) => [suite.tier, suite.name, suite.place, commandOf(suite, specs)].join('\t'));
+  return suites.flatMap((suite) => {
+    const command = commandOf(suite, specs);
+    return command === undefined ? [] : [suite.tier, suite.name, suite.place, command].join('\t');
+  });
 }
 
 function omitted() {

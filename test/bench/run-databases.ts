@@ -3,13 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Cluster, FASTEST_SESSION_TIMEOUT_MS } from '../databases/harness/cluster.js';
-import { type Database, production15, production18, redis, titleOf } from '../databases/harness/databases.js';
-import type { Deployment } from '../databases/harness/group.js';
-import { makeHome } from '../databases/harness/host.js';
-import { measureOutage } from '../databases/harness/outages.js';
-import { findPatroni, Patroni } from '../databases/harness/patroni.js';
-import { cleanUpOnSignals } from '../databases/harness/processes.js';
+import { Cluster, FASTEST_SESSION_TIMEOUT_MS } from '../ecosystem/databases/harness/cluster.js';
+import { type Database, production15, production18, redis, titleOf } from '../ecosystem/databases/harness/databases.js';
+import type { Deployment } from '../ecosystem/databases/harness/group.js';
+import { makeHome } from '../ecosystem/databases/harness/host.js';
+import { measureOutage } from '../ecosystem/databases/harness/outages.js';
+import { findPatroni, Patroni } from '../ecosystem/databases/harness/patroni.js';
+import { cleanUpOnSignals } from '../ecosystem/databases/harness/processes.js';
 import {
   drawSchedule,
   faultsFor,
@@ -17,8 +17,8 @@ import {
   HARMS,
   runFaults,
   startForFaults,
-} from '../databases/harness/random-faults.js';
-import { startSentinel } from '../databases/harness/sentinel.js';
+} from '../ecosystem/databases/harness/random-faults.js';
+import { startSentinel } from '../ecosystem/databases/harness/sentinel.js';
 import { TestProcess } from '../harness/test-process.js';
 import type { BenchOptions } from './options.js';
 import type { Goal } from './rows.js';

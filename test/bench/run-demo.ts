@@ -3,7 +3,7 @@
  * Corral. A customer asks for prices again and again, one request after the other, so what is measured holds: writing the release, telling
  * two subscribers, validating it, and one to two HTTP requests.
  */
-import { DemoMesh } from '../e2e/demo/demo-mesh.js';
+import { DemoMesh } from '../system/e2e/demo/demo-mesh.js';
 import { startCorral } from '../harness/index.js';
 import { DEMO_GOAL } from './rows.js';
 import { percentile } from './statistics.js';

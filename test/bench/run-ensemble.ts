@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Load } from '../chaos/ensemble/load.js';
+import { Load } from '../system/chaos/ensemble/load.js';
 import { fourLetterWord } from '../harness/four-letter-word.js';
 import type { BenchOptions } from './options.js';
 import { BENCH_PORT } from './run-load.js';

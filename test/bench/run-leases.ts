@@ -1,7 +1,7 @@
 /** The rows of leases and subscriptions: what 10,000 instances cost a Corral server. `peers` has the comparison with etcd and Consul. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PlatformProcess } from '../e2e/platform/platform-process.js';
+import { PlatformProcess } from '../system/e2e/platform/platform-process.js';
 import type { LeaseLoadResult } from './leases/lease-load.js';
 import type { BenchOptions } from './options.js';
 import { LEASE_GOALS } from './rows.js';

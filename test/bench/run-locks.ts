@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { PYTHON } from '../interop/foreign/support/tools.js';
-import { compileJava, javaCommand } from '../interop/foreign/support/java.js';
+import { PYTHON } from '../ecosystem/programs/foreign/support/tools.js';
+import { compileJava, javaCommand } from '../ecosystem/programs/foreign/support/java.js';
 import type { LockBenchResult } from './lock-bench.js';
 import type { BenchOptions } from './options.js';
 import { LOCK_GOALS } from './rows.js';
@@ -20,7 +20,7 @@ const TIMEOUT_MS = 120_000;
 /** A sync costs nothing there. On a disk, the two syncs of each turn take most of its time on both sides. */
 const MEMORY_DIRECTORY = '/dev/shm';
 
-const KAZOO_PROGRAM = fileURLToPath(new URL('../../interop/foreign/kazoo/lock_bench.py', import.meta.url));
+const KAZOO_PROGRAM = fileURLToPath(new URL('../../ecosystem/programs/foreign/kazoo/lock_bench.py', import.meta.url));
 
 /** Who locks, and where. */
 type Subject = 'corral' | 'curator' | 'kazoo';

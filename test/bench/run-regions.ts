@@ -5,8 +5,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@corral/client';
 import { type ConfigSubscription, publish, subscribe } from '@corral/live-config';
 import { PlatformClient } from '@corral/platform-client';
-import { type Region, REGIONS, ROUND_TRIP_MS, ThreeRegions, type VoterLayout } from '../chaos/regions/three-regions.js';
-import { eventually } from '../chaos/support/eventually.js';
+import {
+  type Region,
+  REGIONS,
+  ROUND_TRIP_MS,
+  ThreeRegions,
+  type VoterLayout,
+} from '../system/chaos/regions/three-regions.js';
+import { eventually } from '../system/chaos/support/eventually.js';
 import type { BenchOptions } from './options.js';
 import { REGIONS_GOALS } from './rows.js';
 import { median } from './statistics.js';

@@ -1,8 +1,8 @@
 /** The row of the platform's REST: a coordinator and a platform in one process, and reads of one service from another. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { HttpApi } from '../contract/support/http-api.js';
-import { PlatformProcess } from '../e2e/platform/platform-process.js';
+import { HttpApi } from '../virtual/contract/support/http-api.js';
+import { PlatformProcess } from '../system/e2e/platform/platform-process.js';
 import type { BenchOptions } from './options.js';
 import type { RestReadsResult } from './rest-reads.js';
 import { REST_GOALS } from './rows.js';

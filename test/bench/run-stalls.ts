@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { PlatformProcess } from '../e2e/platform/platform-process.js';
+import { PlatformProcess } from '../system/e2e/platform/platform-process.js';
 import type { BenchOptions } from './options.js';
 import { cpuTimeUs, peakMemoryMb } from './process-stats.js';
 import type { Figure } from './table.js';

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
+import { ANY_PORTS, PlatformProcess } from '../system/e2e/platform/platform-process.js';
 import { TestProcess } from '../harness/test-process.js';
 import { until } from '../harness/until.js';
 import { RunningProgram } from '../harness/running-program.js';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PlatformProcess } from '../e2e/platform/platform-process.js';
+import { PlatformProcess } from '../system/e2e/platform/platform-process.js';
 import type { BenchOptions } from './options.js';
 import { XDS_GOALS, XDS_PROXIES } from './rows.js';
 import { runProgram } from './run-program.js';

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from '../chaos/support/eventually.js';
+import { eventually } from '../system/chaos/support/eventually.js';
 import { startApache } from './apache.js';
 import { startCorral } from './corral.js';
 import { fourLetterWord } from './four-letter-word.js';

@@ -1,8 +1,8 @@
 /** What must survive an overload: leased instances that renew over both protocols, a lock that is held through the platform, and one that a session holds. */
 import { Client } from '@corral/client';
 import { type Grant, Mutex } from '@corral/recipes';
-import { HttpApi } from '../../contract/support/http-api.js';
-import type { PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { HttpApi } from '../../virtual/contract/support/http-api.js';
+import type { PlatformProcess } from '../../system/e2e/platform/platform-process.js';
 import { field, type GrpcRequest } from '../leases/grpc-connection.js';
 import { requestText } from '../leases/http-pool.js';
 import { percentile } from '../statistics.js';

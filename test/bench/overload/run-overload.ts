@@ -1,8 +1,8 @@
 /** One platform on three members at three times its capacity, and then the members under a flood of their own clients. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { HttpApi } from '../../contract/support/http-api.js';
-import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { HttpApi } from '../../virtual/contract/support/http-api.js';
+import { ANY_PORTS, PlatformProcess } from '../../system/e2e/platform/platform-process.js';
 import { type BenchOptions, OVERLOAD_LOADS, type OverloadLoad } from '../options.js';
 import type { Goal } from '../rows.js';
 import { runProgram } from '../run-program.js';

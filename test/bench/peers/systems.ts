@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { PlatformProcess } from '../../system/e2e/platform/platform-process.js';
 import { TestProcess } from '../../harness/test-process.js';
 import { until } from '../../harness/until.js';
 import { takeFreePorts } from '../../harness/free-ports.js';

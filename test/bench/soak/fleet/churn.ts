@@ -1,0 +1,68 @@
+/** Instances, services, subscribers, connections and releases that come and go, while the size of the fleet stays the same. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Fleet } from '../../fleet/fleet.js';
+
+const SHORT_LIVED_INSTANCES = 5;
+/** A store keeps 200 releases of an application, and unused documents for an hour. With few of each, these bounds are reached during the warm-up. */
+const RELEASED_APPLICATIONS = 2;
+const DOCUMENT_VARIANTS = 8;
+
+interface Activity {
+  readonly name: string;
+  /** In a fleet of 10,000 instances. */
+  readonly perSecond: number;
+  act(fleet: Fleet): Promise<unknown> | void;
+}
+
+const ACTIVITIES: readonly Activity[] = [
+  { name: 'instances replaced', perSecond: 3, act: (fleet) => replaceInstance(fleet, false) },
+  { name: 'instances crashed', perSecond: 1, act: (fleet) => replaceInstance(fleet, true) },
+  { name: 'services came and went', perSecond: 0.25, act: runShortLivedService },
+  { name: 'subscribers replaced', perSecond: 1, act: replaceSubscriber },
+  { name: 'subscribers reconnected', perSecond: 0.5, act: (fleet) => fleet.pick(fleet.subscribers).stream.move() },
+  { name: 'watchers reconnected', perSecond: 0.5, act: (fleet) => fleet.pick(fleet.services).stream.move() },
+  { name: 'hosts reconnected', perSecond: 0.05, act: (fleet) => fleet.pick(fleet.hosts).caller.move() },
+  { name: 'releases', perSecond: 1, act: release },
+];
+
+/** Runs all activities until `untilMs`, `pace` times as often as usual. @returns how often each ran */
+export async function churn(fleet: Fleet, untilMs: number, pace: number): Promise<Map<string, number>> {
+  const counts = new Map<string, number>();
+  const repeat = async (activity: Activity): Promise<void> => {
+    const intervalMs = 1000 / (activity.perSecond * pace * (fleet.options.instances / 10_000));
+    for (let dueMs = performance.now(); dueMs < untilMs && performance.now() < untilMs; dueMs += intervalMs) {
+      await delay(Math.max(0, dueMs - performance.now()));
+      await activity.act(fleet);
+      counts.set(activity.name, (counts.get(activity.name) ?? 0) + 1);
+    }
+  };
+  await Promise.all(ACTIVITIES.map(repeat));
+  return counts;
+}
+
+async function replaceInstance(fleet: Fleet, crashes: boolean): Promise<void> {
+  const host = fleet.pick(fleet.hosts);
+  const [id, service] = fleet.pick([...host.instances].filter(([each]) => each.startsWith('instance-')));
+  if (crashes) host.abandon(id);
+  else await host.deregister(id);
+  await host.register(service, fleet.newName('instance'));
+}
+
+async function runShortLivedService(fleet: Fleet): Promise<void> {
+  const [service, host] = [fleet.newService(), fleet.pick(fleet.hosts)];
+  while (service.live.size < SHORT_LIVED_INSTANCES) await host.register(service, fleet.newName('job'));
+  while (!service.isConverged) await delay(50);
+  for (const id of [...service.live]) await host.deregister(id);
+  service.stream.close();
+}
+
+function replaceSubscriber(fleet: Fleet): void {
+  const old = fleet.pick(fleet.subscribers);
+  old.stream.close();
+  fleet.subscribers[fleet.subscribers.indexOf(old)] = fleet.newSubscriber(old.application);
+}
+
+function release(fleet: Fleet): Promise<void> {
+  const application = fleet.pick(fleet.applications.slice(0, RELEASED_APPLICATIONS));
+  return application.publish(fleet.caller, application.release % DOCUMENT_VARIANTS);
+}

@@ -1,5 +1,0 @@
-import { startCorral } from '../../harness/index.js';
-import { describeAway } from '../../contract/registry/away.suite.js';
-import { Stage } from './stage.js';
-
-describeAway(async () => new Stage(await startCorral()));

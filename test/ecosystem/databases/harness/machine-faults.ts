@@ -1,0 +1,108 @@
+/** Failures of processes, hosts and networks, for any database. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { until } from '../../../harness/until.js';
+import type { Host } from './host.js';
+import { signalAll } from './processes.js';
+import { type Fault, untilDemoted } from './scene.js';
+
+export const MACHINE_FAULTS = {
+  'kill the database': async ({ askReadiness, group, primary }) => {
+    await askReadiness();
+    signalAll(primary.databasePids, 'SIGKILL');
+    await group.writer.progress();
+  },
+  'freeze the database': async ({ askReadiness, group, primary }) => {
+    await askReadiness();
+    primary.freeze(primary.databasePids);
+    await group.writer.progress();
+  },
+  'kill the agent': async ({ askReadiness, group, primary, replaced }) => {
+    await askReadiness();
+    await primary.agent.stop('SIGKILL');
+    await replaced();
+    if (group.hasWatchdog) await untilDemoted(primary);
+  },
+  'freeze the agent': async ({ askReadiness, group, primary, replaced }) => {
+    await askReadiness();
+    primary.freeze(primary.agentPids);
+    await replaced();
+    if (group.hasWatchdog) await untilDemoted(primary);
+  },
+  'kill the host': async ({ askReadiness, primary, replaced }) => {
+    await askReadiness();
+    await primary.kill();
+    await replaced();
+  },
+  'freeze the host': async ({ askReadiness, primary, replaced }) => {
+    await askReadiness();
+    primary.freeze(primary.allPids);
+    await replaced();
+  },
+  'stall a replica, then kill the primary': async ({ group, primary, replaced, standby }) => {
+    standby.freeze(standby.databasePids);
+    // Without a new connection, the writes would wait for it in its socket.
+    const [path] = group.paths.get(primary)!;
+    path!.cut();
+    path!.mend();
+    for (let count = 0; count < 10; count += 1) await group.writer.progress();
+    await primary.kill();
+    standby.thaw();
+    await replaced();
+  },
+  'partition the primary': async ({ askReadiness, group, primary, replaced }) => {
+    await askReadiness();
+    for (const path of group.paths.get(primary)!) path.isolate();
+    await replaced();
+    for (const path of group.paths.get(primary)!) path.cut();
+  },
+  'kill the successor during its promotion': async ({ group, primary, random }) => {
+    const standbys = group.hosts.filter((host) => host !== primary);
+    const promoting = new Promise<Host>((resolve) => {
+      for (const host of standbys) host.agent.onOutput = (text) => text.includes(group.promotionText) && resolve(host);
+    });
+    await primary.kill();
+    const successor = await Promise.race([promoting, delay(group.waitMsMax, undefined, { ref: false })]);
+    if (successor === undefined) throw new Error('no standby began a promotion');
+    await delay(random() ** 2 * 200);
+    await successor.kill();
+    primary.start();
+    // Redis forgets its position in a restart, so the successor may be needed.
+    if (primary.database.name === 'postgres') await group.writer.progress();
+  },
+  "kill the ensemble's leader": async ({ group: { ensemble, writer } }) => {
+    const leader = await until('a leader', () => ensemble.leader(), Boolean);
+    await ensemble.stopMember(leader, 'SIGKILL');
+    await until('another leader', () => ensemble.leader(), Boolean);
+    await writer.progress();
+    await ensemble.startMember(leader);
+  },
+  'lose the quorum': async ({ group }) => {
+    const { ensemble, sessionTimeoutMs, writer } = group;
+    const down = ensemble.ids.slice(0, 2);
+    await Promise.all(down.map((id) => ensemble.stopMember(id, 'SIGKILL')));
+    try {
+      await delay(1.5 * sessionTimeoutMs);
+      // Only failsafe mode lets the primary outlast its session.
+      await writer.progress();
+    } finally {
+      await Promise.all(down.map((id) => ensemble.startMember(id)));
+    }
+  },
+  'restart everything': async ({ group: { ensemble, hosts } }) => {
+    await Promise.all([
+      ...hosts.map((host) => host.kill()),
+      ...ensemble.ids.map((id) => ensemble.stopMember(id, 'SIGKILL')),
+    ]);
+    for (const host of hosts) host.start();
+    await Promise.all(ensemble.ids.map((id) => ensemble.startMember(id)));
+  },
+  'stop the agent': async ({ askReadiness, primary, replaced }) => {
+    await askReadiness();
+    await primary.agent.stop('SIGTERM');
+    await replaced();
+  },
+  'switch over': async ({ group, primary, replaced, standby }) => {
+    await group.switchover(primary, standby);
+    await replaced();
+  },
+} satisfies Record<string, Fault>;

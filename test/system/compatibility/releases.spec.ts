@@ -1,0 +1,331 @@
+/** Each released commit is built from the history, stores data on three members, and is upgraded member by member while its own service runs. */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { Client } from '@corral/client';
+import { Failover, FailoverGroup } from '@corral/failover';
+import { ConfigStore, publish, subscribe } from '@corral/live-config';
+import { Counter, Queue, StateMachine } from '@corral/recipes';
+import { Registry } from '@corral/registry';
+import { ShardGroup, ShardWorker } from '@corral/sharding';
+import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
+import { until } from '../../harness/until.js';
+import { RunningProgram, startCorral, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
+import { repositoryRoot } from '../../harness/repository.js';
+import { buildRelease, type BuiltRelease } from './build-release.js';
+import { failoverAgentsSuite } from './failover-agents.suite.js';
+import { platformDataSuite } from './platform-data.suite.js';
+import { isSince, type Release, selectedReleases } from './releases.js';
+import { rolloutsSuite } from './rollouts.suite.js';
+
+const PORTS = { first: 28_500, last: 28_599 };
+const NAME = 'shop';
+const { CORRAL_PLATFORM_DNS_PORT: _dns, ...PORTS_WITHOUT_DNS } = ANY_PORTS;
+/** Release d3729813 stored these; new ones are rejected. */
+const OVERSIZED = {
+  scope: 'config/namespaces/oversized/applications/web',
+  schema: {
+    description: 'x'.repeat(1024 * 1024),
+    $defs: Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [`d${index}`, { pattern: `^a${index}` }])),
+    properties: { k: { $ref: '#/$defs/d7' } },
+  },
+  group: { shards: 10_001, replicas: 100 },
+};
+const LARGEST_METADATA = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`k${index}`, 'v'.repeat(600)]));
+
+const builds = new Map<Release, BuiltRelease>();
+
+beforeAll(async () => {
+  await Promise.all(
+    selectedReleases().map(async (release) => builds.set(release, await buildRelease(release, 'locked'))),
+  );
+}, 600_000);
+
+describe.each(selectedReleases())('release %s', (release) => {
+  describe('on three members', () => ensembleSuite(release));
+  if (!isSince(release, '14f5a8b7')) return;
+  platformDataSuite(() => builds.get(release)!);
+  failoverAgentsSuite(() => builds.get(release)!);
+  rolloutsSuite(() => builds.get(release)!);
+});
+
+function ensembleSuite(release: Release): void {
+  const directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
+  const program = `test/system/compatibility/programs/${release}.mjs`;
+  const ends: (() => unknown)[] = [() => rmSync(directory, { recursive: true })];
+  const hasAllModules = isSince(release, 'd3729813');
+  const storesOversized = release === 'd3729813';
+  const hasStaticInstances = isSince(release, '14f5a8b7');
+  let oldMain: string;
+  let ensemble: ProcessEnsemble;
+  let hosts: string;
+  let client: Client;
+  let platform: PlatformProcess;
+  let service: RunningProgram;
+  let oldCopy: Buffer;
+  let closedPort: number;
+
+  const startPlatform = async (mainFile?: string) => {
+    const started = await PlatformProcess.start({
+      mainFile,
+      commandLine: ['platform', '--connect', hosts],
+      environment: mainFile === undefined || hasAllModules ? ANY_PORTS : PORTS_WITHOUT_DNS,
+    });
+    ends.push(() => started.stop('SIGKILL'));
+    return started;
+  };
+  const startService = (file: string, name: string) => {
+    const started = new RunningProgram(file, [hosts, name, join(directory, `${name}.copy`)]);
+    ends.push(() => started.stop('SIGKILL'));
+    return started;
+  };
+  const sees = (expected: object, running = service) =>
+    until(
+      `the service sees ${JSON.stringify(expected)}`,
+      async () => {
+        if (running.lines.length === 0 || running.exitCode !== undefined) throw new Error(running.output);
+        expect(JSON.parse(running.lines.at(-1)!)).toMatchObject(expected);
+      },
+      () => true,
+    );
+  const send = (method: string, path: string, body?: object) =>
+    fetch(`${platform.url}/v1/${path}`, {
+      method,
+      ...(body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
+    });
+  const releaseOversized = async (k: string) => {
+    const changes = [{ name: 'main', format: 'json', content: JSON.stringify({ k }) }];
+    return (await send('POST', `${OVERSIZED.scope}/releases`, { changes })).status;
+  };
+  const registerDead = (id: string) => {
+    const check = { kind: 'tcp', intervalMs: 1000, timeoutMs: 500, fall: 1 } as const;
+    const registry = new Registry(client);
+    ends.push(() => registry.close());
+    return registry.register({ service: NAME, id, address: '127.0.0.1', port: closedPort, check });
+  };
+
+  beforeAll(async () => {
+    const built = builds.get(release)!;
+    oldMain = built.mainFile;
+    [closedPort = 0] = await takeFreePorts(PORTS, 1);
+    ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: oldMain });
+    ends.push(() => ensemble.stop());
+    hosts = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
+    client = await Client.connect({ connect: hosts, sessionTimeoutMs: 30_000 });
+    ends.push(() => client.close());
+    platform = await startPlatform(oldMain);
+    // Through this link it imports the libraries of the release.
+    symlinkSync(join(built.directory, 'node_modules'), join(directory, 'node_modules'));
+    copyFileSync(join(repositoryRoot(), program), join(directory, 'service.mjs'));
+    service = startService(relative(repositoryRoot(), join(directory, 'service.mjs')), NAME);
+    const leased = { id: 'leased', address: '127.0.0.1', port: 81, ttlMs: 300_000 };
+    expect((await send('POST', `registry/services/${NAME}/instances`, leased)).status).toBe(201);
+    await registerDead('dead');
+    await sees({ vat: 19, listed: ['dead', 'leased', 'own'], healthy: ['leased', 'own'], holdsLock: true });
+    // A subscription saves its copy in the background.
+    oldCopy = await until('the copy is saved', () => readFile(join(directory, `${NAME}.copy`)), Boolean);
+    if (storesOversized) {
+      expect(await releaseOversized('a7')).toBe(201);
+      // On a busy machine, that release times out while it compiles its first schema.
+      await until(
+        'the schema is stored',
+        () => send('PUT', `${OVERSIZED.scope}/schemas/main`, { schema: OVERSIZED.schema }),
+        ({ ok }) => ok,
+      );
+      expect((await send('PUT', 'sharding/oversized', OVERSIZED.group)).status).toBe(200);
+    }
+    if (hasAllModules) {
+      await sees({ isActive: true, shards: 4 });
+      const described = { ...leased, ttlMs: 600_000, metadata: LARGEST_METADATA };
+      expect((await send('POST', 'registry/services/described/instances', described)).status).toBe(201);
+      execFileSync(process.execPath, [oldMain, 'backup', join(directory, 'backup'), '--server', hosts], {
+        stdio: 'pipe',
+      });
+    }
+  });
+
+  afterAll(async () => {
+    for (const end of ends.reverse()) await end();
+  });
+
+  it("has its health checks honoured by today's library", async () => {
+    const registry = new Registry(client);
+    const healthOf = async () => (await registry.instances(NAME)).find(({ id }) => id === 'dead')?.health;
+    expect(await until('the instance fails', healthOf, (health) => health === 'failing')).toBe('failing');
+    await registry.close();
+  });
+
+  it("lists and checks today's static instances", async () => {
+    const check = { kind: 'tcp', intervalMs: 1000, fall: 1 } as const;
+    const registry = new Registry(client);
+    await registry.registerStatic({
+      service: 'db',
+      id: 'a',
+      address: '127.0.0.1',
+      port: closedPort,
+      tags: ['a'],
+      check,
+    });
+    await registry.close();
+    const list = async () => (await send('GET', 'registry/services/db/instances')).text();
+    const listed = await until('the instance fails', list, (text) => text.includes('"failing"'));
+    expect(JSON.parse(listed)).toMatchObject({ instances: [{ id: 'a', serviceType: 'PERMANENT' }] });
+  });
+
+  it('is upgraded member by member, and then its platform, while its service keeps what it holds', async () => {
+    ensemble.mainFile = undefined;
+    const leader = await ensemble.leader();
+    for (const id of [...ensemble.ids.filter((each) => each !== leader), leader]) {
+      await ensemble.stopMember(id);
+      await ensemble.startMember(id);
+    }
+    const old = platform;
+    platform = await startPlatform();
+    await old.stop();
+    expect((await send('PUT', `registry/services/${NAME}/instances/leased/heartbeat`)).status).toBe(200);
+    await registerDead('dead-later');
+    await sees({ listed: ['dead', 'dead-later', 'leased', 'own'], healthy: ['leased', 'own'], holdsLock: true });
+    if (hasAllModules) await sees({ isActive: true, shards: 4 });
+  });
+
+  it('leaves data that opens whole at every member', async () => {
+    for (const port of ensemble.clientPorts) {
+      const reader = await Client.connect(`127.0.0.1:${port}`);
+      ends.push(() => reader.close());
+      await reader.sync('/');
+      expect((await reader.get(`/${NAME}`)).data.toString()).toBe('stored');
+      const effective = await new ConfigStore(reader).effective(`${NAME}/cart`, { profiles: ['eu'] });
+      expect(effective).toMatchObject({ release: 2, values: { vat: 19 } });
+    }
+  });
+
+  it("leaves a local copy from which today's library starts without an ensemble", async () => {
+    const unconnected = new Client({ connect: `127.0.0.1:${closedPort}`, logger: () => undefined }).start();
+    ends.push(() => unconnected.close());
+    const store = { name: 'old copy', read: async () => oldCopy, write: async () => undefined };
+    const config = await subscribe(unconnected, `${NAME}/cart`, { profiles: ['eu'], localCopy: { store, afterMs: 0 } });
+    expect(config.current).toMatchObject({ source: 'local-copy', values: { vat: 19 } });
+  });
+
+  it("has a subscriber that follows today's releases", async () => {
+    await publish(client, `${NAME}/cart`, { vat: 21 }, { profile: 'eu' });
+    await sees({ vat: 21 });
+  });
+
+  it("has a program that runs unchanged on today's libraries", async () => {
+    await sees({ vat: 19, healthy: ['own'], holdsLock: true }, startService(program, 'today'));
+  });
+
+  if (!hasAllModules) return;
+
+  if (hasStaticInstances) {
+    it("leaves a static instance, and a copy of it from which today's library starts without an ensemble", async () => {
+      await sees({ databases: ['a'] });
+      const unconnected = new Client({ connect: `127.0.0.1:${closedPort}`, logger: () => undefined }).start();
+      ends.push(() => unconnected.close());
+      const localCopy = { directory: join(directory, `${NAME}.copy.instances`), afterMs: 0 };
+      for (const registry of [new Registry(client), new Registry(unconnected, { localCopy })]) {
+        ends.push(() => registry.close());
+        const pool = registry.pool(`${NAME}-db`);
+        await pool.ready();
+        expect(pool.instances).toMatchObject([{ id: 'a', port: 5432, tags: ['primary'] }]);
+      }
+    });
+  }
+
+  if (storesOversized) {
+    it("leaves a schema above today's limits, which is still served and enforced", async () => {
+      const { schema, scope } = OVERSIZED;
+      expect((await send('PUT', `${scope}/schemas/other`, { schema })).status).toBe(413);
+      expect(await (await send('GET', `${scope}/schemas/main`)).json()).toEqual(schema);
+      expect(await (await send('GET', `${scope}/effective`)).json()).toMatchObject({ values: { k: 'a7' } });
+      expect([await releaseOversized('b'), await releaseOversized('a77')]).toEqual([422, 201]);
+    });
+
+    it("leaves a shard group above today's limits, which can still be declared, read and changed", async () => {
+      expect((await send('PUT', 'sharding/other', OVERSIZED.group)).status).toBe(400);
+      expect((await send('PUT', 'sharding/oversized', OVERSIZED.group)).status).toBe(200);
+      const group = new ShardGroup(client, 'oversized');
+      expect(await group.create(OVERSIZED.group)).toBe(false);
+      await group.pause();
+      expect(await (await send('GET', 'sharding/oversized')).json()).toMatchObject({
+        isPaused: true,
+        definition: { replicas: 100 },
+      });
+    });
+  }
+
+  it('leaves an instance with the largest metadata, which is served whole', async () => {
+    const list = async () => (await send('GET', 'registry/services/described/instances')).text();
+    const listed = await until('the new platform lists it', list, (text) => text.includes('"leased"'));
+    expect(JSON.parse(listed)).toMatchObject({ instances: [{ metadata: LARGEST_METADATA }] });
+  });
+
+  it("leaves records of recipes that today's library continues", async () => {
+    expect(await new Counter(client, `/${NAME}/counter`).add(1)).toBe(8);
+    expect((await new Queue(client, `/${NAME}/queue`).take()).data.toString()).toBe('first');
+    const machine = new StateMachine(client, `/${NAME}/machine`, {
+      initial: 0,
+      transition: (sum, added: number) => sum + added,
+    });
+    expect(await machine.send(2)).toBe(7);
+  });
+
+  it("shares a failover group and a group of shards with today's library", async () => {
+    const stop = new AbortController();
+    const hold = async ({ signal }: { signal: AbortSignal }) => void (await once(signal, 'abort'));
+    const worker = new ShardWorker(client, NAME, { id: 'new' });
+    const running = Promise.allSettled([
+      new FailoverGroup(client, NAME, { id: 'new' }).run(hold, { signal: stop.signal }),
+      worker.serve(hold),
+    ]);
+    ends.push(
+      () => running,
+      () => stop.abort(),
+      () => worker.stop(),
+    );
+    await sees({ shards: 2 });
+    const failover = new Failover(client);
+    await until(
+      'the new candidate is listed',
+      () => failover.status(NAME),
+      ({ candidates }) => candidates.length === 2,
+    );
+    await failover.switchover(NAME, { to: 'new', askedBy: 'test' });
+    await sees({ isActive: false });
+    await failover.switchover(NAME, { to: 'old', askedBy: 'test' });
+    const steps: string[] = [];
+    const step = (name: string) => async () => steps.push(name);
+    const lifecycle = { promote: step('promote'), demote: step('demote'), follow: step('follow') };
+    const serving = new FailoverGroup(client, NAME, { id: 'stateful', lifecycle }).serve({ signal: stop.signal });
+    ends.push(() => (stop.abort(), serving));
+    await until(
+      'it follows the old candidate',
+      () => failover.status(NAME),
+      ({ candidates }) => candidates.some(({ replication }) => replication?.role === 'standby'),
+    );
+    await failover.switchover(NAME, { to: 'stateful' });
+    await sees({ isActive: false });
+    await failover.switchover(NAME, { to: 'old' });
+    expect(steps.join(' ')).toMatch(/follow .*promote demote/);
+    await new ShardGroup(client, NAME).drain('new');
+    await sees({ isActive: true, shards: 4 });
+  });
+
+  it("leaves a backup that today's command restores", async () => {
+    const main = join(repositoryRoot(), 'apps/cli/bin/corral.js');
+    const home = join(directory, 'restored');
+    execFileSync(process.execPath, [main, 'restore', join(directory, 'backup'), '--data-dir', join(home, 'data')], {
+      stdio: 'pipe',
+    });
+    const server = await startCorral({ directory: home, ports: PORTS });
+    ends.push(() => server.stop('SIGKILL'));
+    const reader = await Client.connect(`127.0.0.1:${server.clientPort}`);
+    ends.push(() => reader.close());
+    expect((await new ConfigStore(reader).effective(`${NAME}/cart`, { profiles: ['eu'] })).values).toEqual({ vat: 19 });
+  });
+}

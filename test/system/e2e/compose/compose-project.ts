@@ -1,0 +1,171 @@
+/** The services of docker-compose.yml as processes of this machine: the same commands, with the same configuration, on loopback. */
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { returnPorts, takeFreePorts } from '../../../harness/index.js';
+import { repositoryRoot } from '../../../harness/repository.js';
+import { TestProcess, type TestProcessOptions } from '../../../harness/test-process.js';
+import { readComposeServices, volumesOf } from './compose-file.js';
+
+/** What the programs listen at in their containers. */
+const LISTENED = { coordinator: ['2281', '2888', '3888', '8180'], platform: ['8181', '8182'] };
+const CONFIGURATION = '/etc/corral';
+
+/** Where a program of the image is in this build. */
+const PROGRAMS = new Map([
+  ['corral.cjs', 'apps/cli/bin/corral.js'],
+  ['demo.cjs', 'apps/demo/dist/main.js'],
+]);
+
+/** The arguments for Node that do what a command line does in a container. */
+function nodeArguments(words: readonly string[]): string[] {
+  const [program, ...args] = words.slice(Math.max(0, words.indexOf('node')));
+  return program === 'corral' ? ['apps/cli/bin/corral.js', ...args] : args.map((word) => PROGRAMS.get(word) ?? word);
+}
+
+/** A program that has ended. */
+export interface Ended {
+  readonly code: number | null;
+  readonly text: string;
+}
+
+/** Containers are told apart by their names, processes of one machine by their ports. */
+export class ComposeProject {
+  readonly services = readComposeServices();
+  readonly #directory = mkdtempSync(join(tmpdir(), 'corral-compose-'));
+  readonly #ports = new Map<string, number>();
+  readonly #running = new Map<string, TestProcess>();
+  /** What all services have printed. */
+  output = '';
+
+  /** The ports of this machine, by `service:port`. */
+  static async open(): Promise<ComposeProject> {
+    const project = new ComposeProject();
+    for (const name of project.services.keys()) {
+      const listened = LISTENED[name.replace(/-\d$/, '') as keyof typeof LISTENED] ?? [];
+      const taken = await takeFreePorts({ first: 24_000, last: 24_999 }, listened.length);
+      listened.forEach((port, at) => project.#ports.set(`${name}:${port}`, taken[at] ?? 0));
+    }
+    return project;
+  }
+
+  /** The port at which a service is reached here. */
+  port(service: string, port: string): number {
+    const found = this.#ports.get(`${service}:${port}`);
+    if (found === undefined) throw new Error(`${service}:${port} has no port here`);
+    return found;
+  }
+
+  /** A file of `/etc/corral`, as a service sees it. */
+  configuration(service: string, file: string): string {
+    return readFileSync(join(this.#placeOf(service, CONFIGURATION), file), 'utf8');
+  }
+
+  /** Starts a service. */
+  start(name: string): TestProcess {
+    const { command, entrypoint = [], environment } = this.#service(name);
+    this.#configure(name);
+    const variables = {
+      ...Object.fromEntries(Object.entries(environment ?? {}).map(([key, text]) => [key, this.#here(name, text)])),
+      ...this.#ownPorts(name),
+    };
+    const child = this.#spawn(name, nodeArguments([...entrypoint, ...command]), {
+      environment: variables,
+      onOutput: (text) => (this.output += text),
+    });
+    this.#running.set(name, child);
+    return child;
+  }
+
+  /** Like `docker compose run`, with other variables where a test wants them. */
+  run(name: string, command: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Ended> {
+    const { entrypoint = ['node', `--env-file=${CONFIGURATION}/env`, 'corral.cjs'] } = this.#service(name);
+    return endOf(this.#spawn(name, nodeArguments([...entrypoint, ...command]), { environment }));
+  }
+
+  /** Runs the health check of a service. `own` is its port, where the operating system has chosen it. */
+  health(name: string, own?: number): Promise<Ended> {
+    const [kind, ...words] = this.#service(name).healthcheck?.test ?? [];
+    if (kind !== 'CMD') throw new Error(`${name} has another kind of health check`);
+    const local = nodeArguments(words).map((word) =>
+      word.replace(/127\.0\.0\.1:(\d+)/, (_place, port: string) => `127.0.0.1:${own ?? this.port(name, port)}`),
+    );
+    return endOf(this.#spawn(name, local));
+  }
+
+  async kill(name: string): Promise<void> {
+    await this.#running.get(name)?.kill();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#running.keys()].map((name) => this.kill(name)));
+    returnPorts([...this.#ports.values()]);
+    rmSync(this.#directory, { recursive: true });
+  }
+
+  #service(name: string) {
+    const service = this.services.get(name);
+    if (service === undefined) throw new Error(`there is no service ${name}`);
+    return service;
+  }
+
+  #spawn(name: string, words: readonly string[], options: TestProcessOptions = {}): TestProcess {
+    return new TestProcess(
+      process.execPath,
+      // What `init` writes is for containers; `#configure` adapts it.
+      words.map((word) => (/^--(config|data)-dir=/.test(word) ? word : this.#here(name, word))),
+      { cwd: repositoryRoot(), ...options },
+    );
+  }
+
+  /** Where a directory of the container is. Only the configuration differs from service to service: ports are in it. */
+  #placeOf(service: string, target: string): string {
+    if (target === CONFIGURATION) return join(this.#directory, 'etc', service);
+    return join(this.#directory, volumesOf(this.#service(service)).get(target) ?? `${service}${target}`);
+  }
+
+  /** Copies the service's part of what `init` wrote, with the addresses, ports and directories of this machine. */
+  #configure(service: string): void {
+    mkdirSync(this.#placeOf(service, '/data'), { recursive: true });
+    const volume = volumesOf(this.#service(service)).get(CONFIGURATION);
+    if (volume === undefined) return;
+    const place = this.#placeOf(service, CONFIGURATION);
+    cpSync(join(this.#directory, volume), place, { recursive: true });
+    for (const file of readdirSync(place).filter((name) => /(yaml|env)$/.test(name))) {
+      const text = readFileSync(join(place, file), 'utf8');
+      writeFileSync(join(place, file), this.#here(service, text));
+    }
+  }
+
+  /** A text of the container as it has to be here. */
+  #here(service: string, text: string): string {
+    return text
+      .replaceAll(/\b((?:coordinator|platform)-\d)((?::\d+)+)/g, (_place, other: string, ports: string) =>
+        ['127.0.0.1', ...ports.split(':').flatMap((port) => (port === '' ? [] : this.port(other, port)))].join(':'),
+      )
+      .replaceAll(
+        /^( +(?:tlsPort|port): )(\d+)$/gm,
+        (_line, key: string, port: string) => `${key}${this.port(service, port)}`,
+      )
+      .replaceAll('0.0.0.0', '127.0.0.1')
+      .replaceAll(/(?<=^|["'= ])(\/etc\/corral|\/data)\b/gm, (target) => this.#placeOf(service, target));
+  }
+
+  /** What the configuration leaves to defaults. */
+  #ownPorts(name: string): Readonly<Record<string, string>> {
+    if (name === 'demo') return { DEMO_PORT: '0' };
+    if (!name.startsWith('platform')) return {};
+    return {
+      CORRAL_PLATFORM_HTTP_PORT: String(this.port(name, '8181')),
+      CORRAL_PLATFORM_GRPC_PORT: String(this.port(name, '8182')),
+    };
+  }
+}
+
+/** Reads the variables that `init` wrote. */
+export const variablesOf = (text: string): Readonly<Record<string, string>> => parseEnv(text) as Record<string, string>;
+
+async function endOf(child: TestProcess): Promise<Ended> {
+  return { code: (await child.ended()).code, text: child.output };
+}
