@@ -26,7 +26,7 @@ const planted: readonly (readonly [rule: string, file: string, text: string])[] 
   ['nest-lives-at-the-edges', 'libs/member/src/nest.ts', use('@nestjs/common')],
   ['lmdb-has-one-home', 'libs/storage/src/log/lmdb.ts', use('lmdb')],
   ['entry-points-only', 'libs/net/src/deep-import.ts', use('../../wire/src/inside.js')],
-  ['entry-points-only-from-test', 'test/system/apache/deep-import.ts', use('../../libs/wire/src/inside.js')],
+  ['entry-points-only-from-test', 'test/system/deep-import.ts', use('../../libs/wire/src/inside.js')],
   ['internal-is-for-siblings', 'apps/demo/src/internal.ts', use('@corral/client/internal')],
   ['testing-uses-entry-points', 'libs/znode/testing/inside.ts', use('../src/inside.js')],
   ['no-cycles', 'libs/net/src/cycle-a.ts', use('./cycle-b.js')],
@@ -61,7 +61,7 @@ const innocent = {
   'libs/wire/src/buffer.ts': use('node:buffer'),
   'libs/znode/testing/innocent.ts': use('@corral/znode'),
   'apps/coordinator/src/nest.ts': use('@nestjs/common'),
-  'test/system/apache/innocent.ts': use('@corral/wire/testing'),
+  'test/system/innocent.ts': use('@corral/wire/testing'),
 };
 
 describe('the import checker', () => {

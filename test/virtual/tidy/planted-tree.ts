@@ -37,7 +37,7 @@ export function violationsIn(planted: Readonly<Record<string, string>>): Violati
       write(`node_modules/${name}/index.js`, 'module.exports = {};\n');
     }
     for (const file of Object.values(layerTable.entryPoints)) write(file, EMPTY_MODULE);
-    write('test/system/apache/nothing.ts', EMPTY_MODULE);
+    write('test/system/nothing.ts', EMPTY_MODULE);
     for (const [file, text] of Object.entries(planted)) write(file, text);
     return check(root);
   } finally {
