@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, it } from '@jest/globals';
 import { buildRelease } from '../../system/compatibility/build-release.js';
+import { isSince, type Release, selectedReleases } from '../../system/compatibility/releases.js';
 import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
 import { Cluster, CORRAL } from './harness/cluster.js';
@@ -11,14 +12,19 @@ import { awaitReadiness, survive } from './harness/faults.js';
 import type { Host } from './harness/host.js';
 import { descendantsOf, nameOf, signalAll } from './harness/processes.js';
 
-const RELEASE = '14f5a8b7';
+// Earlier releases have no failover agents.
+for (const release of selectedReleases().filter((each) => isSince(each, '14f5a8b7'))) {
+  describeWith(`agents of the release ${release}`, [postgres.whyMissing, redis.whyMissing], () =>
+    upgradeSuite(release),
+  );
+}
 
-describeWith(`agents of the release ${RELEASE}`, [postgres.whyMissing, redis.whyMissing], () => {
+function upgradeSuite(release: Release): void {
   let released: string[];
   let cluster: Cluster;
 
   beforeAll(async () => {
-    released = [process.execPath, (await buildRelease(RELEASE, 'linked')).mainFile];
+    released = [process.execPath, (await buildRelease(release, 'linked')).mainFile];
   });
 
   afterEach(() => cluster?.stop());
@@ -102,4 +108,4 @@ describeWith(`agents of the release ${RELEASE}`, [postgres.whyMissing, redis.why
     await cluster.writer.progress((port) => port === standby.port);
     await expectEveryWriteEverywhere();
   });
-});
+}

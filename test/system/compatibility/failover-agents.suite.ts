@@ -19,8 +19,10 @@ import { until } from '../../harness/until.js';
 import type { BuiltRelease } from './build-release.js';
 
 const TODAY = join(repositoryRoot(), 'apps/cli/bin/corral.js');
+const RECORD_PATH = '/failover/cache/record';
 
-export function failoverAgentsSuite(built: () => BuiltRelease): void {
+/** `recordsPromotions` says whether the release stores the id of each promotion, by which agents tell two histories apart. */
+export function failoverAgentsSuite(built: () => BuiltRelease, recordsPromotions: boolean): void {
   describeWith('with failover agents', [redis.whyMissing], () => {
     let directory: string;
     let ports: number[];
@@ -49,6 +51,12 @@ export function failoverAgentsSuite(built: () => BuiltRelease): void {
             (each) => each.replication?.role === 'standby' && each.replication.joined === replication.timeline,
           ),
       );
+
+    /** The status omits the promotions, so they are read from the group's record. */
+    async function readPromotions(): Promise<unknown[]> {
+      const { data } = await client.get(RECORD_PATH);
+      return (JSON.parse(data.toString()) as { replication: { begun?: unknown[] } }).replication.begun ?? [];
+    }
 
     async function call(id: string, ...commands: string[]): Promise<string[]> {
       const connection = redisConnection(Number(id.slice('redis-'.length)));
@@ -88,10 +96,13 @@ export function failoverAgentsSuite(built: () => BuiltRelease): void {
       expect(await call(before.active!.id, 'SET key stored', 'WAIT 1 20000')).toEqual(['+OK', ':1']);
       await Promise.all(oldAgents.map((agent) => agent.stop()));
       const stopped = await new Failover(client).status('cache');
+      const oldPromotions = await readPromotions();
+      expect(oldPromotions.length > 0).toBe(recordsPromotions);
 
       startAgents(TODAY);
       const after = await untilReplicating();
       expect(after.replication?.timeline).toBe(stopped.replication!.timeline + 1);
+      expect(await readPromotions()).toEqual(expect.arrayContaining(oldPromotions));
       expect(await call(after.active!.id, 'GET key', 'SET key changed', 'WAIT 1 20000')).toEqual([
         'stored',
         '+OK',

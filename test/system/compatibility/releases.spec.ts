@@ -12,12 +12,14 @@ import { ConfigStore, publish, subscribe } from '@corral/live-config';
 import { Counter, Queue, StateMachine } from '@corral/recipes';
 import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
+import { LmdbTreeStore } from '@corral/storage';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
 import { until } from '../../harness/until.js';
 import { RunningProgram, startCorral, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
 import { buildRelease, type BuiltRelease } from './build-release.js';
 import { failoverAgentsSuite } from './failover-agents.suite.js';
+import { fleetDataSuite } from './fleet-data.suite.js';
 import { platformDataSuite } from './platform-data.suite.js';
 import { isSince, type Release, selectedReleases } from './releases.js';
 import { rolloutsSuite } from './rollouts.suite.js';
@@ -36,6 +38,21 @@ const OVERSIZED = {
   group: { shards: 10_001, replicas: 100 },
 };
 const LARGEST_METADATA = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`k${index}`, 'v'.repeat(600)]));
+/**
+ * A member marks its tree while it replays over the snapshot of an Apache leader. That takes only a moment, so this program sets the mark
+ * with the release's own store instead of racing the replay.
+ */
+const MARK_TREE = `import { LmdbTreeStore } from '@corral/storage';
+  const store = LmdbTreeStore.open({ file: process.argv[1] });
+  store.state.isFuzzy = true;
+  await store.close();`;
+
+async function hasReplayMark(file: string): Promise<boolean> {
+  const store = LmdbTreeStore.open({ file });
+  const isMarked = store.state.isFuzzy === true;
+  await store.close();
+  return isMarked;
+}
 
 const builds = new Map<Release, BuiltRelease>();
 
@@ -49,8 +66,9 @@ describe.each(selectedReleases())('release %s', (release) => {
   describe('on three members', () => ensembleSuite(release));
   if (!isSince(release, '14f5a8b7')) return;
   platformDataSuite(() => builds.get(release)!);
-  failoverAgentsSuite(() => builds.get(release)!);
+  failoverAgentsSuite(() => builds.get(release)!, isSince(release, '263d0b71'));
   rolloutsSuite(() => builds.get(release)!);
+  if (isSince(release, '263d0b71')) fleetDataSuite(() => builds.get(release)!);
 });
 
 function ensembleSuite(release: Release): void {
@@ -60,6 +78,8 @@ function ensembleSuite(release: Release): void {
   const hasAllModules = isSince(release, 'd3729813');
   const storesOversized = release === 'd3729813';
   const hasStaticInstances = isSince(release, '14f5a8b7');
+  const hasNamedChecks = isSince(release, '263d0b71');
+  const marksReplays = isSince(release, '263d0b71');
   let oldMain: string;
   let ensemble: ProcessEnsemble;
   let hosts: string;
@@ -138,6 +158,11 @@ function ensembleSuite(release: Release): void {
       );
       expect((await send('PUT', 'sharding/oversized', OVERSIZED.group)).status).toBe(200);
     }
+    if (hasNamedChecks) {
+      const path = `registry/services/${NAME}-reports/instances/own/availability`;
+      expect((await send('PATCH', path, { status: 'DRAINING' })).status).toBe(200);
+      await sees({ reports: [{ health: 'warning', status: 'DRAINING' }] });
+    }
     if (hasAllModules) {
       await sees({ isActive: true, shards: 4 });
       const described = { ...leased, ttlMs: 600_000, metadata: LARGEST_METADATA };
@@ -175,6 +200,29 @@ function ensembleSuite(release: Release): void {
     const listed = await until('the instance fails', list, (text) => text.includes('"failing"'));
     expect(JSON.parse(listed)).toMatchObject({ instances: [{ id: 'a', serviceType: 'PERMANENT' }] });
   });
+
+  if (marksReplays) {
+    it("leaves a tree with a replay mark, which today's member replays over and clears", async () => {
+      const leader = await ensemble.leader();
+      const id = ensemble.ids.find((each) => each !== leader)!;
+      const file = join(ensemble.dataDirectory(id), 'corral/tree.lmdb');
+      await ensemble.stopMember(id);
+      execFileSync(process.execPath, ['--input-type=module', '--eval', MARK_TREE, file], { cwd: directory });
+      expect(await hasReplayMark(file)).toBe(true);
+      const writer = await Client.connect(`127.0.0.1:${ensemble.clientPort(leader)}`);
+      await writer.create('/replayed', 'later');
+      await writer.close();
+
+      ensemble.mainFile = undefined;
+      await ensemble.startMember(id);
+      const reader = await Client.connect(`127.0.0.1:${ensemble.clientPort(id)}`);
+      const stored = await Promise.all([reader.get(`/${NAME}`), reader.get('/replayed')]).finally(() => reader.close());
+      expect(stored.map(({ data }) => data.toString())).toEqual(['stored', 'later']);
+      await ensemble.stopMember(id);
+      expect(await hasReplayMark(file)).toBe(false);
+      await ensemble.startMember(id);
+    });
+  }
 
   it('is upgraded member by member, and then its platform, while its service keeps what it holds', async () => {
     ensemble.mainFile = undefined;
@@ -234,6 +282,16 @@ function ensembleSuite(release: Release): void {
         await pool.ready();
         expect(pool.instances).toMatchObject([{ id: 'a', port: 5432, tags: ['primary'] }]);
       }
+    });
+  }
+
+  if (hasNamedChecks) {
+    it("leaves a session's instance with its named check and an operator's drain", async () => {
+      const list = async () => (await send('GET', `registry/services/${NAME}-reports/instances`)).text();
+      const listed = await until('the new platform lists it', list, (text) => text.includes('"own"'));
+      expect(JSON.parse(listed)).toMatchObject({
+        instances: [{ status: 'DRAINING', checkResults: [{ name: 'export', health: 'warning' }] }],
+      });
     });
   }
 

@@ -1,0 +1,168 @@
+/** What a platform of a release has stored about the fleet is used by today's, after a restart of everything. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { type RunningServer, startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
+import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
+import type { BuiltRelease } from './build-release.js';
+
+const LEASED = { address: '127.0.0.1', port: 80, ttlMs: 600_000 };
+/** Its lease runs out during the test, so that only the operator's own record can still say that it is drained. */
+const OVERRIDDEN = { ...LEASED, id: 'a', incarnation: 'first', ttlMs: 5000 };
+const CHECKS = ['export', 'import'].map((name) => ({ name, kind: 'ttl', ttlMs: 600_000 }));
+const CONSUL_SERVICE = {
+  ID: 'shop-1',
+  Name: 'shop',
+  Address: '127.0.0.1',
+  Port: 81,
+  Tags: ['eu'],
+  Meta: { track: 'stable' },
+};
+
+interface EventPage {
+  readonly events: readonly { readonly kind: string; readonly subject: { readonly name: string } }[];
+  readonly cursor: string;
+  readonly isRecording: boolean;
+}
+
+export function fleetDataSuite(built: () => BuiltRelease): void {
+  describe("with a fleet, and then today's server and platform on its files", () => {
+    let directory: string;
+    let server: RunningServer | undefined;
+    let platform: PlatformProcess | undefined;
+    let oldTimeline: EventPage;
+    let oldEvacuations: unknown;
+
+    async function request(url: string, method: string, body?: object, headers = {}): Promise<unknown> {
+      const response = await fetch(url, {
+        method,
+        headers: { ...headers, ...(body && { 'content-type': 'application/json' }) },
+        ...(body && { body: JSON.stringify(body) }),
+      });
+      const text = await response.text();
+      if (!response.ok) throw new Error(`${method} ${url}: ${response.status} ${text}`);
+      return text === '' ? undefined : JSON.parse(text);
+    }
+
+    const send = (method: string, path: string, body?: object): Promise<unknown> =>
+      request(`${platform!.url}/v1/${path}`, method, body);
+    const sendAsNode = (node: string, method: string, path: string, body?: object): Promise<unknown> =>
+      request(`http://${platform!.consulAddress}/v1/${path}`, method, body, { 'x-corral-node': node });
+    const register = (service: string, instance: object): Promise<unknown> =>
+      send('POST', `registry/services/${service}/instances`, instance);
+    const report = (check: string, body: object): Promise<unknown> =>
+      send('PUT', `registry/services/reports/instances/a/checks/${check}`, body);
+    const readTimeline = async (query = ''): Promise<EventPage> => (await send('GET', `events${query}`)) as EventPage;
+    const hasEvent = ({ events }: EventPage, kind: string, name: string): boolean =>
+      events.some((event) => event.kind === kind && event.subject.name === name);
+
+    const untilMatches = (what: string, read: () => Promise<unknown>, expected: object): Promise<void> =>
+      until(
+        `${what} matches ${JSON.stringify(expected)}`,
+        async () => expect({ seen: await read() }).toMatchObject({ seen: expected }),
+        () => true,
+      );
+    const untilListed = (service: string, instances: readonly object[]): Promise<void> =>
+      untilMatches(service, () => send('GET', `registry/services/${service}/instances`), { instances });
+
+    async function start(mainFile?: string): Promise<void> {
+      server = await startCorral({ directory, ...(mainFile !== undefined && { mainFile }) });
+      platform = await PlatformProcess.start({
+        mainFile,
+        commandLine: ['platform', '--server', `127.0.0.1:${server.clientPort}`],
+        environment: { ...ANY_PORTS, CORRAL_PLATFORM_CONSUL_ENABLED: 'true', CORRAL_PLATFORM_CONSUL_PORT: '0' },
+      });
+      await until('the timeline is recording', readTimeline, ({ isRecording }) => isRecording);
+    }
+
+    async function stop(signal: NodeJS.Signals): Promise<void> {
+      await platform?.stop(signal);
+      await server?.stop(signal);
+    }
+
+    beforeAll(async () => {
+      directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
+      await start(built().mainFile);
+
+      await register('pricing', OVERRIDDEN);
+      await send('PATCH', 'registry/services/pricing/instances/a/availability', { status: 'DRAINING', weight: 0.5 });
+
+      await register('reports', { ...LEASED, id: 'a', checks: CHECKS });
+      await report('export', { health: 'warning', reason: 'the disk is nearly full' });
+      await report('import', { health: 'passing' });
+      await untilListed('reports', [{ checkResults: [{ health: 'warning' }, { health: 'passing' }] }]);
+
+      await sendAsNode('node-1', 'PUT', 'agent/service/register', { ...CONSUL_SERVICE, Check: { TTL: '10m' } });
+      await sendAsNode('node-1', 'PUT', 'agent/check/pass/service:shop-1');
+      await untilListed('shop', [{ health: 'passing' }]);
+
+      // The host has an address of its own, because an evacuation also covers the servers at the addresses of its instances.
+      await register('web', { ...LEASED, id: 'a', address: '127.0.0.7', host: 'web-7' });
+      await send('PUT', 'evacuations/web-7', { minHealthy: 0 });
+      oldTimeline = await until('the evacuation is complete', readTimeline, (page) =>
+        hasEvent(page, 'evacuation.completed', 'web-7'),
+      );
+      oldEvacuations = await send('GET', 'evacuations');
+
+      await stop('SIGTERM');
+      await start();
+    });
+
+    afterAll(async () => {
+      await stop('SIGKILL');
+      rmSync(directory, { recursive: true });
+    });
+
+    it('keeps its timeline, and continues it from a cursor that it gave out', async () => {
+      expect(hasEvent(oldTimeline, 'instance.registered', 'pricing')).toBe(true);
+      expect((await readTimeline()).events.slice(0, oldTimeline.events.length)).toMatchObject([...oldTimeline.events]);
+      await register('later', { ...LEASED, id: 'a' });
+      const next = await until(
+        'the new instance has an event',
+        () => readTimeline(`?cursor=${encodeURIComponent(oldTimeline.cursor)}`),
+        (page) => hasEvent(page, 'instance.registered', 'later'),
+      );
+      expect(hasEvent(next, 'instance.registered', 'pricing')).toBe(false);
+    });
+
+    it("keeps an operator's drain and weight when the same process registers again, but not for its successor", async () => {
+      await untilListed('pricing', []);
+      await register('pricing', { ...OVERRIDDEN, ...LEASED });
+      await untilListed('pricing', [{ status: 'DRAINING', weight: 0.5 }]);
+      await register('pricing', { ...OVERRIDDEN, ...LEASED, incarnation: 'second' });
+      await untilListed('pricing', [{ incarnation: 'second', status: 'UP' }]);
+    });
+
+    it('keeps its named checks and their results', async () => {
+      const checkResults = [
+        { name: 'export', health: 'warning', reason: 'the disk is nearly full' },
+        { name: 'import', health: 'passing' },
+      ];
+      await untilListed('reports', [{ checks: CHECKS, checkResults, health: 'warning' }]);
+      await report('export', { health: 'passing' });
+      await untilListed('reports', [{ health: 'passing' }]);
+    });
+
+    it("keeps a registration from Consul's API, whose node can still report for it and remove it", async () => {
+      const { Name, ...rest } = CONSUL_SERVICE;
+      const entry = { Node: { Node: 'node-1' }, Service: { Service: Name, ...rest } };
+      const passing = (): Promise<unknown> => sendAsNode('node-2', 'GET', 'health/service/shop?passing');
+      await untilMatches("Consul's view", passing, [entry]);
+      await sendAsNode('node-1', 'PUT', 'agent/check/fail/service:shop-1');
+      await untilListed('shop', [{ health: 'failing' }]);
+      await sendAsNode('node-1', 'PUT', 'agent/service/deregister/shop-1');
+      await untilListed('shop', []);
+    });
+
+    it('keeps its host evacuated until the evacuation is undone', async () => {
+      expect(oldEvacuations).toMatchObject({ evacuations: [{ host: 'web-7' }] });
+      expect({ seen: await send('GET', 'evacuations') }).toMatchObject({ seen: oldEvacuations });
+      await register('web', { ...LEASED, id: 'b', address: '127.0.0.7', port: 81, host: 'web-7' });
+      await untilListed('web', [{ status: 'DRAINING' }, { status: 'DRAINING' }]);
+      await send('DELETE', 'evacuations/web-7');
+      await untilListed('web', [{ status: 'UP' }, { status: 'UP' }]);
+    });
+  });
+}
