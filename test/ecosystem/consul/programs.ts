@@ -70,8 +70,8 @@ export class Programs {
   }
 
   /** Runs Consul's command line, and resolves with its output. */
-  async cli(agent: string, line: string): Promise<string> {
-    const command = this.run(agent, [tool('consul'), ...line.split(' ')]);
+  async cli(agent: string, line: string, consul = tool('consul')): Promise<string> {
+    const command = this.run(agent, [consul, ...line.split(' ')]);
     if ((await command.ended()).code !== 0) throw new Error(`consul ${line}: ${command.output}`);
     return command.stdout.trim();
   }

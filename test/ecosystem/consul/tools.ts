@@ -5,8 +5,14 @@ import type { Requirement } from '../../harness/requirements.js';
 
 export const tool = (path: string): string => join(CONSUL_TOOLS, path);
 
-/** The script installs this last. */
+/** The Consul of conda-forge, which is older than the one that the script compiles. */
+export const PACKAGED_CONSUL = tool('conda/bin/consul');
+
+const INSTALL = `run test/ecosystem/consul/install-tools.sh ${CONSUL_TOOLS}`;
+
+/** Of the packaged clients, the script installs that of npm last. */
+export const needsPackagedClients: Requirement = () =>
+  [PACKAGED_CONSUL, tool('node/node_modules/consul')].every(existsSync) ? undefined : `${INSTALL} --packaged`;
+
 export const needsConsulTools: Requirement = () =>
-  existsSync(tool('node/node_modules/consul'))
-    ? undefined
-    : `run test/ecosystem/consul/install-tools.sh ${CONSUL_TOOLS}`;
+  [tool('consul'), tool('node/node_modules/consul')].every(existsSync) ? undefined : INSTALL;
