@@ -55,17 +55,14 @@ function commandOf(suite, specs) {
   // Jest fails if a selected path does not exist.
   const selected = isCiSelection() && suite.ci !== ALL ? Object.keys(suite.ci) : own;
   // Without any path, Jest would run every spec of the repository.
-  if (suite.command === undefined && selected.length === 0) return undefined;
+  if (suite.command === undefined && selected.length === 0) return 'echo The suite has no specs.';
   const alone = suite.tier === 'virtual' ? '' : ' --runInBand --forceExit --verbose';
   return exports.join('') + (suite.command ?? `npm run -s jest --${alone} --runTestsByPath ${selected.join(' ')}`);
 }
 
 function steps() {
   const specs = allSpecs();
-  return suites.flatMap((suite) => {
-    const command = commandOf(suite, specs);
-    return command === undefined ? [] : [suite.tier, suite.name, suite.place, command].join('\t');
-  });
+  return suites.map((suite) => [suite.tier, suite.name, suite.place, commandOf(suite, specs)].join('\t'));
 }
 
 function omitted() {

@@ -1,11 +1,14 @@
 /**
  * The suites of each tier, in the order in which `.ci/run` runs them, and what CI selects from them. `npm run test:all` ignores the selection.
+ * CI selects the specs that guard stored data or access, as far as its 30 minutes allow, and a short case of each other program.
  *
  * folders    A suite owns the specs in `test/<tier>/<name>`, unless it lists other folders here. The innermost folder decides.
  *            Specs beside the code belong to `test`, or to `exhaustive` if they have one of the names in EXHAUSTIVE.
  * command    Runs the suite, instead of Jest with these specs.
  * place      offline: in its own network, with TMPDIR in memory. online: likewise, but it reaches Maven and npm. disk: online, with
  *            TMPDIR on a real disk. host: as the caller.
+ * reads      Folders that the suite uses although its code neither imports nor names them. `.ci/run --changed` finds the rest itself.
+ * after      An earlier suite that prepares something for this one, and that `.ci/run --changed` therefore runs too.
  * variables  The environment of every run; `ciVariables` is added in CI.
  * ci         ALL, or for each selected spec ALL or parts of test names. A part that matches no test fails the run.
  */
@@ -33,6 +36,7 @@ const suites = [
   {
     name: 'tidy',
     tier: 'virtual',
+    reads: ['.'],
     place: 'offline',
     ci: ALL,
   },
@@ -76,6 +80,7 @@ const suites = [
     ciVariables: { CHAOS_CYCLES: 8 },
     ci: {
       'test/system/chaos/crash/kill-9.spec.ts': ['loses nothing that was acknowledged'],
+      'test/system/chaos/crash/verify.spec.ts': ALL,
     },
   },
   {
@@ -90,11 +95,28 @@ const suites = [
     place: 'offline',
     ciVariables: { CHAOS_SECONDS: 15 },
     ci: {
-      'test/system/chaos/disk/disk-full.spec.ts': ['in the middle of a record'],
-      'test/system/chaos/disk/failing-sync.spec.ts': ['none of the requests that it was to make durable'],
-      'test/system/chaos/ensemble/corrupt-member.spec.ts': ['gives up its leadership'],
+      'test/system/chaos/disk/corrupt-tree.spec.ts': ALL,
+      'test/system/chaos/disk/damaged-log.spec.ts': ALL,
+      'test/system/chaos/disk/disk-full.spec.ts': ALL,
+      'test/system/chaos/disk/failing-sync.spec.ts': ALL,
+      'test/system/chaos/disk/small-file-system.spec.ts': ALL,
+      'test/system/chaos/ensemble/corrupt-member.spec.ts': ALL,
       'test/system/chaos/ensemble/ensemble.spec.ts': ['through kill -9, stops and cuts'],
+      'test/system/chaos/ensemble/full-disk.spec.ts': ALL,
+      'test/system/chaos/ensemble/history.spec.ts': ALL,
+      'test/system/chaos/ensemble/lost-disk.spec.ts': ALL,
       'test/system/chaos/holders/stalled-holder.spec.ts': ['after SIGSTOP and SIGCONT'],
+      'test/system/chaos/hostile/ensemble-ports.spec.ts': ALL,
+      'test/system/chaos/hostile/locks-of-zoo-cfg.spec.ts': ALL,
+      'test/system/chaos/hostile/platform-ports.spec.ts': [
+        'a web page reaches neither port',
+        'guessed tokens',
+        'do not reach a denied network',
+        'the lease of another service',
+        'acknowledges only for itself',
+        'a rollback changes schemas only',
+        'are in the audit log',
+      ],
     },
   },
   {
@@ -102,17 +124,27 @@ const suites = [
     tier: 'system',
     place: 'offline',
     ci: {
+      'test/system/e2e/backup/backup.spec.ts': ALL,
+      'test/system/e2e/backup/restore.spec.ts': ALL,
+      'test/system/e2e/certificates.spec.ts': ALL,
       'test/system/e2e/failover/agent.spec.ts': ['demotes the primary of a killed agent'],
       'test/system/e2e/held-commands.spec.ts': ['after kill -9 of the holder', 'while the holder is stopped'],
-      'test/system/e2e/reference/reference.spec.ts': ALL,
+      'test/system/e2e/platform/checks-tls.spec.ts': ALL,
+      'test/system/e2e/platform/closed-tree.spec.ts': ALL,
+      'test/system/e2e/platform/config-secrets.spec.ts': ALL,
+      'test/system/e2e/platform/identity.spec.ts': ALL,
       'test/system/e2e/platform/life.spec.ts': ['runs beside the coordinator', 'ends streams and requests properly'],
+      'test/system/e2e/platform/openid.spec.ts': ALL,
       'test/system/e2e/platform/process.spec.ts': ALL,
+      'test/system/e2e/production.spec.ts': ALL,
+      'test/system/e2e/reference/reference.spec.ts': ALL,
       'test/system/e2e/run/presets.spec.ts': ['after bursts of registrations'],
       'test/system/e2e/run/run.spec.ts': [
         'through the platform',
         'takes the process with it',
         'reloads it, drains a backend',
       ],
+      'test/system/e2e/security/core.spec.ts': ALL,
       'test/system/e2e/tls.spec.ts': ALL,
     },
   },
@@ -130,6 +162,7 @@ const suites = [
     tier: 'system',
     place: 'online',
     ci: {
+      'test/system/apache/client/tls.spec.ts': ALL,
       'test/system/apache/differential/differential.spec.ts': [
         'with every operation',
         'with defaults',
@@ -137,6 +170,8 @@ const suites = [
       ],
       'test/system/apache/ensemble/fuzzy-snapshot.spec.ts': ALL,
       'test/system/apache/ensemble/mixed.spec.ts': ['of apache, apache and corral replicates'],
+      'test/system/apache/ensemble/tls.spec.ts': ALL,
+      'test/system/apache/ensemble/uncommitted-tail.spec.ts': ALL,
     },
   },
   ...['20.19', '26'].map((version) => ({
@@ -144,6 +179,7 @@ const suites = [
     tier: 'system',
     // The oldest Node.js that Corral supports, and that of the image. `.ci/run` installs the versions that are named here.
     command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- --selectProjects smoke`,
+    reads: ['test/virtual/smoke'],
     place: 'offline',
     ci: ALL,
   })),
@@ -183,6 +219,13 @@ const suites = [
     tier: 'ecosystem',
     place: 'offline',
     ci: {
+      // Each of the first three continues with the servers of the one before.
+      'test/ecosystem/mesh/authorization.spec.ts': [
+        'and then to strict mode',
+        'reaches xDS-enabled servers',
+        'denies every caller',
+        'that the caller cannot forge',
+      ],
       'test/ecosystem/mesh/mesh.spec.ts': ['takes an instance out that drains', 'fails no request of'],
       'test/ecosystem/mesh/token-file.spec.ts': ['run --mesh'],
     },
@@ -200,6 +243,7 @@ const suites = [
     name: 'secured',
     tier: 'ecosystem',
     place: 'online',
+    after: 'published',
     // The ZooKeeper 3.9 that the previous suite has downloaded.
     variables: { CORRAL_ZOOKEEPER_JARS: '/tmp/corral-published-tests/jars' },
     ci: ALL,
@@ -209,11 +253,14 @@ const suites = [
     tier: 'ecosystem',
     place: 'online',
     ci: {
-      'test/ecosystem/programs/monitoring/alerts.spec.ts': ALL,
       'test/ecosystem/programs/documents/round-trip.spec.ts': ['in the format dotenv is', 'in YAML'],
       'test/ecosystem/programs/foreign/c-client.spec.ts': ALL,
+      'test/ecosystem/programs/foreign/export.spec.ts': ALL,
       'test/ecosystem/programs/foreign/kazoo-ensemble.spec.ts': ['reconfigure through a follower'],
+      'test/ecosystem/programs/foreign/sasl.spec.ts': ALL,
       'test/ecosystem/programs/foreign/spring.spec.ts': ['Spring Boot 4.0'],
+      'test/ecosystem/programs/foreign/tls.spec.ts': ALL,
+      'test/ecosystem/programs/monitoring/alerts.spec.ts': ALL,
       'test/ecosystem/programs/network/chart.spec.ts': ALL,
       'test/ecosystem/programs/projects/kafka/kafka.spec.ts': [
         'creates replicated topics',
@@ -225,9 +272,9 @@ const suites = [
     name: 'consul',
     tier: 'ecosystem',
     place: 'online',
-    // Compiling Consul takes minutes, so CI has only test/virtual/contract/consul.
+    // Compiling Consul takes minutes, so CI has only the clients that come as packages.
     variables: { CORRAL_CONSUL: '/tmp/corral-consul' },
-    ci: {},
+    ci: { 'test/ecosystem/consul/packaged-clients.spec.ts': ALL },
   },
   {
     name: 'packages',
