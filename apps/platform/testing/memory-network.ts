@@ -13,6 +13,8 @@ interface Link {
   readonly from: TestHost;
   readonly to: TestHost;
   readonly inFlight: (() => void)[];
+  /** Holds each message back for its travel time. It is absent if messages take no time. */
+  readonly delay?: ((arrive: () => void) => void) | undefined;
 }
 
 /** Connections between simulated hosts: from callers to platforms, and from platforms to what they probe and notify. */
@@ -48,8 +50,8 @@ export class MemoryNetwork {
       this.#send({ from, to: from, inFlight: [] }, () => socket.destroy(error));
       return socket;
     }
-    const out: Link = { from, to: listener.host, inFlight: [] };
-    const back: Link = { from: listener.host, to: from, inFlight: [] };
+    const out: Link = { from, to: listener.host, inFlight: [], delay: from.openDelayLine() };
+    const back: Link = { from: listener.host, to: from, inFlight: [], delay: from.openDelayLine() };
     const near: MemorySocket = new MemorySocket(local, remote, (arrive) => this.#send(out, () => arrive(far)));
     const far: MemorySocket = new MemorySocket(remote, local, (arrive) => this.#send(back, () => arrive(near)));
     this.#own(from, near);
@@ -91,7 +93,11 @@ export class MemoryNetwork {
   }
 
   #send(link: Link, arrive: () => void): void {
-    if (link.inFlight.push(arrive) === 1) this.#post(() => this.#flush(link));
+    const enqueue = (): void => {
+      if (link.inFlight.push(arrive) === 1) this.#post(() => this.#flush(link));
+    };
+    if (link.delay === undefined) enqueue();
+    else link.delay(enqueue);
   }
 
   #flush(link: Link): void {

@@ -63,8 +63,8 @@ export class TestCluster {
   }
 
   /** A new host. Its monotonic clock has an origin of its own, and its wall clock is correct by default. */
-  host({ monotonicOffsetMs = Math.floor(this.#random() * DAY_MS), wallClockOffsetMs }: TestHostOptions = {}): TestHost {
-    return this.ensemble.host({ monotonicOffsetMs, wallClockOffsetMs });
+  host({ monotonicOffsetMs = Math.floor(this.#random() * DAY_MS), ...options }: TestHostOptions = {}): TestHost {
+    return this.ensemble.host({ ...options, monotonicOffsetMs });
   }
 
   /** A client of the ensemble, by default on a new host. Modules on it take their time from that host. */

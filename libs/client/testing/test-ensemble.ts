@@ -5,7 +5,7 @@ import { silentLogger, ZXID_ZERO } from '@corral/primitives';
 import { RecordWriter, writeConnectRequest } from '@corral/wire';
 import { GuessablePasswords } from '@corral/member/testing';
 import { LoneMember } from './lone-member.js';
-import { MemoryConnection, type ServerTraits } from './memory-connection.js';
+import { MemoryConnection, type Post, type ServerTraits } from './memory-connection.js';
 import { seeded } from './seeded.js';
 import { TEST_TICK_MS, type TestServers } from './test-servers.js';
 import { TestHost, type TestHostOptions } from './test-host.js';
@@ -77,7 +77,8 @@ export class TestEnsemble {
   /** A host with its own clocks and its own path to the members. Every fault that takes a client takes a host too. */
   host(options: TestHostOptions = {}): TestHost {
     const path: Path = { state: 'open', connections: new Set() };
-    const host = new TestHost({ timers: this.timers, random: this.#random, transport: this.#transport(path) }, options);
+    const transport = this.#transport(path, () => host.openDelayLine());
+    const host: TestHost = new TestHost({ timers: this.timers, random: this.#random, transport }, options);
     this.#paths.set(host, path);
     return host;
   }
@@ -103,13 +104,14 @@ export class TestEnsemble {
     return client;
   }
 
-  #transport(path: Path): Transport {
+  #transport(path: Path, openDelayLine: () => Post | undefined): Transport {
     return {
       connect: ({ host }, listener) => {
-        const connection = this.#connection(listener);
+        const post = openDelayLine() ?? ((deliver) => this.post(deliver));
+        const connection = this.#connection(listener, post);
         connection.isSilent = path.state === 'silent';
         path.connections.add(connection);
-        this.#posted.push(() => {
+        post(() => {
           if (path.state === 'cut') connection.sever('connection refused');
           else this.#servers.accept(connection, this.#nextAttempt++, host);
         });
@@ -118,8 +120,8 @@ export class TestEnsemble {
     };
   }
 
-  #connection(listener: ChannelListener): MemoryConnection {
-    return new MemoryConnection(listener, this.#nextPort++, (deliver) => this.#posted.push(deliver), this.#traits);
+  #connection(listener: ChannelListener, post: Post = (deliver) => this.post(deliver)): MemoryConnection {
+    return new MemoryConnection(listener, this.#nextPort++, post, this.#traits);
   }
 
   /** Breaks the client's connection, with all that is on its way, and refuses its next ones until `heal`. */
@@ -238,8 +240,17 @@ export class TestEnsemble {
 
   /** The committed data of a znode, read from the leader's memory. Without a leader there is none. Requires three members. */
   peek(path: string): Uint8Array | undefined {
-    if (!(this.#servers instanceof ThreeMembers)) throw new Error('peek requires an ensemble of three members');
-    return this.#servers.peek(path);
+    return this.#threeMembers('peek').peek(path);
+  }
+
+  /** Starts or ends the process of the member 1, 2 or 3. An election that this causes takes virtual time. Requires three members. */
+  setMemberRunning(serverId: number, isRunning: boolean): void {
+    this.#threeMembers('setMemberRunning').setRunning(serverId, isRunning);
+  }
+
+  #threeMembers(method: string): ThreeMembers {
+    if (!(this.#servers instanceof ThreeMembers)) throw new Error(`${method} requires an ensemble of three members`);
+    return this.#servers;
   }
 
   /** How many watches the servers keep for all clients together. */

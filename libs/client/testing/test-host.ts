@@ -13,6 +13,10 @@ export interface TestHostOptions {
   readonly monotonicOffsetMs?: number | undefined;
   /** Default: 0. */
   readonly wallClockOffsetMs?: number | undefined;
+  /** How fast both clocks of the host run. With 1.001, they gain a millisecond in every second. Default: 1. */
+  readonly clockRate?: number | undefined;
+  /** Draws the travel time of each message on the connections that this host opens. By default, messages take no time. */
+  readonly drawLatencyMs?: (() => number) | undefined;
 }
 
 /**
@@ -27,27 +31,35 @@ export class TestHost {
   readonly random: () => number;
   /** Changing it steps the wall clock, as NTP or an operator does. */
   wallClockOffsetMs: number;
+  readonly #timers: VirtualTimers;
+  readonly #drawLatencyMs: (() => number) | undefined;
   #state: 'running' | 'frozen' | 'crashed' = 'running';
   #dueTimers: (() => void)[] = [];
   #events: (() => void)[] = [];
 
   constructor(
     { random, timers, transport }: { random: () => number; timers: VirtualTimers; transport: Transport },
-    { monotonicOffsetMs = 0, wallClockOffsetMs = 0 }: TestHostOptions,
+    { clockRate = 1, drawLatencyMs, monotonicOffsetMs = 0, wallClockOffsetMs = 0 }: TestHostOptions,
   ) {
+    const bootMs = timers.nowMs();
+    const driftMs = (): number => (timers.nowMs() - bootMs) * (clockRate - 1);
+    // Rounding up keeps the timers of all hosts on whole milliseconds, so that they share the steps of the simulation.
+    const trueDelayMs = (delayMs: number): number => (clockRate === 1 ? delayMs : Math.ceil(delayMs / clockRate));
+    this.#timers = timers;
+    this.#drawLatencyMs = drawLatencyMs;
     this.random = random;
     this.wallClockOffsetMs = wallClockOffsetMs;
     this.transport = { connect: (address, listener) => transport.connect(address, this.#listen(listener)) };
     this.clock = new HostClock({
-      nowMs: () => timers.nowMs() + monotonicOffsetMs,
-      wallClockMs: () => timers.trueWallClockMs + this.wallClockOffsetMs,
+      nowMs: () => timers.nowMs() + monotonicOffsetMs + driftMs(),
+      wallClockMs: () => timers.trueWallClockMs + this.wallClockOffsetMs + Math.floor(driftMs()),
       setTimeout: (run, delayMs) => {
         const timer: HostTimer = { inner: undefined, isCleared: false };
         timer.inner = timers.setTimeout(() => {
           this.#run(this.#dueTimers, () => {
             if (!timer.isCleared) run();
           });
-        }, delayMs);
+        }, trueDelayMs(delayMs));
         return timer;
       },
       clearTimeout: (timer) => {
@@ -62,6 +74,21 @@ export class TestHost {
 
   get hasCrashed(): boolean {
     return this.#state === 'crashed';
+  }
+
+  /**
+   * Returns the function that delays the messages of one new connection, or `undefined` if the host's messages take no time.
+   * No message overtakes an earlier one, as in TCP.
+   */
+  openDelayLine(): ((arrive: () => void) => void) | undefined {
+    const drawLatencyMs = this.#drawLatencyMs;
+    if (drawLatencyMs === undefined) return undefined;
+    let lastArrivalMs = 0;
+    return (arrive) => {
+      const nowMs = this.#timers.nowMs();
+      lastArrivalMs = Math.max(lastArrivalMs, Math.ceil(nowMs + drawLatencyMs()));
+      this.#timers.setTimeoutAt(arrive, lastArrivalMs);
+    };
   }
 
   /** Hands input to the process: at once if it runs, when it resumes if it is frozen, and never after a crash. */

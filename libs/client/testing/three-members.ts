@@ -59,6 +59,11 @@ export class ThreeMembers implements TestServers {
     this.#ensemble.changeLeader();
   }
 
+  setRunning(serverId: number, isRunning: boolean): void {
+    if (!isRunning) this.#sever((member) => member.serverId === serverId);
+    this.#ensemble.setRunning(serverId, isRunning);
+  }
+
   #sever(isGone: (member: MemoryMember) => boolean): void {
     this.#leader = undefined;
     for (const [connection, member] of this.#connections) {

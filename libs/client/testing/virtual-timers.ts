@@ -11,6 +11,8 @@ interface Timer {
 export class VirtualTimers implements Timers {
   #nowMs = 1_000_000;
   readonly #timers = new Set<Timer>();
+  /** No timer is due before this time. Most steps of a simulation have no due timer, and this spares them the search. */
+  #earliestMs = Infinity;
   #deferred: (() => void)[] = [];
 
   /** What an operator or NTP has added to the wall clock. */
@@ -32,8 +34,14 @@ export class VirtualTimers implements Timers {
   }
 
   setTimeout(run: () => void, delayMs: number): unknown {
-    const timer: Timer = { atMs: this.#nowMs + Math.max(delayMs, 0), run };
+    return this.setTimeoutAt(run, this.#nowMs + Math.max(delayMs, 0));
+  }
+
+  /** Timers with the same time run in the order in which they were set. */
+  setTimeoutAt(run: () => void, atMs: number): unknown {
+    const timer: Timer = { atMs, run };
     this.#timers.add(timer);
+    this.#earliestMs = Math.min(this.#earliestMs, atMs);
     return timer;
   }
 
@@ -55,8 +63,10 @@ export class VirtualTimers implements Timers {
 
   /** Runs the timers whose time has come, in order. Says whether there were any. */
   runDue(): boolean {
+    if (this.#earliestMs > this.#nowMs) return false;
     const due = [...this.#timers].filter(({ atMs }) => atMs <= this.#nowMs).sort((a, b) => a.atMs - b.atMs);
     for (const timer of due) if (this.#timers.delete(timer)) timer.run();
+    this.#earliestMs = this.nextDueMs;
     return due.length > 0;
   }
 

@@ -111,6 +111,13 @@ export class MemoryEnsemble {
     this.start();
   }
 
+  /** Starts or ends the process of one member. Unlike `start`, it does not wait for a leader, because there may be no quorum. */
+  setRunning(serverId: number, isRunning: boolean): void {
+    const member = this.#members.find((each) => each.serverId === serverId)!;
+    if (isRunning) member.start(this.#othersThan(member));
+    else member.crash(this.#othersThan(member));
+  }
+
   /** Cuts one member off from the others, or none. Its clients stay connected until it notices. */
   isolate(member: MemoryMember | undefined): void {
     this.#network.isolate(member?.serverId);
