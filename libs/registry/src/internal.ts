@@ -40,6 +40,7 @@ export { takesWork } from './instance/instance.js';
 export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE } from './instance/named-ports.js';
 export { limits } from './instance/limits.js';
 export { type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
+export { largeFleet } from './lease/large-fleet.js';
 export { isLeasedInstance } from './lease/replacement.js';
 export type { RegistrationRef } from './lease/lease-table.js';
 export { HealthChecker } from './health/health-checker.js';

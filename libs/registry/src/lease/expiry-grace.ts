@@ -1,11 +1,11 @@
-const GRACE_MS_PER_LEASE = 1;
+import { largeFleet } from './large-fleet.js';
+
 const GRACE_MS_MAX = 60_000;
 /** How long a grace lasts after leases were last seen to move. */
 const AFTER_MOVES_MS = 20_000;
 /** Behind a balancer of single requests, leases seem to move all the time, so prolonging has a bound that fits the fleet. */
 const PROLONGED_FACTOR_MAX = 5;
-/** With so many writes of records by all platforms within `MOVING_MS`, leases count as moving. */
-const MOVING_WRITES_MIN = 100;
+/** The period in which `largeFleet.movingWritesMin` is counted. */
 const MOVING_MS = 2000;
 
 /**
@@ -24,7 +24,7 @@ export class ExpiryGrace {
 
   begin(nowMs: number, leaseCount: number): void {
     if (!this.isActive(nowMs)) [this.#begunAtMs, this.#lengthMs] = [nowMs, 0];
-    this.#baseMs = Math.min(leaseCount * GRACE_MS_PER_LEASE, GRACE_MS_MAX);
+    this.#baseMs = Math.min(leaseCount * largeFleet.graceMsPerLease, GRACE_MS_MAX);
     this.#lengthMs = Math.max(this.#lengthMs, this.#baseMs);
     this.#untilMs = Math.max(this.#untilMs, nowMs + this.#baseMs);
   }
@@ -43,7 +43,7 @@ export class ExpiryGrace {
   /** Any platform has written the record of a lease. */
   recordWritten(nowMs: number): void {
     if (nowMs - this.#writes.sinceMs > MOVING_MS) this.#writes = { count: 0, sinceMs: nowMs };
-    if ((this.#writes.count += 1) < MOVING_WRITES_MIN) return;
+    if ((this.#writes.count += 1) < largeFleet.movingWritesMin) return;
     this.moved(nowMs);
     this.prolong(nowMs);
   }

@@ -3,25 +3,21 @@ import { noneIfMissing } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { Registry } from '../registry.js';
 import type { ServiceView } from '../watch/service-view.js';
+import { largeFleet } from './large-fleet.js';
 import type { LeaseTable } from './lease-table.js';
 import type { LeaseWrites } from './lease-writes.js';
 import { adoptOrphans } from './orphans.js';
 import type { WorkQueue } from './work-queue.js';
 
-/** Reads that are under way at once. */
-const BATCH = 500;
-/**
- * Up to this many leases, those of a dead platform are taken over at once. More wait for their heartbeats, which move them anyway, and half
- * of the time to another platform than a takeover would. They do not expire meanwhile.
- */
-const PROMPT_TAKEOVER_MAX = 10_000;
-const TAKEOVER_DELAY_MS_PER_LEASE = 0.3;
 const TAKEOVER_DELAY_MS_MAX = 30_000;
 const TAKEOVER_RETRY_MS = 5000;
 
 /** How long a takeover waits, with so many leases at all platforms. */
 export function takeoverDelayMs(leaseCount: number): number {
-  return Math.min(TAKEOVER_DELAY_MS_MAX, Math.max(0, leaseCount - PROMPT_TAKEOVER_MAX) * TAKEOVER_DELAY_MS_PER_LEASE);
+  return Math.min(
+    TAKEOVER_DELAY_MS_MAX,
+    Math.max(0, leaseCount - largeFleet.promptTakeoverMax) * largeFleet.takeoverDelayMsPerLease,
+  );
 }
 
 export interface ComparisonDependencies {
@@ -166,7 +162,7 @@ export class LeaseComparisons {
 }
 
 async function inBatches(leaseIds: readonly string[], work: (leaseId: string) => Promise<void>): Promise<void> {
-  for (let start = 0; start < leaseIds.length; start += BATCH) {
-    await Promise.all(leaseIds.slice(start, start + BATCH).map(work));
+  for (let start = 0; start < leaseIds.length; start += largeFleet.readsAtOnce) {
+    await Promise.all(leaseIds.slice(start, start + largeFleet.readsAtOnce).map(work));
   }
 }

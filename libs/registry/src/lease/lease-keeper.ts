@@ -19,6 +19,7 @@ import {
   renewed,
   renewInMemory,
 } from './known-lease.js';
+import { largeFleet } from './large-fleet.js';
 import { changedRecord, checkTtl, leaseOf, type LeaseRecord, withSilence } from './lease-record.js';
 import { isHeld } from './lease-state.js';
 import type { RegistrationRef } from './lease-table.js';
@@ -28,8 +29,6 @@ import { LeaseWrites, type WriteOutcome } from './lease-writes.js';
 /** A platform that is not the keeper writes a renewal at most so often in the lease's time. */
 const WRITES_PER_TTL = 3;
 const TRIES_MAX = 8;
-/** With so many renewals waiting for their write, a caller would wait a second or more. */
-const BACKLOG_MIN = 1000;
 /** Writes count as succeeding for so long after one has. */
 const PROGRESS_MS = 2000;
 const NO_OWNERS: ReadonlySet<string> = new Set();
@@ -177,7 +176,7 @@ export class LeaseKeeper {
    */
   renewBehind(registration: RegistrationRef): Lease | undefined {
     const { grace, notices, work } = this.#upkeep;
-    if (work.backlog < BACKLOG_MIN) return undefined;
+    if (work.backlog < largeFleet.backlogMin) return undefined;
     const nowMs = this.#timers.nowMs();
     notices.send(nowMs);
     if (!grace.isActive(nowMs) || nowMs - this.#renewalWrittenAtMs > PROGRESS_MS) return undefined;

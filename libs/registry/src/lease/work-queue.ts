@@ -1,7 +1,6 @@
 import { Queue } from '@corral/primitives';
+import { largeFleet } from './large-fleet.js';
 
-/** Enough to keep the ensemble busy, and few enough that other requests on the same connection wait only milliseconds. */
-const RUNNING_MAX = 256;
 /** Every round trip of a waiting caller is behind these tasks, and their replies make the turns of the event loop long. */
 const RUNNING_WHILE_ACCEPTING_MAX = 8;
 
@@ -49,6 +48,6 @@ export class WorkQueue {
   }
 
   get #hasRoom(): boolean {
-    return this.#running < (this.#isAccepting() ? RUNNING_WHILE_ACCEPTING_MAX : RUNNING_MAX);
+    return this.#running < (this.#isAccepting() ? RUNNING_WHILE_ACCEPTING_MAX : largeFleet.runningTasksMax);
   }
 }
