@@ -51,9 +51,15 @@ export function simulatedListeners(
 ): Listeners {
   return {
     http: async (application, address, port) => {
+      const fastify = application.getHttpAdapter().getInstance();
+      let closePort = (): void => undefined;
+      // A real server accepts no connection once it closes. This one would, and would answer from modules that have shut down.
+      fastify.addHook('onClose', async () => closePort());
       await application.init();
-      await application.getHttpAdapter().getInstance().ready();
-      network.listen(host, { address, port }, (socket) => application.getHttpServer().emit('connection', socket));
+      await fastify.ready();
+      closePort = network.listen(host, { address, port }, (socket) =>
+        application.getHttpServer().emit('connection', socket),
+      );
       return port;
     },
     grpc: {
