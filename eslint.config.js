@@ -132,6 +132,25 @@ export default tseslint.config(
     },
   },
   {
+    // A judge that asks the product what is right passes whatever the product does.
+    files: ['test/virtual/fleet/{world,judges}/**/*.ts'],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            {
+              regex: '^@corral/(?![^/]+/testing$)|/corral/',
+              allowTypeImports: true,
+              message:
+                'The world and its judges take no rule from the product. Call it from a file in corral/ instead.',
+            },
+          ],
+        },
+      ],
+    },
+  },
+  {
     files: unitTests,
     rules: {
       'no-restricted-properties': [

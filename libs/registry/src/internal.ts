@@ -14,6 +14,7 @@ export {
 export { whole as checkWholeField } from './check-value.js';
 export { CheckReports, storeReport } from './checks/check-reports.js';
 export { allChecks, hasChecks } from './checks/check-results.js';
+export { InstanceChecks } from './checks/instance-checks.js';
 export { writeResult } from './checks/write-result.js';
 export {
   CONSUL_PREFIX,

@@ -1,5 +1,5 @@
 /**
- * Long fault runs with fresh seeds: `npm run soak -- [--minutes 60] [--seed N] [--only TEXT] [--faults 29] [--seeds 10000]`.
+ * Long fault runs with fresh seeds: `npm run soak -- [--minutes 60] [--seed N] [--only TEXT] [--faults 29] [--seeds 3000]`.
  * Rounds repeat until the time is over; one always runs. Each step prints the command that repeats it,
  * and `--only` selects the steps whose command contains the text.
  * `--only fleet [--instances 10000] [--pace 1]` runs one fleet under churn for the whole time instead, and is not part of the rounds.
@@ -17,7 +17,6 @@ interface Step {
 }
 
 const SEED_MAX = 2 ** 30;
-const SEEDS_PER_BATCH = 200;
 const SEEDS_PER_ROUND = 600;
 
 /** Steps that are programs of their own, below `test/dist`. */
@@ -26,14 +25,8 @@ const programsOf = (seed: number, { faults, seeds }: { readonly faults: string; 
     (run) => `ecosystem/databases/${run} ${seed} ${faults}`,
   ),
   `bench/soak/rollouts/main.js ${seed}`,
-  ...['rollouts', 'instances', 'timeline'].flatMap((name) => [
-    `virtual/simulation/${name}/main.js --mutants`,
-    // In batches, so that no process grows for hours.
-    ...Array.from({ length: Math.ceil(Number(seeds) / SEEDS_PER_BATCH) }, (_, index) => {
-      const done = index * SEEDS_PER_BATCH;
-      return `virtual/simulation/${name}/main.js --seed ${seed + done} --count ${Math.min(SEEDS_PER_BATCH, Number(seeds) - done)}`;
-    }),
-  ]),
+  'virtual/fleet/main.js --mutants',
+  `virtual/fleet/main.js --seed ${seed} --count ${seeds}`,
 ];
 
 const stepsOf = (seed: number): Step[] => [
@@ -88,7 +81,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     only: { type: 'string', default: '' },
     faults: { type: 'string', default: '29' },
-    seeds: { type: 'string', default: '10000' },
+    seeds: { type: 'string', default: '3000' },
     instances: { type: 'string', default: '10000' },
     pace: { type: 'string', default: '1' },
   },

@@ -1,0 +1,44 @@
+/** The few things that the product takes from its process instead of its host. A run replaces them, so that it stays in virtual time. */
+import { systemTimers } from '@corral/client';
+import { largeFleet } from '@corral/registry/internal';
+import type { Servers } from './servers.js';
+
+/** The thresholds of a registry in which each lease counts as a thousand. Limits of concurrency shrink as far as they can. */
+const SCALED_DOWN: typeof largeFleet = {
+  graceMsPerLease: largeFleet.graceMsPerLease * 1000,
+  takeoverDelayMsPerLease: largeFleet.takeoverDelayMsPerLease * 1000,
+  promptTakeoverMax: 4,
+  movingWritesMin: 2,
+  backlogMin: 1,
+  runningTasksMax: 1,
+  readsAtOnce: 2,
+};
+
+/** Returns how to restore the process. */
+export function enterSandbox({ logs, world }: Servers): () => void {
+  const { clock } = world.cluster;
+  const restores = [
+    override(largeFleet, world.plan.actsLarge ? SCALED_DOWN : {}),
+    // The Nest module times its shutdown with these.
+    override(systemTimers, {
+      nowMs: () => clock.nowMs(),
+      setTimeout: (run, delayMs) => clock.setTimeout(run, delayMs),
+      clearTimeout: (timer) => clock.clearTimeout(timer),
+    }),
+    // Commands print their results here.
+    override(process.stdout, { write: (text: unknown) => logs.push(() => String(text)) > 0 }),
+  ];
+  const hostName = process.env['CORRAL_HOST_NAME'];
+  process.env['CORRAL_HOST_NAME'] = 'elsewhere';
+  return () => {
+    for (const restore of restores) restore();
+    if (hostName === undefined) delete process.env['CORRAL_HOST_NAME'];
+    else process.env['CORRAL_HOST_NAME'] = hostName;
+  };
+}
+
+function override<T extends object>(target: T, changes: Partial<T>): () => void {
+  const originals = Object.fromEntries(Object.keys(changes).map((key) => [key, target[key as keyof T]]));
+  Object.assign(target, changes);
+  return () => void Object.assign(target, originals);
+}

@@ -1,0 +1,84 @@
+/** Planned work fails no call. The operator never takes the last instance away by hand, so only a fault excuses a failed call. */
+import type { Call } from '../world/caller.js';
+import { type Interval, isOpen, overlaps } from '../world/interval.js';
+import type { CallerPlan } from '../world/plan.js';
+import { describeProcess, type Process } from '../world/process.js';
+import type { Truth } from '../world/truth.js';
+import { type Circumstance, circumstancesOf, Violation } from '../world/violation.js';
+import { circumstancesOfProgram } from './circumstances.js';
+
+/** After a fault of the servers, every caller has caught up within this time. */
+const SERVER_RECOVERY_MS = 20_000;
+/** A process that has died or fallen ill is out of every view within this time, and one that has recovered is back. */
+const PROCESS_RECOVERY_MS = 50_000;
+/** A machine that is switched on has replaced the registrations of its dead processes within this time. */
+const RESTART_MS = 12_000;
+
+const ROUTES: Readonly<Record<CallerPlan['route'], readonly Circumstance[]>> = {
+  pool: ['through a pool'],
+  DNS: ['through DNS'],
+  nginx: ['through a proxy', 'through nginx'],
+  Envoy: ['through a proxy', 'through Envoy'],
+  'Envoy with TCP': ['through a proxy', 'through Envoy', 'kept connection'],
+};
+
+const FAILURES: Readonly<Record<Call['answer'], readonly Circumstance[]>> = {
+  cut: ['call was cut'],
+  refused: ['nothing listened'],
+  unreachable: ['nothing listened'],
+  'not ready': ['not ready'],
+  'no instance': ['no instance'],
+  ill: [],
+  ok: [],
+};
+
+export function checkFailedCall(truth: Truth, call: Call): void {
+  const { answer, caller, process } = call;
+  const serverFaults = [...truth.outages, ...truth.platformFaults.flat()];
+  if (serverFaults.some((each) => overlaps({ ...each, toMs: each.toMs + SERVER_RECOVERY_MS }, call))) return;
+  const all = truth.instancesOf(caller.application);
+  const usable = all.filter(({ version }) => (caller.version ?? version) === version);
+  // A balancer that has been refused has tried the other instances too.
+  const involved = process === undefined || answer === 'refused' ? usable : [process];
+  if (involved.some((each) => wasTroubled(each, call))) return;
+  // The operator has put the machine back before it worked, and Corral cannot know that until the registration has expired.
+  const isUndoneEarly = process?.machine.evacuations.every(({ liftAskedAtMs }) => liftAskedAtMs <= call.toMs);
+  const downtime = process?.machine.downtimes.at(-1);
+  if (isUndoneEarly === true && downtime !== undefined && downtime.toMs + RESTART_MS >= call.fromMs) return;
+
+  const live = usable.filter(({ life }) => isOpen(life));
+  const subjects = process === undefined ? live : [process];
+  const isEvacuated = ({ machine }: Process): boolean =>
+    machine.evacuations.some(({ askedAtMs, liftedAtMs }) =>
+      overlaps({ fromMs: askedAtMs, toMs: liftedAtMs + SERVER_RECOVERY_MS }, call),
+    );
+  const isSwitchedOff = process?.machine.downtimes.some((each) => overlaps(each, call));
+  throw new Violation(
+    'NoFailedCall',
+    `a call through ${caller.route} ${process === undefined ? '' : `to ${describeProcess(process)} `}failed: ${answer}`,
+    [
+      ...ROUTES[caller.route],
+      ...FAILURES[answer],
+      ...new Set(subjects.flatMap(circumstancesOfProgram)),
+      ...circumstancesOf({
+        filtered: caller.version !== undefined,
+        'switched off': isSwitchedOff,
+        'stopped gracefully':
+          process !== undefined && !isSwitchedOff && !isOpen(process.fitness.at(-1)) && process.fitness.length > 0,
+        'host was being evacuated': (process === undefined ? usable : subjects).some(isEvacuated),
+        'another stop was approved': truth.approvedStops.some((each) => overlaps(each, call)),
+        'undone while cut off': process === undefined && live.some(({ cutOffs }) => cutOffs.length > 0),
+      }),
+    ],
+  );
+}
+
+/** Whether a fault has lately killed the process, made it ill, or cut it off while its machine was in service. */
+function wasTroubled({ cutOffs, death, illnesses, life, machine }: Process, call: Interval): boolean {
+  const troubles = [
+    ...illnesses.map(({ fromMs, toMs }) => ({ fromMs: Math.min(fromMs, call.toMs), toMs })),
+    ...cutOffs.filter((each) => !machine.downtimes.some(({ fromMs }) => fromMs === each.fromMs)),
+    ...(death === 'killed' || death === 'vanished' ? [{ fromMs: life.toMs, toMs: life.toMs }] : []),
+  ];
+  return troubles.some(({ fromMs, toMs }) => overlaps({ fromMs, toMs: toMs + PROCESS_RECOVERY_MS }, call));
+}

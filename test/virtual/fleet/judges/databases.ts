@@ -1,0 +1,172 @@
+/** Databases keep committing, and lose nothing. */
+import type { DatabaseEvent, DatabaseGroup } from '../world/database.js';
+import { inSeconds } from '../world/interval.js';
+import { type Circumstance, Violation } from '../world/violation.js';
+import type { World } from '../world/world.js';
+
+/** The default session timeout of an agent. */
+const SESSION_MS = 10_000;
+/** The longest pause that an application may see if nothing has failed, or only something that the primary does not need. */
+const PAUSE_MS = 4000;
+/** A standby counts as a full member when it has replicated for this long. */
+const JOINING_MS = 5000;
+
+/** The longest gap in commits after one event in a whole group that has a standby to spare. */
+const GAP_MS: Readonly<Record<DatabaseEvent['kind'], number>> = {
+  'agent restarts': PAUSE_MS,
+  'busy disk': PAUSE_MS,
+  'Corral is down': PAUSE_MS,
+  'leader changes': PAUSE_MS,
+  'replay is stuck': PAUSE_MS,
+  'standby dies': PAUSE_MS,
+  'standby lags': PAUSE_MS,
+  switchover: PAUSE_MS,
+  'agent of the primary fails': 2 * SESSION_MS,
+  'primary dies': 2 * SESSION_MS,
+  'primary loses Corral': 2 * SESSION_MS,
+  'disk hangs': 3 * SESSION_MS,
+  'replication is cut': 3 * SESSION_MS,
+};
+
+/** These events leave the primary alone, so it must stay the primary. */
+const HARMLESS: readonly DatabaseEvent['kind'][] = [
+  'busy disk',
+  'leader changes',
+  'replay is stuck',
+  'standby dies',
+  'standby lags',
+];
+
+const CIRCUMSTANCES: Partial<Record<DatabaseEvent['kind'], Circumstance>> = {
+  'Corral is down': 'Corral was down',
+  'disk hangs': 'disk hung',
+  'replay is stuck': 'replay was stuck',
+  'replication is cut': 'replication was cut',
+};
+
+export class DatabaseJudge {
+  readonly #world: World;
+  readonly #group: DatabaseGroup;
+  #commitCount = 0;
+  #promotionCount = 0;
+  #timelineMax = 0;
+  #wholeSinceMs = Infinity;
+  /** The last time at which the group had been whole for a while. It is `undefined` until the group has formed. */
+  #settledAtMs: number | undefined;
+  /** The death of a primary that the world caused because the status said "ready". */
+  #trustedDeath: DatabaseEvent | undefined;
+  #reportedGapFromMs: number | undefined;
+
+  constructor(world: World, group: DatabaseGroup) {
+    this.#world = world;
+    this.#group = group;
+  }
+
+  /** Whether the group has been whole for a while, and commits. */
+  get isSettled(): boolean {
+    return this.#wholeSinceMs + JOINING_MS <= this.#world.nowMs;
+  }
+
+  /** Notes that this death follows a status that said "ready to fail over". */
+  expectSurvival(death: DatabaseEvent): void {
+    this.#trustedDeath = death;
+  }
+
+  /** Runs after each round of writes. */
+  check(): void {
+    const world = this.#world;
+    const lastCommitMs = this.#group.commits.at(-1)?.atMs ?? 0;
+    const isWhole = this.#group.isWhole && lastCommitMs === world.nowMs;
+    this.#wholeSinceMs = isWhole ? Math.min(this.#wholeSinceMs, world.nowMs) : Infinity;
+    if (this.isSettled) this.#settledAtMs = world.nowMs;
+    world.judge(() => this.#checkCommits());
+    world.judge(() => this.#checkPromotions());
+    world.judge(() => this.#checkGap(lastCommitMs));
+  }
+
+  #checkCommits(): void {
+    const { commits } = this.#group;
+    for (const { server, timeline } of commits.slice(this.#commitCount)) {
+      this.#commitCount += 1;
+      if (timeline < this.#timelineMax) {
+        throw new Violation(
+          'OnePrimary',
+          `${server.id} commits on timeline ${timeline}, after a commit on ${this.#timelineMax}`,
+        );
+      }
+      this.#timelineMax = timeline;
+    }
+  }
+
+  #checkPromotions(): void {
+    const { commits, promotions, servers, synchronousCount } = this.#group;
+    for (const { server } of promotions.slice(this.#promotionCount)) {
+      this.#promotionCount += 1;
+      this.#world.count('promotions');
+      const other = servers.find((each) => each !== server && each.state === 'primary');
+      if (other !== undefined)
+        throw new Violation('OnePrimary', `${server.id} was promoted while ${other.id} accepts writes`);
+      if (this.#settledAtMs === undefined) continue;
+      const kinds = this.#recentEvents().map(({ kind }) => kind);
+      // An asynchronous group may lose writes in a failure, but not in planned work.
+      const isPlanned = kinds.every((kind) => kind === 'switchover' || kind === 'agent restarts');
+      const present = new Set(server.log);
+      const owed = commits.filter(({ atMs }) => synchronousCount > 0 || (isPlanned && atMs >= this.#settledAtMs!));
+      const lostCount = owed.filter(({ write }) => !present.has(write)).length;
+      if (lostCount > 0)
+        throw new Violation('NoLostCommit', `${server.id} was promoted without ${lostCount} acknowledged writes`);
+      // A standby that nothing worse than lag has befallen answers in every failover, so it must not be passed over.
+      const better = servers.find(
+        (each) =>
+          each.state === 'standby' &&
+          each.timeline === server.history.at(-1)?.timeline &&
+          each.log.length > Number(server.history.at(-1)!.offset),
+      );
+      const isPlainFailover =
+        kinds.every((kind) => kind === 'standby lags' || kind === 'primary dies') &&
+        kinds.filter((kind) => kind === 'primary dies').length === 1;
+      if (better !== undefined && isPlainFailover && better !== promotions.at(-2)?.server) {
+        throw new Violation('MostAdvanced', `${server.id} was promoted, although ${better.id} has more of the log`);
+      }
+      if (kinds.every((kind) => HARMLESS.includes(kind))) {
+        throw new Violation(
+          'NoNeedlessFailover',
+          `${server.id} was promoted after ${kinds.join(' and ') || 'nothing'}`,
+        );
+      }
+    }
+  }
+
+  #checkGap(lastCommitMs: number): void {
+    if (this.#settledAtMs === undefined || this.#reportedGapFromMs === lastCommitMs) return;
+    const events = this.#recentEvents();
+    const last = events.at(-1);
+    const isTrusted = last !== undefined && last === this.#trustedDeath;
+    const gapMs = this.#world.nowMs - Math.max(lastCommitMs, isTrusted ? last.fromMs : 0);
+    if (gapMs <= (isTrusted ? 3 * SESSION_MS : this.#gapMsMax(events))) return;
+    this.#reportedGapFromMs = lastCommitMs;
+    const after = events.map(({ kind }) => `"${kind}"`).join(' and ') || 'nothing';
+    throw new Violation(
+      isTrusted ? 'ReadyIsTrue' : 'CommitGap',
+      `nothing was committed for ${inSeconds(gapMs)} after ${after}${isTrusted ? ', although the status had said "ready"' : ''}`,
+      events.flatMap(({ kind }) => CIRCUMSTANCES[kind] ?? []),
+    );
+  }
+
+  /** Nothing is promised after two events at once, or after the loss of a server that every commit needs. */
+  #gapMsMax([event, another]: readonly DatabaseEvent[]): number {
+    if (event === undefined) return PAUSE_MS;
+    if (another !== undefined) return Infinity;
+    const { servers, synchronousCount } = this.#group;
+    // Without synchronous standbys, nothing but its lease keeps a primary from running beside its successor.
+    if (event.kind === 'Corral is down') return synchronousCount > 0 ? PAUSE_MS : Infinity;
+    const canSpareOne = servers.length - 2 >= synchronousCount;
+    return canSpareOne || event.kind === 'switchover' || event.kind === 'leader changes'
+      ? GAP_MS[event.kind]
+      : Infinity;
+  }
+
+  #recentEvents(): DatabaseEvent[] {
+    return this.#group.events.filter(({ toMs }) => toMs >= this.#settledAtMs!);
+  }
+}

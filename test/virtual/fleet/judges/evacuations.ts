@@ -1,0 +1,47 @@
+/** An evacuation leaves Corral working, and is not refused when it is plainly safe. `calls.ts` judges what it does to callers. */
+import { isOpen } from '../world/interval.js';
+import type { Drain, Machine } from '../world/process.js';
+import { circumstancesOf, Violation } from '../world/violation.js';
+import type { World } from '../world/world.js';
+
+/** An instance that has been fit for this long is known as healthy, whatever its check. */
+const SETTLED_MS = 25_000;
+
+/** Runs when a machine with a member has been switched off. */
+export function checkQuorum({ machines, plan }: World): void {
+  const down = machines.filter(({ downtimes }) => isOpen(downtimes.at(-1)));
+  if (down.length < 2) return;
+  throw new Violation(
+    'QuorumSurvives',
+    `${down.map(({ name }) => name).join(' and ')} were switched off with Corral's consent, and each runs one of the three members`,
+    circumstancesOf({ 'member under another name': plan.members === 'by another name' }),
+  );
+}
+
+/** Runs when `corral evacuate` has not exited with 0. */
+export function checkRefusal({ machines, nowMs, plan, truth }: World, machine: Machine, evacuation: Drain): void {
+  const sinceMs = evacuation.askedAtMs - SETTLED_MS;
+  const hasOtherWork = [
+    ...machines
+      .flatMap(({ evacuations }) => evacuations)
+      .filter((each) => each !== evacuation)
+      .map(({ liftedAtMs }) => liftedAtMs),
+    ...truth.approvedStops.map(({ toMs }) => toMs + 60_000),
+  ].some((endMs) => endMs > sinceMs);
+  const isPlainFleet =
+    plan.faultIntervalMs === Infinity &&
+    plan.database === undefined &&
+    plan.members !== 'by another name' &&
+    plan.callers.every(({ route, version }) => route !== 'Envoy with TCP' && version === undefined) &&
+    truth.processes.every(({ hasOwnHostName }) => !hasOwnHostName);
+  const settled = truth.processes.filter(({ drains, fitness }) => {
+    const fit = fitness.at(-1);
+    return drains.length === 0 && fit !== undefined && fit.fromMs < sinceMs && fit.toMs > nowMs;
+  });
+  const isHere = settled.map((each) => each.machine === machine);
+  if (hasOtherWork || !isPlainFleet || !isHere.includes(true) || !isHere.includes(false)) return;
+  throw new Violation(
+    'EvacuationGetsThrough',
+    `${machine.name} was not evacuated, although other machines have healthy instances`,
+  );
+}

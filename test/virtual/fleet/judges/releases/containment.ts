@@ -1,0 +1,152 @@
+/** A bad release stays small: who gets a release, how many it harms, and when it may skip the required strategy. */
+import { isOpen, overlaps } from '../../world/interval.js';
+import { describeProcess, isSupervised, type Process, type Run } from '../../world/process.js';
+import {
+  type Content,
+  contentIn,
+  DEFAULTS,
+  describeRelease,
+  flawFor,
+  holds,
+  type Release,
+} from '../../world/release.js';
+import type { Truth } from '../../world/truth.js';
+import { circumstancesOf, Violation } from '../../world/violation.js';
+import { isCalm, LATENCY_MS, mustBePresent, mustBePresentThroughout } from './presence.js';
+import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf } from './selection.js';
+
+const hasBeenStable = ({ isStaged, outcome }: Release): boolean => !isStaged || outcome?.kind === 'completed';
+
+/** A process runs only what was stable, or what a stage may select it for. Without faults, it does not start on a withdrawn release. */
+export function checkRun(truth: Truth, process: Process, run: Run): void {
+  for (const scope of [DEFAULTS, process.application]) {
+    const given = truth.releases
+      .filter((release) => release.scope === scope && holds(run.config, release, process))
+      .filter((release) => hasBeenStable(release) || maySelect(truth, release, process, run.fromMs));
+    if (given.length === 0) {
+      const { id } = contentIn(run.config, scope);
+      throw new Violation('Selection', `${describeProcess(process)} runs ${id}, but no stage may select it`);
+    }
+    const start = { fromMs: process.life.fromMs - LATENCY_MS, toMs: run.fromMs };
+    if (given.every(({ withdrawnAtMs }) => withdrawnAtMs < start.fromMs) && isCalm(truth, start, process)) {
+      const what = `${describeProcess(process)} runs ${describeRelease(given.at(-1)!)}, which was withdrawn before its start`;
+      throw new Violation('Withdrawal', what);
+    }
+    const [release] = given;
+    if (given.length > 1 || !release!.isStaged || release!.outcome !== undefined) continue;
+    checkStageSize(truth, release!, process.application, run.fromMs);
+    checkSuccessor(truth, release!, process, run);
+  }
+}
+
+/** No more processes run a release than the text of its stage allows. */
+function checkStageSize(truth: Truth, release: Release, application: string, nowMs: number): void {
+  const rollout = { fromMs: release.createdAtMs, toMs: nowMs };
+  const fleet = truth.subscribersOf(application).filter(({ life }) => overlaps(life, rollout));
+  const running = fleet.filter((each) => isOpen(each.life) && hasReceived(each, release, nowMs));
+  const size = sizeOf(truth, release.stages.length - 1, fleet);
+  if (running.length <= size) return;
+  const early = running.filter((each) => mustBePresentThroughout(truth, each, rollout));
+  throw new Violation(
+    'StageSize',
+    `${running.length} of ${fleet.length} processes of ${application} have ${describeRelease(release)}, and stage ${release.stages.length} allows ${size}`,
+    circumstancesOf({ 'joined during the stage': early.length <= size }),
+  );
+}
+
+/** A release that has crashed a known canary gets no further one in that application, unless that canary was restored and then stopped. */
+function checkSuccessor(truth: Truth, release: Release, process: Process, run: Run): void {
+  // A process that restarts for a release, or that was disturbed, may have been selected long before it runs the release.
+  const stage = { fromMs: release.stages.at(-1)!.fromMs, toMs: run.fromMs };
+  if (!run.isReload || isSupervised(process) || !isCalm(truth, stage, process)) return;
+  if (hasReceived(process, release, run.fromMs - 1) || mustSelect(truth, release.stages.length - 1, process)) return;
+  const victim = truth.subscribersOf(process.application).find((each) =>
+    each.runs.some((earlier) => {
+      const hasCrashed =
+        earlier.crashedBy === release.content && earlier.toMs > stage.fromMs && earlier.toMs < run.fromMs - LATENCY_MS;
+      const isKnown =
+        mustBePresent(truth, each, earlier.toMs) &&
+        isCalm(truth, { ...earlier, toMs: earlier.toMs + LATENCY_MS }, each);
+      const hasLeft = each.leavingAtMs < Infinity && each.hasGivenUp !== true;
+      return hasCrashed && isKnown && !hasLeft && each.replica !== process.replica;
+    }),
+  );
+  if (victim === undefined) return;
+  const what = `${describeRelease(release)} has crashed ${describeProcess(victim)}, and is now given to ${describeProcess(process)}`;
+  throw new Violation('Successor', what);
+}
+
+/** Only an emergency rollback, or a scope without a present process, skips the strategy. Neither restores a withdrawn release unasked. */
+export function checkRelease(truth: Truth, release: Release): void {
+  const { createdAtMs, isEmergency, isStaged, requestedAtMs, rollbackOf, scope } = release;
+  if (isEmergency) {
+    const restored = truth.release(scope, rollbackOf!)!;
+    if (restored.withdrawnAtMs === Infinity) return;
+    throw new Violation(
+      'Withdrawal',
+      `an emergency rollback has restored ${describeRelease(restored)}, which was withdrawn`,
+    );
+  }
+  const call = { fromMs: requestedAtMs, toMs: createdAtMs };
+  const present = truth.subscribersOf(scope).find((process) => mustBePresentThroughout(truth, process, call));
+  if (isStaged || present === undefined || truth.stages.length === 0) return;
+  const what = `${describeRelease(release)} skipped the strategy, although ${describeProcess(present)} is present`;
+  throw new Violation('RequiredStrategy', what);
+}
+
+/** Counts the replicas that each content has harmed. A staged release may harm its first canaries, and nobody after its rollout. */
+export class VictimJudge {
+  readonly #victims = new Map<Content, Set<Process>>();
+
+  constructor(private readonly truth: Truth) {}
+
+  check(process: Process, content: Content, nowMs: number): void {
+    const { truth } = this;
+    const victims = this.#victims.get(content) ?? new Set();
+    this.#victims.set(content, victims.add(process));
+    const [release, repeat] = truth.releases.filter((each) => each.content === content);
+    if (release?.isStaged !== true || repeat !== undefined) return;
+    const rollout = { fromMs: release.createdAtMs, toMs: Math.min(nowMs, release.stages.at(-1)!.toMs) };
+    if (release.outcome?.kind === 'completed') return this.#checkCompleted(release, process, rollout);
+
+    const fleet = truth.subscribersOf(process.application).filter(({ life }) => overlaps(life, rollout));
+    const exposed = fleet.filter((each) => isHarmedBy(release, each) && mustBePresentThroughout(truth, each, rollout));
+    const first = truth.stages.findIndex((stage) => canSelectAmong(stage, exposed));
+    // A flaw of one profile, or one that needs calls, may show only in a later stage. Only completing such a release is wrong.
+    const isPlain = content.isForProfile !== true && content.flaw!.needsCalls !== true;
+    const size = sizeOf(truth, first >= 0 && isPlain ? first : truth.stages.length - 1, fleet);
+    const own = [...victims].filter(({ application }) => application === process.application);
+    const countOf = (some: readonly Process[]): number => new Set(some.map(({ replica }) => replica)).size;
+    if (countOf(own) <= size) return;
+    const early = own.filter((each) => mustBePresent(truth, each, release.createdAtMs));
+    throw new Violation(
+      'Victims',
+      `${describeRelease(release)} has harmed ${countOf(own)} replicas of ${process.application}, and its first stage allows ${size}`,
+      circumstancesOf({ 'joined during the stage': countOf(early) <= size }),
+    );
+  }
+
+  /** Corral can find a flaw only in a process that it knew during the rollout. Nor can it know that a serving canary got no call. */
+  #checkCompleted(release: Release, process: Process, rollout: { fromMs: number; toMs: number }): void {
+    const { truth } = this;
+    if (!mustBePresentThroughout(truth, process, rollout)) return;
+    const canaries = truth
+      .subscribersOf(release.scope)
+      .filter((each) => hasReceived(each, release, rollout.toMs - LATENCY_MS));
+    const isDrained = ({ drains }: Process): boolean =>
+      drains.some(({ doneAtMs, liftAskedAtMs }) => doneAtMs <= rollout.fromMs && liftAskedAtMs >= rollout.toMs);
+    const wereDrained = canaries.length > 0 && canaries.every(isDrained);
+    if (release.content.flaw!.needsCalls === true && !wereDrained) return;
+    throw new Violation(
+      'Victims',
+      `${describeRelease(release)} has completed its rollout, and now harms ${describeProcess(process)}`,
+      circumstancesOf({
+        'one profile changed': release.content.isForProfile === true,
+        'canary was drained': release.content.flaw!.needsCalls === true,
+      }),
+    );
+  }
+}
+
+const isHarmedBy = ({ content }: Release, process: Process): boolean =>
+  flawFor(content, process) !== undefined && (content.isForProfile !== true || process.hasProfile);

@@ -1,0 +1,71 @@
+/**
+ * Bounds on what Corral can know. Between "must be present" and "may be present" either answer is right: a process is known only some
+ * time after its start, and its loss only after its time to live.
+ */
+import { type Interval, merged, overlaps } from '../../world/interval.js';
+import { isDirect, type Process } from '../../world/process.js';
+import type { Truth } from '../../world/truth.js';
+
+/** Without faults, a change reaches Corral or a process within this time. */
+export const LATENCY_MS = 3000;
+/** After a fault, clients have reconnected and repeated their reports within this time. */
+const RECOVERY_MS = 8000;
+/** A disturbance, with its recovery, that a process must outlast. Sessions last 10 s from the last heartbeat, and leases 30 s. */
+const TOLERATED_MS = { direct: 6000, hosted: 28_000 };
+/** A process that has gone is lost after at most this time without faults. */
+const LOST_AFTER_MS = { direct: 13_000, hosted: 45_000 };
+
+/** When faults may have kept a process, or without one any caller, from the servers. Ordered and disjoint. */
+export function disturbances(truth: Truth, process?: Process): Interval[] {
+  const outages = truth.outages.filter(({ of }) => of !== 'platforms' || process === undefined || !isDirect(process));
+  return merged(
+    [...outages, ...(process?.cutOffs ?? [])].map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + RECOVERY_MS })),
+  );
+}
+
+/** Whether no fault has touched the servers, or the link of this process. */
+export function isCalm(truth: Truth, interval: Interval, process?: Process): boolean {
+  const all = [...disturbances(truth), ...(process === undefined ? [] : disturbances(truth, process))];
+  return !all.some((each) => overlaps(each, interval));
+}
+
+/** It has had a calm moment to become known. Since then it has not left, was not replaced, and was not silent for its time to live. */
+export function mustBePresent(truth: Truth, process: Process, atMs: number): boolean {
+  const startMs = process.runs[0]?.fromMs;
+  if (startMs === undefined || process.leavingAtMs <= atMs || replacedAtMs(truth, process) <= atMs) return false;
+  const toleratedMs = TOLERATED_MS[isDirect(process) ? 'direct' : 'hosted'];
+  let isKnown = false;
+  let calmFromMs = startMs;
+  for (const { fromMs, toMs } of merged([
+    ...disturbances(truth, process),
+    { fromMs: process.life.toMs, toMs: Infinity },
+  ])) {
+    if (fromMs > atMs) break;
+    isKnown ||= fromMs - calmFromMs >= LATENCY_MS;
+    isKnown &&= Math.min(toMs, atMs) - fromMs <= toleratedMs;
+    calmFromMs = Math.max(calmFromMs, toMs);
+  }
+  return isKnown || atMs - calmFromMs >= LATENCY_MS;
+}
+
+export function mustBePresentThroughout(truth: Truth, process: Process, { fromMs, toMs }: Interval): boolean {
+  const gapEnds = disturbances(truth, process).map((each) => each.toMs);
+  const moments = [fromMs, toMs, ...gapEnds.filter((atMs) => atMs > fromMs && atMs < toMs)];
+  return moments.every((atMs) => mustBePresent(truth, process, atMs));
+}
+
+/** It has started, and Corral has not had the calm time to learn of its end. */
+export function mayBePresent(truth: Truth, process: Process, { fromMs, toMs }: Interval): boolean {
+  const { leavingAtMs, life } = process;
+  if (life.fromMs > toMs) return false;
+  const hasLeft = leavingAtMs < Infinity && isCalm(truth, { fromMs: leavingAtMs, toMs }, process);
+  if (hasLeft) return fromMs < life.toMs + LATENCY_MS;
+  const silence = { fromMs: fromMs - LOST_AFTER_MS[isDirect(process) ? 'direct' : 'hosted'], toMs };
+  return life.toMs > silence.fromMs || !isCalm(truth, silence, process);
+}
+
+/** When the next process with its name started. */
+export function replacedAtMs(truth: Truth, process: Process): number {
+  const later = truth.processes.slice(truth.processes.indexOf(process) + 1);
+  return later.find(({ name }) => name === process.name)?.life.fromMs ?? Infinity;
+}

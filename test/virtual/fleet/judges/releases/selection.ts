@@ -1,0 +1,77 @@
+/** Whom a stage selects, by nothing but its text and what the processes have received. */
+import type { Stage } from '../../world/plan.js';
+import type { Process } from '../../world/process.js';
+import { contentFor, DEFAULTS, holds, type Release } from '../../world/release.js';
+import type { Truth } from '../../world/truth.js';
+import { mustBePresentThroughout } from './presence.js';
+
+/** The manual calls a percentage approximate. A stage may exceed its share by chance, but not by a chance as small as this. */
+const CHANCE_MIN = 1e-6;
+
+const hasLabelsOf = ({ select }: Stage, { labels }: Process): boolean =>
+  Object.entries(select.labels ?? {}).every(([key, value]) => labels[key] === value);
+
+/** Stages are cumulative, so the earlier ones count too. */
+const upTo = (truth: Truth, stage: number): readonly Stage[] => truth.stages.slice(0, stage + 1);
+
+/** Whether the text leaves Corral no choice but to select the process. */
+export function mustSelect(truth: Truth, stage: number, process: Process): boolean {
+  return upTo(truth, stage).some((each) => (each.select.percent ?? 100) === 100 && hasLabelsOf(each, process));
+}
+
+/** Whether the text allows Corral to have selected the process in the stages that the release has reached. */
+export function maySelect(truth: Truth, release: Release, process: Process, nowMs: number): boolean {
+  const stages = upTo(truth, release.stages.length - 1);
+  if (stages.some((each) => hasLabelsOf(each, process))) return true;
+  // The last stage of a change of the defaults takes any canary in an application that has none with the labels.
+  if (release.scope !== DEFAULTS || stages.length < truth.stages.length) return false;
+  const during = { fromMs: release.stages.at(-1)!.fromMs, toMs: nowMs };
+  return !truth
+    .subscribersOf(process.application)
+    .some((each) => hasLabelsOf(stages.at(-1)!, each) && mustBePresentThroughout(truth, each, during));
+}
+
+/** Whether any of these processes has the labels of the stage. */
+export const canSelectAmong = (stage: Stage, processes: readonly Process[]): boolean =>
+  processes.some((each) => hasLabelsOf(stage, each));
+
+/** How many processes of one application a stage and those before it may select. That is at least one. */
+export function sizeOf(truth: Truth, stage: number, processes: readonly Process[]): number {
+  const sizes = upTo(truth, stage).map((each) => {
+    const count = new Set(processes.filter((process) => hasLabelsOf(each, process)).map(({ name }) => name)).size;
+    return Math.max(Math.min(1, count), mostByChance(count, (each.select.percent ?? 100) / 100));
+  });
+  return Math.max(
+    1,
+    sizes.reduce((sum, size) => sum + size),
+  );
+}
+
+/** The most successes that `count` independent trials plausibly have. */
+export function mostByChance(count: number, probability: number): number {
+  let tail = 0;
+  for (let successes = count, ways = 1; successes > 0; successes -= 1) {
+    tail += ways * probability ** successes * (1 - probability) ** (count - successes);
+    if (tail >= CHANCE_MIN) return successes;
+    ways = (ways * successes) / (count - successes + 1);
+  }
+  return 0;
+}
+
+/** Whether the release gives the process another content than the release that was stable before it. */
+export function isNewsTo(truth: Truth, process: Process, release: Release): boolean {
+  const before = truth.states.get(release.scope)!.findLast(({ stable }) => stable < release.number);
+  return (
+    before === undefined ||
+    contentFor(truth.release(release.scope, before.stable)!, process) !== contentFor(release, process)
+  );
+}
+
+/** Whether the process had begun to run the release, or rejected it, by then. A rollback repeats a content, so it leaves no such trace. */
+export function hasReceived(process: Process, release: Release, byMs: number): boolean {
+  if (release.rollbackOf !== undefined || contentFor(release, process) !== release.content) return false;
+  return (
+    process.runs.some(({ config, fromMs }) => fromMs <= byMs && holds(config, release, process)) ||
+    process.rejections.some(({ atMs, config }) => atMs <= byMs && holds(config, release, process))
+  );
+}

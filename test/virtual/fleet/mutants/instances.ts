@@ -1,0 +1,66 @@
+/** Each mutant takes one rule out of the product. */
+import { TreeCache } from '@corral/recipes';
+import { GrantLeases } from '@corral/recipes/internal';
+import { InstanceChecks, Layout, LeaseKeeper } from '@corral/registry/internal';
+import { type Mutant, replacing } from './mutant.js';
+
+let pathCount = 0;
+
+export const instanceMutants: readonly Mutant[] = [
+  {
+    name: 'a check that has passed once cannot fail',
+    violates: ['FailingInstance'],
+    apply: replacing(
+      InstanceChecks.prototype,
+      'follow',
+      (follow) =>
+        function (this: InstanceChecks, instance, duty) {
+          const check = instance.check && { ...instance.check, fall: Number.MAX_SAFE_INTEGER };
+          follow.call(this, { ...instance, ...(check && { check }) }, duty);
+        },
+    ),
+  },
+  {
+    name: 'consumers drop an instance while its new znode is read',
+    violates: ['LiveInstance'],
+    apply: replacing(TreeCache.prototype, 'isCaughtUp', () => () => true),
+  },
+  {
+    name: 'a drain ends with its registration',
+    violates: ['Drain'],
+    apply: replacing(
+      Layout.prototype,
+      'availability',
+      (availability) =>
+        function (this: Layout, service, id) {
+          return availability.call(this, service, `${id}-${(pathCount += 1)}`);
+        },
+    ),
+  },
+  {
+    name: 'an instance has no owner that could be revoked',
+    violates: ['Revocation'],
+    apply: replacing(
+      LeaseKeeper.prototype,
+      'grant',
+      (grant) =>
+        function (this: LeaseKeeper, spec, ttlMs) {
+          return grant.call(this, spec, ttlMs);
+        },
+    ),
+  },
+  {
+    name: 'a lock ends before its holder has noticed',
+    violates: ['OneHolder'],
+    apply: replacing(
+      GrantLeases.prototype,
+      'renew',
+      (renew) =>
+        async function (this: GrantLeases, lease, holder) {
+          const version = await renew.call(this, lease, holder);
+          await this.release(lease);
+          return version;
+        },
+    ),
+  },
+];

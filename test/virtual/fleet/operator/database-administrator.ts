@@ -1,0 +1,111 @@
+import { type Api, ProblemError } from '@corral/api';
+import { runCommand } from '../corral/command.js';
+import { DatabaseAgent, GROUP } from '../corral/database-agent.js';
+import type { Servers } from '../corral/servers.js';
+import { DatabaseJudge } from '../judges/databases.js';
+import { DatabaseGroup } from '../world/database.js';
+import type { Dice } from '../world/dice.js';
+import { Violation } from '../world/violation.js';
+import type { World } from '../world/world.js';
+
+/** After everything has been repaired, the group is whole again within this time. */
+const RECOVERY_MS = 90_000;
+
+/** Sets a database group up, and does the planned work on it. */
+export class DatabaseAdministrator {
+  readonly group: DatabaseGroup;
+  readonly judge: DatabaseJudge;
+  readonly agents: readonly DatabaseAgent[];
+  readonly #servers: Servers;
+  readonly #world: World;
+  readonly #dice: Dice;
+  readonly #failover: Api['failover'];
+
+  constructor(servers: Servers) {
+    const { world } = servers;
+    this.#servers = servers;
+    this.#world = world;
+    this.#dice = world.dice.fork();
+    this.#failover = servers.newRemoteApi(this.#dice).failover;
+    this.group = new DatabaseGroup(world);
+    this.judge = new DatabaseJudge(world, this.group);
+    this.agents = this.group.servers.map((server) => new DatabaseAgent(servers, this.group, server));
+  }
+
+  get primary(): DatabaseAgent | undefined {
+    return this.agents.find(({ server }) => server.state === 'primary');
+  }
+
+  /** The first server founds the group, and the others copy it. */
+  async setUp(): Promise<void> {
+    const world = this.#world;
+    world.spawn(this.group.keepCommitting(() => this.judge.check()));
+    for (const agent of this.agents) {
+      agent.start();
+      await world.until(() => this.group.primary !== undefined, RECOVERY_MS);
+    }
+    await this.requireRecovery();
+  }
+
+  /** Whether the status says "ready to fail over" now. */
+  async isReady(): Promise<boolean> {
+    try {
+      return (await this.#failover.status({ group: GROUP })).readiness?.state === 'ready';
+    } catch (error) {
+      if (!(error instanceof ProblemError) || error.kind === 'internal-error') throw error;
+      return false;
+    }
+  }
+
+  /** With nothing broken, the group must commit, and say that it is ready if it has a standby to spare. */
+  async requireRecovery(): Promise<void> {
+    const world = this.#world;
+    const { servers, synchronousCount } = this.group;
+    if (!(await world.until(() => this.judge.isSettled, RECOVERY_MS))) {
+      const states = servers.map(
+        ({ id, isStreaming, state }) =>
+          `${id} is ${state}${state === 'standby' && !isStreaming ? ' and does not replicate' : ''}`,
+      );
+      throw new Violation('Recovery', `nothing is broken, but the group is not whole: ${states.join(', ')}`);
+    }
+    if (servers.length - 2 < synchronousCount) return;
+    for (const endMs = world.nowMs + RECOVERY_MS; !(await this.isReady()); await world.sleep(2000)) {
+      if (world.nowMs > endMs)
+        throw new Violation('Recovery', 'the group is whole, but its status does not say "ready"');
+    }
+  }
+
+  async switchOver(): Promise<void> {
+    const world = this.#world;
+    const [before, wasSettled] = [this.group.primary, this.judge.isSettled];
+    const event = this.group.begin('switchover');
+    const code = await runCommand(this.#servers, this.#dice, {
+      words: ['failover', 'switch', GROUP],
+      isDirect: this.#dice.chance(0.3),
+    });
+    event.toMs = world.nowMs;
+    const isUndisturbed = wasSettled && this.group.events.at(-1) === event && world.plan.faultIntervalMs === Infinity;
+    const hasSwitched = this.group.primary !== undefined && this.group.primary !== before;
+    if (!isUndisturbed || (code === 0 && hasSwitched)) return;
+    world.onViolation(
+      new Violation(
+        'Switchover',
+        `the command exited with ${code}, and the primary has ${hasSwitched ? '' : 'not '}changed`,
+      ),
+    );
+  }
+
+  /** Stops and starts one agent, as an upgrade of Corral does. */
+  async restartAgent(): Promise<void> {
+    const world = this.#world;
+    const agent = this.#dice.pick(this.agents);
+    const event = this.group.begin('agent restarts');
+    world.log(`operator: restarts the agent of ${agent.server.id}`);
+    await agent.stop();
+    // A stopped agent shuts its PostgreSQL server down.
+    agent.server.crash();
+    await world.sleep(this.#dice.between(500, 5000));
+    agent.start();
+    event.toMs = world.nowMs;
+  }
+}

@@ -1,0 +1,97 @@
+import { enterSandbox } from './corral/sandbox.js';
+import { knownFailureOf } from './known-failures.js';
+import { describePlan } from './story.js';
+import { playDatabases } from './workloads/databases.js';
+import { playDeployments } from './workloads/deployments.js';
+import { playDiscovery } from './workloads/discovery.js';
+import { Fleet } from './workloads/fleet.js';
+import { playReleases } from './workloads/releases.js';
+import { playTimeline } from './workloads/timeline.js';
+import type { Workload } from './world/plan.js';
+import { Violation } from './world/violation.js';
+import { World } from './world/world.js';
+
+/** No workload takes this long in virtual time, unless a call of the product never returns. */
+const RUN_MS_MAX = 1_500_000;
+
+const PLAYS: Readonly<Record<Workload, (fleet: Fleet) => Promise<void>>> = {
+  releases: playReleases,
+  deployments: playDeployments,
+  discovery: playDiscovery,
+  databases: playDatabases,
+  timeline: playTimeline,
+};
+
+/** The result of one seed. It is plain data, so that another process can pass it on. */
+export interface Outcome {
+  readonly seed: number;
+  /** What the seed has drawn. */
+  readonly facts: readonly string[];
+  readonly history: readonly string[];
+  /** The first violation that is not a known failure, or an error of the simulation, which has no invariant. */
+  readonly failure: { readonly invariant: string | undefined; readonly message: string } | undefined;
+  /** The names of the known failures that the seed has shown. */
+  readonly known: readonly string[];
+  /** How much the seed has exercised, by what is counted. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** The logs of the platforms, the agents and the commands. */
+  readonly logs: string;
+}
+
+export interface SeedOptions {
+  /** Treats known failures like any other, so that a run ends at the first one with its story. */
+  readonly isStrict?: boolean;
+  readonly keepsLogs?: boolean;
+}
+
+/** The same seed gives the same outcome, as long as neither the product nor the simulation changes. */
+export async function runSeed(
+  seed: number,
+  { isStrict = false, keepsLogs = false }: SeedOptions = {},
+): Promise<Outcome> {
+  const world = new World(seed);
+  const fleet = new Fleet(world);
+  const known = new Set<string>();
+  let failure: Outcome['failure'];
+  let history: string[] | undefined;
+  const end = (error?: unknown): void => {
+    if (history !== undefined) return;
+    history = [...world.history];
+    if (error !== undefined) failure = failureOf(error);
+    world.fail(error);
+  };
+  world.onViolation = (violation) => {
+    const entry = isStrict ? undefined : knownFailureOf(violation);
+    if (history !== undefined || (entry !== undefined && known.has(entry.name))) return;
+    const label = entry === undefined ? 'VIOLATION' : `KNOWN FAILURE ${entry.name}:`;
+    world.log(`${label} ${failureOf(violation).message}`);
+    if (entry === undefined) return end(violation);
+    known.add(entry.name);
+    if (entry.endsRun) end();
+  };
+  const leaveSandbox = enterSandbox(fleet.servers);
+  try {
+    await world.cluster.wait(Promise.race([PLAYS[world.plan.workload](fleet), world.failed]), RUN_MS_MAX);
+  } catch (error) {
+    if (error instanceof Violation) world.onViolation(error);
+    else end(error);
+  }
+  const counts = { ...world.counts, 'virtual seconds': Math.round(world.nowMs / 1000) };
+  history ??= [...world.history];
+  const logs = keepsLogs ? fleet.servers.logs.map((read) => read()).join('\n') : '';
+  try {
+    await world.cluster.close();
+  } catch (error) {
+    failure ??= failureOf(error);
+  } finally {
+    leaveSandbox();
+    fleet.servers.tokens.remove();
+  }
+  return { seed, facts: describePlan(world.plan), history, failure, known: [...known], counts, logs };
+}
+
+function failureOf(error: unknown): NonNullable<Outcome['failure']> {
+  if (!(error instanceof Violation)) return { invariant: undefined, message: (error as Error).stack ?? String(error) };
+  const { circumstances, invariant, message } = error;
+  return { invariant, message: circumstances.length === 0 ? message : `${message} [${circumstances.join(', ')}]` };
+}

@@ -1,0 +1,40 @@
+/** The simulation itself: it repeats, it finds faults, and it tells their story. */
+import { describe, expect, it } from '@jest/globals';
+import { mostByChance } from './judges/releases/selection.js';
+import { mutants } from './mutants/all.js';
+import { findMutant } from './mutants/find-mutant.js';
+import { runSeed } from './run-seed.js';
+import { replayOf, storyOf } from './story.js';
+import { seedsOf, WORKLOADS } from './world/plan.js';
+
+describe('the simulated fleet', () => {
+  it.each(WORKLOADS)('has the same history when a seed of the workload %s is repeated', async (workload) => {
+    const [seed] = seedsOf(1, 1, workload);
+    const [once, again] = [await runSeed(seed!), await runSeed(seed!)];
+    expect(once.history.length).toBeGreaterThan(5);
+    expect(again).toEqual(once);
+  });
+
+  it.each(['gives every canary stage to the whole fleet', 'a check that has passed once cannot fail'])(
+    'finds the mutant "%s", and tells the story',
+    async (name) => {
+      const outcome = await findMutant(
+        mutants.find((each) => each.name === name)!,
+        1,
+        10,
+      );
+      const story = storyOf(outcome!).split('\n');
+      expect(story.slice(-2)).toEqual([expect.stringContaining('VIOLATION'), `  replay: ${replayOf(outcome!.seed)}`]);
+      expect(story.length).toBeLessThan(40);
+    },
+  );
+
+  it.each([
+    [3, 1, 3],
+    [0, 0.5, 0],
+    // Six or more of ten have the chance 2.8 in a million, and seven or more 0.08.
+    [10, 0.05, 6],
+  ])('lets a stage select, of %d processes and with a share of %d, at most %d', (count, share, most) => {
+    expect(mostByChance(count, share)).toBe(most);
+  });
+});
