@@ -11,6 +11,7 @@ import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import { OpenConnections } from './core/limits/open-connections.js';
 import { PlatformMetrics } from './core/metrics/platform-metrics.js';
 import { PortTls } from './core/security/port-tls.js';
+import { servesDns } from './core/settings/serves-dns.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { createApplication } from './create-application.js';
 import { ProbeGuard } from './features/workers/probe-guard.js';
@@ -96,7 +97,7 @@ async function openDns(
   log: Logger,
   listeners: Listeners,
 ): Promise<RunningDns | undefined> {
-  if (!(config.dnsEnabled ?? config.tokenFile === undefined)) return undefined;
+  if (!servesDns(config)) return undefined;
   const { startDns } = await import('./protocols/dns/start-dns.js');
   return startDns(application, config, log, listeners.dns);
 }

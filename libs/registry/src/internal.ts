@@ -51,7 +51,8 @@ export { VanishedInstanceProber } from './self-preservation/vanished-instance-pr
 export { checkInstanceFields, FOREIGN_INSTANCE_FIELDS } from './option-names.js';
 export { Layout } from './layout.js';
 export { type CallerAnswer, type CallerEvidence, type CallerRow, NO_ANSWER } from './callers/answers.js';
-export { awaitDrain, PROXY_CALLS_MS } from './callers/await-drain.js';
+export { awaitDrain } from './callers/await-drain.js';
+export { blindStopMs, earliestIdleStopMs, LATE_CALL_MS } from './callers/drain-timing.js';
 export { sumEdges } from './callers/caller-surveys.js';
 export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
 export { readPresent } from './callers/presence.js';

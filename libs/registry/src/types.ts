@@ -7,7 +7,7 @@ import type { PayloadStyle } from './instance/curator-json.js';
 import type { CheckReport, InstancePatch, InstanceSpec, ServiceInstance } from './instance/instance.js';
 import type { InstanceFilter } from './instance/instance-filter.js';
 import type { BadInstance, Revision } from './watch/service-update.js';
-import type { CallerIdentity } from './callers/caller.js';
+import type { CallerIdentity, InstanceActivity } from './callers/caller.js';
 
 /** Options of `Registry`. */
 export interface RegistryOptions {
@@ -95,6 +95,13 @@ export interface DrainOptions extends Omit<CallOptions, 'timeoutMs'> {
   readonly graceMs: number;
   /** Waits until every caller has applied the change and finished its calls, for at most this long. */
   readonly confirmWithinMs?: number | undefined;
+  /**
+   * Reads what the instance is working on, so that a drain with `confirmWithinMs` ends only when it is idle. Without it, calls through
+   * proxies and DNS get `graceMs`, and a pool's call counts until its callback returns.
+   */
+  readonly activity?: (() => InstanceActivity | undefined) | undefined;
+  /** Is told how long the wait can take in all. That exceeds `confirmWithinMs` if clients may have cached a DNS answer. */
+  readonly onDeadline?: ((totalMs: number) => void) | undefined;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { InstanceActivity } from '@corral/registry';
 import type { ProcessState } from './inspect-process.js';
 import type { RunToEndOptions } from './run-to-end.js';
 import type { ProcessOptions, SupervisedProcess } from './supervised-process.js';
@@ -14,6 +15,8 @@ export interface Processes {
   runToEnd(command: readonly string[], options: RunToEndOptions): Promise<string>;
   /** `undefined` if the process is not visible. */
   inspect(pid: number, signal: NodeJS.Signals): ProcessState | undefined;
+  /** The connections that the started processes have accepted at these ports. Without it, or with `undefined`, drains wait a fixed time. */
+  connections?(ports: readonly number[]): InstanceActivity | undefined;
   /** Handles signals to this process until the returned function is called. */
   onSignals(signals: readonly NodeJS.Signals[], handle: (signal: NodeJS.Signals) => void): () => void;
   /** Whether this process runs in the foreground of a terminal. */

@@ -1,4 +1,5 @@
 import { inspectProcess } from './inspect-process.js';
+import { openConnections } from './open-connections.js';
 import type { Processes } from './processes.js';
 import { reapOrphans } from './reap-orphans.js';
 import { runToEnd } from './run-to-end.js';
@@ -9,6 +10,7 @@ export const systemProcesses: Processes = {
   start: (command, options) => new SupervisedProcess(command, options),
   runToEnd,
   inspect: inspectProcess,
+  connections: openConnections,
   onSignals,
   isForegroundJob,
   reapOrphans,

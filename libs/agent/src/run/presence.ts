@@ -1,8 +1,10 @@
 import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
+import type { InstanceActivity } from '@corral/registry';
 import { messageOf } from './errors.js';
 import type { RunOptions, Timing } from './options.js';
+import { activityOf } from './program-activity.js';
 import type { Registrar } from './registrar.js';
 import { pause, within, withLimit } from './waiting.js';
 
@@ -35,11 +37,12 @@ export class Presence {
   readonly #clock: HostClock;
   readonly #logger: Logger;
   readonly #listener: HealthListener;
+  readonly #activity: () => InstanceActivity | undefined;
   #monitoring: AbortController | undefined;
 
   constructor(
     registrar: Registrar | undefined,
-    { check, host, logger, timing }: Pick<RunOptions, 'check' | 'host' | 'logger' | 'timing'>,
+    { check, host, instance, logger, timing }: Pick<RunOptions, 'check' | 'host' | 'instance' | 'logger' | 'timing'>,
     listener: HealthListener,
   ) {
     this.#listener = listener;
@@ -48,6 +51,7 @@ export class Presence {
     this.#timing = timing;
     this.#clock = host.clock;
     this.#logger = logger;
+    this.#activity = () => activityOf({ host, instance });
   }
 
   /** Registers as soon as the process is healthy. Resolves after the first check, and the registration if that passed. */
@@ -57,7 +61,7 @@ export class Presence {
     return new Promise((resolve) => void this.#monitor(signal, resolve).finally(resolve));
   }
 
-  /** Tells consumers to send nothing new, and waits until they have confirmed that, or for the drain time. */
+  /** Tells consumers to send nothing new, and waits until they have confirmed that and the program is idle, or for the drain time. */
   async drain(skip: AbortSignal): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
@@ -66,7 +70,15 @@ export class Presence {
     if (confirmWithinMs === undefined) return pause(this.#clock, graceMs, skip);
     const { awaitDrain } = await import('./await-drain.js');
     const ask = this.#registrar.confirmations;
-    return awaitDrain({ ask, confirmWithinMs, graceMs, logger: this.#logger, signal: skip, timers: this.#clock });
+    return awaitDrain({
+      ask,
+      activity: this.#activity,
+      confirmWithinMs,
+      graceMs,
+      logger: this.#logger,
+      signal: skip,
+      timers: this.#clock,
+    });
   }
 
   leave(): void {

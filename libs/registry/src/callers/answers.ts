@@ -10,6 +10,10 @@ export interface CallerRow extends Omit<ServiceCaller, 'state'> {
   readonly hasReleased: boolean;
   /** Set if the caller sends `CallerEvidence`, which any platform may hold. */
   readonly key?: string | undefined;
+  /** For DNS clients, and for a platform that does not answer for them: the TTL of its answers, or 0 if it serves no DNS. */
+  readonly dnsTtlMs?: number | undefined;
+  /** Set for a proxy that forwards TCP connections to the service. */
+  readonly forwardsTcp?: true | undefined;
 }
 
 export interface CallerEvidence extends Pick<CallerRow, 'confirms' | 'hasReleased' | 'revision'> {
@@ -25,6 +29,8 @@ export interface CallerAnswer {
   readonly gaps: readonly string[];
   /** Rows that did not fit. None of them is more urgent than the last one that did. */
   readonly omitted: number;
+  /** The TTL of DNS answers that a platform which has just stopped may have given. */
+  readonly cacheMs?: number | undefined;
 }
 
 export const NO_ANSWER: CallerAnswer = { rows: [], evidence: [], edges: [], gaps: [], omitted: 0 };
@@ -38,6 +44,7 @@ export function joinAnswers(answers: readonly CallerAnswer[]): CallerAnswer {
     edges: answers.flatMap(({ edges }) => edges),
     gaps: [...new Set(answers.flatMap(({ gaps }) => gaps))],
     omitted: answers.reduce((sum, { omitted }) => sum + omitted, 0),
+    cacheMs: answers.reduce((longest, { cacheMs = 0 }) => Math.max(longest, cacheMs), 0) || undefined,
   };
 }
 
@@ -64,6 +71,7 @@ export function encodeAnswer(answer: CallerAnswer): string {
       edges,
       gaps: isCut ? [...answer.gaps, 'a platform has more callers than it can list'] : answer.gaps,
       omitted: left.length,
+      cacheMs: answer.cacheMs,
     } satisfies CallerAnswer);
     if (count === 0 || Buffer.byteLength(text) <= SURVEY_ANSWER_BYTES_MAX) return text;
   }
@@ -85,7 +93,8 @@ export function decodeAnswer(text: string): CallerAnswer {
       ...edges.flatMap(({ from = '', to }) => [from, to]),
       ...gaps,
     ];
-    if (texts.every((each) => typeof each === 'string') && Number.isInteger(omitted)) return answer;
+    const numbers = [omitted, answer.cacheMs ?? 0, ...rows.map(({ dnsTtlMs = 0 }) => dnsTtlMs)];
+    if (texts.every((each) => typeof each === 'string') && numbers.every(Number.isInteger)) return answer;
   } catch {
     // Reported below: any client that may read the service can answer.
   }

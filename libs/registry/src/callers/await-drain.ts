@@ -1,22 +1,29 @@
 import type { Timers } from '@corral/client';
 import { pause, withinTimeout } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import type { DrainReport } from './caller.js';
+import type { DrainReport, InstanceActivity } from './caller.js';
+import { blindStopMs, describeActivity, type DrainEvidence, earliestIdleStopMs } from './drain-timing.js';
 import { namesOf } from './tally.js';
 
-/** A proxy confirms that it sends no new calls. Those that it has sent get this long. */
-export const PROXY_CALLS_MS = 1000;
 /** Servers that do not answer for so long are taken for unreachable. */
 const ASK_MS_MAX = 4000;
 const ASK_AGAIN_MS = 20;
+const ACTIVITY_POLL_MS = 100;
 
 export interface DrainWait {
   /** One survey of the callers. */
   readonly ask: (signal: AbortSignal | undefined) => Promise<DrainReport>;
-  /** The fixed wait for callers that cannot confirm. */
+  /**
+   * Reads what the instance is working on, or returns `undefined` if it cannot tell. Without this function, the calls that pools count
+   * are taken for all calls, as long as every caller is a pool.
+   */
+  readonly activity?: (() => InstanceActivity | undefined) | undefined;
+  /** The fixed wait for callers that cannot confirm, and for calls that cannot be counted. */
   readonly graceMs: number;
-  /** The longest wait for those that can. */
+  /** The longest wait for confirmations and for calls in flight. Cached DNS answers extend it. */
   readonly confirmWithinMs: number;
+  /** Is told how long the whole wait can take, once that is known. */
+  readonly onDeadline?: ((totalMs: number) => void) | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
   /** Ends the wait at once. */
@@ -24,32 +31,62 @@ export interface DrainWait {
 }
 
 /** Waits until an instance that has just become DRAINING can stop, and logs what that rests on. Never rejects. */
-export async function awaitDrain({ ask, confirmWithinMs, graceMs, logger, signal, timers }: DrainWait): Promise<void> {
+export async function awaitDrain(drain: DrainWait): Promise<void> {
+  const { activity, confirmWithinMs, graceMs, logger, signal, timers } = drain;
   const startedMs = timers.nowMs();
   const elapsedMs = (): number => Math.round(timers.nowMs() - startedMs);
-  const wait = (ms: number): Promise<void> => pause(timers, Math.max(0, ms), signal).catch(() => undefined);
+  const waitUntil = (ms: number): Promise<void> =>
+    pause(timers, Math.max(0, ms - elapsedMs()), signal).catch(() => undefined);
+  const evidence = await askCallers(drain, elapsedMs);
+  if (signal.aborted) return;
+  logCallers(evidence, logger);
+  const { cacheMs = 0, proxies } = evidence.report;
+  const blindMs = blindStopMs(evidence);
+  const deadlineMs = Math.max(confirmWithinMs, blindMs);
+  drain.onDeadline?.(deadlineMs);
+  await waitUntil(earliestIdleStopMs(evidence));
+  if (activity === undefined && proxies === 0 && cacheMs === 0) return;
+  while (!signal.aborted) {
+    const found = activity?.();
+    if (found === undefined) {
+      logger('info', 'cannot count the calls in flight, so they get a fixed time', { graceMs });
+      return waitUntil(blindMs);
+    }
+    const inFlight = describeActivity(found, proxies > 0);
+    if (inFlight === undefined) return;
+    if (elapsedMs() >= deadlineMs) return logger('warn', 'the drain ends while the instance is busy', { inFlight });
+    await waitUntil(Math.min(deadlineMs, elapsedMs() + ACTIVITY_POLL_MS));
+  }
+}
+
+/** Repeats the survey until every caller that can confirm has done so, the time is over, or the servers fail to answer. */
+async function askCallers(drain: DrainWait, elapsedMs: () => number): Promise<DrainEvidence> {
+  const { ask, confirmWithinMs, graceMs, signal, timers } = drain;
   let report: DrainReport = { confirmed: 0, proxies: 0, waitingFor: [], unconfirmable: [] };
+  let announcedMs: number | undefined;
   do {
     const timeoutMs = Math.max(1, Math.min(ASK_MS_MAX, confirmWithinMs - elapsedMs()));
     try {
       report = await withinTimeout({ timers }, 'survey', { signal, timeoutMs }, (call) => ask(call.signal));
+      announcedMs ??= elapsedMs();
     } catch (error) {
-      report = {
-        ...report,
-        unconfirmable: [`failed to ask the callers: ${error instanceof Error ? error.message : String(error)}`],
-      };
+      const cause = error instanceof Error ? error.message : String(error);
+      report = { ...report, unconfirmable: [`failed to ask the callers: ${cause}`] };
       break;
     }
-    if (report.waitingFor.length > 0) await wait(ASK_AGAIN_MS);
+    if (report.waitingFor.length > 0) await pause(timers, ASK_AGAIN_MS, signal).catch(() => undefined);
   } while (report.waitingFor.length > 0 && elapsedMs() < confirmWithinMs);
-  if (signal.aborted) return;
-  const { confirmed, proxies, unconfirmable, waitingFor } = report;
+  return { report, graceMs, announcedMs: announcedMs ?? 0, confirmedMs: elapsedMs() };
+}
+
+function logCallers({ confirmedMs, graceMs, report }: DrainEvidence, logger: Logger): void {
+  const { cacheMs, confirmed, unconfirmable, waitingFor } = report;
   if (waitingFor.length > 0) {
-    logger('warn', 'callers failed to confirm the drain', { callers: namesOf(waitingFor), waitedMs: elapsedMs() });
-    return wait(graceMs - elapsedMs());
+    logger('warn', 'callers failed to confirm the drain', { callers: namesOf(waitingFor), waitedMs: confirmedMs });
+  } else if (unconfirmable.length === 0) {
+    logger('info', 'all callers confirmed the drain', { callers: confirmed, tookMs: confirmedMs });
+  } else {
+    const dns = cacheMs === undefined ? {} : { dnsTtlMs: cacheMs };
+    logger('info', 'draining for a fixed time', { graceMs, ...dns, confirmed, reason: unconfirmable.join('; ') });
   }
-  const isConfirmed = unconfirmable.length === 0;
-  if (isConfirmed) logger('info', 'all callers confirmed the drain', { callers: confirmed, tookMs: elapsedMs() });
-  else logger('info', 'draining for a fixed time', { graceMs, confirmed, reason: unconfirmable.join('; ') });
-  return wait(Math.max(isConfirmed ? 0 : graceMs - elapsedMs(), proxies > 0 ? PROXY_CALLS_MS : 0));
 }

@@ -60,4 +60,18 @@ export interface DrainReport {
   readonly waitingFor: readonly ServiceCaller[];
   /** Why there may be callers that cannot confirm. Those get a fixed wait. */
   readonly unconfirmable: readonly string[];
+  /** How long clients may keep a DNS answer that names the instances. Absent if no platform can have given one. */
+  readonly cacheMs?: number | undefined;
+  /** Names of proxies that forward TCP to the service, and so keep using their open connections; at most 100. Absent if there are none. */
+  readonly tcpProxies?: readonly string[] | undefined;
+}
+
+/** What an instance is working on, as its own process sees it. */
+export interface InstanceActivity {
+  /** Requests, response bodies, streams and WebSockets that have not ended. Without this number, every connection counts as a call. */
+  readonly calls?: number | undefined;
+  /** The open connections of its callers. */
+  readonly connections: number;
+  /** The addresses of those callers, so that a drain can name who keeps it from finishing. */
+  readonly peers?: readonly string[] | undefined;
 }

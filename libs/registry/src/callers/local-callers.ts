@@ -4,7 +4,7 @@ import type { Layout } from '../layout.js';
 import type { ServiceCache } from '../watch/service-cache.js';
 import { type CallerAnswer, type CallerRow, NO_ANSWER } from './answers.js';
 import type { CallEdge, CallerIdentity, CallerKind } from './caller.js';
-import { announce } from './presence.js';
+import { announce, type PresentCaller } from './presence.js';
 import { type Answerer, respond } from './responder.js';
 
 /** A pool that is opened for one request writes nothing. */
@@ -54,13 +54,13 @@ export class LocalCallers {
   ) {}
 
   /** From now on, this process's own views are not callers. Call it before the first one is opened. */
-  relayFor(relay: CallerRelay): void {
+  relayFor(relay: CallerRelay, platform: Pick<PresentCaller, 'dnsTtlMs'> = {}): void {
     const { client, identity, layout } = this;
     this.close();
     this.#relay = relay;
     const stops = [
       respond(client, layout.stateRoot, 'relays', this.answer),
-      announce(client, layout.relays, { ...identity, kind: 'platform' }, 0),
+      announce(client, layout.relays, { ...identity, ...platform, kind: 'platform' }, 0),
     ];
     this.#stop = () => stops.forEach((stop) => stop());
   }

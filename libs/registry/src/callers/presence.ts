@@ -13,6 +13,8 @@ const KINDS: readonly CallerKind[] = ['pool', 'template', 'platform'];
 
 export interface PresentCaller extends CallerIdentity {
   readonly kind: CallerKind;
+  /** For a platform: the TTL of its DNS answers, which a drain must know also while the platform does not answer. */
+  readonly dnsTtlMs?: number | undefined;
 }
 
 /** Keeps the ephemeral from `delayMs` on, until the returned function is called. */
@@ -57,6 +59,7 @@ export async function readPresent(
       host: text('host'),
       incarnation: text('incarnation'),
       service: text('service'),
+      ...(Number.isInteger(data['dnsTtlMs']) && { dnsTtlMs: data['dnsTtlMs'] as number }),
     });
   }
   return present;

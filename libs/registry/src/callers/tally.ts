@@ -6,6 +6,10 @@ import type { PresentCaller } from './presence.js';
 
 const WAITING_MAX = 100;
 const NAMES_MAX = 5;
+/** Platforms of release 263d0b71 do not report the TTL of their DNS answers, so their default is assumed. */
+const DNS_TTL_MS_DEFAULT = 5000;
+/** Any client that may read a service can answer its surveys, and must not be able to hold a drain for ever. */
+const CACHE_MS_MAX = 3_600_000;
 
 const GAPS: Readonly<Record<NonNullable<SurveyState['gap']>, string>> = {
   unsupported: 'a member is Apache ZooKeeper or an earlier Corral, and cannot ask its clients',
@@ -13,7 +17,7 @@ const GAPS: Readonly<Record<NonNullable<SurveyState['gap']>, string>> = {
   denied: 'this identity may not read the service',
 };
 
-export interface Tally extends Pick<CallerAnswer, 'edges' | 'gaps' | 'omitted'> {
+export interface Tally extends Pick<CallerAnswer, 'cacheMs' | 'edges' | 'gaps' | 'omitted'> {
   readonly rows: readonly (CallerRow & { readonly isSilent?: boolean })[];
 }
 
@@ -45,7 +49,7 @@ export function tally({ asked, gap, others }: SurveyState, present: ReadonlyMap<
 
 /** `revision`: the current one, if it is known. */
 export function callerIn(row: Tally['rows'][number], revision?: string): ServiceCaller {
-  const { hasReleased: _hasReleased, isSilent, key: _key, ...caller } = row;
+  const { hasReleased: _hasReleased, isSilent, key: _key, dnsTtlMs: _ttl, forwardsTcp: _tcp, ...caller } = row;
   if (isSilent === true) return { ...caller, state: 'silent' };
   if (caller.revision === undefined && !caller.confirms) return { ...caller, state: 'unknown' };
   const isCurrent = revision !== undefined && digestOf(caller.revision) === digestOf(revision);
@@ -54,7 +58,11 @@ export function callerIn(row: Tally['rows'][number], revision?: string): Service
 
 const digestOf = (revision = ''): string | undefined => revision.split(/[-.]/)[1];
 
-export function drainReportOf({ gaps, omitted, rows }: Tally): DrainReport {
+export function drainReportOf({ cacheMs: leftBehindMs = 0, gaps, omitted, rows }: Tally): DrainReport {
+  const cacheMs = rows
+    .filter(({ kind }) => kind === 'dns' || kind === 'platform')
+    .reduce((longest, { dnsTtlMs = DNS_TTL_MS_DEFAULT }) => Math.max(longest, dnsTtlMs), leftBehindMs);
+  const tcpProxies = rows.filter(({ forwardsTcp }) => forwardsTcp === true).map(({ name }) => name);
   const confirmed = rows.filter(({ confirms, hasReleased }) => confirms && hasReleased);
   const unable = rows.filter(({ confirms }) => !confirms).map((row) => callerIn(row));
   const unconfirmable = unable.length === 0 ? gaps : [...gaps, `${namesOf(unable)} cannot confirm`];
@@ -67,6 +75,8 @@ export function drainReportOf({ gaps, omitted, rows }: Tally): DrainReport {
       .map((row) => callerIn(row)),
     // Its calls may come through a load balancer that does not use the registry.
     unconfirmable: rows.length + unconfirmable.length === 0 ? ['no caller is known'] : unconfirmable,
+    ...(cacheMs > 0 && { cacheMs: Math.min(cacheMs, CACHE_MS_MAX) }),
+    ...(tcpProxies.length > 0 && { tcpProxies: tcpProxies.slice(0, WAITING_MAX) }),
   };
 }
 

@@ -128,7 +128,7 @@ export class SessionRegistration implements Registration {
       this.#checks = new OwnChecks(this.#instance, this.#parts, () => this.#writeAgain());
   }
 
-  async drain({ confirmWithinMs, graceMs, signal }: DrainOptions): Promise<void> {
+  async drain({ activity, confirmWithinMs, graceMs, onDeadline, signal }: DrainOptions): Promise<void> {
     checkGrace(graceMs);
     if (confirmWithinMs !== undefined) whole('confirmWithinMs', confirmWithinMs, 1, limits.drainGraceMsMax);
     if (this.#left.signal.aborted) return;
@@ -142,7 +142,12 @@ export class SessionRegistration implements Registration {
       await pause(timers, graceMs, cut.signal).catch(() => undefined);
     } else {
       await awaitDrain({
-        ...{ confirmWithinMs, graceMs, timers, signal: cut.signal },
+        activity,
+        confirmWithinMs,
+        graceMs,
+        onDeadline,
+        timers,
+        signal: cut.signal,
         ask: (limit) => surveys.confirmations(service, [id], { signal: limit }),
         logger: (level, message, fields) => logger(level, message, { service, id, ...fields }),
       });

@@ -18,6 +18,8 @@ export class FakeProcess implements StartedProcess {
   /** Without a handler, a signal ends it. */
   readonly handlers: Partial<Record<NodeJS.Signals, () => void>> = {};
   state = { children: [] as readonly number[], isReceptive: true };
+  /** The addresses of the callers that have a connection open; `undefined` where the system does not list connections. */
+  peers: readonly string[] | undefined;
   exit: ProcessExit | undefined;
   endedAtMs: number | undefined;
   #resolve!: (exit: ProcessExit) => void;

@@ -85,6 +85,10 @@ export class TestCommand {
         return output.text;
       },
       inspect: (pid) => this.processes.find((each) => each.pid === pid && each.exit === undefined)?.state,
+      connections: () => {
+        const peers = this.processes.at(-1)?.peers;
+        return peers && { connections: peers.length, peers };
+      },
       onSignals: (signals, handle) => {
         const handler = (signal: NodeJS.Signals): boolean => {
           if (signals.includes(signal)) handle(signal);

@@ -100,6 +100,37 @@ export function callersSuite(stage: CliStage): void {
       expect(loaded).toBe('b');
     });
 
+    it('do not end it while the program has a connection, as for a slow call through a proxy', async () => {
+      const a = await scene.run(via, 'a');
+      await scene.register('b');
+      await template(via);
+      a.process.peers = ['127.0.0.9'];
+      a.signal('SIGTERM');
+      await stage.pass(9000);
+      expect(a.process.signals).toEqual([]);
+      a.process.peers = [];
+      await stage.pass(200);
+      expect(a.exitCode).toBe(143);
+    });
+
+    it('end it after 15 s if a connection stays open, and the log names its peer', async () => {
+      const a = await scene.run(via, 'a');
+      await scene.pool('shop-1');
+      a.process.peers = ['127.0.0.9'];
+      expect(await scene.stopMs(a)).toBeCloseTo(15_000, -2);
+      expect(a.stderr).toContain('1 open connection from 127.0.0.9');
+    });
+
+    it('get the fixed wait after the last confirmation if connections cannot be counted', async () => {
+      const [a, b] = [await scene.run(via, 'a'), await scene.run(via, 'b')];
+      await scene.register('c');
+      a.process.peers = b.process.peers = undefined;
+      await scene.pool('shop-1');
+      expect(await scene.stopMs(a)).toBeCloseTo(5000, -2);
+      await template(via);
+      expect(await scene.stopMs(b)).toBeGreaterThan(7000);
+    });
+
     it('take a confirmation back when the instance is enabled again', async () => {
       const a = await scene.run('ensemble', 'a');
       await scene.register('b');

@@ -9,7 +9,7 @@ export class Scene {
 
   constructor(private readonly stage: CliStage) {
     this.name = stage.newName();
-    stage.programs.set('app', () => undefined);
+    stage.programs.set('app', (program) => void (program.peers = []));
   }
 
   host(id: string): string {

@@ -31,7 +31,7 @@ const withProgramFlags = (command: Command) =>
     .option('--check-command <command>', 'healthy if it exits with 0')
     .option('--check-interval <duration>', 'time between checks; 2s', durationMs)
     .option('--check-timeout <duration>', 'time limit of one check; 5s', durationMs)
-    .option('--drain <duration>', 'fixed time as DRAINING; by default until callers confirm, or 5s', durationMs)
+    .option('--drain <duration>', 'fixed time as DRAINING; by default until it is idle, or 5s', durationMs)
     .option(
       '--stop-signal <signal>',
       'stops COMMAND, and drains when received; by default, the signal received, or SIGTERM',

@@ -1,6 +1,6 @@
 import type { Client } from '@corral/client';
 import type { Registry } from '@corral/registry';
-import { callerNames, PROXY_CALLS_MS } from '@corral/registry/internal';
+import { callerNames, LATE_CALL_MS } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
 import type { Fleet } from './fleet.js';
 import { counted, type PlannedStep, planSteps, type Scope } from './plan.js';
@@ -50,7 +50,7 @@ export function withConfirmations(
     const fixed = `${FIXED_WAIT_MS / 1000} s, because ${unconfirmable.join('; ')}`;
     if (unconfirmable.length > 0 && clock.wallClockMs() < drainedAtMs + FIXED_WAIT_MS)
       return { ...step, detail: `waiting ${fixed}` };
-    if (proxies > 0) await clock.sleep(PROXY_CALLS_MS, call.signal);
+    if (proxies > 0) await clock.sleep(LATE_CALL_MS, call.signal);
     const facts = [
       confirmed > 0 && `${counted(confirmed, 'caller')} confirmed`,
       unconfirmable.length > 0 && `waited ${fixed}`,

@@ -10,7 +10,10 @@ import {
   NO_ANSWER,
   sumEdges,
 } from '@corral/registry/internal';
-import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
+import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
+import { servesDns } from '../../../core/settings/serves-dns.js';
 import type { StreamCaller } from './stream-caller.js';
 
 /** How long a client counts as a caller after it has read the instances. */
@@ -42,18 +45,25 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   readonly #services = new Map<string, Followed>();
   readonly #proxies = new Set<ProxyCaller>();
   readonly #stopSweeping: () => void;
+  /** The TTL of this platform's DNS answers; 0 if it serves none. */
+  readonly #dnsTtlMs: number;
+  /** Until then, clients may hold answers of a platform that has stopped. Its TTL is taken to be the same as this platform's. */
+  #foreignAnswersUntilMs = -Infinity;
   #reportCount = 0;
   #doubt = { reason: '', untilMs: -Infinity };
 
   constructor(
     { localCallers, membership }: Registry,
     private readonly clock: HostClock,
+    @Inject(PLATFORM_CONFIG) config: PlatformConfig,
   ) {
-    localCallers.relayFor(this);
+    this.#dnsTtlMs = servesDns(config) ? config.dnsTtlSeconds * 1000 : 0;
+    localCallers.relayFor(this, { dnsTtlMs: this.#dnsTtlMs });
     this.#stopSweeping = clock.background.every(READ_MS, () => this.#sweep());
-    membership.onChange(() =>
-      this.#doubtFor(RECONNECT_MS, 'a platform has just started or stopped, and callers may be reconnecting'),
-    );
+    membership.onChange(() => {
+      this.#foreignAnswersUntilMs = clock.nowMs() + this.#dnsTtlMs;
+      this.#doubtFor(RECONNECT_MS, 'a platform has just started or stopped, and callers may be reconnecting');
+    });
   }
 
   /** Lists the caller until the returned function is called. */
@@ -83,7 +93,8 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
       return this.#doubtFor(forMs, 'clients read more services than a platform keeps track of');
     }
     const { readers } = this.#of(service);
-    const key = readers.size < READERS_MAX || readers.has(name) ? name : 'further clients';
+    // DNS clients share one entry, which must keep its kind: a drain waits for their TTL.
+    const key = kind === 'dns' || readers.size < READERS_MAX || readers.has(name) ? name : 'further clients';
     const untilMs = this.clock.nowMs() + forMs;
     const known = readers.get(key);
     if (known === undefined) readers.set(key, { kind, untilMs });
@@ -120,13 +131,17 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     // Consul's names ignore case.
     const folded = this.#services.get(service.toLowerCase())?.readers ?? [];
     for (const [name, { kind, untilMs }] of new Map([...folded, ...readers])) {
-      if (untilMs > nowMs && !listed.has(name)) rows.push({ name, kind, confirms: false, hasReleased: false });
+      if (untilMs <= nowMs || listed.has(name)) continue;
+      const dnsTtlMs = kind === 'dns' ? this.#dnsTtlMs : undefined;
+      rows.push({ name, kind, dnsTtlMs, confirms: false, hasReleased: false });
     }
     const evidence = [...reports].map(([key, { confirms = true, released = [], revision, sequence }]) => ({
       ...{ key, sequence, revision, confirms },
       hasReleased: question.ids.every((id) => released.includes(id)),
     }));
-    return { ...NO_ANSWER, rows, evidence, gaps: this.#doubt.untilMs > nowMs ? [this.#doubt.reason] : [] };
+    const gaps = this.#doubt.untilMs > nowMs ? [this.#doubt.reason] : [];
+    const cacheMs = Math.max(0, Math.ceil(this.#foreignAnswersUntilMs - nowMs));
+    return { ...NO_ANSWER, rows, evidence, gaps, cacheMs };
   }
 
   edges(): CallEdge[] {

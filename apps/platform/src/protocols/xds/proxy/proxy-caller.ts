@@ -17,6 +17,7 @@ export function proxyCaller({ id, kind, process, service: own, upstreams }: Prox
         service: from,
         kind: 'proxy',
         confirms: true,
+        forwardsTcp: upstreams.some((each) => each.kind === 'service' && each.name === service) || undefined,
         hasReleased: isDrained && hasEndpoints,
         revision: hasEndpoints ? revision : undefined,
       };

@@ -1,0 +1,42 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { openConnections } from './open-connections.js';
+import { connectionsOf, parseSocketTable } from './socket-table.js';
+
+const row = (local: string, remote: string, state: string): string =>
+  `   0: ${local} ${remote} ${state} 00000000:00000000 00:00000000 00000000     0        0 355 1 0 100 0 0 10 0`;
+
+it('counts the open sockets of a listener, and not those of another address or port, or closed ones', () => {
+  const mapped = '0000000000000000FFFF0000';
+  const sockets = parseSocketTable(
+    [
+      row('1B00007F:1F90', '00000000:0000', '0A'),
+      row('1B00007F:1F90', '0900007F:C000', '01'),
+      row(`${mapped}1B00007F:1F90`, `${mapped}0A00007F:C000`, '01'),
+      row('1B00007F:1F90', '0B00007F:C001', '06'),
+      row('1C00007F:1F90', '0C00007F:C002', '01'),
+      row('1B00007F:1F91', '0D00007F:C003', '01'),
+    ].join('\n'),
+  );
+  expect(connectionsOf(sockets.slice(0, 1), sockets).map(({ peer }) => peer)).toEqual(['127.0.0.9', '127.0.0.10']);
+});
+
+(process.platform === 'linux' ? describe : describe.skip)('on Linux', () => {
+  let child: ChildProcess;
+  afterEach(() => void child.kill('SIGKILL'));
+
+  it('sees the connections of a child, and knows nothing about a port at which none listens', async () => {
+    const script = `const server = require('net').createServer((socket) => socket.write('.'));
+      server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)));`;
+    child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const port = Number(String(await once(child.stdout!, 'data')));
+    expect(openConnections([port])).toEqual({ connections: 0, peers: [] });
+    const socket = connect(port, '127.0.0.1');
+    await once(socket, 'data');
+    expect(openConnections([port])).toEqual({ connections: 1, peers: ['127.0.0.1'] });
+    socket.destroy();
+    expect(openConnections([1])).toBeUndefined();
+  });
+});

@@ -1,0 +1,52 @@
+/** Counts the connections of a supervised program in Linux's socket tables, so that a drain can tell when it is idle. */
+import type { InstanceActivity } from '@corral/registry';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { liveProcesses } from './process-table.js';
+import { withDescendants } from './process-tree.js';
+import { connectionsOf, parseSocketTable, type SocketEntry } from './socket-table.js';
+
+/** The inodes of listeners that were found to belong to this process's descendants. Finding that out reads all their descriptors. */
+let ownListeners: ReadonlySet<string> = new Set();
+
+/**
+ * The connections that the descendants of this process have accepted at these ports. Returns `undefined` if the system has no socket
+ * tables, or if none of the descendants listens at the first port. The program may then be in another network namespace, as with
+ * `docker run`, where its connections are invisible and it would always seem idle.
+ */
+export function openConnections(ports: readonly number[]): InstanceActivity | undefined {
+  const sockets = [...readTable('/proc/net/tcp'), ...readTable('/proc/net/tcp6')];
+  const listeners = sockets.filter(({ port, state }) => state === 'listening' && ports.includes(port));
+  if (!listeners.some(({ inode, port }) => port === ports[0] && ownListeners.has(inode))) {
+    const held = listeners.length === 0 ? new Set<string>() : socketsOfDescendants();
+    ownListeners = new Set(listeners.map(({ inode }) => inode).filter((inode) => held.has(inode)));
+  }
+  const own = listeners.filter(({ inode }) => ownListeners.has(inode));
+  if (!own.some(({ port }) => port === ports[0])) return undefined;
+  const peers = connectionsOf(own, sockets).map(({ peer }) => peer);
+  return { connections: peers.length, peers };
+}
+
+function readTable(path: string): SocketEntry[] {
+  return parseSocketTable(unlessUnreadable(() => readFileSync(path, 'latin1')) ?? '');
+}
+
+function socketsOfDescendants(): Set<string> {
+  const inodes = new Set<string>();
+  for (const pid of withDescendants([process.pid], liveProcesses() ?? [])) {
+    for (const descriptor of unlessUnreadable(() => readdirSync(`/proc/${pid}/fd`)) ?? []) {
+      const target = unlessUnreadable(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`));
+      const [, inode] = /^socket:\[(\d+)\]$/.exec(target ?? '') ?? [];
+      if (inode !== undefined) inodes.add(inode);
+    }
+  }
+  return inodes;
+}
+
+/** Processes and descriptors vanish while they are read, and those of another user cannot be read at all. */
+function unlessUnreadable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,56 @@
+/** Parses `/proc/net/tcp` and `/proc/net/tcp6`. Pure. */
+import { endianness } from 'node:os';
+
+export interface SocketEntry {
+  /** The local address and port. An IPv4 address in IPv6 form is given as IPv4. */
+  readonly address: string;
+  readonly port: number;
+  /** The remote address. */
+  readonly peer: string;
+  /** `open`: the peer may still be waiting for an answer. */
+  readonly state: 'listening' | 'open';
+  readonly inode: string;
+}
+
+/** The kernel's states ESTABLISHED, SYN_RECV, FIN_WAIT1 (the peer has not received everything yet) and LISTEN. */
+const STATES: Readonly<Record<string, SocketEntry['state']>> = {
+  '01': 'open',
+  '03': 'open',
+  '04': 'open',
+  '0A': 'listening',
+};
+const ANY_ADDRESS: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
+const LINE = /^ *\d+: ([\dA-F]+):([\dA-F]{4}) ([\dA-F]+):[\dA-F]{4} ([\dA-F]{2})(?: +\S+){5} +(\d+)/gm;
+
+/** Leaves out closed sockets, of which a busy machine has tens of thousands. */
+export function parseSocketTable(text: string): SocketEntry[] {
+  const entries: SocketEntry[] = [];
+  for (const [, address, port, peer, code, inode] of text.matchAll(LINE)) {
+    const state = STATES[code!];
+    if (state === undefined) continue;
+    entries.push({
+      address: addressOf(address!),
+      port: Number.parseInt(port!, 16),
+      peer: addressOf(peer!),
+      state,
+      inode: inode!,
+    });
+  }
+  return entries;
+}
+
+/** The open sockets that one of these listeners has accepted, or is about to. */
+export function connectionsOf(listeners: readonly SocketEntry[], sockets: readonly SocketEntry[]): SocketEntry[] {
+  const isAcceptedBy = (socket: SocketEntry, { address, port }: SocketEntry): boolean =>
+    socket.port === port && (socket.address === address || ANY_ADDRESS.has(address));
+  return sockets.filter((socket) => socket.state === 'open' && listeners.some((each) => isAcceptedBy(socket, each)));
+}
+
+/** The kernel prints an address as words of 32 bits in the byte order of the machine. */
+function addressOf(hex: string): string {
+  const bytes = Buffer.from(hex, 'hex');
+  if (endianness() === 'LE') bytes.swap32();
+  const digits = bytes.toString('hex');
+  if (bytes.length === 4 || digits.startsWith('00000000000000000000ffff')) return bytes.subarray(-4).join('.');
+  return new URL(`http://[${digits.match(/.{4}/g)!.join(':')}]`).hostname.slice(1, -1);
+}

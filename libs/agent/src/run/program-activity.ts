@@ -1,0 +1,10 @@
+import type { InstanceActivity } from '@corral/registry';
+import type { RunOptions } from './options.js';
+
+/** Reads the open connections at the registered ports of the program; `undefined` if they cannot be counted. */
+export function activityOf({ host, instance }: Pick<RunOptions, 'host' | 'instance'>): InstanceActivity | undefined {
+  // Prometheus keeps its connection open between scrapes, and loses no call when it is closed.
+  const { metrics: _metrics, ...named } = instance?.ports ?? {};
+  const ports = [instance?.port, instance?.sslPort, ...Object.values(named)].filter((port) => port !== undefined);
+  return ports.length === 0 ? undefined : host.processes.connections?.(ports);
+}

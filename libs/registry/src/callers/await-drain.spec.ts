@@ -1,0 +1,45 @@
+import { TestEnsemble } from '@corral/client/testing';
+import { expect, it } from '@jest/globals';
+import { awaitDrain } from './await-drain.js';
+import type { DrainReport, InstanceActivity } from './caller.js';
+
+const POOL: DrainReport = { confirmed: 1, proxies: 0, waitingFor: [], unconfirmable: [] };
+const PROXY: DrainReport = { ...POOL, proxies: 1 };
+const DNS: DrainReport = { ...POOL, unconfirmable: ['DNS clients cannot confirm'], cacheMs: 30_000 };
+
+type Activity = ((elapsedMs: number) => InstanceActivity | undefined) | undefined;
+const idle: Activity = () => ({ calls: 0, connections: 0 });
+const keptAlive: Activity = () => ({ calls: 0, connections: 1 });
+const busyFor =
+  (durationMs: number): Activity =>
+  (elapsedMs) => ({ calls: Number(elapsedMs < durationMs), connections: 0 });
+
+it.each<[string, DrainReport, Activity, number]>([
+  ['pools of an idle instance', POOL, idle, 0],
+  ['pools that keep an unused connection', POOL, keptAlive, 0],
+  ['pools, which count their calls themselves', POOL, undefined, 0],
+  ['a response body that outlasts the call of a pool', POOL, busyFor(3000), 3000],
+  ['an instance that cannot tell', POOL, () => undefined, 5000],
+  ['a proxy of an idle instance', PROXY, idle, 1000],
+  ['a slow call through a proxy', PROXY, busyFor(8000), 8000],
+  ['a proxy whose calls nobody counts', PROXY, undefined, 5000],
+  ['a proxy that may reuse a connection', PROXY, keptAlive, 15_000],
+  ['DNS clients of an idle instance', DNS, idle, 31_000],
+  ['DNS clients whose calls nobody counts', DNS, undefined, 35_000],
+])('a drain waits for %s', async (_name, report, activity, expectedMs) => {
+  const ensemble = new TestEnsemble();
+  const { timers } = ensemble;
+  const startedMs = timers.nowMs();
+  let tookMs: number | undefined;
+  void awaitDrain({
+    ask: async () => report,
+    activity: activity && (() => activity(timers.nowMs() - startedMs)),
+    graceMs: 5000,
+    confirmWithinMs: 15_000,
+    timers,
+    logger: () => undefined,
+    signal: new AbortController().signal,
+  }).then(() => (tookMs = timers.nowMs() - startedMs));
+  await ensemble.pass(40_000);
+  expect(tookMs).toBeCloseTo(expectedMs, -2);
+});
