@@ -33,6 +33,8 @@ export interface CorralUses {
   readonly http?: HttpOptions;
   /** How long a shutdown waits for requests and `@Exclusive` jobs in progress, after the deregistration. Default: 20 s. */
   readonly shutdownTimeoutMs?: number;
+  /** How long streams of gRPC, microservices and server-sent events may hold up the shutdown hooks, from the start of a shutdown. Default: 5 s. */
+  readonly shutdownStreamTimeoutMs?: number;
 }
 
 /** Which configuration to follow, and how. */
@@ -60,6 +62,7 @@ const OPTIONS: OptionNames<ClientOptions & SharedClient & CorralUses> = {
   registry: true,
   http: true,
   shutdownTimeoutMs: true,
+  shutdownStreamTimeoutMs: true,
   ...CLIENT_OPTIONS,
 };
 
@@ -105,6 +108,7 @@ export function checkCorralOptions(options: CorralOptions): CorralOptions {
   }
   const { shutdownTimeoutMs: timeoutMs = 0 } = options;
   checkWhole('shutdownTimeoutMs', timeoutMs, 0, TIMER_MS_MAX);
+  checkWhole('shutdownStreamTimeoutMs', options.shutdownStreamTimeoutMs ?? 0, 0, TIMER_MS_MAX);
   return options;
 }
 

@@ -25,7 +25,9 @@ import {
 } from './corral-options.js';
 import { providers } from './corral.providers.js';
 import { type ActiveClientOptions, activeClientProvider } from './failover/active-client.js';
+import { ConnectionRefusal } from './health/connection-refusal.js';
 import { CorralHealthIndicator } from './health/corral.health.js';
+import { CorralReadinessIndicator } from './health/corral.readiness.js';
 import { ServiceHttp } from './http/service-http.js';
 import { ExclusiveJobs } from './jobs/exclusive-jobs.js';
 import { CorralProcess } from './lifecycle/corral-process.js';
@@ -47,7 +49,9 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     ...providers,
     ConfigExplorer,
     CorralHealthIndicator,
+    CorralReadinessIndicator,
     ExclusiveJobs,
+    ConnectionRefusal,
     GracefulShutdown,
     ServiceHttp,
     ShardWorkers,
@@ -61,6 +65,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     ServiceHttp,
     ServiceRegistrar,
     CorralHealthIndicator,
+    CorralReadinessIndicator,
     ExclusiveJobs,
     ShardWorkers,
   ],

@@ -1,7 +1,9 @@
 /** The providers of the module, created from its options. */
 import { Client, type HostAddress, parseConnectString, systemTimers } from '@corral/client';
 import { Failover } from '@corral/failover';
+import { ownHostAddresses } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
+import { networkProbes } from '@corral/registry/internal';
 import type { Provider } from '@nestjs/common';
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server } from '@nestjs/microservices';
@@ -19,6 +21,7 @@ import {
 } from './corral-options.js';
 import { CorralProcess, processOf } from './lifecycle/corral-process.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
+import { ServerActivity } from './lifecycle/server-activity.js';
 import { StartGuard } from './lifecycle/start-guard.js';
 import { onTransportServer } from './lifecycle/transport-servers.js';
 import { log } from './nest-logging.js';
@@ -28,10 +31,20 @@ import { ServiceRegistrar } from './registration/service-registrar.js';
 import { transportAddress, watchListening } from './registration/transport-address.js';
 import { checkServiceOptions } from './registration/check-service-options.js';
 
+type RegistrarDependencies = [
+  Registry,
+  CorralOptions,
+  CorralProcess,
+  ModulesContainer,
+  ServerActivity,
+  HttpAdapterHost?,
+];
+
 /** The providers behind `CorralModule.forRoot`. */
 export const providers: Provider[] = [
   StartGuard,
   ProcessHealth,
+  ServerActivity,
   { provide: ADJUST_OPTIONS, useValue: (options: CorralOptions) => options },
   {
     provide: OPTIONS_IN_FORCE,
@@ -82,18 +95,28 @@ export const providers: Provider[] = [
   },
   {
     provide: ServiceRegistrar,
-    inject: [Registry, OPTIONS_IN_FORCE, CorralProcess, ModulesContainer, { token: HttpAdapterHost, optional: true }],
+    inject: [
+      Registry,
+      OPTIONS_IN_FORCE,
+      CorralProcess,
+      ModulesContainer,
+      ServerActivity,
+      { token: HttpAdapterHost, optional: true },
+    ],
     useFactory: (
-      registry: Registry,
-      options: CorralOptions,
-      { host, incarnation, name }: CorralProcess,
-      modules: ModulesContainer,
-      http?: HttpAdapterHost,
+      ...[registry, options, { host, incarnation, name }, modules, activity, http]: RegistrarDependencies
     ) => {
       const servers: Server[] = [];
       onTransportServer(modules, (server) => servers.push(server));
       return new ServiceRegistrar(withId(options.registerService, name), {
-        registry: { register: (spec, call) => registry.register({ ...spec, host, incarnation }, call) },
+        registry: {
+          register: (spec, call) => {
+            const hostAddresses = ownHostAddresses().filter((address) => address !== spec.address);
+            return registry.register({ ...spec, host, hostAddresses, incarnation }, call);
+          },
+        },
+        activity,
+        probes: networkProbes,
         http,
         addressTowardsEnsemble: () => addressTowards(hostsOf(options)),
         transportAddress: () => transportAddress(servers),
@@ -119,6 +142,7 @@ function clientOf(options: CorralOptions, guard: StartGuard): Client {
     registry: _registry,
     http: _http,
     shutdownTimeoutMs: _timeoutMs,
+    shutdownStreamTimeoutMs: _streamTimeoutMs,
     ...connection
   } = options;
   return guard.own(new Client({ logger: log, ...connection }).start());

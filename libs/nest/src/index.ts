@@ -24,6 +24,7 @@ export type { ConfigOptions, CorralModuleExtras, CorralOptions, CorralUses, Shar
 export type { ActiveClientOptions } from './failover/active-client.js';
 export { type ActiveMethodOptions, RunWhileActive } from './failover/run-while-active.decorator.js';
 export { type CorralHealth, CorralHealthIndicator, type CorralHealthResult } from './health/corral.health.js';
+export { CorralReadinessIndicator, type CorralReadinessResult } from './health/corral.readiness.js';
 export type { HttpOptions } from './http/http-options.js';
 export { ServiceHttp } from './http/service-http.js';
 export { Exclusive } from './jobs/exclusive.decorator.js';

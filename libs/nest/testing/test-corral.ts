@@ -120,7 +120,8 @@ export class TestCorral {
   }
 
   /** Without the delays that spare a real ensemble, and without the local copy, which belongs to the real one. */
-  #adjust({ config, http, processName, registerService, registry, shutdownTimeoutMs }: CorralUses): CorralOptions {
+  #adjust(uses: CorralUses): CorralOptions {
+    const { config, http, processName, registerService, registry, shutdownStreamTimeoutMs, shutdownTimeoutMs } = uses;
     return {
       client: this.#server.connect(),
       config: config && { ...config, localCopy: undefined, ackSpreadMs: 0, debounceMs: 0 },
@@ -129,6 +130,7 @@ export class TestCorral {
       processName,
       registry: registry && { ...registry, localCopy: undefined },
       shutdownTimeoutMs,
+      shutdownStreamTimeoutMs,
     };
   }
 }

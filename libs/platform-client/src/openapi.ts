@@ -331,6 +331,11 @@ export interface components {
       readonly author?: string;
       readonly comment?: string;
     };
+    readonly InstanceDrainDto: {
+      readonly minMs?: number;
+      readonly activity?: 'unknown' | 'busy' | 'idle';
+      readonly detail?: string;
+    };
     readonly CheckDto: {
       readonly path?: string;
       readonly statuses?: readonly number[];
@@ -372,7 +377,9 @@ export interface components {
       readonly version?: string;
       readonly incarnation?: string;
       readonly host?: string;
+      readonly hostAddresses?: readonly string[];
       readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+      readonly drain?: components['schemas']['InstanceDrainDto'];
       readonly check?: components['schemas']['CheckDto'];
       readonly checks?: readonly components['schemas']['NamedCheckDto'][];
       readonly address: string;
@@ -400,7 +407,9 @@ export interface components {
       readonly version?: string;
       readonly incarnation?: string;
       readonly host?: string;
+      readonly hostAddresses?: readonly string[];
       readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+      readonly drain?: components['schemas']['InstanceDrainDto'];
       readonly check?: components['schemas']['CheckDto'];
       readonly checks?: readonly components['schemas']['NamedCheckDto'][];
       readonly id?: string;
@@ -418,7 +427,9 @@ export interface components {
       readonly version?: string;
       readonly incarnation?: string;
       readonly host?: string;
+      readonly hostAddresses?: readonly string[];
       readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+      readonly drain?: components['schemas']['InstanceDrainDto'];
       readonly check?: components['schemas']['CheckDto'];
       readonly checks?: readonly components['schemas']['NamedCheckDto'][];
       readonly address?: string;
@@ -636,6 +647,8 @@ export interface components {
       readonly proxies: number;
       readonly waitingFor: readonly components['schemas']['ServiceCaller'][];
       readonly unconfirmable: readonly string[];
+      readonly cacheMs?: number;
+      readonly tcpProxies?: readonly string[];
     };
     readonly Evacuation: {
       readonly host: string;
@@ -928,6 +941,7 @@ export interface components {
       readonly id: string;
       readonly incarnation?: string;
       readonly host?: string;
+      readonly hostAddresses?: readonly string[];
       readonly address: string;
       readonly port?: number;
       readonly sslPort?: number;
@@ -938,6 +952,11 @@ export interface components {
       readonly weight: number;
       readonly version?: string;
       readonly status: 'UP' | 'DOWN' | 'DRAINING';
+      readonly drain?: {
+        readonly minMs?: number;
+        readonly activity?: 'unknown' | 'busy' | 'idle';
+        readonly detail?: string;
+      };
       readonly check?:
         components['schemas']['HttpCheck'] | components['schemas']['TcpCheck'] | components['schemas']['GrpcCheck'];
       readonly checks?: readonly (
@@ -980,6 +999,7 @@ export interface components {
         | { readonly name: string; readonly kind: 'ttl'; readonly ttlMs?: number }
       )[];
       readonly uriSpec?: components['schemas']['UriTemplate'];
+      readonly ownStatus?: 'UP' | 'DOWN' | 'DRAINING';
       readonly health: 'passing' | 'warning' | 'failing' | 'unknown';
       readonly healthReason?: string;
       readonly checkResults?: readonly {

@@ -3,6 +3,9 @@ import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { urlToHttpOptions } from 'node:url';
 import { addressOf, type Probe, type TcpTarget, UnhealthyStatusError } from './probe.js';
 
+/** Lets a server tell health checks from calls. */
+export const CHECK_USER_AGENT = 'corral-check';
+
 export interface HttpTarget extends TcpTarget {
   readonly path: string;
   /** The certificate is not verified: the check is about availability. */
@@ -31,7 +34,7 @@ function optionsOf({ host = '127.0.0.1', port, path, tls, lookup }: HttpTarget):
 function statusOf(options: RequestOptions): Promise<number> {
   return new Promise((resolve, reject) => {
     const send = options.protocol === 'https:' ? httpsRequest : httpRequest;
-    const request = send({ ...options, agent: false }, (response) => {
+    const request = send({ ...options, agent: false, headers: { 'user-agent': CHECK_USER_AGENT } }, (response) => {
       resolve(response.statusCode ?? 0);
       response.destroy();
     });

@@ -13,6 +13,7 @@ export {
   defaultProcessName,
   newIncarnation,
   newProcessIdentity,
+  ownHostAddresses,
   ownHostName,
   type ProcessIdentity,
   type ProcessPlace,

@@ -1,3 +1,4 @@
+export { isServing, type NotServingCause, type Serving, servingOf } from '@corral/probes';
 export * from './errors.js';
 export type {
   CheckReport,
@@ -5,6 +6,7 @@ export type {
   GrpcCheckSpec,
   HealthCheckSpec,
   HttpCheckSpec,
+  InstanceDrain,
   InstanceHealth,
   InstanceLease,
   InstancePatch,

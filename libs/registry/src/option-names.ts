@@ -68,6 +68,8 @@ const INSTANCE_FIELDS: OptionNames<InstanceSpec> = {
   id: true,
   incarnation: true,
   host: true,
+  hostAddresses: true,
+  drain: true,
   zone: true,
   weight: true,
   version: true,
@@ -103,6 +105,7 @@ export const checkOptionNames = optionChecker((option, problem) => new InvalidIn
 export function checkInstanceFields(spec: Partial<InstanceSpec>): void {
   const {
     health: _,
+    ownStatus: _ownStatus,
     healthReason: _reason,
     checkResults: _results,
     registeredAtMs: _at,

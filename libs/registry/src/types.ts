@@ -76,11 +76,13 @@ export interface InstancesOptions extends CallOptions {
 
 /** An instance that this process registered. It is registered again by itself after reconnects and new sessions. */
 export interface Registration {
-  /** As it is registered now, or will be, with what its checks have found. */
+  /** As it is registered now, or will be, with overrides and what its checks have found. `servingOf` tells whether it gets calls. */
   readonly instance: ServiceInstance;
   /** Whether the ensemble has it, as far as this process knows. */
   readonly isRegistered: boolean;
-  /** Changes it in place. Resolves when the ensemble has the change. @throws InvalidInstanceError, RegistryClosedError */
+  /** Calls the listener when `instance` may have changed; the returned function removes it. */
+  onChange(listener: () => void): () => void;
+  /** Changes it in place. A status does not end an operator's override. Resolves when the ensemble has the change. @throws InvalidInstanceError, RegistryClosedError */
   update(patch: InstancePatch, call?: CallOptions): Promise<void>;
   /** Reports one of its TTL checks. Only a changed report is written. @throws InvalidInstanceError, RegistryClosedError */
   report(check: string, report: CheckReport, call?: CallOptions): Promise<void>;

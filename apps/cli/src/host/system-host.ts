@@ -1,6 +1,7 @@
 import { httpGet, httpPost, systemProcesses } from '@corral/agent/internal';
 import { HostClock } from '@corral/client/internal';
 import { commandProbe, grpcProbe, httpProbe, tcpProbe } from '@corral/probes';
+import { ownHostAddresses } from '@corral/recipes/internal';
 import type { ConnectionOptions } from '../ensemble/connection-options.js';
 import { spawnGuard } from '../grants/spawn-guard.js';
 import type { CommandHost } from './command-host.js';
@@ -9,6 +10,7 @@ const systemHost: CommandHost = {
   clock: HostClock.system,
   random: Math.random,
   processes: systemProcesses,
+  addresses: ownHostAddresses,
   httpGet,
   httpPost,
   writeError: (text) => void process.stderr.write(text),

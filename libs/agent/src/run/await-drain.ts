@@ -1,2 +1,2 @@
 /** Loaded on demand, so that a run that registers nothing does not load the registry. */
-export { awaitDrain } from '@corral/registry/internal';
+export { awaitDrain, reportActivity } from '@corral/registry/internal';

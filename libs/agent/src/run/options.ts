@@ -13,6 +13,8 @@ export interface RunHost {
   /** Numbers from 0 to 1. */
   readonly random: () => number;
   readonly processes: Processes;
+  /** The addresses of the machine's network interfaces. A simulated host has none. */
+  readonly addresses?: (() => readonly string[]) | undefined;
   /** Sends an empty POST. @throws an error with the answer, unless its status is 2xx */
   readonly httpPost: (url: string, signal: AbortSignal) => Promise<void>;
   /** Resolves with the body. @throws as `httpPost` */

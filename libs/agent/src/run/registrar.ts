@@ -1,7 +1,7 @@
 import { isTransient, type Registration, type RegistryApi } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import type { DrainReport, InstanceSpec, InstanceStatus } from '@corral/registry';
+import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
 import { pause } from './waiting.js';
 
 const RETRY_MS = 1000;
@@ -14,6 +14,8 @@ export interface RegistrarParts {
   readonly clock: HostClock;
   readonly registry: Pick<RegistryApi, 'confirmations' | 'register'>;
   readonly instance: InstanceSpec;
+  /** Reads the open connections of the program. */
+  readonly activity: () => InstanceActivity | undefined;
   readonly firstIncarnation: string;
   /** For each later start of the program. */
   readonly newIncarnation: () => string;
@@ -30,6 +32,8 @@ export class Registrar {
   #changed = new AbortController();
   /** Aborts when `#wanted` is written, or an attempt has failed. */
   #settled = new AbortController();
+  /** Aborts when the present registration ends. */
+  #reporting = new AbortController();
   #wanted: InstanceStatus | undefined;
   #written: InstanceStatus | undefined;
   #registration: Registration | undefined;
@@ -74,6 +78,7 @@ export class Registrar {
     const removed = this.set(undefined);
     if (this.isRegistered) await removed;
     this.#closed.abort();
+    this.#reporting.abort();
     // If it is still there, only its renewal must end.
     this.#registration?.leave({ signal: this.#closed.signal }).catch(() => undefined);
   }
@@ -115,6 +120,7 @@ export class Registrar {
     if (status !== undefined && incarnation === this.#registered) {
       return this.#registration?.update({ status }, { signal });
     }
+    this.#reporting.abort();
     // The next registration replaces one that has failed to leave.
     await this.#registration?.leave({ signal }).catch((error: unknown) => {
       if (status === undefined) throw error;
@@ -124,6 +130,22 @@ export class Registrar {
     const onError = (error: unknown): void => this.#renewalFailed(error);
     this.#registration = await registry.register({ ...instance, incarnation, status }, { onError, signal });
     this.#registered = incarnation;
+    this.#report(this.#registration);
+  }
+
+  /** Lets an evacuation see when the program is idle. The code for that is loaded when the instance first stops being UP. */
+  #report(registration: Registration): void {
+    const { activity, clock: timers } = this.#parts;
+    const { signal } = (this.#reporting = new AbortController());
+    const begin = (): void => {
+      if (registration.instance.status === 'UP') return;
+      stopListening();
+      void import('./await-drain.js').then(({ reportActivity }) =>
+        reportActivity({ registration, activity, timers, signal }),
+      );
+    };
+    const stopListening = registration.onChange(begin);
+    begin();
   }
 
   #renewalFailed(error: unknown): void {

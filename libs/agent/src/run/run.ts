@@ -14,6 +14,7 @@ import { Discovery } from './output/discovery.js';
 import { Outputs } from './output/outputs.js';
 import { failureOf, Presence } from './presence.js';
 import { Program } from './program.js';
+import { activityOf, drainFieldsOf } from './program-activity.js';
 import { Registrar } from './registrar.js';
 import { RejectionRetry } from './rejection-retry.js';
 import { deliverTo, type Release } from './release.js';
@@ -147,7 +148,8 @@ export class Run {
       new Registrar({
         clock: this.#clock,
         registry: api.registry,
-        instance,
+        instance: { ...instance, ...drainFieldsOf(options) },
+        activity: () => activityOf(options),
         firstIncarnation: this.#incarnation,
         newIncarnation: () => this.#newIncarnation(),
         onDenied: (error) => this.#fail(new RunFailedError(`failed to register: ${messageOf(error)}`)),

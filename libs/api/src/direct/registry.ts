@@ -118,6 +118,7 @@ export function directRegistry(parts: DirectParts, actor: Actor, registry: Regis
           get instance() {
             return registration.instance;
           },
+          onChange: (listener) => registration.onChange(listener),
           update: (patch, call) =>
             calls.run('updateInstance', call, (limit) =>
               registration.update({ ...validateInput(UpdateInstanceDto, patch) }, { signal: limit }),

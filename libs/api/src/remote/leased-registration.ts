@@ -6,9 +6,8 @@ import { isProblem, ProblemError, unlessMissing } from '../contract/problem.js';
 import { CheckReportDto, type RegisterDto, UpdateInstanceDto } from '../contract/registry/inputs.js';
 import type { InstanceRef, RegisterOptions, Registration } from '../contract/registry/registry.js';
 import type { LeaseView } from '../contract/registry/responses.js';
-import { type Connection, rejectsIncarnation } from './connection.js';
-
-const hasChecks = ({ check, checks }: ServiceInstance): boolean => check !== undefined || checks !== undefined;
+import type { Connection } from './connection.js';
+import { registerCompatibly } from './legacy/register-compatibly.js';
 
 const INSTANCES = '/v1/registry/services/{service}/instances';
 const RETRY_MS = 1000;
@@ -28,6 +27,7 @@ interface OwnLease extends CallOptions {
 export class LeasedRegistration implements Registration {
   readonly #connection: Connection;
   readonly #service: string;
+  readonly #listeners = new Set<() => void>();
   readonly #left = new AbortController();
   /** What the instance says of itself, with every change that no platform has rejected. */
   #fields: RegisterDto;
@@ -43,6 +43,17 @@ export class LeasedRegistration implements Registration {
 
   get instance(): ServiceInstance {
     return this.#view.instance;
+  }
+
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  #setView(view: LeaseView): void {
+    this.#view = view;
+    // What a listener throws is its own uncaught exception, and must not end the renewals.
+    for (const listener of this.#listeners) queueMicrotask(listener);
   }
 
   /** Aborts when `leave` is called. */
@@ -63,7 +74,7 @@ export class LeasedRegistration implements Registration {
     try {
       await this.#withLease(options, async (own) => {
         const view = await this.#connection.request('patch', `${INSTANCES}/{id}`, { ...own, body });
-        if (view.lease.leaseId === this.#view.lease.leaseId) this.#view = view;
+        if (view.lease.leaseId === this.#view.lease.leaseId) this.#setView(view);
       });
     } catch (error) {
       if (isProblem(error, 'forbidden', 'invalid-input', 'too-large') && this.#fields === wanted) this.#fields = before;
@@ -92,14 +103,11 @@ export class LeasedRegistration implements Registration {
   }
 
   async #register(options: CallOptions): Promise<void> {
-    const { host: _host, incarnation: _incarnation, ...earlier } = this.#fields;
     // With an id, a repeated request replaces its own first attempt.
-    const input = { ...options, path: { service: this.#service }, idempotent: earlier.id !== undefined };
+    const input = { ...options, path: { service: this.#service }, idempotent: this.#fields.id !== undefined };
     const post = (body: RegisterDto): Promise<LeaseView> =>
       this.#connection.request('post', INSTANCES, { ...input, body });
-    this.#view = await post(this.#fields).catch((error: Error) =>
-      rejectsIncarnation(error) ? post(earlier) : Promise.reject(error),
-    );
+    this.#setView(await registerCompatibly(this.#fields, post));
     if (this.#fields.id === undefined) this.#fields = { ...this.#fields, id: this.#view.instance.id };
   }
 
@@ -112,8 +120,8 @@ export class LeasedRegistration implements Registration {
         await this.#withLease({ signal }, async (own) => {
           const before = this.#view;
           const view = await request('put', `${INSTANCES}/{id}/heartbeat`, own);
-          // It tells what the checks have found. An update that ended meanwhile is newer.
-          if (this.#view === before && hasChecks(view.instance)) this.#view = view;
+          // It tells of overrides and of what the checks have found. An update that ended meanwhile is newer.
+          if (this.#view === before) this.#setView(view);
         });
         isFailing = false;
       } catch (error) {

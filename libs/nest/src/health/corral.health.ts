@@ -2,14 +2,17 @@ import { Client } from '@corral/client';
 import { isCurrent } from '@corral/client/internal';
 import type { SubscriptionFailure } from '@corral/live-config';
 import type { InstanceHealth } from '@corral/registry';
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { LiveConfigService } from '../config/live-config.service.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
+import { ConnectionRefusal } from './connection-refusal.js';
 
 /** What the indicator reports. */
 export interface CorralHealth {
   /** The client's state: `connected`, `suspended`, … */
   readonly connection: string;
+  /** Why the ensemble has refused this process for good, as with wrong credentials. */
+  readonly refusal?: string;
   /** Absent when no service is registered by this process. */
   readonly registration?: string;
   /** What the checks of this instance have found. Absent until there is a result. */
@@ -33,7 +36,8 @@ export type CorralHealthResult<Key extends string> = Record<
  * A health indicator for `@nestjs/terminus`: connection, registration, own checks, age of the configuration.
  *
  * A service without its ensemble works on with its last known state, so it is `up` with `isDegraded: true`. An orchestrator that
- * restarted it would turn a lost ensemble into a second outage. With `{ strict: true }` a degraded service is `down`.
+ * restarted it would turn a lost ensemble into a second outage. With `{ strict: true }` a degraded service is `down`. A service whose
+ * credentials the ensemble has refused is always `down`, because it will never connect. For readiness, see `CorralReadinessIndicator`.
  *
  * A failing check only sets `isDegraded`: the check may probe this very indicator, and could then never pass again.
  *
@@ -58,6 +62,8 @@ export type CorralHealthResult<Key extends string> = Record<
  */
 @Injectable()
 export class CorralHealthIndicator {
+  @Inject(ConnectionRefusal) private readonly refusal: ConnectionRefusal | undefined;
+
   constructor(
     private readonly client: Client,
     private readonly config: LiveConfigService,
@@ -75,7 +81,8 @@ export class CorralHealthIndicator {
       (health.registration !== undefined && health.registration !== 'registered') ||
       health.config?.isStale === true;
     const isDegraded = isDetached || health.check?.health === 'failing';
-    const result = { status: isDetached && strict ? 'down' : 'up', isDegraded, ...health };
+    const isDown = (isDetached && strict) || health.refusal !== undefined;
+    const result = { status: isDown ? 'down' : 'up', isDegraded, ...health };
     return { [key]: result } as CorralHealthResult<Key>;
   }
 
@@ -85,6 +92,7 @@ export class CorralHealthIndicator {
     const { health = 'unknown', healthReason: reason } = this.registrar.registration?.instance ?? {};
     return {
       connection: this.client.state,
+      ...(this.refusal?.reason !== undefined && { refusal: this.refusal.reason }),
       ...(registration === 'none' ? {} : { registration }),
       ...(health === 'unknown' ? {} : { check: { health, ...(reason !== undefined && { reason }) } }),
       ...(this.config.isUsed ? { config: this.#config() } : {}),

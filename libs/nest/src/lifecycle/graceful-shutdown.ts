@@ -16,15 +16,17 @@ import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { ShardWorkers } from '../sharding/shard-workers.js';
 import { endsWithin } from './background-work.js';
-import { InProgress } from './in-progress.js';
 import { ProcessHealth } from './process-health.js';
-import { trackHttp, trackMessages } from './track-requests.js';
+import { ServerActivity } from './server-activity.js';
 import { onTransportServer } from './transport-servers.js';
 
 /** Leaves time for the application's hooks within the 30 s that Kubernetes grants by default. */
 const TIMEOUT_MS_DEFAULT = 20_000;
 /** A transport writes the reply after its handler has ended, and discards what is unwritten when it closes. */
 const REPLY_MS = 100;
+/** Only a shutdown hook ends an endless stream, so the hooks must not wait long for one. */
+const STREAM_TIMEOUT_MS_DEFAULT = 5000;
+const STREAM_POLL_MS = 100;
 
 /** Its hooks are the last of a start, and the first of a shutdown. */
 @Module({})
@@ -44,9 +46,9 @@ export class FirstToStopModule implements OnApplicationBootstrap, OnModuleDestro
 /** Deregisters, hands work over, and waits for requests and jobs, before any shutdown hook of the application runs. */
 @Injectable()
 export class GracefulShutdown {
-  readonly #requests = new InProgress();
   readonly #leavers: readonly Partial<BeforeApplicationShutdown>[];
   readonly #timeoutMs: number;
+  readonly #streamTimeoutMs: number;
   #hasTransport = false;
   #drained: Promise<void> | undefined;
 
@@ -59,9 +61,11 @@ export class GracefulShutdown {
     @Inject(ExclusiveJobs) private readonly jobs: ExclusiveJobs,
     @Inject(ServiceRegistrar) registrar: ServiceRegistrar,
     @Inject(ShardWorkers) methods: ShardWorkers,
+    @Inject(ServerActivity) private readonly activity: ServerActivity,
   ) {
     this.#leavers = [registrar, methods];
     this.#timeoutMs = options.shutdownTimeoutMs ?? TIMEOUT_MS_DEFAULT;
+    this.#streamTimeoutMs = options.shutdownStreamTimeoutMs ?? STREAM_TIMEOUT_MS_DEFAULT;
     // NestJS stops modules by their distance from the root, and global ones last. The order is fixed with the first hook.
     for (const module of modules.values()) if (module.metatype === FirstToStopModule) module.distance = -1;
     onTransportServer(modules, (server) => this.#attach(server));
@@ -74,7 +78,7 @@ export class GracefulShutdown {
       instance.drains.push(() => this.drain());
     }
     const server = this.http.httpAdapter?.getHttpServer() as HttpServer | undefined;
-    if (typeof server?.prependListener === 'function') trackHttp(server, this.#requests);
+    if (typeof server?.prependListener === 'function') this.activity.attachHttp(server);
   }
 
   /** Idempotent. */
@@ -84,7 +88,7 @@ export class GracefulShutdown {
 
   #attach(server: Server): void {
     this.#hasTransport = true;
-    trackMessages(server, this.#requests);
+    this.activity.attachTransport(server);
     const close = server.close.bind(server) as () => unknown;
     // `close()` of a microservice closes its server before it calls any hook. In a hybrid application it does not end the application.
     server.close = async () => {
@@ -94,14 +98,21 @@ export class GracefulShutdown {
   }
 
   async #drain(): Promise<void> {
+    const { requests } = this.activity;
+    const streamsEndAtMs = performance.now() + this.#streamTimeoutMs;
     this.health.stopping();
     const jobs = this.jobs.stop();
     await Promise.all(this.#leavers.map(async (leaver): Promise<unknown> => leaver.beforeApplicationShutdown?.()));
     // The second wait is for requests that arrived during the first.
-    const idle = Promise.all([jobs, this.#requests.ended()]).then(() => this.#requests.ended());
-    if (!(await endsWithin(this.#timeoutMs, idle))) {
+    const idle = Promise.all([jobs, requests.ended()]).then(() => requests.ended());
+    const streamTimer = setInterval(() => {
+      const streams = performance.now() < streamsEndAtMs ? 0 : requests.releaseStreams();
+      if (streams > 0)
+        log('info', 'shutting down with open streams; raise shutdownStreamTimeoutMs to wait longer', { streams });
+    }, STREAM_POLL_MS);
+    if (!(await endsWithin(this.#timeoutMs, idle).finally(() => clearInterval(streamTimer)))) {
       log('warn', 'shutting down with work in progress; raise shutdownTimeoutMs to wait longer', {
-        requests: this.#requests.size,
+        requests: requests.size,
         jobs: this.jobs.running.join(','),
         waitedMs: this.#timeoutMs,
       });

@@ -1,24 +1,32 @@
 /** Work that has begun and not ended. */
 export class InProgress {
-  readonly #open = new Set<object>();
+  /** The function that ends each piece of work, with the one that says whether it is a stream. */
+  readonly #open = new Map<() => void, (() => boolean) | undefined>();
   readonly #waiting = new Set<(ended: object) => void>();
 
   get size(): number {
     return this.#open.size;
   }
 
-  /** Returns the function that ends it, which is idempotent. */
-  begin(): () => void {
+  /** Returns the function that ends it, which is idempotent. `isStream` says whether the work has turned out to be a stream. */
+  begin(isStream?: () => boolean): () => void {
     const end = (): void => {
       if (this.#open.delete(end)) for (const tell of this.#waiting) tell(end);
     };
-    this.#open.add(end);
+    this.#open.set(end, isStream);
     return end;
+  }
+
+  /** Stops counting the streams, which may never end by themselves. @returns how many there were */
+  releaseStreams(): number {
+    const streams = [...this.#open].filter(([, isStream]) => isStream?.() === true);
+    for (const [end] of streams) end();
+    return streams.length;
   }
 
   /** Resolves when all that is in progress now has ended. Later work does not count: under steady load there is always some. */
   ended(): Promise<void> {
-    const left = new Set(this.#open);
+    const left = new Set<object>(this.#open.keys());
     if (left.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
       const tell = (ended: object): void => {

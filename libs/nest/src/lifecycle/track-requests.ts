@@ -1,29 +1,34 @@
-/** Counts requests at the servers. A global interceptor would miss middleware, guards and the microservices of a hybrid application. */
-import type { Server as HttpServer } from 'node:http';
 import type { MessageHandler, Server } from '@nestjs/microservices';
-import { defer, finalize, isObservable } from 'rxjs';
+import { defer, finalize, isObservable, tap } from 'rxjs';
 import type { InProgress } from './in-progress.js';
 
-export function trackHttp(server: HttpServer, requests: InProgress): void {
-  server.prependListener('request', (request, response) => {
-    // An event stream does not end by itself, and its client reconnects.
-    if (request.headers.accept !== 'text/event-stream') response.once('close', requests.begin());
-  });
-}
-
-/** Must be called before the handlers are added. */
+/** Counts the handlers of a microservice until they have answered. Must be called before the handlers are added. */
 export function trackMessages(server: Server, messages: InProgress): void {
   const addHandler = server.addHandler.bind(server);
   server.addHandler = (pattern: unknown, handler, ...rest) => {
     // A proxy, because NestJS chains the handlers of an event through their properties.
     const tracked = new Proxy<MessageHandler>(handler, {
-      apply: (target, self, args) => untilAnswered(() => Reflect.apply(target, self, args), messages.begin()),
+      apply: (target, self, args: unknown[]) => {
+        let hasEmitted = false;
+        const end = messages.begin(() => hasEmitted || args.some(isGrpcStream));
+        return untilAnswered(
+          () => Reflect.apply(target, self, args),
+          end,
+          () => void (hasEmitted = true),
+        );
+      },
     });
     addHandler(pattern, tracked, ...rest);
   };
 }
 
-async function untilAnswered(handle: () => unknown, end: () => void): Promise<unknown> {
+/** A handler gets the call among its arguments, and only that of a streaming method is a stream of Node.js. */
+function isGrpcStream(argument: unknown): boolean {
+  const { pipe, sendMetadata } = Object(argument) as Record<string, unknown>;
+  return typeof pipe === 'function' && typeof sendMetadata === 'function';
+}
+
+async function untilAnswered(handle: () => unknown, end: () => void, onValue: () => void): Promise<unknown> {
   let result: unknown;
   try {
     result = await handle();
@@ -36,6 +41,6 @@ async function untilAnswered(handle: () => unknown, end: () => void): Promise<un
   const unused = setImmediate(end);
   return defer(() => {
     clearImmediate(unused);
-    return stream.pipe(finalize(end));
+    return stream.pipe(tap(onValue), finalize(end));
   });
 }

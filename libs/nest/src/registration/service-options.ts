@@ -11,7 +11,10 @@ import type { InstanceSpec } from '@corral/registry';
  * application listens, as with published ports, list the others in `registerService.ports`. A server on loopback is left out unless the
  * instance's address is loopback too.
  */
-export interface ServiceOptions extends Omit<InstanceSpec, 'service' | 'incarnation' | 'host' | 'address' | 'status'> {
+export interface ServiceOptions extends Omit<
+  InstanceSpec,
+  'service' | 'incarnation' | 'host' | 'hostAddresses' | 'address' | 'status' | 'drain'
+> {
   /** The name of the service, by which clients find it. */
   readonly name: string;
   /**
@@ -23,9 +26,9 @@ export interface ServiceOptions extends Omit<InstanceSpec, 'service' | 'incarnat
   readonly port?: number;
   /**
    * A fixed time between marking the instance as draining and removing its registration. By default, the drain ends when its callers
-   * have confirmed it, and takes 1 s if some cannot.
+   * have confirmed it and the instance is idle. It takes 1 s if some cannot confirm, and outlasts the TTL if some use DNS.
    */
   readonly drainGraceMs?: number;
-  /** The longest that a shutdown waits for the registration to be removed, including the drain; `drainGraceMs` plus 4 s, or 5 s. */
+  /** The longest that a shutdown waits for the registration to be removed, including the drain; `drainGraceMs` plus 4 s, or 5 s plus the wait for DNS clients. */
   readonly leaveTimeoutMs?: number;
 }

@@ -4,15 +4,18 @@ import { Server as TlsServer } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import type { InstanceSpec, Registration } from '@corral/registry';
+import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
 import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
 import type { HttpAdapterHost } from '@nestjs/core';
-import { limits } from '@corral/registry/internal';
+import { allChecks, type Probes, reportActivity } from '@corral/registry/internal';
+import type { ServerActivity } from '../lifecycle/server-activity.js';
 import { messageOf } from '../nest-logging.js';
 import { advertisedAddress } from './advertised-address.js';
 import { checkServiceOptions } from './check-service-options.js';
+import { drainAndLeave } from './drain-and-leave.js';
 import { type Listener, portsOf } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';
+import { localAddressOf, StartupCheck } from './startup-check.js';
 
 /**
  * `none`: this application registers no service. `waiting`: the server does not listen yet. `registering`: the request is in flight, or
@@ -32,7 +35,8 @@ const AWAY_AFTER_MS = 3000;
 const RETRY_AFTER_REFUSAL_MS = 5000;
 
 /**
- * Registers this instance when it listens, and removes the registration before the server closes.
+ * Registers this instance when it listens, and removes the registration before the server closes. An instance that declares a check is
+ * `DOWN` until that has passed once.
  *
  * An HTTP application is registered automatically. NestJS has no hook for a microservice that starts to listen, so `main.ts` calls `app.get(ServiceRegistrar).announce()` after `await app.listen()`.
  * Without an argument, that registers the port of the TCP or gRPC transport. Every port is also registered under the name of its protocol.
@@ -53,7 +57,13 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   readonly #parts: RegistrarParts;
   readonly #stop = new AbortController();
   readonly #listeners: Listener[] = [];
+  readonly #left = new AbortController();
   #registration: Registration | undefined;
+  #startupCheck: StartupCheck | undefined;
+  /** Why the last attempt to register was rejected. */
+  #refusal: string | undefined;
+  /** Whether the first registration has waited so long that the ensemble counts as unreachable. */
+  #isOverdue = false;
   #tellRegistered: (registration: Registration) => void = () => undefined;
   /** Resolves with the first registration; never, if this application registers no service. */
   readonly whenRegistered = new Promise<Registration>((resolve) => (this.#tellRegistered = resolve));
@@ -80,6 +90,20 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   /** The registration, once there is one. Its metadata, status and weight can be changed. */
   get registration(): Registration | undefined {
     return this.#registration;
+  }
+
+  /** Why Corral sends this instance no calls; `undefined` if it does, or if only an outage of Corral is in the way. */
+  get notServingReason(): string | undefined {
+    if (this.#options === undefined) return undefined;
+    if (this.#stop.signal.aborted) return 'the application is shutting down';
+    const failure = this.#startupCheck?.failure;
+    if (failure !== undefined) return `its health check has not passed yet: ${failure}`;
+    if (this.#registration !== undefined) {
+      const serving = servingOf(this.#registration.instance);
+      return serving.isServing ? undefined : serving.reason;
+    }
+    if (this.#refusal !== undefined) return `its registration was rejected: ${this.#refusal}`;
+    return this.#isOverdue ? undefined : 'it is not registered yet';
   }
 
   onApplicationBootstrap(): void {
@@ -121,6 +145,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     this.#state = 'registering';
     const { name } = this.#options;
     const timer = this.#parts.timers.setTimeout(() => {
+      this.#isOverdue = true;
       this.#parts.log('warn', 'ensemble not reachable; service will be registered later', { service: name });
     }, AWAY_AFTER_MS);
     try {
@@ -129,6 +154,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
       return await this.#registerAs(this.#options, listeningAt(where));
     } catch (error) {
       this.#state = 'waiting';
+      this.#refusal = messageOf(error);
       throw error;
     } finally {
       this.#parts.timers.clearTimeout(timer);
@@ -136,7 +162,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   }
 
   async #registerAs(options: ServiceOptions, listening: Listening): Promise<Registration> {
-    const { name, drainGraceMs: _drain, leaveTimeoutMs: _leave, ...spec } = options;
+    const { name, drainGraceMs: minMs, leaveTimeoutMs: _leave, ...spec } = options;
     const port = spec.port ?? listening.port;
     const address = advertisedAddress({
       configured: spec.address,
@@ -146,24 +172,75 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     });
     const { signal } = this.#stop;
     signal.throwIfAborted();
+    const { activity, timers } = this.#parts;
     const ports = portsOf(this.#listeners, { ...spec, address, port });
     const listenerCount = this.#listeners.length;
-    const registration = await this.#parts.registry.register(
-      {
-        ...spec,
-        service: name,
-        address,
-        ...(port === undefined ? {} : { port }),
-        ...(Object.keys(ports).length > 0 && { ports }),
-      },
-      { signal },
-    );
+    const instance: InstanceSpec = {
+      ...spec,
+      service: name,
+      address,
+      ...(port === undefined ? {} : { port }),
+      ...(Object.keys(ports).length > 0 && { ports }),
+      ...(activity !== undefined && { drain: { minMs, activity: 'unknown' } }),
+    };
+    const check = (this.#startupCheck ??= this.#startCheck(instance, listening));
+    if (check !== undefined) await check.firstResult;
+    const isStarting = check?.failure !== undefined;
+    const registration = await this.#parts.registry.register(isStarting ? { ...instance, status: 'DOWN' } : instance, {
+      signal,
+    });
+    if (isStarting) void check.passed.then(() => this.#offer(registration));
+    if (activity !== undefined) {
+      const follow = (): void =>
+        activity.setDraining(!this.#left.signal.aborted && registration.instance.status !== 'UP');
+      registration.onChange(follow);
+      follow();
+      reportActivity({ registration, activity: () => activity.read(), timers, signal: this.#left.signal });
+    }
     this.#registration = registration;
     this.#state = 'registered';
     this.#tellRegistered(registration);
     this.#parts.log('info', 'registered service', { service: name, address, port });
     if (this.#listeners.length > listenerCount) this.#updatePorts(registration);
     return registration;
+  }
+
+  /** The check goes to the server itself, because the registered address may be that of a proxy or a published port. */
+  #startCheck(spec: InstanceSpec, listening: Listening): StartupCheck | undefined {
+    const { log, probes, timers } = this.#parts;
+    if (probes === undefined || allChecks(spec).every(({ kind }) => kind === 'ttl')) return undefined;
+    const address = listening.address === undefined ? spec.address : localAddressOf(listening.address);
+    const isPassingElsewhere = (): boolean =>
+      ['passing', 'warning'].includes(this.#registration?.instance.health ?? '');
+    return new StartupCheck(
+      { ...spec, address, port: listening.port ?? spec.port },
+      { probes, timers, log, isPassingElsewhere, signal: this.#stop.signal },
+    );
+  }
+
+  /** The checks have passed. A status that the application has set meanwhile stays. */
+  #offer(registration: Registration): void {
+    const { log, timers } = this.#parts;
+    const { signal } = this.#stop;
+    const { ownStatus, service } = registration.instance;
+    if (signal.aborted || ownStatus !== 'DOWN') return;
+    const write = (): void => {
+      if (signal.aborted) return;
+      registration.update({ status: 'UP' }, { signal }).then(
+        () => log('info', 'own health check has passed; this instance is ready', { service }),
+        (error: unknown) => {
+          if (signal.aborted) return;
+          log('error', 'failed to report readiness', {
+            service,
+            error: messageOf(error),
+            retryMs: RETRY_AFTER_REFUSAL_MS,
+          });
+          const timer = timers.setTimeout(write, RETRY_AFTER_REFUSAL_MS);
+          signal.addEventListener('abort', () => timers.clearTimeout(timer), { once: true });
+        },
+      );
+    };
+    write();
   }
 
   #addListener(listener: Listener): void {
@@ -189,26 +266,10 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     const registration = this.#registration;
     if (registration === undefined || this.#options === undefined || this.#state !== 'registered') return;
     this.#state = 'leaving';
-    const { drainGraceMs = 1000, leaveTimeoutMs = drainGraceMs + 4000 } = this.#options;
-    // The last fifth is for the deregistration.
-    const confirmWithinMs = Math.min(Math.ceil(leaveTimeoutMs * 0.8), limits.drainGraceMsMax);
-    const isFixed = this.#options.drainGraceMs !== undefined;
-    const departure = registration.drain({ graceMs: drainGraceMs, ...(!isFixed && { confirmWithinMs }) });
-    await this.#within(leaveTimeoutMs, departure);
+    await drainAndLeave(registration, this.#options, this.#parts);
+    this.#left.abort();
+    this.#parts.activity?.setDraining(false);
     this.#state = 'left';
-  }
-
-  /** Without the ensemble, a drain must not delay the shutdown: the registration ends with the session. */
-  #within(timeoutMs: number, departure: Promise<void>): Promise<void> {
-    const { timers, log } = this.#parts;
-    return new Promise((resolve) => {
-      const giveUp = (reason: string): void => {
-        log('warn', 'failed to remove registration; it ends with the session', { reason });
-        resolve();
-      };
-      const timer = timers.setTimeout(() => giveUp(`not done within ${timeoutMs} ms`), timeoutMs);
-      departure.then(resolve, (error: unknown) => giveUp(messageOf(error))).finally(() => timers.clearTimeout(timer));
-    });
   }
 }
 
@@ -224,6 +285,10 @@ export interface RegistrarParts {
   transportAddress?(): Server | Listening | undefined;
   /** Tells of each TCP or gRPC microservice that begins to listen. */
   onListening?(tell: (listener: Listener) => void): void;
+  /** Without it, the registrar cannot tell when the instance is idle. */
+  readonly activity?: Pick<ServerActivity, 'read' | 'setDraining'>;
+  /** Without them, the instance is offered as soon as it listens. */
+  readonly probes?: Probes;
   readonly timers: Timers;
   readonly log: Logger;
 }

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { hostname } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 
 /** One running process. Its registrations, subscriptions, shards, candidacies and proxy all carry this name and incarnation. */
 export interface ProcessIdentity {
@@ -28,10 +28,25 @@ export interface ProcessPlace {
 /** Keeps a name within the 128 characters of a subscriber's id. */
 const PART_LENGTH_MAX = 56;
 const SUFFIX_LENGTH = 6;
+const HOST_ADDRESSES_MAX = 16;
 
 /** The host that this process names, and that `corral evacuate` finds it by. In a container, set the variable to the node's name. */
 export function ownHostName(): string {
   return process.env['CORRAL_HOST_NAME'] || hostname();
+}
+
+/** The addresses at which other machines may know this one: at most 16, and neither loopback nor link-local ones. */
+export function ownHostAddresses(): string[] {
+  try {
+    return Object.values(networkInterfaces())
+      .flatMap((entries) => entries ?? [])
+      .filter(({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.)/i.test(address))
+      .map(({ address }) => address)
+      .slice(0, HOST_ADDRESSES_MAX);
+  } catch {
+    // A sandbox, such as systemd's RestrictAddressFamilies, may forbid the query.
+    return [];
+  }
 }
 
 /** 16 random hexadecimal digits. A simulation passes its own source of UUIDs. */

@@ -25,6 +25,8 @@ type Checks = Pick<InstanceSpec, 'check' | 'checks'>;
 export interface StoredResult extends CheckState {
   /** Of a TTL check: who has received this report within its TTL. A living platform removes itself when that is over. */
   readonly heardBy?: readonly string[];
+  /** Set while an active check fails and has never passed. It is stored, because another platform may take the check over. */
+  readonly isNew?: true | undefined;
 }
 
 export const hasChecks = ({ check, checks }: Checks): boolean => check !== undefined || checks !== undefined;
@@ -94,9 +96,10 @@ export const isHealth = (value: unknown): value is InstanceHealth => WORST_FIRST
 /** Reads stored results; damaged ones are left out. */
 export function resultsIn(values: readonly unknown[]): StoredResult[] {
   return values.flatMap((value) => {
-    const { health, heardBy, name, reason } = Object(value) as Record<string, unknown>;
+    const { health, heardBy, isNew, name, reason } = Object(value) as Record<string, unknown>;
     if (typeof name !== 'string' || !isHealth(health)) return [];
     const result = resultOf(name, health, typeof reason === 'string' ? reason : undefined);
+    if (isNew === true) return [{ ...result, isNew }];
     return [Array.isArray(heardBy) ? { ...result, heardBy: heardBy.map(String) } : result];
   });
 }

@@ -3,6 +3,7 @@ import type { Logger } from '@corral/primitives';
 import { type HealthState, stepHealth } from '@corral/probes';
 import { storedResults, subjectOf } from '../health/health-record.js';
 import type { HealthCheckSpec, NamedCheckSpec, ServiceInstance } from '../instance/instance.js';
+import { ownStatusOf } from '../instance/override.js';
 import type { Registry } from '../registry.js';
 import type { ServiceView } from '../watch/service-view.js';
 import {
@@ -58,6 +59,8 @@ interface Run {
   underWay: AbortController | undefined;
   /** Absent until a probe has added to the stored result. */
   verdict: Verdict | undefined;
+  /** Whether the check is known to have passed once. Until then, one success is enough. */
+  hasPassed: boolean;
 }
 
 /** A result that could not be written within this time is dropped. A longer loss of the connection also voids the results before it. */
@@ -67,6 +70,10 @@ const FALL = 3;
 /** A TTL that no platform keeps runs over by at most one such part of it. */
 const LOOKS_PER_TTL = 4;
 const RETRY_MS = 1000;
+/** An instance that has never passed is probed this often, so that it gets calls soon after it is ready. */
+const STARTING_INTERVAL_MS = 1000;
+/** After this time it is taken for broken, and probed at its own interval. */
+const STARTING_MS_MAX = 300_000;
 
 /** A verdict, and how many probes in a row speak against it. */
 export interface Verdict {
@@ -127,7 +134,14 @@ export class InstanceChecks {
   }
 
   #begin(check: NamedCheckSpec, what: string): Run {
-    const run: Run = { what, isOver: false, timer: undefined, underWay: undefined, verdict: undefined };
+    const run: Run = {
+      what,
+      isOver: false,
+      timer: undefined,
+      underWay: undefined,
+      verdict: undefined,
+      hasPassed: false,
+    };
     this.#runs.set(check.name, run);
     if (check.kind === 'ttl') this.#watchTtl(check, run);
     else this.#probe(check, run);
@@ -159,21 +173,32 @@ export class InstanceChecks {
     const { name, intervalMs = this.#parts.intervalMs } = check;
     const stored = (): Verdict['health'] => this.#stored(name)?.health ?? 'unknown';
     // A new instance is checked soon, the others spread over the interval.
-    const firstMs = random() * (stored() === 'unknown' ? Math.min(intervalMs, 1000) : intervalMs);
+    const isUnproven = stored() === 'unknown' || this.#stored(name)?.isNew === true;
+    const firstMs = random() * (isUnproven ? Math.min(intervalMs, 1000) : intervalMs);
+    const startedMs = timers.nowMs();
     this.#repeat(firstMs, run, async () => {
+      // A process that has not said that it is ready is expected to fail its check, and gets no calls anyway.
+      const isAwaitingProcess = ownStatusOf(this.#instance) === 'DOWN' && this.#instance.serviceType !== 'PERMANENT';
       run.underWay = new AbortController();
       const finding = await probe(this.#instance, check, run.underWay.signal);
       run.underWay = undefined;
       if (finding === undefined || run.isOver) return intervalMs;
-      const { health } = (run.verdict = stepVerdict(run.verdict ?? { health: stored(), against: 0 }, finding, check));
+      const result = this.#stored(name);
+      const isNew = !run.hasPassed && ((result?.health ?? 'unknown') === 'unknown' || result?.isNew === true);
+      const isStarting = isNew && finding.health === 'failing';
+      const isEager = isStarting && timers.nowMs() - startedMs < STARTING_MS_MAX;
+      const nextMs = isEager ? Math.min(intervalMs, STARTING_INTERVAL_MS) : intervalMs;
+      if (isStarting && isAwaitingProcess) return nextMs;
+      run.hasPassed ||= !isStarting;
+      const before = run.verdict ?? { health: stored(), against: 0 };
+      const { health } = (run.verdict = stepVerdict(before, finding, isNew ? { ...check, rise: 1 } : check));
       this.#count(run, finding.health === 'failing');
       // A verdict that could not be written the last time is written now, unless this probe contradicts it.
-      if (stored() === health || finding.health !== health || !this.#mayWrite(run)) return intervalMs;
+      if (stored() === health || finding.health !== health || !this.#mayWrite(run)) return nextMs;
       const expiresAtMs = timers.nowMs() + RESULT_AGE_MS_MAX;
-      await this.#write(name, () =>
-        this.#mayWrite(run) && timers.nowMs() <= expiresAtMs ? resultOf(name, health, finding.reason) : undefined,
-      );
-      return intervalMs;
+      const verdict = { ...resultOf(name, health, finding.reason), ...(isStarting && { isNew: true as const }) };
+      await this.#write(name, () => (this.#mayWrite(run) && timers.nowMs() <= expiresAtMs ? verdict : undefined));
+      return nextMs;
     });
   }
 

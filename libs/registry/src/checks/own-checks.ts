@@ -23,17 +23,19 @@ interface Reported {
 export class OwnChecks {
   readonly #parts: OwnChecksParts;
   readonly #onLapse: () => void;
+  readonly #onChange: () => void;
   readonly #closed = new AbortController();
   readonly #reported = new Map<string, Reported>();
   #instance: RegisteredInstance;
   #record: HealthRecord | undefined;
   #logged: InstanceHealth = 'unknown';
 
-  /** `onLapse`: `reports` has changed without a report. */
-  constructor(instance: RegisteredInstance, parts: OwnChecksParts, onLapse: () => void) {
+  /** `onLapse`: `reports` has changed without a report. `onChange`: the health has changed. */
+  constructor(instance: RegisteredInstance, parts: OwnChecksParts, onLapse: () => void, onChange: () => void) {
     this.#instance = instance;
     this.#parts = parts;
     this.#onLapse = onLapse;
+    this.#onChange = onChange;
     this.follow(instance);
     void this.#watchRecord();
   }
@@ -117,6 +119,7 @@ export class OwnChecks {
     const before = this.#logged;
     this.#logged = health;
     if (health === before) return;
+    this.#onChange();
     const { logger } = this.#parts;
     if (health === 'failing')
       logger('warn', 'own health check fails; this instance gets no calls', { service, id, reason });

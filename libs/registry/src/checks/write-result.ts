@@ -39,12 +39,13 @@ function writeResults(
     if (stored === undefined) return undefined;
     const subject = subjectOf(instance);
     if (instance.checks === undefined) {
-      const { health = 'unknown', reason } = stored[0] ?? {};
-      return JSON.stringify({ health, reason, subject } satisfies HealthRecord);
+      const { health = 'unknown', isNew, reason } = stored[0] ?? {};
+      return JSON.stringify({ health, reason, subject, isNew } satisfies HealthRecord);
     }
     const checks = resultsOf(instance, stored).map((result) => ({
       ...result,
       heardBy: resultNamed(stored, result.name)?.heardBy,
+      isNew: resultNamed(stored, result.name)?.isNew,
     }));
     return JSON.stringify({ ...worstOf(checks), subject, checks } satisfies HealthRecord);
   });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { isServing } from '@corral/probes';
 import { RegistryClosedError } from '../errors.js';
 import { RegistryStage } from '../registry-stage.fake.js';
 import { HealthChecker, type HealthCheckerOptions } from './health-checker.js';
@@ -80,6 +81,35 @@ describe('active checks', () => {
     expect(view.instances[0]?.health).toBe('failing');
     await world.stage.ensemble.pass(1000);
     expect(view.instances[0]?.health).toBe('passing');
+  });
+
+  it('of a new instance are repeated every second until one succeeds, also by another platform', async () => {
+    const world = new World();
+    const first = await world.platform('p1');
+    const { registry } = await world.stage.actor();
+    const view = registry.view('web');
+    const healthAfter = (ms: number) => world.stage.ensemble.pass(ms).then(() => view.instances[0]?.health);
+    world.broken.add('a');
+    await world.stage.result(registry.register({ ...spec('a'), check: { kind: 'tcp' } }));
+    expect(await healthAfter(2000)).toBe('failing');
+    await world.stage.result(first.checker.stop());
+    await world.platform('p2');
+    world.broken.clear();
+    expect(await healthAfter(1100)).toBe('passing');
+    world.checks.length = 0;
+    await healthAfter(20_000);
+    expect(world.checks).toHaveLength(2);
+  });
+
+  it('do not fail an instance that has yet to say that it is ready', async () => {
+    const world = new World();
+    const { registry } = await world.platform('p1');
+    world.broken.add('a');
+    const registration = await world.stage.result(registry.register({ ...spec('a'), status: 'DOWN' }));
+    await world.stage.ensemble.pass(5200);
+    world.broken.clear();
+    await world.stage.result(registration.update({ status: 'UP' }));
+    expect(isServing(registration.instance)).toBe(true);
   });
 
   it('take no answer for a recovery while a newer process has the address, until the instance has proved alive', async () => {

@@ -19,6 +19,8 @@ export interface HealthRecord {
   readonly reason?: string;
   /** The registration that the results are about. Earlier releases name none, so their records apply to any. */
   readonly subject?: string;
+  /** For an instance without `checks`: see `StoredResult.isNew`. */
+  readonly isNew?: true | undefined;
   /** Of an instance with `checks`: the results of which `health` is the worst. */
   readonly checks?: readonly StoredResult[];
 }
@@ -32,12 +34,13 @@ export function subjectOf(instance: RegisteredInstance): string {
 
 /** A record; its health is `unknown` when it is damaged. */
 export function healthRecordIn(data: Buffer): HealthRecord {
-  const { checks, health, reason, subject } = objectIn(data) ?? {};
+  const { checks, health, isNew, reason, subject } = objectIn(data) ?? {};
   if (!isHealth(health)) return { health: 'unknown' };
   return {
     health,
     ...(typeof reason === 'string' && { reason }),
     ...(typeof subject === 'string' && { subject }),
+    ...(isNew === true && { isNew }),
     ...(Array.isArray(checks) && { checks: resultsIn(checks) }),
   };
 }
@@ -45,7 +48,7 @@ export function healthRecordIn(data: Buffer): HealthRecord {
 /** The results in the record that are about this registration, and about checks that it still has. */
 export function storedResults(instance: RegisteredInstance, record: HealthRecord | undefined): readonly StoredResult[] {
   if (record === undefined || (record.subject !== undefined && record.subject !== subjectOf(instance))) return [];
-  const results = record.checks ?? [resultOf(DEFAULT_CHECK, record.health, record.reason)];
+  const results = record.checks ?? [{ ...resultOf(DEFAULT_CHECK, record.health, record.reason), isNew: record.isNew }];
   return allChecks(instance).flatMap(({ name }) => resultNamed(results, name) ?? []);
 }
 

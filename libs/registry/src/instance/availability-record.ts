@@ -8,6 +8,8 @@ export interface AvailabilityRecord extends OperatorChange {
   readonly process: string;
   /** Who made the last change, for the timeline. */
   readonly by?: string;
+  /** Release 263d0b71 also stores the drains of evacuations here, so only a status with this mark is known to be an operator's. */
+  readonly isOperators?: true | undefined;
 }
 
 const STATUSES: readonly unknown[] = ['DRAINING', 'DOWN'] satisfies InstanceStatus[];
@@ -26,7 +28,9 @@ export function changedAvailability(
   const kept = changeFor(instance, before);
   const status = change.status === 'UP' ? undefined : (change.status ?? kept?.status);
   const weight = change.weight ?? kept?.weight;
-  return status === undefined && weight === undefined ? undefined : { process: processOf(instance), status, weight };
+  if (status === undefined && weight === undefined) return undefined;
+  const isOperators = status !== undefined && (change.status !== undefined || before?.isOperators === true);
+  return { process: processOf(instance), status, weight, ...(isOperators && { isOperators }) };
 }
 
 /** What the record changes of a registration; `undefined` if it is about another process. */
@@ -41,11 +45,12 @@ export function changeFor(
 
 /** `undefined` when it is missing or damaged. */
 export function availabilityIn(data: Buffer | undefined): AvailabilityRecord | undefined {
-  const { by, process, status, weight } = (data && objectIn(data)) ?? {};
+  const { by, isOperators, process, status, weight } = (data && objectIn(data)) ?? {};
   if (typeof process !== 'string') return undefined;
   return {
     process,
     ...(typeof by === 'string' && { by }),
+    ...(isOperators === true && { isOperators }),
     status: STATUSES.includes(status) ? (status as InstanceStatus) : undefined,
     weight: typeof weight === 'number' && weight >= 0 ? weight : undefined,
   };

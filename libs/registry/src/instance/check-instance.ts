@@ -7,7 +7,14 @@ import { InvalidInstanceError } from '../errors.js';
 import { checkAddress } from './check-address.js';
 import { limits } from './limits.js';
 import { checkPortName, checkPorts } from './named-ports.js';
-import type { HealthCheckSpec, InstanceSpec, InstanceStatus, NamedCheckSpec, UriSpec } from './instance.js';
+import type {
+  HealthCheckSpec,
+  InstanceDrain,
+  InstanceSpec,
+  InstanceStatus,
+  NamedCheckSpec,
+  UriSpec,
+} from './instance.js';
 
 /*
  * What comes from outside is checked once, here, and what does not belong to it is dropped. Names and ids become parts of znode paths:
@@ -46,6 +53,7 @@ export function checkInstanceSpec(spec: InstanceSpec): InstanceSpec {
     incarnation: optional(spec.incarnation, incarnation),
     address: checkAddress(spec.address),
     host: optional(spec.host, (value) => text('host', value)),
+    hostAddresses: optional(spec.hostAddresses, hostAddresses),
     port: optional(spec.port, (value) => port('port', value)),
     sslPort: optional(spec.sslPort, (value) => port('sslPort', value)),
     ports: optional(spec.ports, checkPorts),
@@ -55,6 +63,7 @@ export function checkInstanceSpec(spec: InstanceSpec): InstanceSpec {
     weight: optional(spec.weight, (value) => number('weight', value, 0, limits.weightMax)),
     version: optional(spec.version, (value) => text('version', value)),
     status: optional(spec.status, status),
+    drain: optional(spec.drain, drain),
     check: optional(spec.check, (value) => activeCheck('check', value, spec)),
     checks: optional(spec.checks, (value) => namedChecks(value, spec)),
     uriSpec: optional(spec.uriSpec, uriSpec),
@@ -93,6 +102,22 @@ function port(field: string, value: unknown): number {
 
 function status(value: unknown): InstanceStatus {
   return oneOf('status', value, STATUSES);
+}
+
+function hostAddresses(value: unknown): string[] {
+  if (!Array.isArray(value) || value.length > limits.hostAddressesMax) {
+    throw new InvalidInstanceError('hostAddresses', `must be a list of at most ${limits.hostAddressesMax} addresses`);
+  }
+  return Array.from(value, (each, index) => text(`hostAddresses.${index}`, each));
+}
+
+function drain(value: unknown): InstanceDrain {
+  const { activity, detail, minMs } = record('drain', value);
+  return {
+    ...given('minMs', minMs, (each) => whole('drain.minMs', each, 0, limits.drainMinMsMax)),
+    ...given('activity', activity, (each) => oneOf('drain.activity', each, ['unknown', 'busy', 'idle'] as const)),
+    ...given('detail', detail, (each) => text('drain.detail', each)),
+  };
 }
 
 /** Queries and Prometheus labels join tags with commas. */

@@ -1,4 +1,5 @@
 /** How Consul's services map to instances. What Corral has no field for is metadata with the prefix that Consul reserves for itself. */
+import { isServing } from '@corral/probes';
 import { hasChecks } from '../checks/check-results.js';
 import { isTag } from './check-instance.js';
 import type { InstanceHealth, InstanceSpec, ServiceInstance } from './instance.js';
@@ -13,7 +14,8 @@ export const consulStatus = (health: InstanceHealth): ConsulStatus =>
   health === 'passing' || health === 'warning' ? health : 'critical';
 
 /** Most of Consul's clients ignore weights, so a weight of 0 must look like maintenance. */
-export const isInMaintenance = ({ status, weight }: ServiceInstance): boolean => status !== 'UP' || weight === 0;
+export const isInMaintenance = ({ status, weight }: ServiceInstance): boolean =>
+  !isServing({ status, weight, health: 'passing' });
 
 export function consulStatusOf(instance: ServiceInstance): ConsulStatus {
   if (isInMaintenance(instance)) return 'critical';

@@ -13,6 +13,7 @@ import { isTag } from './check-instance.js';
 import type {
   CheckState,
   HealthCheckSpec,
+  InstanceDrain,
   InstanceHealth,
   InstanceLease,
   InstanceStatus,
@@ -30,6 +31,9 @@ export type PayloadStyle = 'none' | 'spring';
 
 const SERVICE_TYPES: readonly ServiceType[] = ['DYNAMIC', 'STATIC', 'PERMANENT', 'DYNAMIC_SEQUENTIAL'];
 
+const STATUSES: readonly InstanceStatus[] = ['UP', 'DOWN', 'DRAINING'];
+const ACTIVITIES: readonly InstanceDrain['activity'][] = ['unknown', 'busy', 'idle'];
+
 const PORT_MAX = 65_535;
 
 /** What a registration writes. As read from a znode, `checkResults` has the reports of a session. */
@@ -46,6 +50,8 @@ export function withHealth(instance: RegisteredInstance, health: InstanceHealth)
 /** The field `corral`. */
 interface CorralPart {
   readonly status: InstanceStatus;
+  readonly ownStatus?: InstanceStatus;
+  readonly drain?: InstanceDrain;
   readonly ports?: Readonly<Record<string, number>>;
   readonly metadata?: Readonly<Record<string, string>>;
   readonly tags?: readonly string[];
@@ -54,6 +60,7 @@ interface CorralPart {
   readonly version?: string;
   readonly incarnation?: string;
   readonly host?: string;
+  readonly hostAddresses?: readonly string[];
   readonly check?: HealthCheckSpec;
   readonly checks?: readonly NamedCheckSpec[];
   readonly reports?: readonly CheckState[];
@@ -70,6 +77,8 @@ export function encodeInstance(
   // JSON leaves out what is undefined.
   const corral: CorralPart = {
     status: instance.status,
+    ownStatus: instance.ownStatus,
+    drain: instance.drain,
     ports: instance.ports,
     metadata: Object.keys(metadata).length > 0 ? metadata : undefined,
     tags: instance.tags,
@@ -78,6 +87,7 @@ export function encodeInstance(
     version: instance.version,
     incarnation: instance.incarnation,
     host: instance.host,
+    hostAddresses: instance.hostAddresses,
     check: instance.check,
     checks: instance.checks,
     reports,
@@ -133,7 +143,22 @@ export function instanceFrom(service: string, id: string, root: unknown): Regist
   instance.serviceType = SERVICE_TYPES.find((each) => each === serviceType) ?? 'DYNAMIC';
   Object.assign(instance, checkOf(corral['check']), leaseOf(corral['lease']), uriSpecOf(root['uriSpec']));
   if (Array.isArray(corral['checks'])) Object.assign(instance, checksOf(corral['checks'], corral['reports']));
+  // An operator of an earlier release sets the status to UP without removing the field.
+  const ownStatus = instance.status === 'UP' ? undefined : STATUSES.find((each) => each === corral['ownStatus']);
+  if (ownStatus !== undefined) instance.ownStatus = ownStatus;
+  if (isObject(corral['drain'])) instance.drain = drainOf(corral['drain']);
+  if (Array.isArray(corral['hostAddresses']))
+    instance.hostAddresses = corral['hostAddresses'].filter((each) => typeof each === 'string');
   return instance as RegisteredInstance;
+}
+
+function drainOf({ activity, detail, minMs }: Record<string, unknown>): InstanceDrain {
+  const known = ACTIVITIES.find((each) => each === activity);
+  return {
+    ...(Number.isSafeInteger(minMs) && (minMs as number) >= 0 && { minMs: minMs as number }),
+    ...(known !== undefined && { activity: known }),
+    ...(typeof detail === 'string' && { detail }),
+  };
 }
 
 /** The JSON object in the data of a znode; `undefined` when there is none. */

@@ -1,4 +1,5 @@
 /** What a service says of one of its instances, and what consumers see of it. */
+import { isServing } from '@corral/probes';
 
 /** `DRAINING`: the instance finishes its calls, and gets no new ones. */
 export type InstanceStatus = 'UP' | 'DOWN' | 'DRAINING';
@@ -97,6 +98,16 @@ export interface UriSpec {
 /** Curator's kinds of registration. Corral's static instances are `PERMANENT`, and all others `DYNAMIC`. */
 export type ServiceType = 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTIAL';
 
+/** How long an instance needs to finish its calls. An evacuation of its host waits for it. */
+export interface InstanceDrain {
+  /** The least time from the start of a drain until the instance may stop. */
+  readonly minMs?: number | undefined;
+  /** Whether it has calls in flight. It is `unknown` while the instance is UP, and absent if its process cannot tell. */
+  readonly activity?: 'unknown' | 'busy' | 'idle' | undefined;
+  /** For people: the calls or connections that keep it busy. */
+  readonly detail?: string | undefined;
+}
+
 /** The fields with which an instance registers. */
 export interface InstanceSpec {
   /** The service that it is an instance of. */
@@ -107,6 +118,8 @@ export interface InstanceSpec {
   readonly incarnation?: string;
   /** The machine that it runs on, for `corral evacuate`. Consumers connect to `address`. */
   readonly host?: string;
+  /** Further addresses of `host`, by which an evacuation finds processes there that name no host. */
+  readonly hostAddresses?: readonly string[];
   /** Host name or IP address that consumers connect to. */
   readonly address: string;
   readonly port?: number;
@@ -121,8 +134,9 @@ export interface InstanceSpec {
   /** Its relative share of the load, from 0 (none) to 1,000,000. Default: 1. */
   readonly weight?: number;
   readonly version?: string;
-  /** `UP` by default. */
+  /** What the process says of itself: `DOWN` while it is not ready, and `DRAINING` when it stops. `UP` by default. */
   readonly status?: InstanceStatus;
+  readonly drain?: InstanceDrain;
   readonly check?: HealthCheckSpec;
   /** Further checks; the worst result counts. Among their results, that of `check` is named `default`. Absent when there are none. */
   readonly checks?: readonly NamedCheckSpec[];
@@ -142,7 +156,10 @@ export interface ServiceInstance extends InstanceSpec {
   readonly metadata: Readonly<Record<string, string>>;
   /** @fractional @minimum 0 */
   readonly weight: number;
+  /** The override of an operator or an evacuation if there is one, and otherwise what the process says of itself. */
   readonly status: InstanceStatus;
+  /** What the process says of itself. Absent while `status` is UP, for static instances, and in the records of earlier releases. */
+  readonly ownStatus?: InstanceStatus;
   readonly health: InstanceHealth;
   /** Why `health` is `failing` or `warning`. */
   readonly healthReason?: string;
@@ -161,7 +178,7 @@ export interface ServiceInstance extends InstanceSpec {
 /** The fields that `Registration.update` can change. */
 export type InstancePatch = Partial<Omit<InstanceSpec, 'service' | 'id'>>;
 
-/** Whether new work may be sent to the instance. */
-export function takesWork(instance: ServiceInstance): boolean {
-  return instance.status === 'UP' && instance.health !== 'failing';
+/** Whether the instance counts as healthy: it would be serving if its weight were above 0. */
+export function takesWork({ health, status }: ServiceInstance): boolean {
+  return isServing({ health, status, weight: 1 });
 }

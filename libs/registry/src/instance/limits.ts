@@ -9,6 +9,7 @@ export const limits = {
   /** Characters of a value of `metadata`. */
   metadataValueLengthMax: 4096,
   tagsMax: 64,
+  hostAddressesMax: 16,
   /** Entries of `ports`. */
   portsMax: 32,
   /** Bytes of an instance's JSON. */
@@ -30,6 +31,8 @@ export const limits = {
   /** Parts of a URI template. */
   uriPartsMax: 32,
   drainGraceMsMax: 3_600_000,
+  /** The drain time that an instance can ask an evacuation for. */
+  drainMinMsMax: 86_400_000,
   /** The longest time that a timer can wait for. */
   durationMsMax: 2_147_483_647,
   /** Keys that a sticky strategy remembers. */

@@ -13,12 +13,20 @@ export interface OperatorChange {
  * The data of an instance's znode with the change, whatever program wrote it: all else in it stays as it is. The change is in force until
  * that program writes the znode again. @throws InstanceFormatError
  */
-export function applyOperatorChange(data: Uint8Array, { status, weight }: OperatorChange): string {
+export function applyOperatorChange(
+  data: Uint8Array,
+  { ownStatus, status, weight }: OperatorChange & { readonly ownStatus?: InstanceStatus | undefined },
+): string {
   const root = objectIn(data);
   if (root === undefined) throw new InstanceFormatError('not a JSON object');
   const known = decodeInstance('', '', data);
   const corral = root['corral'] ?? { metadata: known.metadata };
-  const next = { ...corral, status: status ?? known.status, weight: weight ?? known.weight };
+  const next = {
+    ...corral,
+    ...(status !== undefined && { ownStatus }),
+    status: status ?? known.status,
+    weight: weight ?? known.weight,
+  };
   // Spring's load balancer ignores `enabled`.
   const payload = status === undefined ? root['payload'] : withSpringStatus(root['payload'], status);
   return JSON.stringify({ ...root, payload, enabled: next.status === 'UP', corral: next });

@@ -18,6 +18,9 @@ const sameValues: Comparison = (a, b) =>
   a.weight === b.weight &&
   a.version === b.version &&
   a.status === b.status &&
+  a.ownStatus === b.ownStatus &&
+  sameJson(a.drain, b.drain) &&
+  sameJson(a.hostAddresses, b.hostAddresses) &&
   a.registeredAtMs === b.registeredAtMs &&
   a.serviceType === b.serviceType &&
   a.lease?.leaseId === b.lease?.leaseId &&

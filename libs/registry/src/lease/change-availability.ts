@@ -1,8 +1,11 @@
 import type { Client } from '@corral/client';
 import { isOvertaken, type JournalAct } from '@corral/recipes/internal';
-import { decodeInstance } from '../instance/curator-json.js';
+import { type AvailabilityRecord, changedAvailability, changeFor } from '../instance/availability-record.js';
+import { decodeInstance, type RegisteredInstance } from '../instance/curator-json.js';
 import { applyOperatorChange, type OperatorChange } from '../instance/operator-change.js';
-import { storeAvailability } from '../registration/stored-availability.js';
+import { type Statuses, statusUnder, withStatuses } from '../instance/override.js';
+import { isEvacuated } from '../registration/evacuated.js';
+import { updateAvailability } from '../registration/stored-availability.js';
 import type { Registry } from '../registry.js';
 import { changedRecord, decodeLeaseRecord } from './lease-record.js';
 import { LeaseWrites } from './lease-writes.js';
@@ -10,33 +13,69 @@ import { LeaseWrites } from './lease-writes.js';
 /** The instance, or the platform that keeps its lease, may write at the same time. */
 const TRIES_MAX = 8;
 
+type InstanceKey = Pick<RegisteredInstance, 'id' | 'service'>;
+
+/** One change of the overrides of an instance. */
+interface OverrideChange {
+  /** Makes the new record of what operators have set. */
+  readonly recordOf: (instance: RegisteredInstance, before?: AvailabilityRecord) => AvailabilityRecord | undefined;
+  /** Whether the status is derived anew. A change of the weight leaves it alone. */
+  readonly derivesStatus: boolean;
+  /** Whether a status whose writer is unknown ends. Static instances, other programs and earlier releases have no `ownStatus`. */
+  readonly endsUnattributed: boolean;
+  readonly weight?: number | undefined;
+}
+
 /**
- * Changes an instance that another process has registered, with a session or with a lease, until that process sets its status or weight, or restarts.
- * `record` gets the entry for the journal.
+ * Overrides the status or weight of an instance that another process has registered, with a session or with a lease. The status UP ends the
+ * override, after which the instance has the status that its process gives it. `record` gets the entry for the journal.
  * @returns whether there is such an instance. @throws InvalidInstanceError, InstanceFormatError, NoAuthError
  */
 export async function changeAvailability(
   client: Client,
   registry: Registry,
-  instance: { readonly service: string; readonly id: string },
+  key: InstanceKey,
   { author, ...change }: OperatorChange & { readonly author?: string },
   record: (act: JournalAct) => void,
 ): Promise<boolean> {
-  if (!(await write(client, registry, instance, change, author))) return false;
-  const verb = change.status === 'DRAINING' ? 'drained' : 'changed status or weight of';
-  record({ kind: 'service', name: instance.service, text: `${verb} instance ${instance.id}` });
+  const recordOf: OverrideChange['recordOf'] = (instance, before) => {
+    const changed = changedAvailability(instance, before, change);
+    return changed && { ...changed, by: author };
+  };
+  const { status, weight } = change;
+  const override = { recordOf, weight, derivesStatus: status !== undefined, endsUnattributed: status === 'UP' };
+  if (!(await write(client, registry, key, override))) return false;
+  const verb = status === 'DRAINING' ? 'drained' : 'changed status or weight of';
+  record({ kind: 'service', name: key.service, text: `${verb} instance ${key.id}` });
   return true;
+}
+
+/**
+ * Derives the status of an instance anew after the evacuations have changed. An evacuation stores nothing for each instance, so its undo
+ * also holds for an instance that is not registered at that moment. `endsLegacyDrain`: a drain that names no writer is the evacuation's.
+ * @returns whether there is such an instance
+ */
+export function applyEvacuations(
+  client: Client,
+  registry: Registry,
+  key: InstanceKey,
+  { endsLegacyDrain = false }: { readonly endsLegacyDrain?: boolean } = {},
+): Promise<boolean> {
+  const recordOf: OverrideChange['recordOf'] = (instance, before) => {
+    const isLegacyDrain = changeFor(instance, before)?.status === 'DRAINING' && before?.isOperators !== true;
+    return endsLegacyDrain && isLegacyDrain ? changedAvailability(instance, before, { status: 'UP' }) : before;
+  };
+  return write(client, registry, key, { recordOf, derivesStatus: true, endsUnattributed: endsLegacyDrain });
 }
 
 async function write(
   client: Client,
   registry: Registry,
-  { id, service }: { readonly service: string; readonly id: string },
-  change: OperatorChange,
-  author: string | undefined,
+  { id, service }: InstanceKey,
+  change: OverrideChange,
 ): Promise<boolean> {
   const path = registry.layout.instance(service, id);
-  const patch = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
+  const { weight } = change;
   const writes = new LeaseWrites(client, registry.layout, registry.payload);
   for (let tries = 1; ; tries += 1) {
     await client.sync(path);
@@ -46,19 +85,43 @@ async function write(
     const leaseId = instance.lease?.leaseId;
     const lease = leaseId === undefined ? undefined : await client.getOrUndefined(writes.recordPath(leaseId));
     const record = lease && decodeLeaseRecord(lease.data);
-    // First, so that a registration that ends before the change returns with it. A static instance never registers again.
-    if (instance.serviceType !== 'PERMANENT')
-      await storeAvailability(client, registry.layout, instance, change, author);
+    // The record comes first, so that a registration that ends before the change returns with it.
+    const statuses = await storeOverride(client, registry, record?.instance ?? instance, change);
     if (leaseId !== undefined && lease !== undefined && record !== undefined) {
       // The keeper writes the instance from the record of its lease.
-      if ((await writes.change(leaseId, changedRecord(record, patch), lease.stat.version)) === 'done') return true;
+      const weighted = changedRecord(record, weight === undefined ? {} : { weight });
+      const changed = { ...weighted, instance: withStatuses(weighted.instance, statuses ?? record.instance) };
+      const drainGraceMs = changed.instance.status === 'UP' ? undefined : changed.drainGraceMs;
+      if ((await writes.change(leaseId, { ...changed, drainGraceMs }, lease.stat.version)) === 'done') return true;
       if (tries < TRIES_MAX) continue;
     }
     try {
-      await client.set(path, applyOperatorChange(znode.data, change), { version: znode.stat.version });
+      await client.set(path, applyOperatorChange(znode.data, { ...statuses, weight }), { version: znode.stat.version });
       return true;
     } catch (error) {
       if (!isOvertaken(error) || tries >= TRIES_MAX) throw error;
     }
   }
+}
+
+/** Stores the record, and resolves with the statuses that follow from it; `undefined` if they stay as they are. */
+async function storeOverride(
+  client: Client,
+  { layout }: Registry,
+  instance: RegisteredInstance,
+  { derivesStatus, endsUnattributed, recordOf }: OverrideChange,
+): Promise<Statuses | undefined> {
+  // A static instance never registers again, so its znode is its only record.
+  const isStatic = instance.serviceType === 'PERMANENT';
+  const record = isStatic
+    ? recordOf(instance)
+    : await updateAvailability(client, layout, instance, (before) => recordOf(instance, before));
+  if (!derivesStatus) return undefined;
+  const ownStatus = instance.ownStatus ?? (instance.status === 'UP' || endsUnattributed ? 'UP' : undefined);
+  const override = {
+    status: changeFor(instance, record)?.status,
+    isEvacuated: await isEvacuated(client, layout, instance),
+  };
+  const status = statusUnder(ownStatus ?? instance.status, override);
+  return { status, ownStatus: isStatic || status === 'UP' ? undefined : ownStatus };
 }

@@ -4,11 +4,14 @@ import { LeaseNotFoundError, RegistryClosedError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
 import type { RegisteredInstance } from '../instance/curator-json.js';
 import type { InstancePatch, InstanceSpec, ServiceInstance } from '../instance/instance.js';
+import { type Override, withOverride } from '../instance/override.js';
 import { Availabilities } from '../platform/availabilities.js';
+import { isEvacuated } from '../registration/evacuated.js';
 import { newInstance } from '../registration/new-instance.js';
-import { readAvailability, removeAvailability, setsAvailability } from '../registration/stored-availability.js';
+import { endWeightOverride, readAvailability } from '../registration/stored-availability.js';
 import type { Registry } from '../registry.js';
 import type { Lease } from '../types.js';
+import { applyEvacuations } from './change-availability.js';
 import {
   claimed,
   found,
@@ -43,6 +46,8 @@ export interface LeaseKeeperOptions {
   readonly isAccepting?: () => boolean;
   /** The owners whose leases end unless they are renewed soon. `names` is the same set until they change. */
   readonly revocations?: { readonly names: ReadonlySet<string> } | undefined;
+  /** Whether an evacuation drains the instance, as far as this platform knows. It must answer without a read. */
+  readonly isEvacuated?: ((instance: RegisteredInstance) => boolean) | undefined;
 }
 
 /** Whose a new lease is, and what it may replace. */
@@ -57,7 +62,7 @@ export interface GrantOptions {
 
 interface ChangeOptions {
   readonly graceMs?: number;
-  readonly keepsAvailability?: boolean;
+  readonly keepsWeightOverride?: boolean;
 }
 
 /**
@@ -76,6 +81,7 @@ export class LeaseKeeper {
   readonly #newId: () => string;
   readonly #wallClockMs: () => number;
   readonly #revokedOwners: () => ReadonlySet<string>;
+  readonly #isEvacuated: (instance: RegisteredInstance) => boolean;
   readonly #upkeep: LeaseUpkeep;
   /** Renewals that need the ensemble, by lease. A client that repeats its request joins the first one. */
   readonly #renewals = new Map<string, Promise<Lease>>();
@@ -94,6 +100,7 @@ export class LeaseKeeper {
     this.#wallClockMs = options.wallClockMs ?? clock.wallClockMs;
     const { isAccepting = () => false, logger = () => undefined, revocations } = options;
     this.#revokedOwners = () => revocations?.names ?? NO_OWNERS;
+    this.#isEvacuated = options.isEvacuated ?? (() => false);
     this.#logger = logger;
     const parts = { client, registry, writes: this.#writes, timers: this.#timers, logger };
     this.#upkeep = new LeaseUpkeep({ ...parts, isAccepting, revokedOwners: this.#revokedOwners });
@@ -133,9 +140,10 @@ export class LeaseKeeper {
     checkTtl(ttlMs);
     const { leases } = this.#upkeep;
     const leaseId = this.#newId();
-    let instance = newInstance(spec, this.#newId, this.#wallClockMs(), { leaseId, ttlMs });
-    if (instance.incarnation !== undefined && this.#availabilities?.mayHave(instance) === true)
-      instance = { ...instance, ...(await this.#readAvailability(instance)) };
+    const own = newInstance(spec, this.#newId, this.#wallClockMs(), { leaseId, ttlMs });
+    const mayHaveRecord = own.incarnation !== undefined && this.#availabilities?.mayHave(own) === true;
+    const override = { ...(mayHaveRecord && (await this.#readAvailability(own))), isEvacuated: this.#isEvacuated(own) };
+    const instance = withOverride(own, override);
     const record: LeaseRecord = { instance, ttlMs, keeper: this.#platformId, owner: options.owner };
     const lease = newLease(leaseId, record, -1, this.#timers.nowMs());
     leases.set(leaseId, lease);
@@ -151,6 +159,7 @@ export class LeaseKeeper {
       leases.delete(leaseId);
       throw error;
     }
+    if (override.isEvacuated) await this.#verifyEvacuation(instance);
     return leaseOf(leaseId, record);
   }
 
@@ -266,16 +275,30 @@ export class LeaseKeeper {
     return written;
   }
 
-  /** Changes the instance; that renews the lease. Another status ends a drain. @throws LeaseNotFoundError, InvalidInstanceError */
+  /** Changes the instance; that renews the lease. Another status ends the holder's own drain, but not an operator's. @throws LeaseNotFoundError, InvalidInstanceError */
   update(leaseId: string, patch: InstancePatch): Promise<Lease> {
     return this.#change(leaseId, patch);
   }
 
   /** `update` for a holder that repeats its whole registration after a reconnection. What an operator has set stays. */
-  async resume(leaseId: string, patch: InstancePatch): Promise<Lease> {
-    const { instance } = await this.get(leaseId);
-    const kept = this.#availabilities?.mayHave(instance) === true && (await this.#readAvailability(instance));
-    return this.#change(leaseId, { ...patch, ...kept }, { keepsAvailability: true });
+  resume(leaseId: string, patch: InstancePatch): Promise<Lease> {
+    return this.#change(leaseId, patch, { keepsWeightOverride: true });
+  }
+
+  /** This platform's copy of an evacuation may have outlived its undo, which then has not seen the instance that was just written. */
+  async #verifyEvacuation(instance: RegisteredInstance): Promise<void> {
+    if (await isEvacuated(this.#client, this.#registry.layout, instance)) return;
+    await applyEvacuations(this.#client, this.#registry, instance);
+  }
+
+  async #overrideOf(instance: RegisteredInstance, patch: InstancePatch, keepsWeight: boolean): Promise<Override> {
+    if (patch.status === undefined && patch.weight === undefined) return {};
+    const evacuation = { isEvacuated: this.#isEvacuated(instance) };
+    // An operator writes the record before the lease, so a lease that is not UP may be ahead of this platform's copy of the records.
+    if (instance.status === 'UP' && this.#availabilities?.mayHave(instance) !== true) return evacuation;
+    if (patch.weight !== undefined && !keepsWeight)
+      await endWeightOverride(this.#client, this.#registry.layout, instance);
+    return { ...(await this.#readAvailability(instance)), ...evacuation };
   }
 
   #readAvailability(instance: RegisteredInstance): ReturnType<typeof readAvailability> {
@@ -294,19 +317,25 @@ export class LeaseKeeper {
   async #change(
     leaseId: string,
     patch: InstancePatch,
-    { graceMs, keepsAvailability = false }: ChangeOptions = {},
+    { graceMs, keepsWeightOverride = false }: ChangeOptions = {},
   ): Promise<Lease> {
     await this.start();
-    return this.#write(leaseId, async (known) => {
-      const record = withSilence(changedRecord(known.record, patch, graceMs), false);
-      if (!keepsAvailability && setsAvailability(patch) && this.#availabilities?.mayHave(record.instance) === true)
-        await removeAvailability(this.#client, this.#registry.layout, record.instance);
+    let override: Override = {};
+    const lease = await this.#write(leaseId, async (known) => {
+      // An invalid patch must fail before it ends an override.
+      changedRecord(known.record, patch);
+      const { version } = known;
+      override = await this.#overrideOf(known.record.instance, patch, keepsWeightOverride);
+      if (known.version !== version) return 'changed';
+      const record = withSilence(changedRecord(known.record, patch, graceMs, override), false);
       const outcome = await this.#writes.change(leaseId, record, known.version);
       if (outcome !== 'done') return outcome;
       recordWritten(known, record, this.#timers.nowMs());
       this.#upkeep.leases.mayEnd(known);
       return outcome;
     });
+    if (override.isEvacuated === true) await this.#verifyEvacuation(lease.instance);
+    return lease;
   }
 
   /** Ends the lease, and its instance, at once. Ending it again is no error. */

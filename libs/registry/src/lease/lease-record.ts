@@ -2,6 +2,7 @@ import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { whole } from '../check-value.js';
 import type { InstancePatch, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
+import { type Override, withOverride, withStatuses } from '../instance/override.js';
 import { newInstance, specOf } from '../registration/new-instance.js';
 import type { Lease } from '../types.js';
 import { encodeInstance, instanceFrom, type RegisteredInstance, withHealth } from '../instance/curator-json.js';
@@ -29,15 +30,24 @@ export function isLeaseId(text: string): boolean {
   return LEASE_ID.test(text);
 }
 
-/** What a patch makes of a lease. A grace is that of a drain that begins; the drain goes on as long as the status says so. @throws InvalidInstanceError */
-export function changedRecord(record: LeaseRecord, patch: InstancePatch, graceMs = record.drainGraceMs): LeaseRecord {
+/**
+ * What a patch of its holder makes of a lease. A status in the patch is the holder's own, and `override` applies to it. A grace is that of
+ * a drain that begins; the drain goes on until the holder sets another status. @throws InvalidInstanceError
+ */
+export function changedRecord(
+  record: LeaseRecord,
+  patch: InstancePatch,
+  graceMs = record.drainGraceMs,
+  override: Override = {},
+): LeaseRecord {
   const { instance } = record;
   const spec = { ...specOf(instance), ...patch, service: instance.service, id: instance.id };
-  const changed = newInstance(spec, () => instance.id, instance.registeredAtMs, instance.lease);
+  const own = newInstance(spec, () => instance.id, instance.registeredAtMs, instance.lease);
+  const derived = withOverride(own, override);
   return {
     ...record,
-    instance: changed,
-    drainGraceMs: changed.status === 'DRAINING' ? graceMs : undefined,
+    instance: patch.status === undefined ? withStatuses(derived, instance) : derived,
+    drainGraceMs: own.status === 'DRAINING' ? graceMs : undefined,
   };
 }
 

@@ -1,12 +1,13 @@
 import type { CallOptions, Timers } from '@corral/client';
 import { keyText } from '@corral/primitives';
+import { isServing } from '@corral/probes';
 import type { Balancer, Candidate } from '../balancing/balancer.js';
 import { Ejector } from '../balancing/ejection.js';
 import { makeBalancer } from '../balancing/make-balancer.js';
 import { RegionFirst } from '../balancing/region-first.js';
 import type { checkPoolOptions } from '../check-options.js';
 import { NoInstanceError, RegistryClosedError } from '../errors.js';
-import { type ServiceInstance, takesWork } from '../instance/instance.js';
+import type { ServiceInstance } from '../instance/instance.js';
 import { type InstanceFilter, matchesFilter } from '../instance/instance-filter.js';
 import { namedPort } from '../instance/named-ports.js';
 import type { CallOutcome, CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
@@ -155,7 +156,7 @@ export class ViewPool implements InstancePool {
 
   #refresh(nowMs: number): void {
     this.#isOutdated = false;
-    const able = this.instances.filter((instance) => takesWork(instance) && instance.weight > 0);
+    const able = this.instances.filter(isServing);
     const ids = new Set(able.map(({ id }) => id));
     for (const id of this.#byId.keys()) if (!ids.has(id)) this.#byId.delete(id);
     this.#ejector?.retain(ids, nowMs);

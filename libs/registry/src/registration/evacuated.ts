@@ -1,15 +1,26 @@
 import { type CallOptions, type Client, NoAuthError } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
 import { objectIn } from '../instance/curator-json.js';
+import { type Located, Place } from '../instance/place.js';
 import type { Layout } from '../layout.js';
 
-/** Whether the record of an evacuation keeps the instances of its host DRAINING. */
-export function drainsInstances(data: Buffer | undefined): boolean {
-  return data !== undefined && objectIn(data)?.['phase'] === 'draining';
+/** The host whose instances the record of an evacuation keeps DRAINING; `undefined` in its other phases. */
+export function drainedPlaceIn(data: Buffer | undefined): Place | undefined {
+  const { names, phase } = (data && objectIn(data)) ?? {};
+  return phase === 'draining' && Array.isArray(names) ? new Place(names.map(String)) : undefined;
 }
 
-export async function isEvacuated(client: Client, layout: Layout, host: string, call: CallOptions): Promise<boolean> {
+/** Whether an evacuation drains the instance, by the name of its host or by its address. */
+export async function isEvacuated(
+  client: Client,
+  layout: Layout,
+  instance: Located,
+  call: CallOptions = {},
+): Promise<boolean> {
   try {
-    return drainsInstances((await client.getOrUndefined(layout.evacuation(host), call))?.data);
+    const names = await client.children(layout.evacuations, call).catch(noneIfMissing);
+    const znodes = await Promise.all(names.map((name) => client.getOrUndefined(`${layout.evacuations}/${name}`, call)));
+    return znodes.some((znode) => drainedPlaceIn(znode?.data)?.has(instance) === true);
   } catch (error) {
     // Platforms drain the instance after it has registered.
     if (error instanceof NoAuthError) return false;

@@ -31,7 +31,10 @@ export function newInstance(
     uriSpec: checked.uriSpec,
   };
   // Most instances lack these, and should not pay for their slots.
-  const { checks, host, ports } = checked;
+  const { checks, drain, host, hostAddresses, ports } = checked;
+  if (instance.status !== 'UP') Object.assign(instance, { ownStatus: instance.status });
+  if (drain !== undefined) Object.assign(instance, { drain });
+  if (hostAddresses !== undefined && hostAddresses.length > 0) Object.assign(instance, { hostAddresses });
   if (host !== undefined) Object.assign(instance, { host });
   if (ports !== undefined && Object.keys(ports).length > 0) Object.assign(instance, { ports });
   if (checks !== undefined && checks.length > 0) Object.assign(instance, { checks });
@@ -40,6 +43,6 @@ export function newInstance(
 
 /** What the instance says of itself, without what the registry adds. */
 export function specOf(instance: RegisteredInstance): InstanceSpec {
-  const { registeredAtMs: _at, serviceType: _type, lease: _lease, ...spec } = instance;
-  return spec;
+  const { registeredAtMs: _at, serviceType: _type, lease: _lease, ownStatus, ...spec } = instance;
+  return ownStatus === undefined ? spec : { ...spec, status: ownStatus };
 }

@@ -155,6 +155,10 @@ describe('a registration that is given up before it is done', () => {
     const end = new AbortController();
     const registered = service.registry.register(WEB, { signal: end.signal });
     await new Promise((resolve) => setImmediate(resolve));
+    // It reads the evacuations first.
+    stage.ensemble.untilRequest(OpCode.getChildren);
+    stage.ensemble.step();
+    await new Promise((resolve) => setImmediate(resolve));
     stage.ensemble.untilRequest(OpCode.create);
     end.abort(new Error('too slow'));
     await expect(registered).rejects.toThrow('too slow');

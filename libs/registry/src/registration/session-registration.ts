@@ -14,14 +14,22 @@ import {
 } from '@corral/client';
 import { callSignal, pause, unlessAborted, linkSignals } from '@corral/client/internal';
 import { type Logger, NO_SESSION } from '@corral/primitives';
+import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
+import { isDeepStrictEqual } from 'node:util';
 import { hasChecks, ttlCheckOf } from '../checks/check-results.js';
 import { OwnChecks } from '../checks/own-checks.js';
 import { whileConnected } from '../signals.js';
 import { RegistryClosedError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
-import { encodeInstance, type PayloadStyle, type RegisteredInstance } from '../instance/curator-json.js';
+import {
+  decodeInstance,
+  encodeInstance,
+  objectIn,
+  type PayloadStyle,
+  type RegisteredInstance,
+} from '../instance/curator-json.js';
 import type { CheckReport, InstancePatch, ServiceInstance } from '../instance/instance.js';
-import { applyOperatorChange } from '../instance/operator-change.js';
+import { type Override, ownStatusOf, withOverride } from '../instance/override.js';
 import { inRegion } from '../instance/region.js';
 import type { Layout } from '../layout.js';
 import type { DrainOptions, Registration } from '../types.js';
@@ -30,7 +38,7 @@ import { newInstance, specOf } from './new-instance.js';
 import { deregister } from './deregister.js';
 import type { ServiceParents } from './service-parents.js';
 import { rejectIfStatic } from './static-instances.js';
-import { readAvailability, removeAvailability, setsAvailability } from './stored-availability.js';
+import { endWeightOverride, readAvailability } from './stored-availability.js';
 import { awaitDrain } from '../callers/await-drain.js';
 import type { CallerSurveys } from '../callers/caller-surveys.js';
 import { whole } from '../check-value.js';
@@ -68,8 +76,11 @@ export class SessionRegistration implements Registration {
   /** Absent until the instance has a check. */
   #checks: OwnChecks | undefined;
   #isRegistered = false;
-  /** Whether the process has set its status or weight since the last write, which ends what an operator has set. */
-  #hasSetAvailability = false;
+  /** Whether the process has set its weight since the last write, which ends the weight that an operator has set. */
+  #hasSetWeight = false;
+  /** What others have decided about the instance, as its znode showed it last. */
+  #override: Override = {};
+  readonly #listeners = new Set<() => void>();
   /** The process's own data that was written last. */
   #written: string | undefined;
   #writes: Promise<void> = Promise.resolve();
@@ -85,8 +96,18 @@ export class SessionRegistration implements Registration {
   }
 
   get instance(): ServiceInstance {
-    return this.#checks?.instance ?? { ...this.#instance, health: 'unknown' };
+    return withOverride(this.#checks?.instance ?? { ...this.#instance, health: 'unknown' }, this.#override);
   }
+
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** What a listener throws is its own uncaught exception, and must not fail a write. */
+  readonly #changed = (): void => {
+    for (const listener of this.#listeners) queueMicrotask(listener);
+  };
 
   get isRegistered(): boolean {
     return this.#isRegistered;
@@ -107,11 +128,15 @@ export class SessionRegistration implements Registration {
     if (this.#left.signal.aborted) throw new RegistryClosedError(`the registration of ${this.#path}`);
     checkInstanceFields(patch);
     const { service, id } = this.#instance;
-    const spec = { ...specOf(this.#instance), ...patch, service, id };
+    // A patch may be a copy of `instance`, whose status is then an override.
+    const { ownStatus } = patch as Partial<ServiceInstance>;
+    const spec = { ...specOf(this.#instance), ...patch, ...(ownStatus && { status: ownStatus }), service, id };
+    const wasWritten = this.#isRegistered && this.#written === this.#data;
     this.#instance = newInstance(inRegion(spec, this.#parts.region), () => id, this.#instance.registeredAtMs);
-    this.#hasSetAvailability ||= setsAvailability(patch);
+    this.#hasSetWeight ||= patch.weight !== undefined;
     this.#followChecks();
-    await this.#write(call);
+    this.#changed();
+    await this.#write(call, wasWritten && Object.keys(patch).join() === 'drain' ? this.#data : undefined);
   }
 
   async report(check: string, report: CheckReport, call?: CallOptions): Promise<void> {
@@ -125,7 +150,7 @@ export class SessionRegistration implements Registration {
   #followChecks(): void {
     if (this.#checks !== undefined) this.#checks.follow(this.#instance);
     else if (hasChecks(this.#instance))
-      this.#checks = new OwnChecks(this.#instance, this.#parts, () => this.#writeAgain());
+      this.#checks = new OwnChecks(this.#instance, this.#parts, () => this.#writeAgain(), this.#changed);
   }
 
   async drain({ activity, confirmWithinMs, graceMs, onDeadline, signal }: DrainOptions): Promise<void> {
@@ -219,23 +244,23 @@ export class SessionRegistration implements Registration {
     });
   }
 
-  /** Writes the instance as it is when its turn comes. */
-  #write(call?: CallOptions): Promise<void> {
+  /** Writes the instance as it is when its turn comes. `withNewDrain` is its data after a change of nothing but `drain`. */
+  #write(call?: CallOptions, withNewDrain?: string): Promise<void> {
     const wanted = call && callSignal(call, `register ${this.#path}`, this.#parts.client.lifetime);
-    const written = this.#writes.catch(() => undefined).then(() => this.#writeNow(wanted));
+    const written = this.#writes.catch(() => undefined).then(() => this.#writeNow(wanted, withNewDrain));
     this.#writes = written;
     // The write before may wait for a connection for any time.
     return wanted === undefined ? written : unlessAborted(written, wanted);
   }
 
-  async #writeNow(wanted: AbortSignal | undefined): Promise<void> {
+  async #writeNow(wanted: AbortSignal | undefined, withNewDrain: string | undefined): Promise<void> {
     const { client } = this.#parts;
     const { signal, release } = linkSignals(this.#left.signal, wanted);
     try {
       for (;;) {
         signal.throwIfAborted();
         try {
-          await this.#put(signal);
+          if (withNewDrain !== this.#data || !(await this.#putDrain(signal))) await this.#put(signal);
           this.#isRegistered = true;
           void this.#watchRemoval();
           return;
@@ -250,18 +275,19 @@ export class SessionRegistration implements Registration {
     }
   }
 
-  /** Watches for the deletion or replacement of the znode: a watch on the children of an ephemeral reports nothing else. */
+  /** Watches for the deletion or replacement of the znode, and for the overrides that others write into it. */
   async #watchRemoval(): Promise<void> {
     const { client, logger } = this.#parts;
     const { service, id } = this.#instance;
     try {
       // Without a signal, which would cost more than the reading does.
-      const { stat } = await client.childrenWithWatch(this.#path, this.#onRemoved);
+      const { data, stat } = await client.getWithWatch(this.#path, this.#onRemoved);
       if (this.#left.signal.aborted) {
         client.removeWatcher(this.#path, this.#onRemoved);
         return;
       }
-      if (stat.ephemeralOwner === client.sessionId || !this.#isRegistered) return;
+      if (stat.ephemeralOwner === client.sessionId) return this.#sawOwnZnode(data);
+      if (!this.#isRegistered) return;
       this.#isRegistered = false;
       logger('warn', 'another session registered this id; waiting until it has gone', {
         service,
@@ -289,24 +315,78 @@ export class SessionRegistration implements Registration {
     if (isConnected(this.#parts.client.state)) void this.#watchRemoval();
   };
 
-  /** One round: writes the instance, with what an operator has set for this process. */
+  #sawOwnZnode(data: Buffer): void {
+    const { id, service, weight } = this.#instance;
+    try {
+      const seen = decodeInstance(service, id, data);
+      const isOverridden = seen.status !== 'UP' && seen.status !== seen.ownStatus;
+      this.#setOverride({
+        status: isOverridden ? seen.status : undefined,
+        weight: seen.weight === weight ? undefined : seen.weight,
+      });
+    } catch {
+      // Consumers ignore a damaged znode, and keep the instance as it was.
+    }
+  }
+
+  #setOverride(override: Override): void {
+    const before = this.instance;
+    this.#override = override;
+    const { id, ownStatus, service, status, weight } = this.instance;
+    if (status === before.status && weight === before.weight) return;
+    const isOverridden = status !== (ownStatus ?? status);
+    const message = isOverridden ? 'an operator or an evacuation keeps calls away' : 'the override has changed';
+    this.#parts.logger('info', message, { service, id, status, weight });
+    this.#changed();
+  }
+
+  /** One round: writes the instance with its overrides. */
   async #put(signal: AbortSignal): Promise<void> {
+    const { client, layout, payload } = this.#parts;
+    const [instance, own, reports] = [this.#instance, this.#data, this.#checks?.reports];
+    // Before the first write, no operator can have seen the process.
+    const isFirst = this.#written === undefined;
+    if (this.#hasSetWeight) await endWeightOverride(client, layout, instance, { signal });
+    if (instance === this.#instance) this.#hasSetWeight = false;
+    for (let override = await this.#readOverride(isFirst, signal); ;) {
+      await this.#putData(encodeInstance(withOverride(instance, override), payload, reports), signal);
+      // Others store an override before they change the znode. If this write has erased their change, the record shows it now.
+      const current = isFirst && override.isEvacuated !== true ? override : await this.#readOverride(false, signal);
+      if (isDeepStrictEqual(current, override)) {
+        this.#written = own;
+        return this.#setOverride(override);
+      }
+      override = current;
+    }
+  }
+
+  async #readOverride(isFirst: boolean, signal: AbortSignal): Promise<Override> {
     const { client, layout } = this.#parts;
     const instance = this.#instance;
-    const own = this.#data;
-    // Before the first write, no operator can have seen the process.
-    let change = this.#written === undefined ? undefined : await readAvailability(client, layout, instance, { signal });
-    if (change !== undefined && this.#hasSetAvailability) {
-      await removeAvailability(client, layout, instance, { signal });
-      change = undefined;
-    }
-    const isUp = (change?.status ?? instance.status) === 'UP';
-    if (isUp && instance.host !== undefined && (await isEvacuated(client, layout, instance.host, { signal }))) {
-      change = { ...change, status: 'DRAINING' };
-    }
-    if (instance === this.#instance) this.#hasSetAvailability = false;
-    await this.#putData(change === undefined ? own : applyOperatorChange(Buffer.from(own), change), signal);
-    this.#written = own;
+    const [operators, isHeld] = await Promise.all([
+      isFirst ? undefined : readAvailability(client, layout, instance, { signal }),
+      ownStatusOf(instance) === 'UP' && isEvacuated(client, layout, instance, { signal }),
+    ]);
+    return { ...operators, isEvacuated: isHeld };
+  }
+
+  /**
+   * Changes only `drain` in the znode. A process reports its activity because it is drained, and must not end a drain whose record it may
+   * not read. @returns whether it is done
+   */
+  #putDrain(signal: AbortSignal): Promise<boolean> {
+    const { client } = this.#parts;
+    const [own, { drain }] = [this.#data, this.#instance];
+    const attempt = async (): Promise<boolean> => {
+      const znode = await client.getOrUndefined(this.#path, { signal });
+      const root = znode?.stat.ephemeralOwner === client.sessionId ? objectIn(znode.data) : undefined;
+      if (znode === undefined || root === undefined) return false;
+      const data = JSON.stringify({ ...root, corral: { ...(root['corral'] as object), drain } });
+      await client.set(this.#path, data, { signal, version: znode.stat.version });
+      this.#written = own;
+      return true;
+    };
+    return compareAndSet(attempt, { shouldRetry: isOvertaken });
   }
 
   /** Creates the znode, or changes it when it is there already. */

@@ -31,7 +31,9 @@ export class StaticInstances {
     const client = this.#client;
     const port = spec.port ?? spec.sslPort;
     const defaultId = (): string => (port === undefined ? spec.address : `${spec.address}:${port}`);
-    const wanted: RegisteredInstance = { ...newInstance(spec, defaultId, nowMs), serviceType: 'PERMANENT' };
+    // No process speaks for a static instance, so its status is the operator's.
+    const { ownStatus: _ownStatus, ...declared } = newInstance(spec, defaultId, nowMs);
+    const wanted: RegisteredInstance = { ...declared, serviceType: 'PERMANENT' };
     const { service, id } = wanted;
     const attempt = async (): Promise<RegisteredInstance> => {
       const { path, znode } = await this.#read(service, id, call);

@@ -2,10 +2,8 @@
 import { type CallOptions, type Client, NoAuthError, NoNodeError } from '@corral/client';
 import { parentPath } from '@corral/model';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
-import { availabilityIn, changedAvailability, changeFor } from '../instance/availability-record.js';
+import { type AvailabilityRecord, availabilityIn, changeFor } from '../instance/availability-record.js';
 import type { RegisteredInstance } from '../instance/curator-json.js';
-import type { InstancePatch } from '../instance/instance.js';
-import type { OperatorChange } from '../instance/operator-change.js';
 import type { Layout } from '../layout.js';
 
 const TRIES_MAX = 8;
@@ -14,10 +12,6 @@ function unlessDenied(error: unknown): undefined {
   if (error instanceof NoAuthError) return undefined;
   throw error;
 }
-
-/** Whether a process's own change ends what an operator has set. */
-export const setsAvailability = ({ status, weight }: InstancePatch): boolean =>
-  status !== undefined || weight !== undefined;
 
 /** What an operator has set for this process. */
 export async function readAvailability(
@@ -32,25 +26,43 @@ export async function readAvailability(
   return changeFor(instance, availabilityIn(znode?.data));
 }
 
-export async function storeAvailability(
+/** Replaces the record with what `change` makes of it. Resolves with the new record, also if the ensemble does not let it be stored. */
+export async function updateAvailability(
   client: Client,
   layout: Layout,
   instance: RegisteredInstance,
-  change: OperatorChange,
-  by?: string,
-): Promise<void> {
+  change: (before: AvailabilityRecord | undefined) => AvailabilityRecord | undefined,
+  call: CallOptions = {},
+): Promise<AvailabilityRecord | undefined> {
   const path = layout.availability(instance.service, instance.id);
+  let record = change(undefined);
   const attempt = async (): Promise<void> => {
-    const znode = await client.getOrUndefined(path);
-    const record = changedAvailability(instance, availabilityIn(znode?.data), change);
+    const znode = await client.getOrUndefined(path, call);
+    const before = availabilityIn(znode?.data);
+    record = change(before);
+    if (record === before) return;
     if (znode === undefined) {
-      if (record === undefined) return;
-      await client.ensurePath(parentPath(path));
-      await client.create(path, JSON.stringify({ ...record, by }));
-    } else if (record === undefined) await client.delete(path, { version: znode.stat.version });
-    else await client.set(path, JSON.stringify({ ...record, by }), { version: znode.stat.version });
+      await client.ensurePath(parentPath(path), call);
+      await client.create(path, JSON.stringify(record), call);
+    } else if (record === undefined) await client.delete(path, { ...call, version: znode.stat.version });
+    else await client.set(path, JSON.stringify(record), { ...call, version: znode.stat.version });
   };
   await compareAndSet(attempt, { triesMax: TRIES_MAX, shouldRetry: isOvertaken }).catch(unlessDenied);
+  return record;
+}
+
+/** A process that sets its own weight ends the weight that an operator has set. The operator's status stays. */
+export async function endWeightOverride(
+  client: Client,
+  layout: Layout,
+  instance: RegisteredInstance,
+  call?: CallOptions,
+): Promise<void> {
+  const withoutWeight = (before: AvailabilityRecord | undefined): AvailabilityRecord | undefined => {
+    if (changeFor(instance, before)?.weight === undefined) return before;
+    return before?.status === undefined ? undefined : { ...before, weight: undefined };
+  };
+  await updateAvailability(client, layout, instance, withoutWeight, call);
 }
 
 export async function removeAvailability(

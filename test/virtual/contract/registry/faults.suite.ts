@@ -171,13 +171,13 @@ describe('the registry under faults', () => {
       expect(await registerAgain('first')).toEqual(['UP']);
     });
 
-    it('ends when the process sets its status or restarts, and leaves no record', async () => {
+    it('outlasts a status of the process, ends when it restarts, and leaves no record', async () => {
       await two.apis[0].send('POST', WEB, spec('a', { incarnation: 'first' }));
       await set('DRAINING');
       await two.stage.sleep(1000);
       await two.apis[0].send('PATCH', `${WEB}/a`, { status: 'UP' });
-      expect(await registerAgain('first')).toEqual(['UP']);
-      await set('DRAINING');
+      expect(await shown('status', 0)).toEqual(['DRAINING']);
+      expect(await registerAgain('first')).toEqual(['DRAINING']);
       expect(await registerAgain('second')).toEqual(['UP']);
       await two.apis[0].send('POST', WEB, spec('a', { incarnation: 'second', ttlMs: HOUR_MS }));
       await two.stage.sleep(130_000);
@@ -197,6 +197,8 @@ describe('the registry under faults', () => {
       expect(await shown('status')).toEqual(['DRAINING']);
       await two.stage.wait(registration.update({ status: 'UP' }));
       await two.stage.sleep(1000);
+      expect(await shown('status')).toEqual(['DRAINING']);
+      await set('UP');
       expect(await shown('status')).toEqual(['UP']);
     });
   });

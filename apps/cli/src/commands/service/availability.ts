@@ -1,17 +1,22 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import type { ServiceInstance } from '@corral/registry';
+import { type ServiceInstance, servingOf } from '@corral/registry';
 import { limits, type OperatorChange, takesWork } from '@corral/registry/internal';
 import { notes } from '../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
 import { explainMissing, withRegistry } from './with-registry.js';
 
-const UNTIL = 'This lasts until the process changes it or restarts.';
+const UNTIL = 'This lasts until "corral service enable", or until the process restarts.';
 
 const STATES = [
-  ['drain', 'DRAINING', 'stop sending new work to instances', 'Callers send no new work to the instances.'],
-  ['disable', 'DOWN', 'mark instances as down', 'Callers ignore the instances.'],
-  ['enable', 'UP', 'mark instances as up', 'Callers send work to the instances.'],
+  ['drain', 'DRAINING', 'stop sending new work to instances', `Callers send no new work to the instances. ${UNTIL}`],
+  ['disable', 'DOWN', 'mark instances as down', `Callers ignore the instances. ${UNTIL}`],
+  [
+    'enable',
+    'UP',
+    'end a drain or a disable',
+    'Callers send work to the instances again, as soon as their processes are ready.',
+  ],
 ] as const;
 
 /** `corral service drain|disable|enable|weight`: changes of instances that other processes have registered. */
@@ -20,7 +25,7 @@ export function defineAvailability(group: Command): void {
     viaPlatform(group.command(name))
       .aliases(name === 'enable' ? ['undrain'] : [])
       .summary(summary)
-      .description(`${effect} ${UNTIL}`)
+      .description(effect)
       .argument('<service>', 'its name')
       .argument('<instances...>', 'their ids, as "corral service status" prints them')
       .addOption(outputOption())
@@ -29,7 +34,9 @@ export function defineAvailability(group: Command): void {
   }
   viaPlatform(group.command('weight'))
     .summary('set the weight of an instance')
-    .description(`An instance with weight 2 gets twice as many requests as one with weight 1. ${UNTIL}`)
+    .description(
+      'An instance with weight 2 gets twice as many requests as one with weight 1. This lasts until the process sets its own weight or restarts.',
+    )
     .argument('<service>', 'its name')
     .argument('<instance>', 'its id')
     .argument('<weight>', '1 is normal; 0 gets no requests', parseWeight)
@@ -52,9 +59,16 @@ async function change(
     return registry.instances({ service }, { isObserver: true });
   });
   await show(options, changed, () => [
-    ...changed.map(({ id, status, weight }) => `${id} is ${status}, weight ${String(weight)}`),
+    ...changed.map((instance) => lineOf(instance, to)),
     `${String(instances.filter(takesWork).length)} of ${String(instances.length)} instances take work`,
   ]);
+}
+
+/** An operator who enables an instance expects it to get calls, so the line says why it still gets none. */
+function lineOf(instance: ServiceInstance, change: OperatorChange): string {
+  const serving = servingOf(instance);
+  const why = change.status === 'UP' && !serving.isServing ? `; it gets no calls, because ${serving.reason}` : '';
+  return `${instance.id} is ${instance.status}, weight ${String(instance.weight)}${why}`;
 }
 
 function parseWeight(text: string): number {

@@ -11,8 +11,8 @@ export interface Policy<Input extends unknown[]> {
   readonly on: (...input: Input) => Subject | Subject[];
   /** Default: `reads` for the role `reader`, otherwise `writes`. */
   readonly rate?: RateClass;
-  /** The entry for `/v1/changes`, made when the operation has succeeded. */
-  readonly journal?: (...input: Input) => JournalAct;
+  /** The entry for `/v1/changes`, made when the operation has succeeded; `undefined` makes none. */
+  readonly journal?: (...input: Input) => JournalAct | undefined;
 }
 
 type Method = (this: { [JOURNAL]: Journal }, call: Call, ...input: unknown[]) => unknown;
@@ -57,7 +57,8 @@ export function Operation<P extends Policy<never>>(declared: P): OperationDecora
       const result = run.call(this, call, ...input);
       if (journal === undefined) return result;
       return Promise.resolve(result).then((done) => {
-        this[JOURNAL].record(journal(...input), call.caller.name);
+        const act = journal(...input);
+        if (act !== undefined) this[JOURNAL].record(act, call.caller.name);
         return done;
       });
     };

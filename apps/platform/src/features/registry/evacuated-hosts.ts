@@ -1,7 +1,7 @@
 import { decodeRecord } from '@corral/primitives';
 import { TreeCache } from '@corral/recipes';
-import { type InstanceStatus, Registry } from '@corral/registry';
-import { drainsInstances } from '@corral/registry/internal';
+import { Registry } from '@corral/registry';
+import { drainedPlaceIn, type Located, type Place } from '@corral/registry/internal';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 
@@ -9,12 +9,16 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 @Injectable()
 export class EvacuatedHosts implements OnApplicationShutdown {
   readonly #cache: TreeCache;
+  /** The hosts in the phase `draining`. Every registration asks for them, so they are parsed once for each change. */
+  #drained: readonly Place[] | undefined;
 
   constructor(
     { client }: Ensemble,
     private readonly registry: Registry,
   ) {
     this.#cache = new TreeCache(client, registry.layout.evacuations, { maxDepth: 1 });
+    this.#cache.onChange(() => (this.#drained = undefined));
+    this.#cache.onState(() => (this.#drained = undefined));
   }
 
   has(host: string): boolean {
@@ -23,14 +27,14 @@ export class EvacuatedHosts implements OnApplicationShutdown {
 
   isFinished(host: string): boolean {
     const data = this.#dataOf(host);
-    return drainsInstances(data) && decodeRecord(String(data))?.['completedAtMs'] !== undefined;
+    return drainedPlaceIn(data) !== undefined && decodeRecord(String(data))?.['completedAtMs'] !== undefined;
   }
 
-  /** The fields, with DRAINING in place of UP if the host is evacuated. */
-  admitted<Fields extends { readonly status?: InstanceStatus }>(host: string | undefined, fields: Fields): Fields {
-    const isHeld = host !== undefined && (fields.status ?? 'UP') === 'UP' && drainsInstances(this.#dataOf(host));
-    return isHeld ? { ...fields, status: 'DRAINING' } : fields;
-  }
+  /** Whether an evacuation drains the instance. */
+  readonly drains = (instance: Located): boolean => {
+    this.#drained ??= [...this.#cache.paths()].flatMap((path) => drainedPlaceIn(this.#cache.get(path)?.data) ?? []);
+    return this.#drained.some((place) => place.has(instance));
+  };
 
   /** Calls the listener for each record that is there or changes. */
   onRecord(listener: (host: string) => void): void {

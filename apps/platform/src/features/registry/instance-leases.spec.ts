@@ -8,7 +8,6 @@ import { LeaseKeeper } from '@corral/registry/internal';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { InstanceLeases } from './instance-leases.js';
 import { RegistryFeeds } from './registry-feeds.js';
-import { EvacuatedHosts } from './evacuated-hosts.js';
 
 /** Shorter than a session, so that a heartbeat does not move the lease. */
 const TTL_MS = 5000;
@@ -36,7 +35,7 @@ describe('a heartbeat', () => {
     await Promise.all([keeper.leases.start(), leases.start()]);
     feeds = new RegistryFeeds(registry, HostClock.system);
     const ensemble = new Ensemble(client, silentLogger);
-    service = new InstanceLeases(ensemble, registry, leases, feeds, new EvacuatedHosts(ensemble, registry));
+    service = new InstanceLeases(ensemble, registry, leases, feeds);
   });
   afterEach(() => {
     feeds.close();

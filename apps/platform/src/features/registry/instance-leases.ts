@@ -7,7 +7,6 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { type Caller, mayDo } from '../../core/security/access.js';
 import { RegistryFeeds } from './registry-feeds.js';
-import { EvacuatedHosts } from './evacuated-hosts.js';
 
 /** How long an instance stays after its last heartbeat when it does not say otherwise. */
 const TTL_MS_DEFAULT = 15_000;
@@ -22,7 +21,6 @@ export class InstanceLeases {
     private readonly registry: Registry,
     readonly leases: LeaseKeeper,
     private readonly feeds: RegistryFeeds,
-    private readonly hosts: EvacuatedHosts,
   ) {}
 
   get isConnected(): boolean {
@@ -32,11 +30,7 @@ export class InstanceLeases {
   /** Registers an instance under a lease. @throws InvalidInstanceError, InstanceExistsError */
   async register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease> {
     if (!this.isConnected) await this.ensemble.connected();
-    const granted = this.leases.grant(
-      Object.assign({}, this.hosts.admitted(input.host, input), { service }),
-      input.ttlMs ?? TTL_MS_DEFAULT,
-      options,
-    );
+    const granted = this.leases.grant(Object.assign({}, input, { service }), input.ttlMs ?? TTL_MS_DEFAULT, options);
     return this.shown(await this.ensemble.within(granted));
   }
 
@@ -89,9 +83,7 @@ export class InstanceLeases {
     const isAvailability = Object.keys(patch).every((field) => field === 'status' || field === 'weight');
     const update = async (leaseId: string): Promise<Lease> => {
       if (!isAvailability) await this.checkOwner(leaseId, registration.service, caller);
-      const listed =
-        patch.status === 'UP' ? await this.registry.caughtUp(registration.service, registration.id) : undefined;
-      return this.leases.update(leaseId, this.hosts.admitted(listed?.host, patch));
+      return this.leases.update(leaseId, patch);
     };
     return this.shown(await this.#withLease(registration, update));
   }

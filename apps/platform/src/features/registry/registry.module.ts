@@ -30,6 +30,8 @@ import { EvacuatedHosts } from './evacuated-hosts.js';
 /** How long the keeper of leases may take to stop. */
 const STOP_MS_MAX = 1_000;
 
+type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, EvacuatedHosts];
+
 /** The registry: its operations, and the providers that other features share with it. */
 @Module({
   controllers: [
@@ -58,12 +60,13 @@ const STOP_MS_MAX = 1_000;
     },
     {
       provide: LeaseKeeper,
-      inject: [Ensemble, Registry, LOG, RequestQueue, SECRETS],
-      useFactory: ({ client }: Ensemble, registry: Registry, log: Logger, queue: RequestQueue, { tokens }: Secrets) =>
+      inject: [Ensemble, Registry, LOG, RequestQueue, SECRETS, EvacuatedHosts],
+      useFactory: (...[{ client }, registry, log, queue, { tokens }, hosts]: KeeperDependencies) =>
         new LeaseKeeper(client, registry, {
           logger: libraryLogger(log, 'registry'),
           isAccepting: () => queue.isBusy,
           revocations: tokens.revocations,
+          isEvacuated: hosts.drains,
         }),
     },
     {

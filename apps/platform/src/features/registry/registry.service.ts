@@ -54,6 +54,10 @@ const act =
     text: `${verb} instance ${id}`,
   });
 
+/** A report of activity is the work of a machine, and no change that an operator would look for. */
+const actOfUpdate = (registration: RegistrationRef, patch: UpdateInstanceDto): JournalAct | undefined =>
+  Object.keys(patch).join() === 'drain' ? undefined : act('changed')(registration);
+
 /** The operations of the registry. Instances are read from memory, which one watch for each service keeps up to date. */
 @Injectable()
 export class RegistryService extends ApiService<RegistryOperations> {
@@ -211,7 +215,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
     return this.leases.heartbeats(registrations);
   }
 
-  @Operation({ role: 'writer', on: itsService, journal: act('changed') })
+  @Operation({ role: 'writer', on: itsService, journal: actOfUpdate })
   update({ caller }: Call, registration: RegistrationRef, patch: UpdateInstanceDto): Promise<Lease> {
     return this.leases.update(registration, patch, caller);
   }

@@ -1,5 +1,5 @@
-import type { ServiceInstance } from '@corral/registry';
-import { namedPort, preferRegion, takesWork } from '@corral/registry/internal';
+import { isServing, type ServiceInstance } from '@corral/registry';
+import { namedPort, preferRegion } from '@corral/registry/internal';
 import type { Answer } from 'dns-packet';
 import { isIPv4, isIPv6 } from 'node:net';
 import type { SubjectFilter } from './dns-name.js';
@@ -32,8 +32,7 @@ export function chooseInstances(
 ): ServiceInstance[] {
   const all = [...instances].filter(
     (instance) =>
-      takesWork(instance) &&
-      instance.weight !== 0 &&
+      isServing(instance) &&
       (zone === undefined || instance.zone?.toLowerCase() === zone) &&
       tags.every((wanted) => instance.tags?.some((tag) => tag.toLowerCase() === wanted)) &&
       metadata.every(([key, value]) => hasEntry(instance, key, value)) &&

@@ -1,6 +1,7 @@
 import { isTransient, type WatchOptions } from '@corral/api';
 import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord, jitteredMs } from '@corral/primitives';
+import { isServing } from '@corral/probes';
 import { FileCopy, LocalCopy } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { join } from 'node:path';
@@ -195,10 +196,7 @@ export class Discovery {
 
 /** The healthy instances in a stable order, so that a file changes only when they do. Of a region that has any, only those. */
 export const serviceView = (instances: readonly ListedInstance[], region?: string): object[] =>
-  nearest(
-    instances.filter(({ health, status, weight }) => status === 'UP' && health !== 'failing' && weight > 0),
-    region,
-  )
+  nearest(instances.filter(isServing), region)
     .sort((a, b) => (a.id < b.id ? -1 : 1))
     .map(({ address, id, metadata, port, ports = {}, sslPort, tags = [], version, weight, zone }) => {
       const host = address.includes(':') ? `[${address}]` : address;

@@ -174,6 +174,27 @@ export class CheckReportDto {
   readonly leaseId?: string;
 }
 
+/** How long an instance needs to finish its calls. */
+export class InstanceDrainDto {
+  @IntegerField({
+    description: 'The least time that an evacuation waits after it has drained the instance',
+    optional: true,
+    min: 0,
+    max: limits.drainMinMsMax,
+  })
+  readonly minMs?: number;
+
+  @ChoiceField({
+    description: 'Whether it has calls in flight. Register with unknown, and report busy or idle while it is not UP',
+    optional: true,
+    choices: ['unknown', 'busy', 'idle'],
+  })
+  readonly activity?: 'unknown' | 'busy' | 'idle';
+
+  @TextField({ description: 'For people: what keeps it busy', optional: true, ...TEXT })
+  readonly detail?: string;
+}
+
 /** What an instance says of itself, and may change later. */
 @FastPath()
 export class InstanceFieldsDto {
@@ -215,8 +236,23 @@ export class InstanceFieldsDto {
   @TextField({ description: 'The machine that it runs on, for evacuations', optional: true, ...TEXT, example: 'web-7' })
   readonly host?: string;
 
-  @ChoiceField({ description: 'Default: UP', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
+  @TextsField({
+    description: 'Further addresses of that machine',
+    optional: true,
+    max: limits.hostAddressesMax,
+    lengthMax: limits.textLengthMax,
+  })
+  readonly hostAddresses?: readonly string[];
+
+  @ChoiceField({
+    description: "What the process says of itself; it does not end an operator's override. Default: UP",
+    optional: true,
+    choices: ['UP', 'DOWN', 'DRAINING'],
+  })
   readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+
+  @PartField(() => InstanceDrainDto, { description: 'What an evacuation must wait for', optional: true })
+  readonly drain?: InstanceDrainDto;
 
   @PartField(() => CheckDto, { description: 'A check that platforms run', optional: true })
   readonly check?: CheckDto;

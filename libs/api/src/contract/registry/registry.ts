@@ -50,7 +50,10 @@ export interface RegistryOperations {
 
 /** An instance that stays registered until it leaves, and registers again after an outage. */
 export interface Registration {
+  /** With overrides and the results of its checks. Through a platform, it learns of them with each renewal of its lease. */
   readonly instance: ServiceInstance;
+  /** Calls the listener when `instance` may have changed; the returned function removes it. */
+  onChange(listener: () => void): () => void;
   update(patch: UpdateInstanceDto, options?: CallOptions): Promise<void>;
   /** Reports one of its TTL checks. */
   report(check: string, report: CheckReport, options?: CallOptions): Promise<void>;
@@ -124,7 +127,7 @@ export const REGISTRY: Feature<RegistryOperations> = {
     },
     changeAvailability: {
       id: 'changeAvailability',
-      summary: 'Override the status or weight of an instance until it registers again',
+      summary: 'Override the status or weight of an instance; the status UP ends the override',
       http: `PATCH ${SERVICE}/instances/{id}/availability`,
       input: OperatorChangeDto,
       role: 'writer',

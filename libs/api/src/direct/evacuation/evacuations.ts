@@ -3,6 +3,7 @@ import { linkSignals } from '@corral/client/internal';
 import { type Grant, Mutex } from '@corral/recipes';
 import { appendEvent, compareAndSet } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
+import { Place } from '@corral/registry/internal';
 import type { EvacuateDto, HostRef } from '../../contract/hosts/hosts.js';
 import type { Evacuation, EvacuationList } from '../../contract/hosts/responses.js';
 import { ProblemError } from '../../contract/problem.js';
@@ -10,7 +11,7 @@ import type { DirectParts } from '../calls.js';
 import { type Fleet, readFleet } from './fleet.js';
 import { Moves } from './moves.js';
 import { checkedSteps, withConfirmations } from './observe.js';
-import { namesOf, Place } from './place.js';
+import { namesOf } from './place.js';
 import { type PlannedStep, scopeOf, warningsOf } from './plan.js';
 import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
 

@@ -1,12 +1,11 @@
 import { transferLeadership, unlessAborted } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
-import type { Registry } from '@corral/registry';
-import { changeAvailability } from '@corral/registry/internal';
+import type { Registry, ServiceInstance } from '@corral/registry';
+import { applyEvacuations, Place } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
 import { SWITCHOVER_MS_DEFAULT } from '../../contract/failover/failover.js';
 import type { DirectParts } from '../calls.js';
 import type { Fleet } from './fleet.js';
-import { Place } from './place.js';
 import type { PlannedStep } from './plan.js';
 import type { Call, EvacuationRecord } from './records.js';
 
@@ -39,7 +38,7 @@ export class Moves {
       });
     } else if (kind === 'shard-group') await new ShardGroup(client, name).setHostDrained(host, true, targets, call);
     else if (kind === 'service')
-      await Promise.all(targets.map((id) => this.#set({ service: name, id }, 'DRAINING', author, call)));
+      await Promise.all(targets.map((id) => this.#derive({ service: name, id }, 'drained', author, call)));
     else await unlessAborted(transferLeadership(client, Number(targets[0])), call.signal);
   }
 
@@ -49,11 +48,15 @@ export class Moves {
     const drained = [...fleet.services.values()]
       .flat()
       .filter(new Place(names).has)
-      .filter(({ id, service, status }) => status === 'DRAINING' && !keptInstances.includes(`${service}/${id}`));
+      .filter(({ status }) => status === 'DRAINING');
+    const restore = (instance: ServiceInstance): Promise<void> => {
+      const endsLegacyDrain = !keptInstances.includes(`${instance.service}/${instance.id}`);
+      return this.#derive(instance, 'ended the evacuation of', author, call, endsLegacyDrain);
+    };
     const workersOf = (group: string): string[] =>
       drainedWorkers.filter((key) => key.startsWith(`${group}/`)).map((key) => key.slice(group.length + 1));
     await Promise.all([
-      ...drained.map((instance) => this.#set(instance, 'UP', author, call)),
+      ...drained.map(restore),
       ...fleet.shardGroups.map(({ group }) =>
         new ShardGroup(client, group).setHostDrained(host, false, workersOf(group), call),
       ),
@@ -61,17 +64,18 @@ export class Moves {
     ]);
   }
 
-  async #set(
-    instance: { service: string; id: string },
-    status: 'DRAINING' | 'UP',
+  /** The record of the evacuation is the override, so an instance only needs its status derived again. */
+  async #derive(
+    { id, service }: { readonly service: string; readonly id: string },
+    verb: string,
     author: string,
     { signal }: Call,
+    endsLegacyDrain = false,
   ): Promise<void> {
     const { client, journal } = this.parts;
     signal?.throwIfAborted();
-    await unlessAborted(
-      changeAvailability(client, this.registry, instance, { status, author }, (act) => journal.record(act, author)),
-      signal,
-    );
+    const derived = applyEvacuations(client, this.registry, { id, service }, { endsLegacyDrain });
+    if (await unlessAborted(derived, signal))
+      journal.record({ kind: 'service', name: service, text: `${verb} instance ${id}` }, author);
   }
 }

@@ -1,11 +1,10 @@
 /** What an evacuation still has to do, and which minimum is in its way. Pure. */
 import type { GroupStatus as FailoverStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
-import { takesWork } from '@corral/registry/internal';
+import { LOCAL_NAMES, Place, takesWork } from '@corral/registry/internal';
 import type { GroupStatus as ShardStatus } from '@corral/sharding';
 import type { EvacuationStep } from '../../contract/hosts/responses.js';
 import type { Fleet } from './fleet.js';
-import { LOCAL_NAMES, Place } from './place.js';
 import type { EvacuationRecord } from './records.js';
 
 export interface PlannedStep extends EvacuationStep {

@@ -1,5 +1,5 @@
 import { type EndpointsTarget, hasRules, type InboundPolicy, type MeshInstance } from '@corral/mesh';
-import type { ServiceInstance } from '@corral/registry';
+import { isServing, type ServiceInstance } from '@corral/registry';
 import { namedPort, regionOf } from '@corral/registry/internal';
 import { isIP } from 'node:net';
 
@@ -23,7 +23,7 @@ export function meshInstance(instance: ServiceInstance, target: EndpointsTarget,
   const isRequired = mutualTls === 'required' || (mutualTls === 'preferred' && isStrict);
   const port = meshPort ?? (isRequired ? undefined : otherPort(instance, isTls, portName));
   if (port === undefined || isIP(address) === 0) return [];
-  const state = health === 'failing' || status === 'DOWN' ? 'unhealthy' : status === 'UP' ? 'healthy' : 'draining';
+  const state = isServing(instance) ? 'healthy' : health === 'failing' || status === 'DOWN' ? 'unhealthy' : 'draining';
   const isMutualTls = mutualTls === 'preferred' ? meshPort !== undefined : undefined;
   return [{ address, port, region: regionOf(instance), zone, version, weight, health: state, isMutualTls }];
 }

@@ -1,0 +1,73 @@
+import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { Server as TlsServer } from 'node:tls';
+
+/** Callers that follow the registry have moved on by then, so closing the connection rarely crosses a new request. */
+const IDLE_MS = 2000;
+const SWEEP_MS = 250;
+
+interface Connection {
+  requestCount: number;
+  /** What the socket had received when it was first found idle in this drain, and when that was. */
+  idle: { readonly bytesRead: number; readonly sinceMs: number } | undefined;
+}
+
+/**
+ * The connections of an HTTP/1 server. A proxy that forwards TCP keeps sending calls on its open connections, whatever the registry says,
+ * so a draining server must end them itself, between two calls.
+ */
+export class HttpConnections {
+  readonly #open = new Map<Socket, Connection>();
+  #sweeper: NodeJS.Timeout | undefined;
+
+  /** The connections that carry HTTP. */
+  get plain(): Socket[] {
+    return [...this.#open.keys()].filter((socket) => !isUpgraded(socket));
+  }
+
+  /** The connections that another protocol has taken over, such as WebSockets. */
+  get upgraded(): Socket[] {
+    return [...this.#open.keys()].filter(isUpgraded);
+  }
+
+  attach(server: HttpServer): void {
+    // An HTTP/2 server has sessions instead, which only its clients end.
+    if ('updateSettings' in server) return;
+    server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => {
+      this.#open.set(socket, { requestCount: 0, idle: undefined });
+      socket.once('close', () => this.#open.delete(socket));
+    });
+    server.prependListener('request', (request, response) => this.#onRequest(request, response));
+  }
+
+  /** While the server drains, each response ends its connection, and idle connections are closed. */
+  setDraining(isDraining: boolean): void {
+    if (isDraining === (this.#sweeper !== undefined)) return;
+    clearInterval(this.#sweeper);
+    this.#sweeper = isDraining ? setInterval(() => this.#closeIdle(), SWEEP_MS).unref() : undefined;
+    for (const connection of this.#open.values()) connection.idle = undefined;
+  }
+
+  #onRequest({ socket }: IncomingMessage, response: ServerResponse): void {
+    const connection = this.#open.get(socket);
+    if (connection === undefined) return;
+    if (this.#sweeper !== undefined) response.setHeader('connection', 'close');
+    connection.requestCount += 1;
+    response.once('close', () => (connection.requestCount -= 1));
+  }
+
+  #closeIdle(): void {
+    const nowMs = performance.now();
+    for (const [socket, connection] of this.#open) {
+      const { bytesRead } = socket;
+      if (connection.requestCount > 0 || isUpgraded(socket)) connection.idle = undefined;
+      else if (connection.idle?.bytesRead !== bytesRead) connection.idle = { bytesRead, sinceMs: nowMs };
+      else if (nowMs - connection.idle.sinceMs >= IDLE_MS) socket.destroySoon();
+    }
+  }
+}
+
+/** Node.js detaches its HTTP parser at an upgrade. A listener for `upgrade` would tell too, but would change how the server treats one. */
+function isUpgraded(socket: Socket): boolean {
+  return (socket as { parser?: unknown }).parser === null && !socket.destroyed;
+}

@@ -1,0 +1,65 @@
+import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
+import type { InstanceActivity } from '@corral/registry';
+import { CHECK_USER_AGENT } from '@corral/registry/internal';
+import { Injectable } from '@nestjs/common';
+import type { Server } from '@nestjs/microservices';
+import { HttpConnections } from './http-connections.js';
+import { InProgress } from './in-progress.js';
+import { trackMessages } from './track-requests.js';
+
+/**
+ * What the servers of the application are working on. Requests are counted at the servers, because a global interceptor would miss
+ * middleware, guards and the microservices of a hybrid application.
+ */
+@Injectable()
+export class ServerActivity {
+  /** The requests and messages that a shutdown waits for. */
+  readonly requests = new InProgress();
+  /** The requests of an `EventSource`. They do not end by themselves and their clients reconnect, so only a drain counts them. */
+  readonly #eventSources = new InProgress();
+  readonly #checks = new InProgress();
+  readonly #connections = new HttpConnections();
+
+  /** Whether a health check of Corral is being answered now. */
+  get isAnsweringCheck(): boolean {
+    return this.#checks.size > 0;
+  }
+
+  attachHttp(server: HttpServer): void {
+    this.#connections.attach(server);
+    server.prependListener('request', (request, response) => response.once('close', this.#begin(request, response)));
+  }
+
+  /** Must be called before the handlers are added. */
+  attachTransport(server: Server): void {
+    trackMessages(server, this.requests);
+  }
+
+  read(): InstanceActivity {
+    const { plain, upgraded } = this.#connections;
+    return {
+      calls: this.requests.size + this.#eventSources.size + upgraded.length,
+      connections: plain.length + upgraded.length,
+      peers: [...upgraded, ...plain].flatMap(({ remoteAddress }) => remoteAddress?.replace(/^::ffff:/, '') ?? []),
+    };
+  }
+
+  /** While the instance gets no new calls, its server ends connections between two calls. */
+  setDraining(isDraining: boolean): void {
+    this.#connections.setDraining(isDraining);
+  }
+
+  #begin({ headers }: IncomingMessage, response: ServerResponse): () => void {
+    if (headers['user-agent'] === CHECK_USER_AGENT) return this.#checks.begin();
+    if (headers.accept === 'text/event-stream') return this.#eventSources.begin();
+    return this.requests.begin(() => isEventStream(response));
+  }
+}
+
+/** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */
+function isEventStream(response: ServerResponse): boolean {
+  const sent = (response as { _header?: string | null })._header;
+  return /^content-type: *text\/event-stream/im.test(
+    sent ?? `content-type: ${String(response.getHeader('content-type'))}`,
+  );
+}

@@ -1,0 +1,22 @@
+import { expect, it } from '@jest/globals';
+import type { MessageHandler, Server } from '@nestjs/microservices';
+import { PassThrough } from 'node:stream';
+import { concat, NEVER, type Observable, of } from 'rxjs';
+import { InProgress } from './in-progress.js';
+import { trackMessages } from './track-requests.js';
+
+const grpcStream = Object.assign(new PassThrough(), { sendMetadata: () => undefined });
+
+it.each<[string, Observable<unknown>, unknown, number]>([
+  ['a handler that has not answered is no stream', NEVER, {}, 0],
+  ['a handler that goes on after its first value is a stream', concat(of(1), NEVER), {}, 1],
+  ['a streaming gRPC method is a stream before its first value', NEVER, grpcStream, 1],
+])('%s', async (_name, result, call, streamCount) => {
+  let tracked!: MessageHandler;
+  const server = { addHandler: (_pattern: unknown, handler: MessageHandler) => void (tracked = handler) } as Server;
+  const messages = new InProgress();
+  trackMessages(server, messages);
+  server.addHandler('prices', async () => result);
+  ((await tracked({}, call)) as Observable<unknown>).subscribe();
+  expect([messages.releaseStreams(), messages.size]).toEqual([streamCount, 1 - streamCount]);
+});

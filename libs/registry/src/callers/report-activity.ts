@@ -1,0 +1,84 @@
+import type { Timers } from '@corral/client';
+import { pause } from '@corral/client/internal';
+import type { InstanceDrain, ServiceInstance } from '../instance/instance.js';
+import { limits } from '../instance/limits.js';
+import type { InstanceActivity } from './caller.js';
+import { describeActivity } from './drain-timing.js';
+
+const SAMPLE_MS = 250;
+/** Every consumer reads each report, so an instance between two calls must not report that it is idle. */
+const IDLE_SAMPLES_MIN = 4;
+/** For the same reason, the description of a busy instance is renewed only after so many samples. */
+const DETAIL_SAMPLES_MIN = 20;
+const RETRY_MS = 1000;
+
+export interface ActivitySource {
+  readonly registration: {
+    readonly instance: ServiceInstance;
+    onChange(listener: () => void): () => void;
+    update(patch: { readonly drain: InstanceDrain }, call: { readonly signal: AbortSignal }): Promise<void>;
+  };
+  /** Returns `undefined` if the process cannot tell. */
+  readonly activity: () => InstanceActivity | undefined;
+  readonly timers: Timers;
+  /** Ends the reports. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Publishes in `drain.activity` whether the instance has calls in flight, for as long as it is not UP. That lets an evacuation wait until
+ * it is idle. An instance that is UP costs neither a timer nor a write.
+ */
+export function reportActivity(source: ActivitySource): void {
+  const { registration, signal } = source;
+  // A platform of an earlier release has dropped the field, and would reject every report.
+  if (registration.instance.drain?.activity === undefined || signal.aborted) return;
+  let isReporting = false;
+  const begin = (): void => {
+    if (isReporting || signal.aborted || registration.instance.status === 'UP') return;
+    isReporting = true;
+    // It rejects only when the signal aborts.
+    reportUntilUp(source).then(
+      () => {
+        isReporting = false;
+        begin();
+      },
+      () => undefined,
+    );
+  };
+  signal.addEventListener('abort', registration.onChange(begin), { once: true });
+  begin();
+}
+
+async function reportUntilUp({ activity, registration, signal, timers }: ActivitySource): Promise<void> {
+  const { minMs } = registration.instance.drain ?? {};
+  /** `undefined` after a failed write, whose outcome is unknown. */
+  let reported: InstanceDrain | undefined = { activity: 'unknown' };
+  let [idleCount, reportAge] = [0, 0];
+  for (;;) {
+    await pause(timers, reported === undefined ? RETRY_MS : SAMPLE_MS, signal);
+    const isUp = registration.instance.status === 'UP';
+    const found: InstanceDrain = isUp ? { activity: 'unknown' } : drainOf(activity());
+    idleCount = found.activity === 'idle' ? idleCount + 1 : 0;
+    reportAge += 1;
+    const isNews =
+      reported === undefined ||
+      found.activity !== reported.activity ||
+      (found.detail !== reported.detail && reportAge >= DETAIL_SAMPLES_MIN);
+    if (isNews && (found.activity !== 'idle' || idleCount >= IDLE_SAMPLES_MIN)) {
+      const drain: InstanceDrain = { ...(minMs !== undefined && { minMs }), ...found };
+      reportAge = 0;
+      reported = await registration.update({ drain }, { signal }).then(
+        () => drain,
+        () => undefined,
+      );
+    }
+    if (isUp && reported !== undefined) return;
+  }
+}
+
+function drainOf(activity: InstanceActivity | undefined): InstanceDrain {
+  if (activity === undefined) return {};
+  const detail = describeActivity(activity, true)?.slice(0, limits.reasonLengthMax);
+  return detail === undefined ? { activity: 'idle' } : { activity: 'busy', detail };
+}

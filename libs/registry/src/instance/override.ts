@@ -1,0 +1,42 @@
+/**
+ * An instance's `status` is derived from two facts with different writers: what its process says of itself, and the override of an operator
+ * or an evacuation. The znode holds the result, because Curator and earlier releases read only that. Pure.
+ */
+import type { RegisteredInstance } from './curator-json.js';
+import type { InstanceStatus } from './instance.js';
+
+/** What others have decided about an instance. */
+export interface Override {
+  /** An operator's status. It is never UP: to enable an instance removes it. */
+  readonly status?: InstanceStatus | undefined;
+  /** An operator's weight. */
+  readonly weight?: number | undefined;
+  readonly isEvacuated?: boolean | undefined;
+}
+
+export type Statuses = Pick<RegisteredInstance, 'ownStatus' | 'status'>;
+
+/** What the process says of itself. In a record of an earlier release, that cannot be told from an override. */
+export function ownStatusOf({ ownStatus, status }: Statuses): InstanceStatus {
+  return ownStatus ?? status;
+}
+
+/** The status that callers see. It is UP only if the process is ready and nobody overrides that. */
+export function statusUnder(ownStatus: InstanceStatus, { isEvacuated = false, status }: Override): InstanceStatus {
+  return status ?? (isEvacuated && ownStatus === 'UP' ? 'DRAINING' : ownStatus);
+}
+
+/** The instance with these statuses. It has `ownStatus` only while it is not UP, so that most instances do not pay for the field. */
+export function withStatuses<Instance extends Statuses>(instance: Instance, { ownStatus, status }: Statuses): Instance {
+  const kept = status === 'UP' ? undefined : ownStatus;
+  if (instance.status === status && instance.ownStatus === kept) return instance;
+  const { ownStatus: _before, ...rest } = instance;
+  return { ...rest, status, ...(kept !== undefined && { ownStatus: kept }) } as Instance;
+}
+
+/** The instance as callers see it under the override. */
+export function withOverride<Instance extends RegisteredInstance>(instance: Instance, override: Override): Instance {
+  const ownStatus = ownStatusOf(instance);
+  const derived = withStatuses(instance, { ownStatus, status: statusUnder(ownStatus, override) });
+  return override.weight === undefined ? derived : { ...derived, weight: override.weight };
+}

@@ -1,0 +1,102 @@
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { servingOf } from '@corral/registry';
+import { type CliStage, VIAS } from '../cli/cli-stage.js';
+import { Scene } from './scene.js';
+
+/** What a process says of itself and what an operator has set never erase each other. */
+export function readinessSuite(stage: CliStage): void {
+  let scene: Scene;
+
+  beforeEach(() => void (scene = new Scene(stage)));
+
+  /** What Curator and the clients of earlier releases read. */
+  async function released(id: string): Promise<unknown[]> {
+    await stage.pass(0);
+    const { data } = await stage.result(stage.client.get(`/services/${scene.name}/${id}`));
+    const { corral, enabled } = JSON.parse(data.toString()) as { corral: { status: string }; enabled: boolean };
+    return [corral.status, enabled];
+  }
+
+  describe.each(VIAS)('through the %s', (via) => {
+    const service = (verb: string): Promise<[number, string]> => stage.run(via, `service ${verb} ${scene.name} a`);
+
+    /** Runs a program, and returns the function that makes its check pass or fail. */
+    async function runChecked(): Promise<(isHealthy: boolean) => Promise<void>> {
+      const setHealthy = (isHealthy: boolean): Promise<void> => {
+        stage.listeners.set(1, () => {
+          if (!isHealthy) throw new Error('the database does not answer');
+        });
+        return stage.pass(8000);
+      };
+      await setHealthy(true);
+      stage.start(via, `run --service ${scene.name} --id a --address 127.0.0.1 --port 1 -- app`, 'team');
+      await stage.becomes(scene.statuses, 'a UP');
+      return setHealthy;
+    }
+
+    it('an instance that is enabled while its check fails gets calls only when the check passes', async () => {
+      const setHealthy = await runChecked();
+      await service('drain');
+      await setHealthy(false);
+      expect(await released('a')).toEqual(['DRAINING', false]);
+      for (const _attempt of [1, 2]) {
+        expect((await service('enable'))[1]).toContain('its process reports that it is not ready');
+        expect(await released('a')).toEqual(['DOWN', false]);
+      }
+      await setHealthy(true);
+      expect(await released('a')).toEqual(['UP', true]);
+    });
+
+    it('a drained instance stays drained when its check fails and recovers', async () => {
+      const setHealthy = await runChecked();
+      await service('drain');
+      await setHealthy(false);
+      await setHealthy(true);
+      expect(await released('a')).toEqual(['DRAINING', false]);
+      await service('enable');
+      expect(await released('a')).toEqual(['UP', true]);
+    });
+
+    it('an instance that is stopping cannot be enabled', async () => {
+      const a = await scene.run(via, 'a');
+      a.signal('SIGTERM');
+      await stage.pass(1000);
+      expect((await service('enable'))[1]).toContain('its process is stopping');
+      expect(await released('a')).toEqual(['DRAINING', false]);
+    });
+
+    it('a process learns that it gets no calls, and why', async () => {
+      const registration = await scene.register('a');
+      const seen: unknown[] = [];
+      registration.onChange(() => seen.push(servingOf(registration.instance)));
+      for (const verb of ['drain', 'enable']) await service(verb);
+      await stage.pass(0);
+      expect(seen).toMatchObject([{ isServing: false, cause: 'drained' }, { isServing: true }]);
+    });
+  });
+
+  it('the drain of an earlier release, which names no own status, ends with an enable', async () => {
+    await scene.register('a');
+    const path = `/services/${scene.name}/a`;
+    await stage.pass(0);
+    const root = JSON.parse((await stage.result(stage.client.get(path))).data.toString()) as { corral: object };
+    const drained = { ...root, enabled: false, corral: { ...root.corral, status: 'DRAINING' } };
+    await stage.result(stage.client.set(path, JSON.stringify(drained)));
+    await stage.run('platform', `service enable ${scene.name} a`);
+    expect(await released('a')).toEqual(['UP', true]);
+  });
+
+  it("a process that writes while an operator drains it does not erase the operator's drain", async () => {
+    const registration = await scene.register('a');
+    for (let round = 0; round < 12; round += 1) {
+      const path = `/v1/registry/services/${scene.name}/instances/a/availability`;
+      const draining = scene.request(0, 'PATCH', path, { body: { status: 'DRAINING' } });
+      const updates = (async () => {
+        for (let count = 0; count <= round; count += 1) await registration.update({ version: `${round}.${count}` });
+      })();
+      await stage.result(Promise.all([draining, updates]));
+      expect(await released('a')).toEqual(['DRAINING', false]);
+      await scene.request(0, 'PATCH', path, { body: { status: 'UP' } });
+    }
+  });
+}
