@@ -8,5 +8,6 @@ export { type RunningPlatform, startPlatform } from './platform.js';
 export { hashToken, makeToken } from './core/security/token-hash.js';
 export { type AuditOpener, type OpenAudit, servePlatform, startEmbeddedPlatform } from './serve-platform.js';
 export { PlatformStartError } from './start-failure.js';
-export { mayStop, type MayStopOptions, type StopAnswer } from './features/stops/may-stop.js';
+export type { StopAnswer } from '@corral/api';
+export { mayStop, type MayStopOptions } from '@corral/api/internal';
 export * from './deprecated.js';

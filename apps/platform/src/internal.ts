@@ -12,7 +12,6 @@ export { readTokenFile, TokenFileStore } from './core/security/token-file-store.
 export { TokenFileError } from './core/security/token-store.js';
 export { EVERYTHING } from './core/security/access.js';
 export { hashToken, makeToken } from './core/security/token-hash.js';
-export { mayStop, type StopAnswer } from './features/stops/may-stop.js';
 export type { Host } from './core/host/host.js';
 export type { Listeners } from './listeners.js';
 

@@ -13,7 +13,6 @@ import type * as sharding from '@corral/sharding';
 import type * as admin from './features/admin/responses.js';
 import type { IdentityStatus } from './features/identity/identity.service.js';
 import type { InstanceEvents } from './features/registry/history/service-history.js';
-import type { StopAnswer } from './features/stops/may-stop.js';
 import type { TargetGroup } from './protocols/prometheus/target-group.js';
 import type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
 
@@ -108,7 +107,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     SpringStates: api.SpringStates;
     SpringTaken: api.SpringTaken;
     SpringTakeover: api.SpringTakeover;
-    StopAnswer: StopAnswer;
+    StopAnswer: api.StopAnswer;
     SoakQuestion: api.SoakQuestion;
     PreflightQuestion: api.PreflightQuestion;
     Subscriber: api.Subscriber;

@@ -37,3 +37,4 @@ export * from './contract/hosts/hosts.js';
 export { CALLER_HEADER } from './contract/registry/caller-progress.js';
 export { Evacuations } from './direct/evacuation/evacuations.js';
 export { hostOperations } from './direct/hosts.js';
+export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/evacuation/may-stop.js';

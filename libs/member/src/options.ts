@@ -1,9 +1,12 @@
 import type { ServerId } from '@corral/primitives';
+import type { SurveyResponse } from '@corral/wire';
 import { type AuthenticationOptions, DEFAULT_AUTHENTICATION } from './authentication/options.js';
 
 /** Settings of a member, validated by the caller. */
 export interface MemberOptions {
   readonly serverId: ServerId;
+  /** The machine that it runs on, by which an evacuation finds it. */
+  readonly host?: SurveyResponse['host'];
   readonly sessionTimeoutMsMin: number;
   readonly sessionTimeoutMsMax: number;
   readonly ttlEnabled: boolean;

@@ -176,6 +176,7 @@ export interface paths {
     readonly put: operations['evacuateHost'];
     readonly delete: operations['undoEvacuation'];
   };
+  readonly '/v1/stops/{id}': { readonly post: operations['mayStop'] };
   readonly '/v1/identity': { readonly get: operations['getCertificateAuthority'] };
   readonly '/v1/identity/bundle': { readonly get: operations['getTrustBundle'] };
   readonly '/v1/identity/services/{service}/certificates': { readonly post: operations['issueCertificate'] };
@@ -541,8 +542,10 @@ export interface components {
       readonly dryRun?: boolean;
       readonly minHealthy?: number;
       readonly addresses?: readonly string[];
+      readonly force?: boolean;
       readonly startedAtMs?: number;
     };
+    readonly MayStopDto: { readonly reserveMs?: number };
     readonly SigningRequestDto: { readonly csr: string };
     readonly RotateDto: {
       readonly certificate?: string;
@@ -661,6 +664,7 @@ export interface components {
         readonly ids: readonly string[];
         readonly state: 'pending' | 'waiting' | 'blocked' | 'done';
         readonly detail: string;
+        readonly isDoubt?: true;
       }[];
       readonly warnings: readonly string[];
     };
@@ -2594,6 +2598,13 @@ export interface operations {
   readonly undoEvacuation: {
     readonly parameters: { readonly path: { readonly host: string } };
     readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly mayStop: {
+    readonly parameters: { readonly path: { readonly id: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['MayStopDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['StopAnswer'] } };
+    };
   };
   readonly getCertificateAuthority: {
     readonly responses: {

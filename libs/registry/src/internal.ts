@@ -55,10 +55,18 @@ export { awaitDrain } from './callers/await-drain.js';
 export { blindStopMs, earliestIdleStopMs, LATE_CALL_MS } from './callers/drain-timing.js';
 export { sumEdges } from './callers/caller-surveys.js';
 export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
-export { readPresent } from './callers/presence.js';
+export { type PresentCaller, readPresent } from './callers/presence.js';
 export { namesOf as callerNames } from './callers/tally.js';
 export { drainedPlaceIn } from './registration/evacuated.js';
 export { hostIn, LOCAL_NAMES, type Located, Place } from './instance/place.js';
 export { reportActivity } from './callers/report-activity.js';
 export { ownStatusOf } from './instance/override.js';
 export { CHECK_USER_AGENT } from '@corral/probes';
+export {
+  type CallerUsage,
+  describeSelector,
+  type InstanceSelector,
+  isSelected,
+  matchesDnsFilter,
+  usageOf,
+} from './callers/usage.js';

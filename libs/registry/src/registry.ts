@@ -261,7 +261,9 @@ export class Registry {
     this.#checkOpen();
     checkServiceName(service);
     const checked = { ...options, filter: checkFilter(options.filter) };
-    return { [Symbol.asyncIterator]: () => watchService(this.observe(service, caller), checked, this.#end.signal) };
+    // Watches without a filter share their caller, so that they are listed once.
+    const reader = checked.filter === undefined ? caller : { ...caller, selector: { filter: checked.filter } };
+    return { [Symbol.asyncIterator]: () => watchService(this.observe(service, reader), checked, this.#end.signal) };
   }
 
   /** Yields the service names, now and whenever one is added or removed. */
@@ -280,7 +282,10 @@ export class Registry {
     const checked = checkPoolOptions(options);
     const parts = { timers: this.#timers, random: this.#random, closed: this.#end.signal, region: this.region };
     return this.#pools.open(JSON.stringify([service, checked]), () => {
-      const caller = new PoolCaller(checked.confirmsDrains ?? true);
+      const caller = new PoolCaller(checked.confirmsDrains ?? true, {
+        filter: checked.filter,
+        portName: checked.portName,
+      });
       return new ViewPool(this.observe(service, caller), checked, parts, caller);
     });
   }

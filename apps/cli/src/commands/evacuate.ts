@@ -25,9 +25,13 @@ const ASK_AGAIN_MS = 200;
 const OVERTIME_MS = 5000;
 
 const DESCRIPTION = `Move all work off a host: switch primaries away, move shards, drain instances until their
-callers confirm, and hand over the ensemble's leadership. Nothing moves back until --undo.
+callers confirm and they are idle, and hand over the ensemble's leadership. Nothing moves back
+until --undo.
 
 Run it again to resume. Without a host, list the evacuated hosts.`;
+
+const DOUBT_REMEDY = "Give the host's addresses with --address, or use --force if these processes run elsewhere.";
+const WAITING_REMEDY = 'With --force, callers and connections that remain after the fixed wait are cut off.';
 
 type Options = OutputOptions & PlatformOptions & { readonly timeout?: number };
 
@@ -39,8 +43,11 @@ export const evacuateCommand: DefineCommand = (command) =>
     .option('--dry-run', 'show the steps, and change nothing')
     .option('--min-healthy <n>', 'healthy instances that each service must keep; 1', wholeNumber)
     .option('--address <names>', 'further names and addresses of the host; repeatable', listed)
+    .option('--force', 'go on although Corral cannot tell whether the host is safe; it is audited')
     .option('--timeout <duration>', 'how long to wait until the host is safe; 2m', durationMs)
-    .addOption(new Option('--undo', 'put the host back in service').conflicts(['dryRun', 'minHealthy', 'address']))
+    .addOption(
+      new Option('--undo', 'put the host back in service').conflicts(['dryRun', 'minHealthy', 'address', 'force']),
+    )
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -56,13 +63,14 @@ export const evacuateCommand: DefineCommand = (command) =>
         },
       }),
     )
-    .action(async (host, { address: addresses, dryRun, minHealthy, undo, ...options }) => {
-      if (host === undefined && (undo ?? dryRun ?? minHealthy ?? addresses) !== undefined)
+    .action(async (host, { address: addresses, dryRun, force, minHealthy, undo, ...options }) => {
+      if (host === undefined && (undo ?? dryRun ?? force ?? minHealthy ?? addresses) !== undefined)
         throw new UsageError('name a host');
       if ((options.timeout ?? 0) > TIMEOUT_MS_MAX) throw new UsageError('--timeout must be at most 24h');
       const run = async (hosts: HostsApi): Promise<void> => {
         if (host === undefined) return list(hosts, options);
-        if (!undo) return conclude(await follow(hosts, { host, addresses, dryRun, minHealthy }, options), options);
+        if (!undo)
+          return conclude(await follow(hosts, { host, addresses, dryRun, force, minHealthy }, options), options);
         await hosts.undoEvacuation({ host });
         return show(options, { host, state: 'undone' }, () => [`${host} is back in service`]);
       };
@@ -114,8 +122,17 @@ async function conclude(evacuation: Evacuation, options: Options): Promise<void>
   const open = steps.filter((step) => (state === 'blocked' ? step.state === 'blocked' : step.state !== 'done'));
   const outcome =
     startedAtMs === undefined ? 'Nothing was changed.' : 'Run the command again to keep waiting, or with --undo.';
+  const remedies = [
+    ...(open.some(({ isDoubt }) => isDoubt) ? [DOUBT_REMEDY] : []),
+    ...(open.some((step) => step.kind === 'service' && step.state === 'waiting') ? [WAITING_REMEDY] : []),
+  ];
   throw new CommandFailedError(
-    [`${host} must not be switched off:`, ...printable(open.map((step) => `  ${textOf(step)}`)), outcome].join('\n'),
+    [
+      `${host} must not be switched off:`,
+      ...printable(open.map((step) => `  ${textOf(step)}`)),
+      ...remedies,
+      outcome,
+    ].join('\n'),
   );
 }
 

@@ -1,12 +1,12 @@
-import { mayStop, type StopAnswer } from '@corral/platform/internal';
-import { Exit } from '../command.js';
+import { isProblem, type StopAnswer } from '@corral/api';
+import { Exit, UsageError } from '../command.js';
 import type { DefineCommand } from '../command-line/command-table.js';
 import { notes } from '../command-line/help-text.js';
 import { durationMs } from '../command-line/parsers.js';
-import { connected } from '../ensemble/connection-options.js';
-import { withClient } from '../ensemble/with-client.js';
 import { hostOf } from '../host/system-host.js';
 import { outputOption, show } from '../output/output-option.js';
+import { viaPlatform } from '../platform/platform-options.js';
+import { withApi } from '../platform/with-api.js';
 
 const RESERVE_MS = 60_000;
 const ASK_AGAIN_MS = 1000;
@@ -14,12 +14,12 @@ const ASK_AGAIN_MS = 1000;
 const DESCRIPTION = `Ask if an instance may stop. It may not while it is the last healthy instance
 of a service, the active of a failover group, or the only replica of a shard.
 
-An approval is reserved for a while, so two instances cannot each rely on the other. Use --wait in a
-Kubernetes preStop hook.`;
+An approval is reserved for a while, so two instances cannot each rely on the other, and evacuated
+hosts count as stopped. Use --wait in a Kubernetes preStop hook.`;
 
 /** `corral may-stop INSTANCE` */
 export const mayStopCommand: DefineCommand = (command) =>
-  connected(command)
+  viaPlatform(command)
     .description(DESCRIPTION)
     .argument('<instance>', 'its id in services, failover groups and groups of shards')
     .option('--wait <duration>', 'retry every second for this long', durationMs, 0)
@@ -35,9 +35,14 @@ export const mayStopCommand: DefineCommand = (command) =>
     .action(async (instance, { reserve: reserveMs, wait: waitMs, ...options }) => {
       const { clock } = hostOf(options);
       const endsAtMs = clock.nowMs() + waitMs;
-      const answer = await withClient(options, async (client) => {
+      // A hook that was written for an earlier release has only the ensemble's credentials, even where CORRAL_URL is set too.
+      const server =
+        options.server ?? (options.url === undefined ? process.env['CORRAL_SERVER'] || undefined : undefined);
+      const answer = await withApi({ ...options, server }, async ({ hosts }) => {
         for (;;) {
-          const given = await mayStop(client, instance, { reserveMs });
+          const given = await hosts.mayStop({ id: instance, reserveMs }).catch((error: unknown) => {
+            throw isProblem(error, 'invalid-input') ? new UsageError(error.message, { cause: error }) : error;
+          });
           if (given.mayStop || clock.nowMs() + ASK_AGAIN_MS >= endsAtMs) return given;
           await clock.sleep(ASK_AGAIN_MS);
         }

@@ -2,6 +2,7 @@ import { DEFAULT_MEMBER_OPTIONS, type MemberOptions, type StatusSource } from '@
 import { answerFourLetterWord, type ServerFacts, type TlsCredentials } from '@corral/net';
 import type { Audit, Logger } from '@corral/primitives';
 import { Quarantine, TreeFileDamagedError } from '@corral/storage';
+import { ownHostAddresses, ownHostName } from './own-host.js';
 import { authenticationOf, type CoreTokens, type OpenTokens } from './authentication-options.js';
 import { join, resolve } from 'node:path';
 import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
@@ -271,6 +272,7 @@ function memberOptionsOf(config: CoordinatorConfig): MemberOptions {
     sessionTimeoutMsMax: config.sessionTimeoutMsMax,
     ttlEnabled: config.extendedTypesEnabled,
     enforceQuota: config.quotasEnforced,
+    host: { name: ownHostName(), addresses: ownHostAddresses() },
     skipAcl: config.aclChecksSkipped,
     containerCheckIntervalMs: config.containerCheckIntervalMs,
     containerDeletesPerMinuteMax: config.containersDeletedPerMinuteMax,

@@ -1,4 +1,5 @@
 import { silentLogger } from '@corral/primitives';
+import type { SurveyResponse } from '@corral/wire';
 import { Client } from '../client.js';
 import { contextOf } from '../context.js';
 import { UnimplementedError } from '../errors/server-errors.js';
@@ -19,6 +20,7 @@ export interface LinkedMember {
   readonly serverId: number;
   readonly isLeader: boolean;
   readonly memberCount: number;
+  readonly host?: SurveyResponse['host'];
 }
 
 export interface LinkedMembers {
@@ -87,8 +89,8 @@ export class MemberLinks {
       }
       const call = { timeoutMs: MEMBER_MS_MAX };
       await link.sync('/', call);
-      const { isLeader, memberCount, serverId } = await context.ask(survey, undefined, DESCRIBE, call);
-      return { link, isLeader, memberCount, serverId };
+      const { host, isLeader, memberCount, serverId } = await context.ask(survey, undefined, DESCRIBE, call);
+      return { link, host, isLeader, memberCount, serverId };
     } catch (error) {
       if (!(error instanceof UnimplementedError)) return 'unreachable';
       this.#unsupported.set(address, clock.nowMs() + IDLE_MS);

@@ -5,7 +5,7 @@ import { undefinedIfMissing } from '../errors/if-missing.js';
 import { formatHost } from '../session/connect-string.js';
 import { sendFourLetterWord } from '../session/four-letter-word.js';
 import { type MemberAddress, memberAddresses } from './member-addresses.js';
-import { MEMBER_MS_MAX, MemberLinks } from './member-links.js';
+import { type LinkedMember, MEMBER_MS_MAX, MemberLinks } from './member-links.js';
 
 const REPORT_BYTES_MAX = 4096;
 
@@ -14,6 +14,8 @@ export interface MemberRole {
   readonly id: number;
   /** Its addresses for peers and for clients. */
   readonly hosts: readonly string[];
+  /** The machine that it says it runs on. Absent if it does not answer, and from Apache ZooKeeper and earlier releases. */
+  readonly host?: LinkedMember['host'];
   readonly votes: boolean;
   /** Set if it has answered a survey. */
   readonly isCurrentRelease?: true;
@@ -25,9 +27,11 @@ export async function readMembers(client: Client, call?: CallOptions): Promise<M
   const config = (await client.getConfig(call).catch(undefinedIfMissing))?.data.toString() ?? '';
   const named = contextOf(client).driver.settings.servers.hosts;
   const lines = [...config.matchAll(/^server\.(\d+)=(?:\[([^\]]+)\]|([^:]+)):(.*)$/gm)];
-  if (lines.length === 0) return [{ id: 0, hosts: named.map(({ host }) => host), votes: true, state: 'leading' }];
-  const addresses = memberAddresses(config, named.map(formatHost).join());
   const { gap, members } = await MemberLinks.of(client).reach();
+  if (lines.length === 0) {
+    return [{ id: 0, hosts: named.map(({ host }) => host), host: members[0]?.host, votes: true, state: 'leading' }];
+  }
+  const addresses = memberAddresses(config, named.map(formatHost).join());
   return Promise.all(
     lines.map(async ([, number, bracketed, plain, rest]): Promise<MemberRole> => {
       const id = Number(number);
@@ -39,7 +43,12 @@ export async function readMembers(client: Client, call?: CallOptions): Promise<M
         votes: !rest!.includes(':observer'),
       };
       if (linked !== undefined)
-        return { ...member, isCurrentRelease: true, state: linked.isLeader ? 'leading' : 'following' };
+        return {
+          ...member,
+          host: linked.host,
+          isCurrentRelease: true,
+          state: linked.isLeader ? 'leading' : 'following',
+        };
       return { ...member, state: gap === 'unsupported' && address ? await stateByWord(client, address) : 'unknown' };
     }),
   );

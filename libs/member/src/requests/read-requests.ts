@@ -32,7 +32,10 @@ export class ReadRequests {
     this.#audit = ports.audit;
     this.#backups = ports.backups && new BackupReads(ports.backups);
     this.#usage = new UsageReads(statistics.requestSamples, ports.backups, () => turn.nowMs);
-    this.#surveys = new Surveys({ serverId: options.serverId, isLeader: decider !== undefined }, () => turn.nowMs);
+    this.#surveys = new Surveys(
+      { serverId: options.serverId, host: options.host, isLeader: decider !== undefined },
+      () => turn.nowMs,
+    );
     this.#table = readTable(new SessionAdministration(sessions), this.#usage, this.#surveys, this.#backups);
   }
 

@@ -33,11 +33,11 @@ interface Survey {
 /** Passes questions to this member's clients and holds their answers until the asker collects them. Nothing reaches the log. */
 export class Surveys {
   readonly #surveys = new Map<string, Survey>();
-  readonly #member: Pick<SurveyResponse, 'isLeader' | 'serverId'>;
+  readonly #member: Pick<SurveyResponse, 'host' | 'isLeader' | 'serverId'>;
   readonly #nowMs: () => number;
   #heldLength = 0;
 
-  constructor(member: Pick<SurveyResponse, 'isLeader' | 'serverId'>, nowMs: () => number) {
+  constructor(member: Pick<SurveyResponse, 'host' | 'isLeader' | 'serverId'>, nowMs: () => number) {
     this.#member = member;
     this.#nowMs = nowMs;
   }
@@ -45,9 +45,11 @@ export class Surveys {
   readonly answerSurvey: ReadHandler = (context, asker, reader, writer) => {
     const request = readSurveyRequest(reader);
     const { id, question, root, subject } = request;
-    const member = { ...this.#member, memberCount: memberCountOf(context) };
+    const { host, ...role } = this.#member;
+    const member = { ...role, memberCount: memberCountOf(context) };
     if (id === '') {
-      writeSurveyResponse(writer, { ...member, asked: [], others: [] });
+      const mayKnowHost = mayRead(context, aclAt(context, CONFIG_PATH), asker);
+      writeSurveyResponse(writer, { ...member, host: mayKnowHost ? host : undefined, asked: [], others: [] });
       return ErrorCode.ok;
     }
     const isTooLong = id.length + question.length + root.length + subject.length > REQUEST_LENGTH_MAX;

@@ -1,6 +1,7 @@
 /** What processes tell each other in a survey of callers. Pure. */
 import { SURVEY_ANSWER_BYTES_MAX } from '@corral/client/internal';
 import type { CallEdge, ServiceCaller } from './caller.js';
+import { type CallerUsage, distinctUsages, isUsage } from './usage.js';
 
 export const CALLERS_MAX = 1000;
 
@@ -31,6 +32,8 @@ export interface CallerAnswer {
   readonly omitted: number;
   /** The TTL of DNS answers that a platform which has just stopped may have given. */
   readonly cacheMs?: number | undefined;
+  /** The callers that do not use all instances alike. Only a question without instances asks for them. */
+  readonly usages?: readonly CallerUsage[] | undefined;
 }
 
 export const NO_ANSWER: CallerAnswer = { rows: [], evidence: [], edges: [], gaps: [], omitted: 0 };
@@ -44,6 +47,7 @@ export function joinAnswers(answers: readonly CallerAnswer[]): CallerAnswer {
     edges: answers.flatMap(({ edges }) => edges),
     gaps: [...new Set(answers.flatMap(({ gaps }) => gaps))],
     omitted: answers.reduce((sum, { omitted }) => sum + omitted, 0),
+    usages: answers.flatMap(({ usages = [] }) => usages),
     cacheMs: answers.reduce((longest, { cacheMs = 0 }) => Math.max(longest, cacheMs), 0) || undefined,
   };
 }
@@ -61,6 +65,7 @@ export function withEvidence({ evidence, rows }: CallerAnswer): CallerRow[] {
 export function encodeAnswer(answer: CallerAnswer): string {
   const urgency = (row: CallerRow): number => (isAwaited(row) ? 2 : Number(!row.confirms));
   const rows = withEvidence(answer).sort((a, b) => urgency(b) - urgency(a));
+  const usages = distinctUsages(answer.usages ?? []);
   for (let count = CALLERS_MAX; ; count >>= 1) {
     const left = rows.slice(count);
     const edges = answer.edges.slice(0, count * 10);
@@ -72,6 +77,7 @@ export function encodeAnswer(answer: CallerAnswer): string {
       gaps: isCut ? [...answer.gaps, 'a platform has more callers than it can list'] : answer.gaps,
       omitted: left.length,
       cacheMs: answer.cacheMs,
+      usages: usages.length === 0 ? undefined : usages.slice(0, count),
     } satisfies CallerAnswer);
     if (count === 0 || Buffer.byteLength(text) <= SURVEY_ANSWER_BYTES_MAX) return text;
   }
@@ -94,7 +100,8 @@ export function decodeAnswer(text: string): CallerAnswer {
       ...gaps,
     ];
     const numbers = [omitted, answer.cacheMs ?? 0, ...rows.map(({ dnsTtlMs = 0 }) => dnsTtlMs)];
-    if (texts.every((each) => typeof each === 'string') && numbers.every(Number.isInteger)) return answer;
+    const hasTexts = texts.every((each) => typeof each === 'string');
+    if (hasTexts && numbers.every(Number.isInteger) && (answer.usages ?? []).every(isUsage)) return answer;
   } catch {
     // Reported below: any client that may read the service can answer.
   }

@@ -7,6 +7,7 @@ import type { CallEdge, CallGraph, DrainReport, ServiceCallers } from './caller.
 import type { LocalCallers } from './local-callers.js';
 import { ownServiceIn, readPresent } from './presence.js';
 import { callerIn, drainReportOf, type Tally, tally } from './tally.js';
+import type { CallerUsage } from './usage.js';
 
 /** How long one survey waits for callers that are silent or have not confirmed. */
 const SURVEY_MS = 1000;
@@ -36,6 +37,11 @@ export class CallerSurveys {
   /** Resolves as soon as all callers have released the instances, and after about a second otherwise. */
   async confirmations(service: string, ids: readonly string[], call: Call): Promise<DrainReport> {
     return drainReportOf(await this.#ask(service, ids, call));
+  }
+
+  /** The callers that do not use all instances alike, with their filters and traffic policies. */
+  async usages(service: string, call: Call): Promise<readonly CallerUsage[]> {
+    return (await this.#ask(service, [], call)).usages ?? [];
   }
 
   /** One list of children for each called service, and one answer of each platform. */

@@ -6,6 +6,7 @@ import { type CallerAnswer, type CallerRow, NO_ANSWER } from './answers.js';
 import type { CallEdge, CallerIdentity, CallerKind } from './caller.js';
 import { announce, type PresentCaller } from './presence.js';
 import { type Answerer, respond } from './responder.js';
+import { type InstanceSelector, usageOf } from './usage.js';
 
 /** A pool that is opened for one request writes nothing. */
 const ANNOUNCE_AFTER_MS = 1000;
@@ -24,6 +25,8 @@ export interface LocalCaller {
   readonly kind: CallerKind;
   /** Default: that of the registry. */
   readonly identity?: CallerIdentity;
+  /** The instances that it may use; all of them by default. */
+  readonly selector?: InstanceSelector | undefined;
   describe(question: CallerQuestion): Pick<CallerRow, 'callsInFlight' | 'confirms' | 'hasReleased' | 'revision'>;
 }
 
@@ -54,7 +57,7 @@ export class LocalCallers {
   ) {}
 
   /** From now on, this process's own views are not callers. Call it before the first one is opened. */
-  relayFor(relay: CallerRelay, platform: Pick<PresentCaller, 'dnsTtlMs'> = {}): void {
+  relayFor(relay: CallerRelay, platform: Pick<PresentCaller, 'address' | 'dnsTtlMs' | 'hostAddresses'> = {}): void {
     const { client, identity, layout } = this;
     this.close();
     this.#relay = relay;
@@ -95,7 +98,8 @@ export class LocalCallers {
       kind: each.kind,
       ...each.describe(question),
     }));
-    return { ...NO_ANSWER, rows };
+    const usages = callers.flatMap(({ identity = this.identity, selector }) => usageOf(identity.name, selector));
+    return { ...NO_ANSWER, rows, usages: ids.length === 0 ? usages : undefined };
   };
 
   close(): void {

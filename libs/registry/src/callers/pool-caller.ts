@@ -1,11 +1,15 @@
 import type { CallerQuestion, LocalCaller } from './local-callers.js';
+import type { InstanceSelector } from './usage.js';
 
 /** A pool as a caller. It counts calls by instance, also after the instance has stopped being a candidate. */
 export class PoolCaller implements LocalCaller {
   readonly kind = 'pool';
   readonly #inFlight = new Map<string, number>();
 
-  constructor(private readonly confirms: boolean) {}
+  constructor(
+    private readonly confirms: boolean,
+    readonly selector?: InstanceSelector,
+  ) {}
 
   began(id: string): void {
     this.#inFlight.set(id, (this.#inFlight.get(id) ?? 0) + 1);

@@ -15,6 +15,10 @@ export interface PresentCaller extends CallerIdentity {
   readonly kind: CallerKind;
   /** For a platform: the TTL of its DNS answers, which a drain must know also while the platform does not answer. */
   readonly dnsTtlMs?: number | undefined;
+  /** For a platform: the address that it listens at, unless that is every address. */
+  readonly address?: string | undefined;
+  /** For a platform: the addresses of its machine's network interfaces. */
+  readonly hostAddresses?: readonly string[] | undefined;
 }
 
 /** Keeps the ephemeral from `delayMs` on, until the returned function is called. */
@@ -59,6 +63,8 @@ export async function readPresent(
       host: text('host'),
       incarnation: text('incarnation'),
       service: text('service'),
+      ...(kind === 'platform' && { address: text('address') }),
+      ...(Array.isArray(data['hostAddresses']) && { hostAddresses: data['hostAddresses'].map(String) }),
       ...(Number.isInteger(data['dnsTtlMs']) && { dnsTtlMs: data['dnsTtlMs'] as number }),
     });
   }

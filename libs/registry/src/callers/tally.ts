@@ -17,7 +17,7 @@ const GAPS: Readonly<Record<NonNullable<SurveyState['gap']>, string>> = {
   denied: 'this identity may not read the service',
 };
 
-export interface Tally extends Pick<CallerAnswer, 'cacheMs' | 'edges' | 'gaps' | 'omitted'> {
+export interface Tally extends Pick<CallerAnswer, 'cacheMs' | 'edges' | 'gaps' | 'omitted' | 'usages'> {
   readonly rows: readonly (CallerRow & { readonly isSilent?: boolean })[];
 }
 
@@ -26,13 +26,14 @@ export function tally({ asked, gap, others }: SurveyState, present: ReadonlyMap<
   const seen = new Set([...asked, ...others].map(({ session }) => session));
   const callerOf = ({ address, session }: SurveyState['asked'][number], kind: 'foreign' | 'pool'): PresentCaller =>
     present.get(session) ?? { kind, name: `session ${session}`, host: address };
+  const rowOf = ({ address: _address, hostAddresses: _addresses, ...row }: PresentCaller): PresentCaller => row;
   const silent = (caller: PresentCaller): Tally['rows'][number] => ({
-    ...caller,
+    ...rowOf(caller),
     confirms: true,
     hasReleased: false,
     isSilent: true,
   });
-  const unable = (caller: PresentCaller): CallerRow => ({ ...caller, confirms: false, hasReleased: false });
+  const unable = (caller: PresentCaller): CallerRow => ({ ...rowOf(caller), confirms: false, hasReleased: false });
   const unseen = [...present].filter(([session]) => !seen.has(session)).map(([, caller]) => caller);
   return {
     ...all,

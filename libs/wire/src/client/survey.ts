@@ -34,11 +34,20 @@ export interface SurveyedSession {
   readonly answer?: Omit<SurveyAnswer, 'id'> | undefined;
 }
 
+/** What a server knows of the machine that it runs on. */
+export interface ReportedHost {
+  readonly name: string;
+  /** The addresses of its network interfaces. */
+  readonly addresses: readonly string[];
+}
+
 export interface SurveyResponse {
   readonly serverId: number;
   readonly isLeader: boolean;
   /** Including observers. */
   readonly memberCount: number;
+  /** The member's machine. Absent from release 263d0b71, and for a client that may not read the list of members. */
+  readonly host?: ReportedHost | undefined;
   /** The clients whose final answer was not delivered before. */
   readonly asked: readonly SurveyedSession[];
   /** Some of the clients that watch the subject and take no part in surveys. */

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { directApi } from '@corral/api';
 import { readMembers } from '@corral/client/internal';
 import { Failover, FailoverGroup } from '@corral/failover';
+import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { once } from 'node:events';
 import { type CliStage, VIAS } from '../cli/cli-stage.js';
@@ -101,6 +102,122 @@ export function evacuateSuite(stage: CliStage): void {
       );
     });
 
+    it('waits until an instance is idle, and names the connection that keeps it busy', async () => {
+      const a = await scene.run(via, 'a');
+      await scene.register('b');
+      await scene.pool('shop-1');
+      a.process.peers = ['127.0.0.9'];
+      expect(await evacuate('a', '--timeout 30s')).toEqual(
+        saying(1, 'waiting for a, which has 1 open connection from 127.0.0.9'),
+      );
+      a.process.peers = [];
+      expect(await evacuate('a', '--timeout 3s')).toEqual(saying(0, 'no call is in flight'));
+    });
+
+    it('waits for the drain time of an instance', async () => {
+      await scene.run(via, 'a', `--host ${scene.host('a')} --drain 15s`);
+      await scene.register('b');
+      await scene.pool('shop-1');
+      const startedMs = stage.nowMs;
+      expect(await evacuate('a')).toEqual(saying(0, 'waited 15 s, the drain time of a'));
+      expect(stage.nowMs - startedMs).toBeCloseTo(15_200, -3);
+    });
+
+    it('returns instances to service that were cut off during the undo, and keeps the drain of an operator', async () => {
+      const [a] = [await scene.run(via, 'a'), await scene.run(via, 'kept', `--host ${scene.host('a')}`)];
+      await scene.register('b');
+      expect((await evacuate('a'))[0]).toBe(0);
+      await stage.run(via, `service drain ${scene.name} kept`);
+      stage.cluster.cutOff(a.host, 'everything');
+      await stage.becomes(scene.statuses, 'b UP, kept DRAINING');
+      await evacuate('a', '--undo');
+      stage.cluster.heal(a.host);
+      await stage.becomes(scene.statuses, 'a UP, b UP, kept DRAINING');
+    });
+
+    it('is not ended for one instance by an enable', async () => {
+      await scene.run(via, 'a');
+      await scene.register('b');
+      await evacuate('a');
+      expect(await stage.run(via, `service enable ${scene.name} a`)).toEqual(saying(0, 'a is DRAINING'));
+    });
+
+    it('drains a container with a name of its own on the address of the host, also after a restart', async () => {
+      const container = (id: string) =>
+        stage.start(
+          via,
+          `run --service ${scene.name} --id ${id} --host 3f9c${id} --address 127.0.9.7 --port 2 --check none -- app`,
+          'team',
+        );
+      await scene.register('a', { address: '127.0.9.7' });
+      await scene.register('b', { address: '127.0.9.8' });
+      container('c');
+      await stage.becomes(scene.statuses, 'a UP, b UP, c UP');
+      expect((await evacuate('a'))[0]).toBe(0);
+      const restarted = container('d');
+      await stage.until('it is registered', () => restarted.stderr.includes('registered'));
+      expect(await scene.statuses()).toBe('a DRAINING, b UP, c DRAINING, d DRAINING');
+    });
+
+    it('counts the stops that may-stop has approved, and the other way round', async () => {
+      const [a, b] = [`${scene.name}a`, `${scene.name}b`];
+      for (const id of [a, b]) await scene.register(id);
+      const mayStop = async (id: string, flags = ''): Promise<[number, string]> => {
+        const command = stage.start(via, `may-stop ${id} ${flags}`, 'team');
+        return [await stage.exitOf(command), command.stdout + command.stderr];
+      };
+      expect(await mayStop(a, '--reserve 5s')).toEqual([0, 'yes\n']);
+      expect(await evacuate(b)).toEqual(saying(1, `may-stop has approved the stop of ${a}`));
+      await stage.pass(5000);
+      const both = [stage.start(via, `evacuate ${scene.host(b)}`), stage.start(via, `may-stop ${a}`, 'team')];
+      expect([await stage.exitOf(both[0]!), await stage.exitOf(both[1]!)].sort()).toEqual([0, 1]);
+    });
+
+    it('counts only the instances that a pool may use', async () => {
+      const a = `${scene.name}a`;
+      await scene.register(a, { tags: ['eu'] });
+      await scene.register('b');
+      new Registry(stage.newClient(), { caller: { name: 'shop-1' } }).pool(scene.name, { filter: { tags: ['eu'] } });
+      await stage.pass(1500);
+      expect(await evacuate(a)).toEqual(saying(1, '0 healthy instances would be left for shop-1 (tag eu)'));
+      expect(await stage.run(via, `may-stop ${a}`)).toEqual(saying(1, 'for shop-1 (tag eu)'));
+      await scene.register('c', { tags: ['eu', 'new'] });
+      expect((await evacuate(a))[0]).toBe(0);
+    });
+
+    it('refuses while an instance might be on the host, unless it is forced, which the timeline records', async () => {
+      for (const id of ['a', 'b']) await scene.register(id);
+      const unplaced = await scene.register('foreign', { host: undefined });
+      expect(await evacuate('a')).toEqual(saying(1, `foreign names no host, and might be on ${scene.host('a')}`));
+      expect(await scene.statuses()).toBe('a UP, b UP, foreign UP');
+      expect(await evacuate('a', '--force')).toEqual(saying(0, 'forced although'));
+      await stage.result(unplaced.leave());
+      await stage.pass(2000);
+      expect(await stage.run(via, `timeline --host ${scene.host('a')} --kind operator`)).toEqual(
+        saying(0, 'was forced'),
+      );
+    });
+
+    it('takes a host that is down, which then returns drained', async () => {
+      await stage.result(new ShardGroup(stage.client, scene.name).create({ shards: 2 }));
+      candidate('b', 1);
+      worker('b');
+      await scene.register('b');
+      stage.kill(await scene.run(via, 'a'));
+      await stage.becomes(scene.statuses, 'b UP');
+      expect(await evacuate('a')).toEqual(saying(0, 'can be switched off'));
+      candidate('a', 9);
+      worker('a');
+      await scene.run(via, 'a');
+      await stage.pass(5000);
+      expect([await scene.statuses(), await stage.result(active()), await stage.result(shards())]).toEqual([
+        'a DRAINING, b UP',
+        'b',
+        'a 0, b 2',
+      ]);
+      expect(await evacuate('never-seen', '--force')).toEqual(saying(0, 'can be switched off'));
+    });
+
     it('rejects an unknown host, a bad name and an undo of nothing', async () => {
       expect(await evacuate('typo')).toEqual(saying(1, 'nothing is known to run on'));
       expect(await evacuate('a/b')).toEqual(saying(2, 'must be a host name'));
@@ -133,6 +250,36 @@ export function evacuateSuite(stage: CliStage): void {
     await stage.pass(30_000);
     expect(await scene.statuses()).toBe('a DRAINING, b UP, foreign DRAINING');
     expect(await stage.run('platform', 'evacuate -o json')).toEqual(saying(0, 'completedAtMs'));
+  });
+
+  it('counts only the instances that a stream or a poll may use', async () => {
+    await scene.register('a', { version: 'v2', tags: ['eu'] });
+    await scene.register('b', { version: 'v1' });
+    const dryRun = () => stage.run('platform', `evacuate ${scene.host('a')} --dry-run`);
+    const route = `/v1/registry/services/${scene.name}`;
+    expect((await dryRun())[0]).toBe(0);
+    await scene.request(0, 'GET', `${route}/instances?version=v2`);
+    expect(await dryRun()).toEqual(saying(1, 'for team (version v2)'));
+    await stage.pass(61_000);
+    await scene.request(1, 'GET', `${route}/watch?tags=eu`);
+    expect(await dryRun()).toEqual(saying(1, 'for team (tag eu)'));
+  });
+
+  it('ends a drain that release 263d0b71 has stored for an evacuation', async () => {
+    await scene.register('a', { incarnation: 'first' });
+    await scene.register('b');
+    await stage.run('ensemble', `evacuate ${scene.host('a')}`);
+    const path = `/corral/registry/availability/${scene.name}/a`;
+    await stage.result(stage.client.create(path, '{"process":"first","status":"DRAINING"}', { createParents: true }));
+    await stage.run('ensemble', `evacuate ${scene.host('a')} --undo`);
+    expect([await scene.statuses(), await stage.result(stage.client.exists(path))]).toEqual(['a UP, b UP', undefined]);
+  });
+
+  it("lets no team ask whether another team's instance may stop", async () => {
+    await scene.register('theirs', { service: 'bank' });
+    expect((await scene.request(0, 'POST', '/v1/stops/theirs', { body: {} })).status).toBe(403);
+    const unknown = await scene.request(0, 'POST', '/v1/stops/nobody', { body: {} });
+    expect(await stage.result(unknown.json())).toEqual({ mayStop: true, isKnown: false, reasons: [] });
   });
 
   it('ends when it is undone meanwhile', async () => {

@@ -1,17 +1,38 @@
-import type { HostsApi } from '@corral/api';
-import { Evacuations, hostOperations, HOSTS } from '@corral/api/internal';
+import { type HostsApi, ProblemError } from '@corral/api';
+import { Evacuations, guardedMayStop, hostOperations, HOSTS, type StopGuard } from '@corral/api/internal';
+import { Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { everything } from '../../core/operations/operation.decorator.js';
+import { type Caller, mayDo } from '../../core/security/access.js';
 
 /** A host may run the processes of any team, so its evacuation requires the role on everything. */
 @Injectable()
 export class HostsService extends ApiService<HostsApi> {
   protected readonly operations: Served<HostsApi>;
 
-  constructor(ensemble: Ensemble, evacuations: Evacuations) {
+  constructor(ensemble: Ensemble, registry: Registry, evacuations: Evacuations) {
     super(HOSTS, ensemble, { field: 'host', of: everything });
-    this.operations = hostOperations(evacuations);
+    this.operations = {
+      ...hostOperations(ensemble.client, registry, evacuations),
+      mayStop: ({ id, reserveMs }, { call, signal }) =>
+        guardedMayStop(ensemble.client, id, { registry, reserveMs, signal }, stopGuard(call.caller, id)),
+    };
   }
+}
+
+/** A team may ask about the ids of its own services and groups. An id that nothing has may stop, but only an operator can reserve it. */
+function stopGuard(caller: Caller, id: string): StopGuard {
+  return (roles) => {
+    if (roles.length === 0) return mayDo(caller, 'writer', everything());
+    const subjects = roles.map(({ kind, name }) =>
+      kind === 'service' ? { kind, service: name } : { kind, group: name },
+    );
+    if (subjects.some((subject) => mayDo(caller, 'writer', subject))) return true;
+    throw new ProblemError(
+      'forbidden',
+      `asking whether ${id} may stop requires the writer role on its service or group`,
+    );
+  };
 }

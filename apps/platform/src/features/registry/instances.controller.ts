@@ -28,14 +28,15 @@ export class InstancesController {
   })
   @RespondsWithState('InstanceList', 'Instances')
   async list(@Service service: string, @Query() query: InstancesQuery, @Res() reply: HttpReply): Promise<void> {
+    const filter = filterOfQuery(query);
     const { feed, isConnected } = await this.registry.instances(
       reply.call,
       service,
       reply.call.longPoll(query),
       query.index,
+      isFiltered(filter) ? filter : undefined,
     );
     const state = feed.state!;
-    const filter = filterOfQuery(query);
     const answer = isFiltered(filter)
       ? { revision: state.revision, body: filteredListBytes(service, state, filter) }
       : answerOf(feed.full!);

@@ -15,6 +15,7 @@ import {
   watchResponseOf,
   withoutAnswerFields,
 } from './registry-messages.js';
+import { isFiltered } from './instance-list.js';
 import { RegistryService } from './registry.service.js';
 
 const SERVICE = REGISTRY.grpcService;
@@ -58,7 +59,8 @@ export class RegistryGrpcController {
   @GrpcMethod(SERVICE, 'List')
   @Serves(RegistryService, 'instances')
   async list(@Message() input: ListInput, @Ctx() call: GrpcCall): Promise<Buffer> {
-    const { feed, isConnected } = await this.registry.instances(call, input.service);
+    const filter = isFiltered(input) ? input : undefined;
+    const { feed, isConnected } = await this.registry.instances(call, input.service, undefined, undefined, filter);
     return listResponseOf(feed.state!, input, isConnected);
   }
 

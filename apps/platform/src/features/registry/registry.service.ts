@@ -12,8 +12,14 @@ import {
 } from '@corral/api/internal';
 import { unlessAborted } from '@corral/client/internal';
 import { Journal, type JournalAct } from '@corral/recipes/internal';
-import { type CallGraph, type Lease, Registry } from '@corral/registry';
-import { CheckReports, hasChecks, readServices, type RegistrationRef } from '@corral/registry/internal';
+import { type CallGraph, type InstanceFilter, type Lease, Registry } from '@corral/registry';
+import {
+  CheckReports,
+  hasChecks,
+  type InstanceSelector,
+  readServices,
+  type RegistrationRef,
+} from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
@@ -53,6 +59,11 @@ const act =
     name: service,
     text: `${verb} instance ${id}`,
   });
+
+/** A request's filter has further fields, which say nothing about the instances that its caller needs. */
+const selectorOf = ({ metadata, tags, version, zone }: InstanceFilter): InstanceSelector => ({
+  filter: { metadata, tags, version, zone },
+});
 
 /** A report of activity is the work of a machine, and no change that an operator would look for. */
 const actOfUpdate = (registration: RegistrationRef, patch: UpdateInstanceDto): JournalAct | undefined =>
@@ -112,9 +123,19 @@ export class RegistryService extends ApiService<RegistryOperations> {
   }
 
   @Operation({ role: 'reader', on: theService })
-  instances(call: Call, service: string, wait?: Wait, seen?: string): ServiceReading | Promise<ServiceReading> {
+  instances(
+    call: Call,
+    service: string,
+    wait?: Wait,
+    seen?: string,
+    filter?: InstanceFilter,
+  ): ServiceReading | Promise<ServiceReading> {
     const reader = call.callerHeader === undefined ? undefined : streamCallerOf(call, 'poll');
-    if (reader?.kind !== 'observer') this.callers.sawRead(service, 'poll', (reader ?? call.caller).name);
+    if (reader?.kind !== 'observer') {
+      const { name } = reader ?? call.caller;
+      this.callers.sawRead(service, 'poll', name);
+      if (filter !== undefined) this.callers.sawFilter(service, name, selectorOf(filter));
+    }
     const known = this.feeds.get(service);
     if (wait === undefined && known.state !== undefined) return { feed: known, isConnected: this.ensemble.isConnected };
     return this.feeds.during(service, this.ensemble.deadline(), async (feed) => {
@@ -136,7 +157,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
 
   @Operation({ role: 'reader', on: theService })
   watch(call: Call, service: string, follow: Follow, filter?: WatchFilter, seen?: string): Promise<void> {
-    const caller = streamCallerOf(call, 'stream');
+    const caller = { ...streamCallerOf(call, 'stream'), selector: filter && selectorOf(filter) };
     const resume = async (feed: ServiceFeed): Promise<void> => {
       if (isAhead(seen, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
       return follow(feed).finally(this.callers.addStream(service, caller));

@@ -1,3 +1,4 @@
+import type { StopAnswer } from '@corral/api';
 import { DurationField, INSTANCE_NAME } from '@corral/api/internal';
 import { Controller, Post, Query, Req } from '@nestjs/common';
 import { PathName } from '../../core/input/path-name.decorator.js';
@@ -5,7 +6,6 @@ import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import type { StopAnswer } from './may-stop.js';
 import { StopsService } from './stops.service.js';
 
 class MayStopQuery {

@@ -1,11 +1,11 @@
-import { ProblemError } from '@corral/api';
+import { ProblemError, type StopAnswer } from '@corral/api';
+import { mayStop } from '@corral/api/internal';
 import { Registry } from '@corral/registry';
 import { Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { Call } from '../../core/operations/call.js';
 import { Operation } from '../../core/operations/operation.decorator.js';
-import { mayStop, type StopAnswer } from './may-stop.js';
 
 const ASK_AGAIN_MS = 1000;
 

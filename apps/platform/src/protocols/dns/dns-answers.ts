@@ -7,7 +7,7 @@ import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
 import { CONSUL_DOMAIN, type ConsulReading, consulReadings, isConsulParent } from './consul-name.js';
 import type { DnsReply } from './dns-message.js';
-import { type DnsSubject, isAtOrBelow, type ServiceSubject, subjectOf } from './dns-name.js';
+import { type DnsSubject, isAtOrBelow, type ServiceSubject, type SubjectFilter, subjectOf } from './dns-name.js';
 import type { FollowedGroups } from './followed-groups.js';
 import { type Endpoint, endpointsOf } from './group-records.js';
 import type { HostAddresses } from './host-addresses.js';
@@ -184,8 +184,9 @@ export class DnsAnswers {
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
     const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
-      if (state?.instances.size) this.#sawRead(subject.service);
       const instances = chooseInstances(state?.instances.values() ?? [], subject, this.#random, registry.region);
+      // Anybody can ask for any filter, so only one that has found something is remembered.
+      if (state?.instances.size) this.#sawRead(subject.service, instances.length > 0 ? subject : undefined);
       if (type === 'SRV') return serviceRecords(instances, subject.portName, options);
       if (subject.portName !== undefined) return { answers: [] };
       const addresses = instances.map(({ address }) => address);
@@ -218,9 +219,11 @@ export class DnsAnswers {
       service === undefined
         ? undefined
         : await services.during(service, ensemble.deadline(), async ({ state }) => {
-            this.#sawRead(service);
             const usable = [...(state?.instances.values() ?? [])].filter((each) => consulStatusOf(each) !== 'critical');
-            return chooseInstances(usable, { tags: tag === undefined ? [] : [tag] }, this.#random, registry.region);
+            const filter = { tags: tag === undefined ? [] : [tag] };
+            const chosen = chooseInstances(usable, filter, this.#random, registry.region);
+            this.#sawRead(service, chosen.length > 0 ? filter : undefined);
+            return chosen;
           });
     const roles = ROLES_BY_TAG.get(tag) ?? [];
     if (instances !== undefined && (instances.length > 0 || roles.length === 0)) return instances;
@@ -228,8 +231,12 @@ export class DnsAnswers {
     return status === undefined ? instances : this.#rotated(roles.flatMap((role) => endpointsOf(status, role)));
   }
 
-  #sawRead(service: string): void {
-    this.#sources.callers.sawRead(service, 'dns', 'DNS clients', (this.#ttlS + DNS_CACHE_S) * 1000);
+  #sawRead(service: string, { metadata, tags, version, zone }: SubjectFilter = {}): void {
+    const { callers } = this.#sources;
+    const forMs = (this.#ttlS + DNS_CACHE_S) * 1000;
+    callers.sawRead(service, 'dns', 'DNS clients', forMs);
+    if (version !== undefined || zone !== undefined || tags?.length || metadata?.length)
+      callers.sawFilter(service, 'DNS clients', { dns: { metadata, tags, version, zone } }, forMs);
   }
 
   /** Tells callers how long they may remember that there is nothing. */

@@ -1,5 +1,5 @@
 import { isServing, type ServiceInstance } from '@corral/registry';
-import { namedPort, preferRegion } from '@corral/registry/internal';
+import { matchesDnsFilter, namedPort, preferRegion } from '@corral/registry/internal';
 import type { Answer } from 'dns-packet';
 import { isIPv4, isIPv6 } from 'node:net';
 import type { SubjectFilter } from './dns-name.js';
@@ -26,18 +26,11 @@ export interface Records {
 /** The instances that take work, fit the subject and have a weight, in random order; only those of the region, if it has any. `random`: from 0 to below 1. */
 export function chooseInstances(
   instances: Iterable<ServiceInstance>,
-  { version, zone, tags = [], metadata = [] }: SubjectFilter,
+  filter: SubjectFilter,
   random: () => number,
   region?: string,
 ): ServiceInstance[] {
-  const all = [...instances].filter(
-    (instance) =>
-      isServing(instance) &&
-      (zone === undefined || instance.zone?.toLowerCase() === zone) &&
-      tags.every((wanted) => instance.tags?.some((tag) => tag.toLowerCase() === wanted)) &&
-      metadata.every(([key, value]) => hasEntry(instance, key, value)) &&
-      (version === undefined || isVersion(instance.version, version)),
-  );
+  const all = [...instances].filter((instance) => isServing(instance) && matchesDnsFilter(instance, filter));
   const fitting = preferRegion(all, region);
   const count = Math.min(fitting.length, INSTANCES_MAX);
   for (let index = 0; index < count; index += 1) {
@@ -45,16 +38,6 @@ export function chooseInstances(
     [fitting[index], fitting[other]] = [fitting[other]!, fitting[index]!];
   }
   return fitting.slice(0, count);
-}
-
-function hasEntry({ metadata }: ServiceInstance, key: string, value: string): boolean {
-  return Object.entries(metadata).some(([name, text]) => name.toLowerCase() === key && text.toLowerCase() === value);
-}
-
-/** `v2` and `2` stand for 2, 2.0 and 2.1.7, but not for 20. */
-function isVersion(version: string | undefined, wanted: string): boolean {
-  const [has, wants] = [version?.toLowerCase(), wanted].map((text) => text?.replace(/^v(?=\d)/, ''));
-  return has !== undefined && (has === wants || has.startsWith(`${wants}.`));
 }
 
 /**

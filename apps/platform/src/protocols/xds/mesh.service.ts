@@ -116,7 +116,7 @@ export class MeshService {
       admit,
       clock: ensemble.clock,
     });
-    const removeCaller = this.callers.addProxy(proxyCaller(proxy, proxyStream));
+    const removeCaller = this.callers.addProxy(proxyCaller(proxy, proxyStream, resources));
     const stopServices = services.listen(proxyStream);
     const stopReleases = feed.onChange({ changed: proxyStream.releaseChanged, ended: fail });
     try {

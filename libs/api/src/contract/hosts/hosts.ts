@@ -1,7 +1,8 @@
 import { FlagField, IntegerField, TextsField } from '../input/fields.js';
 import type { NameRule } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
-import type { Evacuation, EvacuationList } from './responses.js';
+import { INSTANCE_NAME } from '../registry/inputs.js';
+import type { Evacuation, EvacuationList, StopAnswer } from './responses.js';
 
 export interface HostRef {
   readonly host: string;
@@ -30,6 +31,13 @@ export class EvacuateDto {
   @TextsField({ description: 'Further names and addresses of the host', optional: true, max: 32, lengthMax: 255 })
   readonly addresses?: readonly string[];
 
+  @FlagField({
+    description:
+      'Go on although Corral cannot tell whether the host is safe. It overrides no minimum, and is recorded in the timeline',
+    optional: true,
+  })
+  readonly force?: boolean;
+
   @IntegerField({
     description: 'Only continue the evacuation that started then, so that a repeated request cannot reverse an undo',
     optional: true,
@@ -37,6 +45,17 @@ export class EvacuateDto {
     max: Number.MAX_SAFE_INTEGER,
   })
   readonly startedAtMs?: number;
+}
+
+/** How long an approved stop counts. */
+export class MayStopDto {
+  @IntegerField({
+    description: 'How long other stops and evacuations do not count on the instance; 0 only checks. Default: 60000',
+    optional: true,
+    min: 0,
+    max: 86_400_000,
+  })
+  readonly reserveMs?: number;
 }
 
 /**
@@ -54,6 +73,8 @@ export interface HostOperations {
   readonly evacuation: Operation<HostRef, Evacuation>;
   /** Puts the host back in service. Primaries stay where they are, unless their group fails back. */
   readonly undoEvacuation: Operation<HostRef, void>;
+  /** Whether the instance, candidate or worker with this id may stop. Evacuations and other approved stops count as gone. */
+  readonly mayStop: Operation<{ readonly id: string } & MayStopDto, StopAnswer>;
 }
 
 /** A call may include a switchover, or wait for one. */
@@ -63,7 +84,7 @@ const ON_HOST = { role: 'admin', workMs: EVACUATION_WORK_MS, isCancellable: true
 export const HOSTS: Feature<HostsApi> = {
   name: 'hosts',
   grpcService: '',
-  names: { host: HOST_NAME },
+  names: { host: HOST_NAME, id: INSTANCE_NAME },
   operations: {
     evacuations: {
       id: 'listEvacuations',
@@ -91,6 +112,14 @@ export const HOSTS: Feature<HostsApi> = {
       http: 'DELETE /v1/evacuations/{host}',
       status: 204,
       ...ON_HOST,
+    },
+    mayStop: {
+      id: 'mayStop',
+      summary: 'Request approval to stop an instance, a candidate or a worker; a refusal is answered with its reasons',
+      http: 'POST /v1/stops/{id}',
+      input: MayStopDto,
+      role: 'writer',
+      effect: 'idempotent',
     },
   },
 };

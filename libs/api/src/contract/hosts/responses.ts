@@ -5,10 +5,12 @@ export interface EvacuationStep {
   readonly name: string;
   /** The candidates, workers, instances or members on the host. */
   readonly ids: readonly string[];
-  /** `pending`: not begun. `waiting`: begun. `blocked`: it would fall below its minimum. */
+  /** `pending`: not begun. `waiting`: begun. `blocked`: it would fall below its minimum, or Corral cannot tell. */
   readonly state: 'pending' | 'waiting' | 'blocked' | 'done';
   /** For people: what will happen, who is holding it up, or which minimum is in the way. */
   readonly detail: string;
+  /** Set if the step is blocked because its processes might be on the host. `force` overrides that. */
+  readonly isDoubt?: true | undefined;
 }
 
 /** A host that gets no work until its evacuation is undone. */
@@ -35,6 +37,17 @@ export interface Evacuation {
   readonly author?: string | undefined;
   /** In the order in which they are carried out. */
   readonly steps: readonly EvacuationStep[];
-  /** What Corral cannot tell, such as the host of a worker that names none. */
+  /** What Corral cannot tell and does not refuse for, such as the doubts that `force` has overridden. */
   readonly warnings: readonly string[];
+}
+
+/** Whether an instance may stop. */
+export interface StopAnswer {
+  readonly mayStop: boolean;
+  /** Whether any service, failover group or shard group has the id. A wrong id may always stop. */
+  readonly isKnown: boolean;
+  /** Why the instance may not stop. */
+  readonly reasons: readonly string[];
+  /** When the reservation ends, in milliseconds since 1970 by the clock of the caller. */
+  readonly reservedUntilMs?: number;
 }

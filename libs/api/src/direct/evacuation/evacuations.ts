@@ -4,23 +4,20 @@ import { type Grant, Mutex } from '@corral/recipes';
 import { appendEvent, compareAndSet } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
 import { Place } from '@corral/registry/internal';
+import { isDeepStrictEqual } from 'node:util';
 import type { EvacuateDto, HostRef } from '../../contract/hosts/hosts.js';
 import type { Evacuation, EvacuationList } from '../../contract/hosts/responses.js';
 import { ProblemError } from '../../contract/problem.js';
 import type { DirectParts } from '../calls.js';
-import { type Fleet, readFleet } from './fleet.js';
+import { doubtsOf, warningsOf } from './doubts.js';
+import { readFleet } from './fleet.js';
+import { hasHistory } from './host-history.js';
 import { Moves } from './moves.js';
-import { checkedSteps, withConfirmations } from './observe.js';
+import { checkedSteps, type Look, withConfirmations } from './observe.js';
 import { namesOf } from './place.js';
-import { type PlannedStep, scopeOf, warningsOf } from './plan.js';
+import type { PlannedStep } from './plan.js';
 import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
-
-/** One observation. */
-interface Look {
-  readonly record: EvacuationRecord;
-  readonly steps: readonly PlannedStep[];
-  readonly warnings: readonly string[];
-}
+import { scopeOf } from './scope.js';
 
 const isBlocked = ({ steps }: Look): boolean => steps.some(({ state }) => state === 'blocked');
 
@@ -67,14 +64,17 @@ export class Evacuations {
   async status(host: string, call: Call): Promise<Evacuation> {
     const look = await this.#look(host, call);
     if (look.record.phase === 'undoing') throw notEvacuated(host);
-    return this.#confirmed(withoutDeniedHandover(look), call);
+    return (await this.#confirmed(withoutDeniedHandover(look), call)).evacuation;
   }
 
   /** Carries on what was interrupted, and moves away what has come back. */
   resume(host: string, call: Call): Promise<void> {
     return this.#locked(host, call, async (held) => {
       if (await this.#finishUndo(host, held)) return;
-      const look = await this.#advance(withoutDeniedHandover(await this.#look(host, held)), held);
+      const stored = recordOf(host, await this.#records.read(held));
+      const found = await this.#look(host, held);
+      if (!isDeepStrictEqual(found.record.names, stored?.names)) await this.#records.update(found.record, held);
+      const look = await this.#advance(withoutDeniedHandover(found), held);
       if (look.record.completedAtMs === undefined) await this.#judge(look, held);
     });
   }
@@ -115,43 +115,61 @@ export class Evacuations {
   }
 
   async #propose(
-    { addresses = [], host, minHealthy }: HostRef & EvacuateDto,
+    { addresses = [], force = false, host, minHealthy }: HostRef & EvacuateDto,
     author: string,
     stored: StoredEvacuations,
     call: Call,
   ): Promise<Look> {
-    const fleet = await readFleet(this.#client, this.#registry, call);
+    const seen = await this.#readFleet(call);
     const known = recordOf(host, stored);
+    const names = namesOf([host, ...addresses], known?.names ?? [], seen.fleet);
     const isSame = known !== undefined && addresses.every((each) => known.names.includes(each));
-    const names = isSame ? known.names : namesOf([...(known?.names ?? [host]), ...addresses], fleet);
     const other = stored.records.find((each) => each !== known && each.names.some((name) => names.includes(name)));
-    if (other !== undefined)
+    if (other !== undefined && !isSame)
       throw new ProblemError('conflict', `${host} is already evacuated as ${other.host}; use that name`);
-    const draining = [...fleet.services.values()].flat().filter(({ status }) => status === 'DRAINING');
+    const draining = [...seen.fleet.services.values()].flat().filter(({ status }) => status === 'DRAINING');
     const base: EvacuationRecord = known ?? {
       ...{ host, author, names, minHealthy: 1, startedAtMs: this.#nowMs(), drainedWorkers: [] },
       phase: 'moving',
       keptInstances: draining.filter(new Place(names).has).map(({ id, service }) => `${service}/${id}`),
     };
-    const look = await this.#lookAt({ ...base, names, minHealthy: minHealthy ?? base.minHealthy }, stored, fleet, call);
-    if (known !== undefined || look.steps.length > 0) return look;
+    const forcedBy = base.forcedBy ?? (force ? author : undefined);
+    const record = { ...base, names, minHealthy: minHealthy ?? base.minHealthy, forcedBy };
+    const look = await this.#lookAt(record, stored, seen, call);
+    const isKnown = known !== undefined || force || look.steps.some(({ isDoubt }) => isDoubt !== true);
+    if (isKnown || (await hasHistory(this.#client, host, call))) return look;
     // A mistyped name must not be reported as safe.
     throw new ProblemError(
       'not-found',
-      `nothing is known to run on ${host}; use the host or address that "corral service status" shows`,
+      `nothing is known to run on ${host}; use the host or address that "corral service status" shows, or force the evacuation of a host that is down`,
     );
   }
 
+  /** The host may have gained names since the last look, as when its containers start again. */
   async #look(host: string, call: Call): Promise<Look> {
     const stored = await this.#records.read(call);
     const record = recordOf(host, stored);
     if (record === undefined) throw notEvacuated(host);
-    return this.#lookAt(record, stored, await readFleet(this.#client, this.#registry, call), call);
+    const seen = await this.#readFleet(call);
+    return this.#lookAt({ ...record, names: namesOf([host], record.names, seen.fleet) }, stored, seen, call);
   }
 
-  async #lookAt(record: EvacuationRecord, { records }: StoredEvacuations, fleet: Fleet, call: Call): Promise<Look> {
-    const scope = scopeOf(record, records);
-    return { record, steps: await checkedSteps(this.#client, fleet, scope, call), warnings: warningsOf(fleet, scope) };
+  async #readFleet(call: Call): Promise<Pick<Look, 'atMs' | 'fleet'>> {
+    const atMs = this.#nowMs();
+    return { atMs, fleet: await readFleet(this.#client, this.#registry, call) };
+  }
+
+  async #lookAt(
+    record: EvacuationRecord,
+    stored: StoredEvacuations,
+    { atMs, fleet }: Pick<Look, 'atMs' | 'fleet'>,
+    call: Call,
+  ): Promise<Look> {
+    const scope = scopeOf(record, stored);
+    const steps = await checkedSteps({ client: this.#client, registry: this.#registry }, fleet, scope, call);
+    const doubts = doubtsOf(fleet, scope);
+    const [blocking, overridden] = record.forcedBy === undefined ? [doubts, []] : [[], doubts];
+    return { record, fleet, atMs, steps: [...steps, ...blocking], warnings: warningsOf(fleet, scope, overridden) };
   }
 
   /** Primaries and shards go first, because their callers find them through the instances. */
@@ -163,6 +181,7 @@ export class Evacuations {
     const isMoving = record.phase === 'moving';
     if (isMoving && isBlocked(look)) return look;
     await this.#moves.excludeCandidates(record, look.steps, call);
+    if (isMoving && look.steps.length === 0) await this.#moves.excludeAbsentHost(record, look.fleet, call);
     const groups = look.steps.filter(({ kind }) => kind === 'failover-group' || kind === 'shard-group');
     const mayDrain = !isMoving || groups.every(({ state }) => state === 'done');
     const pending = (mayDrain ? look.steps : groups).filter(({ state }) => state === 'pending');
@@ -173,7 +192,7 @@ export class Evacuations {
     );
     if (workers.length > 0) await update({ drainedWorkers: [...new Set([...record.drainedWorkers, ...workers])] });
     if (mayDrain && (isMoving || due.some(({ kind }) => kind === 'service')))
-      await update({ phase: 'draining', drainedAtMs: undefined });
+      await update({ phase: 'draining', drainedAtMs: undefined, confirmedAtMs: undefined });
     const failures = new Map<string, Error>();
     const keyOf = ({ kind, name }: PlannedStep): string => `${kind}/${name}`;
     await Promise.all(
@@ -196,20 +215,29 @@ export class Evacuations {
     return isHandoverDenied ? withoutDeniedHandover(result) : result;
   }
 
-  async #confirmed(look: Look, call: Call): Promise<Evacuation> {
+  async #confirmed(look: Look, call: Call): Promise<{ evacuation: Evacuation; record: EvacuationRecord }> {
     const { record, warnings } = look;
     const { author, host, phase, startedAtMs } = record;
-    const steps = await withConfirmations({ client: this.#client, registry: this.#registry }, look.steps, record, call);
+    const { confirmedAtMs, steps } = await withConfirmations(
+      { client: this.#client, registry: this.#registry },
+      look,
+      call,
+    );
     const isSafe = phase === 'draining' && steps.every((step) => step.state === 'done');
     const state = isBlocked(look) ? 'blocked' : isSafe ? 'safe' : 'evacuating';
-    return { host, state, startedAtMs, author, steps: steps.map(publicPartOf), warnings };
+    return {
+      evacuation: { host, state, startedAtMs, author, steps: steps.map(publicPartOf), warnings },
+      record: { ...record, confirmedAtMs },
+    };
   }
 
-  /** Records the first time that the host is safe. */
+  /** Records when the callers have confirmed, and the first time that the host is safe. */
   async #judge(look: Look, call: Call): Promise<Evacuation> {
-    const evacuation = await this.#confirmed(look, call);
-    const isNews = evacuation.state === 'safe' && look.record.completedAtMs === undefined;
-    if (isNews) await this.#records.complete(look.record, this.#nowMs(), call);
+    const { evacuation, record } = await this.#confirmed(look, call);
+    if (record.completedAtMs !== undefined) return evacuation;
+    if (evacuation.state === 'safe') await this.#records.complete(record, this.#nowMs(), call);
+    else if (!isDeepStrictEqual(record.confirmedAtMs, look.record.confirmedAtMs ?? {}))
+      await this.#records.update(record, call);
     return evacuation;
   }
 

@@ -3,8 +3,8 @@ import { type MemberRole, noneIfMissing, readMembers, unlessAborted } from '@cor
 import { Failover, type GroupStatus as FailoverStatus } from '@corral/failover';
 import { isLoopback } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
-import type { CallerIdentity, Registry, ServiceInstance } from '@corral/registry';
-import { isServiceName, readPresent } from '@corral/registry/internal';
+import type { Registry, ServiceInstance } from '@corral/registry';
+import { isServiceName, LOCAL_NAMES, type PresentCaller, readPresent } from '@corral/registry/internal';
 import { ShardGroup, type GroupStatus as ShardStatus, UnknownGroupError } from '@corral/sharding';
 import type { Call } from './records.js';
 
@@ -17,7 +17,7 @@ export interface Fleet {
   readonly failoverGroups: readonly FailoverStatus[];
   readonly shardGroups: readonly ShardStatus[];
   readonly members: readonly MemberRole[];
-  readonly platforms: readonly CallerIdentity[];
+  readonly platforms: readonly PresentCaller[];
 }
 
 /** As new as the client's last `sync`. */
@@ -58,8 +58,8 @@ export async function readFleet(client: Client, registry: Registry, call: Call):
   };
 }
 
-/** A standalone server that this process reaches by loopback runs on its host. */
+/** A member that names no host, and that this process reaches as a local one, runs on this process's host. */
 function withOwnHost(member: MemberRole): MemberRole {
-  const isHere = member.id === 0 && member.hosts.some((host) => host === 'localhost' || isLoopback(host));
-  return isHere ? { ...member, hosts: [...member.hosts, ownHostName()] } : member;
+  const isHere = member.hosts.some((host) => LOCAL_NAMES.has(host) || (member.id === 0 && isLoopback(host)));
+  return isHere && member.host === undefined ? { ...member, host: { name: ownHostName(), addresses: [] } } : member;
 }

@@ -23,6 +23,15 @@ export class Moves {
     await Promise.all(groups.map(({ ids, name }) => failover.excludeHost(name, host, ids, call)));
   }
 
+  /** A host that is down has no steps, and may return with the candidates and workers of any group. */
+  async excludeAbsentHost({ host }: EvacuationRecord, fleet: Fleet, call: Call): Promise<void> {
+    const { client } = this.parts;
+    await Promise.all([
+      ...fleet.failoverGroups.map(({ group }) => new Failover(client).excludeHost(group, host, [], call)),
+      ...fleet.shardGroups.map(({ group }) => new ShardGroup(client, group).setHostDrained(host, true, [], call)),
+    ]);
+  }
+
   async carryOut(
     { author, host }: EvacuationRecord,
     { kind, name, targets = [] }: PlannedStep,

@@ -1,21 +1,49 @@
 import type { Client } from '@corral/client';
 import type { Registry } from '@corral/registry';
-import { callerNames, LATE_CALL_MS } from '@corral/registry/internal';
+import type { CallerUsage } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
+import { drainOutcome } from './drain-step.js';
 import type { Fleet } from './fleet.js';
-import { counted, type PlannedStep, planSteps, type Scope } from './plan.js';
+import { dependsOnCallers } from './minimum.js';
+import { counted, type PlannedStep, planSteps, serviceStopOf } from './plan.js';
 import type { Call, EvacuationRecord } from './records.js';
+import type { Scope } from './scope.js';
 
-/** For callers that cannot confirm, as in `corral run`. */
-const FIXED_WAIT_MS = 5000;
+interface Sources {
+  readonly client: Client;
+  readonly registry: Registry;
+}
 
-/** The steps, after each shard group's planner has said whether the other workers can take the shards. */
-export function checkedSteps(client: Client, fleet: Fleet, scope: Scope, call: Call): Promise<PlannedStep[]> {
+/** One observation. */
+export interface Look {
+  readonly record: EvacuationRecord;
+  readonly fleet: Fleet;
+  /** The fleet is at least as new as this time. */
+  readonly atMs: number;
+  readonly steps: readonly PlannedStep[];
+  readonly warnings: readonly string[];
+}
+
+/** The steps, after callers have said which instances they use, and each shard group's planner whether the other workers can take the shards. */
+export async function checkedSteps(
+  { client, registry }: Sources,
+  fleet: Fleet,
+  scope: Scope,
+  call: Call,
+): Promise<PlannedStep[]> {
+  const usagesOf = async (name: string): Promise<[string, readonly CallerUsage[]]> => [
+    name,
+    await registry.surveys.usages(name, call),
+  ];
+  const filtered = [...fleet.services].filter(([name, instances]) =>
+    dependsOnCallers(serviceStopOf(name, instances, scope)),
+  );
+  const usages = new Map(await Promise.all(filtered.map(([name]) => usagesOf(name))));
   const check = async (step: PlannedStep): Promise<PlannedStep> => {
     if (step.kind !== 'shard-group' || step.state === 'blocked') return step;
     const { workers } = fleet.shardGroups.find(({ group }) => group === step.name)!;
     const without = workers
-      .filter((each) => scope.leaving.has(each) && each.awaySinceMs === undefined)
+      .filter((each) => scope.isLeaving(each) && each.awaySinceMs === undefined)
       .map(({ id }) => id);
     const { assignment, shortages } = await new ShardGroup(client, step.name).plan({ without }, call);
     const stuck = assignment.filter(({ replicas }) => replicas.some(({ worker }) => step.ids.includes(worker)));
@@ -28,34 +56,33 @@ export function checkedSteps(client: Client, fleet: Fleet, scope: Scope, call: C
           detail: `the other workers cannot hold all replicas of ${counted(count, 'shard')}`,
         };
   };
-  return Promise.all(planSteps(fleet, scope).map(check));
+  return Promise.all(planSteps(fleet, scope, usages).map(check));
 }
 
-/** Asks the callers of each service whose instances are draining. */
-export function withConfirmations(
-  { client, registry }: { readonly client: Client; readonly registry: Registry },
-  steps: readonly PlannedStep[],
-  { drainedAtMs = Infinity }: EvacuationRecord,
+/** Asks the callers of each service whose instances are draining. `confirmedAtMs` is that of the record, with what has been found now. */
+export async function withConfirmations(
+  { client, registry }: Sources,
+  { atMs, fleet, record, steps }: Look,
   call: Call,
-): Promise<PlannedStep[]> {
-  const { clock } = client.lifetime.host;
+): Promise<{ steps: PlannedStep[]; confirmedAtMs: Record<string, number> }> {
+  const { completedAtMs, drainedAtMs, forcedBy } = record;
+  const confirmedAtMs = new Map(Object.entries(record.confirmedAtMs ?? {}));
   const confirm = async (step: PlannedStep): Promise<PlannedStep> => {
-    if (step.kind !== 'service' || step.state !== 'waiting') return step;
-    const { confirmed, proxies, unconfirmable, waitingFor } = await registry.surveys.confirmations(
-      step.name,
-      step.ids,
-      call,
-    );
-    if (waitingFor.length > 0) return { ...step, detail: `waiting for ${callerNames(waitingFor)}` };
-    const fixed = `${FIXED_WAIT_MS / 1000} s, because ${unconfirmable.join('; ')}`;
-    if (unconfirmable.length > 0 && clock.wallClockMs() < drainedAtMs + FIXED_WAIT_MS)
-      return { ...step, detail: `waiting ${fixed}` };
-    if (proxies > 0) await clock.sleep(LATE_CALL_MS, call.signal);
-    const facts = [
-      confirmed > 0 && `${counted(confirmed, 'caller')} confirmed`,
-      unconfirmable.length > 0 && `waited ${fixed}`,
-    ];
-    return { ...step, state: 'done', detail: facts.filter(Boolean).join('; ') };
+    if (step.kind !== 'service' || step.state !== 'waiting' || drainedAtMs === undefined) return step;
+    const report = await registry.surveys.confirmations(step.name, step.ids, call);
+    // Nothing is stored once an evacuation has completed: a service that appears then has registered as drained.
+    const nowMs = completedAtMs === undefined ? Math.round(client.lifetime.host.clock.wallClockMs()) : drainedAtMs;
+    const sinceMs = confirmedAtMs.get(step.name) ?? nowMs;
+    if (report.waitingFor.length === 0 || forcedBy !== undefined) confirmedAtMs.set(step.name, sinceMs);
+    else confirmedAtMs.delete(step.name);
+    const outcome = drainOutcome({
+      instances: fleet.services.get(step.name)!.filter(({ id }) => step.ids.includes(id)),
+      report,
+      elapsedMs: atMs - drainedAtMs,
+      confirmedMs: Math.max(0, sinceMs - drainedAtMs),
+      isForced: forcedBy !== undefined,
+    });
+    return { ...step, ...outcome };
   };
-  return Promise.all(steps.map(confirm));
+  return { steps: await Promise.all(steps.map(confirm)), confirmedAtMs: Object.fromEntries(confirmedAtMs) };
 }

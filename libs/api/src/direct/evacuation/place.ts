@@ -1,14 +1,79 @@
-/** Which names and addresses a host has. Pure. */
-import { hostIn, LOCAL_NAMES, type Located, Place } from '@corral/registry/internal';
+/** Which names and addresses belong to one host, by what the processes of the fleet have reported. Pure. */
+import { hostIn, LOCAL_NAMES, Place } from '@corral/registry/internal';
 import type { Fleet } from './fleet.js';
 
-/** Adds the names and addresses that processes of the host give, so that members and processes that name no host are found too. */
-export function namesOf(given: readonly string[], { failoverGroups, services }: Fleet): string[] {
-  const all: Located[] = [...[...services.values()].flat(), ...failoverGroups.flatMap(({ candidates }) => candidates)];
-  const hosts = all.filter(new Place(given).has).flatMap(({ host }) => host ?? []);
-  const place = new Place([...given, ...hosts]);
-  const addresses = new Set(all.filter(place.has).flatMap(({ address }) => hostIn(address) ?? []));
-  // An address that another host uses too belongs to a proxy, or to a machine that stands in for several.
-  for (const each of all) if (each.host !== undefined && !place.has(each)) addresses.delete(hostIn(each.address) ?? '');
-  return [...new Set([...given, ...hosts, ...[...addresses].filter((address) => !LOCAL_NAMES.has(address))])];
+/** What one process has reported of its host. */
+interface HostReport {
+  readonly name: string | undefined;
+  /** Where others reach the process. */
+  readonly addresses: readonly string[];
+  /** The addresses of the machine's interfaces. Some of them exist on many machines, such as that of Docker's bridge. */
+  readonly interfaces: readonly string[];
+}
+
+/** Every host has the local addresses, so they place nothing. */
+const specific = (addresses: readonly (string | undefined)[]): string[] =>
+  addresses.flatMap((address) => hostIn(address) ?? []).filter((address) => !LOCAL_NAMES.has(address));
+
+function reportsIn({ failoverGroups, members, platforms, services }: Fleet): HostReport[] {
+  const processes = [...[...services.values()].flat(), ...platforms];
+  return [
+    ...processes.map(({ address, host, hostAddresses = [] }) => ({
+      name: host,
+      addresses: specific([address]),
+      interfaces: hostAddresses,
+    })),
+    ...failoverGroups
+      .flatMap(({ candidates }) => candidates)
+      .map(({ address, host }) => ({ name: host, addresses: specific([address]), interfaces: [] })),
+    ...members.map(({ host, hosts }) => ({
+      name: host?.name,
+      addresses: specific(hosts),
+      interfaces: host?.addresses ?? [],
+    })),
+  ];
+}
+
+/**
+ * All names and addresses of the host that an operator has called `given`, including those that are `known` from earlier looks.
+ *
+ * All processes on one address are on one host. The name that a container gives itself is therefore a name of that host, unless it also
+ * occurs at another address: then it is that of another machine behind a shared proxy, or one that many containers have.
+ */
+export function namesOf(given: readonly string[], known: readonly string[], fleet: Fleet): string[] {
+  const reports = reportsIn(fleet);
+  const owners = new Map<string, Set<string | undefined>>();
+  const addressesByName = new Map<string, Set<string>>();
+  for (const { addresses, interfaces, name } of reports) {
+    for (const address of interfaces) owners.set(address, (owners.get(address) ?? new Set()).add(name));
+    if (name === undefined) continue;
+    for (const address of addresses) addressesByName.set(name, (addressesByName.get(name) ?? new Set()).add(address));
+  }
+  const ownAddressesOf = ({ addresses, interfaces }: HostReport): string[] => [
+    ...addresses,
+    ...interfaces.filter((address) => owners.get(address)!.size === 1),
+  ];
+  const asked = new Place(given);
+  const named = new Set(
+    reports.filter((report) => asked.isNamed(report.name) || ownAddressesOf(report).some(asked.isNamed)),
+  );
+  const names = [...given, ...known, ...[...named].flatMap(({ name }) => name ?? [])];
+  const byName = new Place(names);
+  names.push(...reports.filter((report) => byName.isNamed(report.name) || named.has(report)).flatMap(ownAddressesOf));
+  const byAddress = new Place(names);
+  const containers = [...addressesByName].filter(([, addresses]) => [...addresses].every(byAddress.isNamed));
+  return [...new Set([...names, ...containers.map(([name]) => name)])].filter(
+    (name) => given.includes(name) || !LOCAL_NAMES.has(name),
+  );
+}
+
+/** Whether any process has reported an address of the host. If none has, an address says nothing about whether it is there. */
+export function hasKnownAddress(here: Place, fleet: Fleet): boolean {
+  return reportsIn(fleet).some(({ addresses, interfaces }) => [...addresses, ...interfaces].some(here.isNamed));
+}
+
+/** The addresses at which some process has named its host. What else runs there is on that host too. */
+export function claimedAddresses(fleet: Fleet): ReadonlySet<string> {
+  const named = reportsIn(fleet).filter(({ name }) => name !== undefined);
+  return new Set(named.flatMap(({ addresses, interfaces }) => [...addresses, ...interfaces]));
 }

@@ -1,38 +1,30 @@
 /** What an evacuation still has to do, and which minimum is in its way. Pure. */
 import type { GroupStatus as FailoverStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
-import { LOCAL_NAMES, Place, takesWork } from '@corral/registry/internal';
+import { type CallerUsage, type Place, takesWork } from '@corral/registry/internal';
 import type { GroupStatus as ShardStatus } from '@corral/sharding';
 import type { EvacuationStep } from '../../contract/hosts/responses.js';
 import type { Fleet } from './fleet.js';
-import type { EvacuationRecord } from './records.js';
+import { type ServiceStop, shortfallOf } from './minimum.js';
+import { minHealthyFor, type Scope } from './scope.js';
 
 export interface PlannedStep extends EvacuationStep {
   /** For a pending step: the candidate or member that takes over, or the instances or workers that are not draining yet. */
   readonly targets?: readonly string[];
 }
 
-/** One evacuation among all. */
-export interface Scope {
-  readonly own: EvacuationRecord;
-  readonly here: Place;
-  /** This host and all other evacuated ones. Nothing there counts towards a minimum, even if it still works. */
-  readonly leaving: Place;
-  readonly all: readonly { readonly place: Place; readonly minHealthy: number }[];
-}
-
-export function scopeOf(own: EvacuationRecord, stored: readonly EvacuationRecord[]): Scope {
-  const records = [own, ...stored.filter(({ host }) => host !== own.host)];
-  const all = records.map(({ minHealthy, names }) => ({ minHealthy, place: new Place(names) }));
-  return { own, all, here: all[0]!.place, leaving: new Place(records.flatMap(({ names }) => names)) };
-}
+type Member = Fleet['members'][number];
 
 /** A service whose instances are all draining is `waiting`: only its callers can tell more. */
-export function planSteps(fleet: Fleet, scope: Scope): PlannedStep[] {
+export function planSteps(
+  fleet: Fleet,
+  scope: Scope,
+  usages: ReadonlyMap<string, readonly CallerUsage[]>,
+): PlannedStep[] {
   return [
     ...fleet.failoverGroups.map((group) => failoverStep(group, scope)),
     ...fleet.shardGroups.map((group) => shardStep(group, scope)),
-    ...[...fleet.services].map(([name, instances]) => serviceStep(name, instances, scope)),
+    ...[...fleet.services].map(([name, instances]) => serviceStep(name, instances, scope, usages.get(name))),
     ensembleStep(fleet, scope),
     platformStep(fleet, scope),
   ].filter((step) => step !== undefined);
@@ -40,7 +32,7 @@ export function planSteps(fleet: Fleet, scope: Scope): PlannedStep[] {
 
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-const idsOf = (roles: readonly { readonly id: number | string }[]): string[] =>
+export const idsOf = (roles: readonly { readonly id: number | string }[]): string[] =>
   roles.map(({ id }) => String(id)).sort();
 
 const tooFew = (count: number, noun: string, min: number): Pick<PlannedStep, 'detail' | 'state'> => ({
@@ -50,11 +42,11 @@ const tooFew = (count: number, noun: string, min: number): Pick<PlannedStep, 'de
 
 function failoverStep(
   { active, candidates, group, replication }: FailoverStatus,
-  { here, leaving }: Scope,
+  { here, isLeaving }: Scope,
 ): PlannedStep | undefined {
   const step = { kind: 'failover-group', name: group, ids: idsOf(candidates.filter(here.has)) } as const;
   if (step.ids.length === 0) return undefined;
-  const others = candidates.filter((each) => !leaving.has(each));
+  const others = candidates.filter((each) => !isLeaving(each));
   const healthy = others.filter(({ problem }) => problem === undefined);
   if (active === undefined && healthy.length > 0)
     return { ...step, state: 'waiting', detail: 'no candidate is active yet' };
@@ -94,35 +86,60 @@ function shardStep(
   };
 }
 
+/** What the evacuation would make of a service. */
+export function serviceStopOf(name: string, instances: readonly ServiceInstance[], scope: Scope): ServiceStop {
+  const { here, isLeaving, own } = scope;
+  const couldServe = (each: ServiceInstance): boolean =>
+    takesWork(each) || (each.status === 'DRAINING' && !own.keptInstances.includes(`${name}/${each.id}`));
+  return {
+    instances,
+    stopping: instances.filter((each) => here.has(each) && couldServe(each)),
+    staying: instances.filter((each) => !isLeaving(each)),
+    minHealthy: minHealthyFor(instances, scope),
+  };
+}
+
 function serviceStep(
   name: string,
   instances: readonly ServiceInstance[],
-  { all, here, leaving, own }: Scope,
+  scope: Scope,
+  usages: readonly CallerUsage[] = [],
 ): PlannedStep | undefined {
-  const local = instances.filter(here.has);
+  const local = instances.filter(scope.here.has);
   if (local.length === 0) return undefined;
   const step = { kind: 'service', name, ids: idsOf(local) } as const;
-  const asked = all.filter(({ place }) => instances.some(place.has)).map(({ minHealthy }) => minHealthy);
-  const min = instances.reduce(
-    (max, { metadata }) => Math.max(max, Number(metadata['minHealthy']) || 0),
-    Math.max(...asked),
-  );
-  const left = instances.filter((each) => takesWork(each) && each.weight > 0 && !leaving.has(each)).length;
-  const couldServe = (each: ServiceInstance): boolean =>
-    takesWork(each) || (each.status === 'DRAINING' && !own.keptInstances.includes(`${name}/${each.id}`));
-  if (left < min && local.some(couldServe)) return { ...step, ...tooFew(left, 'healthy instance', min) };
+  const shortfall = shortfallOf(serviceStopOf(name, instances, scope), usages);
+  if (shortfall !== undefined) {
+    const { left, min } = shortfall;
+    const detail = `${counted(left, 'healthy instance')} would be left${shortfall.scope}, and the minimum is ${min}`;
+    return { ...step, state: 'blocked', detail: detail + approvedAmong(instances, scope) };
+  }
   const targets = idsOf(local.filter(({ status }) => status === 'UP'));
   if (targets.length > 0) return { ...step, state: 'pending', detail: `drain ${targets.join(', ')}`, targets };
   return { ...step, state: 'waiting', detail: 'wait for its callers' };
 }
 
+/** An instance that looks healthy and is not counted needs an explanation. */
+function approvedAmong(instances: readonly ServiceInstance[], { approved, leaving }: Scope): string {
+  const ids = idsOf(instances.filter((each) => approved.has(each.id) && !leaving.has(each)));
+  return ids.length === 0 ? '' : `; may-stop has approved the stop of ${ids.join(', ')}`;
+}
+
+export const isMemberAt = (place: Place, { host, hosts }: Member): boolean =>
+  [host?.name, ...hosts].some(place.isNamed);
+
+/** The voting members that are up and stay, and how many of them the ensemble needs. */
+export function quorumOf(members: readonly Member[], leaving: Place): { left: Member[]; quorum: number } {
+  const voters = members.filter(({ votes }) => votes);
+  const left = voters.filter((member) => member.state !== 'unknown' && !isMemberAt(leaving, member));
+  return { left, quorum: Math.floor(voters.length / 2) + 1 };
+}
+
 function ensembleStep({ members }: Fleet, { here, leaving }: Scope): PlannedStep | undefined {
-  const own = members.filter(({ hosts }) => hosts.some(here.isNamed));
+  const own = members.filter((member) => isMemberAt(here, member));
   if (own.length === 0) return undefined;
   const step = { kind: 'ensemble', name: 'members', ids: idsOf(own) } as const;
-  const voters = members.filter(({ votes }) => votes);
-  const left = voters.filter(({ hosts, state }) => state !== 'unknown' && !hosts.some(leaving.isNamed));
-  const quorum = Math.floor(voters.length / 2) + 1;
+  const { left, quorum } = quorumOf(members, leaving);
   if (left.length < quorum) return { ...step, ...tooFew(left.length, 'voting member', quorum) };
   const leader = members.find(({ state }) => state === 'leading');
   if (leader === undefined) return { ...step, state: 'waiting', detail: 'the leader is unknown' };
@@ -152,21 +169,4 @@ function platformStep({ platforms }: Fleet, { here, leaving, own }: Scope): Plan
   const left = platforms.filter((each) => !leaving.has(each)).length;
   if (left === 0 && own.minHealthy > 0) return { ...step, ...tooFew(0, 'platform', 1) };
   return { ...step, state: 'done', detail: `${counted(left, 'platform')} on other hosts` };
-}
-
-/** What may be on the host although no step has it. */
-export function warningsOf({ failoverGroups, members, shardGroups }: Fleet, { here, own }: Scope): string[] {
-  const unplaced = [
-    ...failoverGroups.filter(({ candidates }) =>
-      candidates.some(({ address, host }) => (host ?? address) === undefined),
-    ),
-    ...shardGroups.filter(({ workers }) =>
-      workers.some(({ awaySinceMs, host }) => (host ?? awaySinceMs) === undefined),
-    ),
-  ].map(({ group }) => `group ${group} has processes that name no host; they are not moved`);
-  if (members.some(({ hosts }) => hosts.some((host) => here.isNamed(host) || LOCAL_NAMES.has(host)))) return unplaced;
-  return [
-    ...unplaced,
-    `no member is configured at ${own.names.join(', ')}; if one runs on this host, give its address`,
-  ];
 }

@@ -1,10 +1,11 @@
 import { type CallOptions, type Client, type MultiOperation, ops } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
-import { eventWrite, prepareEvents } from '@corral/recipes/internal';
+import { type EventKind, eventWrite, prepareEvents } from '@corral/recipes/internal';
 import type { Layout } from '@corral/registry/internal';
 import type { EvacuatedHost } from '../../contract/hosts/responses.js';
 import { ProblemError } from '../../contract/problem.js';
+import { type ApprovedStops, prepareApprovedStops, readApprovedStops, writeOfApprovedStops } from './approved-stops.js';
 
 export type Call = Pick<CallOptions, 'signal'>;
 
@@ -17,6 +18,10 @@ export interface EvacuationRecord extends EvacuatedHost {
   readonly phase: 'moving' | 'draining' | 'undoing';
   /** When the last instance was drained. Absent while that is under way. */
   readonly drainedAtMs?: number | undefined;
+  /** By service: when all callers that can confirm had first done so, since `drainedAtMs`. */
+  readonly confirmedAtMs?: Readonly<Record<string, number>> | undefined;
+  /** Who has accepted, with `force`, that Corral cannot tell whether the host is safe. */
+  readonly forcedBy?: string | undefined;
   /** The last attempt to hand over the leadership lacked the permission. */
   readonly isHandoverDenied?: boolean;
   /** `service/id` of the instances that were DRAINING before, and stay so after an undo. */
@@ -29,6 +34,7 @@ export interface StoredEvacuations {
   readonly records: readonly EvacuationRecord[];
   /** Changes with each admission; `undefined` before the first. */
   readonly version: number | undefined;
+  readonly stops: ApprovedStops;
 }
 
 const TEXTS = { started: 'started', completed: 'completed; it can be switched off', undone: 'was undone' };
@@ -43,6 +49,8 @@ export class EvacuationRecords {
   async read(call: Call): Promise<StoredEvacuations> {
     const { client, layout } = this;
     await client.sync(layout.evacuations, call);
+    // An admission changes the version of the stops, so they are read first: no evacuation can then be missed unnoticed.
+    const stops = await readApprovedStops(client, call);
     const list = await client.childrenWithStat(layout.evacuations, call).catch(undefinedIfMissing);
     const read = async (name: string): Promise<EvacuationRecord[]> => {
       const path = `${layout.evacuations}/${name}`;
@@ -52,17 +60,24 @@ export class EvacuationRecords {
     return {
       records: (await Promise.all((list?.children ?? []).toSorted().map(read))).flat(),
       version: list?.stat.version,
+      stops,
     };
   }
 
-  /** Fails with a version conflict if another evacuation was admitted since `seen` was read. */
+  /** Fails with a version conflict if another evacuation was admitted, or a stop approved, since `seen` was read. */
   async admit(record: EvacuationRecord, seen: StoredEvacuations, call: Call): Promise<void> {
     const { client, layout } = this;
     await client.ensurePath(layout.evacuations, { mode: 'persistent', parents: 'persistent', ...call });
+    await prepareApprovedStops(client, call);
     const [path, data] = [layout.evacuation(record.host), encodeRecord(record)];
-    const turn = ops.set(layout.evacuations, '', seen.version ?? 0);
-    if (seen.records.some(({ host }) => host === record.host)) await client.multi([turn, ops.set(path, data)], call);
-    else await this.#write([turn, ops.create(path, data)], record, 'started', call);
+    const turn = [ops.set(layout.evacuations, '', seen.version ?? 0), writeOfApprovedStops(seen.stops)];
+    const known = seen.records.find(({ host }) => host === record.host);
+    if (record.forcedBy !== undefined && known?.forcedBy === undefined) {
+      await prepareEvents(client);
+      turn.push(this.#eventWrite({ ...record, author: record.forcedBy }, 'operator.acted', 'was forced'));
+    }
+    if (known !== undefined) await client.multi([...turn, ops.set(path, data)], call);
+    else await this.#write([...turn, ops.create(path, data)], record, 'started', call);
   }
 
   async update(record: EvacuationRecord, call: Call): Promise<EvacuationRecord> {
@@ -81,16 +96,23 @@ export class EvacuationRecords {
 
   async #write(
     changes: MultiOperation[],
-    { author, host }: EvacuationRecord,
+    record: EvacuationRecord,
     what: keyof typeof TEXTS,
     call: Call,
   ): Promise<void> {
     await prepareEvents(this.client);
-    const event = eventWrite(`evacuation/${this.client.lifetime.host.newId()}`, {
-      ...{ author, host, kind: `evacuation.${what}` as const, subject: { kind: 'host' as const, name: host } },
-      text: `Evacuation of ${host} ${TEXTS[what]}`,
-    });
-    await this.client.multi([...changes, event], call);
+    await this.client.multi([this.#eventWrite(record, `evacuation.${what}`, TEXTS[what]), ...changes], call);
+  }
+
+  #eventWrite({ author, host }: EvacuationRecord, kind: EventKind, text: string): MultiOperation {
+    const event = {
+      author,
+      host,
+      kind,
+      subject: { kind: 'host' as const, name: host },
+      text: `Evacuation of ${host} ${text}`,
+    };
+    return eventWrite(`evacuation/${this.client.lifetime.host.newId()}`, event);
   }
 }
 

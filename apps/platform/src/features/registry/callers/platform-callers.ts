@@ -1,14 +1,18 @@
 import { ProblemError } from '@corral/api';
 import type { CallerReportDto } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
+import { ownHostAddresses } from '@corral/recipes/internal';
 import { type CallEdge, Registry } from '@corral/registry';
 import {
   type CallerAnswer,
   type CallerQuestion,
   type CallerRelay,
   type CallerRow,
+  type CallerUsage,
+  type InstanceSelector,
   NO_ANSWER,
   sumEdges,
+  usageOf,
 } from '@corral/registry/internal';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
@@ -22,12 +26,15 @@ const READ_MS = 60_000;
 const RECONNECT_MS = 5000;
 const SERVICES_MAX = 20_000;
 const READERS_MAX = 20;
+const READ_USAGES_MAX = 50;
 const REPORTS_MAX = 100_000;
 
 /** A proxy of the mesh, which follows many services on one stream. */
 export interface ProxyCaller {
   /** `undefined` if it does not follow the service. */
   describe(service: string, question: CallerQuestion): CallerRow | undefined;
+  /** The parts of the service that its traffic policies lead to; none if they lead to all instances alike. */
+  usages(service: string): CallerUsage[];
   edges(): CallEdge[];
 }
 
@@ -35,6 +42,8 @@ interface Followed {
   readonly streams: Set<StreamCaller>;
   /** By name: clients without an open stream that may still use what they have read. */
   readonly readers: Map<string, { readonly kind: CallerRow['kind']; untilMs: number }>;
+  /** By selector: the filters of those clients. */
+  readonly readUsages: Map<string, { readonly usage: CallerUsage; readonly untilMs: number }>;
   /** By key. The stream may be at another platform. */
   readonly reports: Map<string, CallerReportDto & { readonly untilMs: number }>;
 }
@@ -58,7 +67,11 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     @Inject(PLATFORM_CONFIG) config: PlatformConfig,
   ) {
     this.#dnsTtlMs = servesDns(config) ? config.dnsTtlSeconds * 1000 : 0;
-    localCallers.relayFor(this, { dnsTtlMs: this.#dnsTtlMs });
+    localCallers.relayFor(this, {
+      dnsTtlMs: this.#dnsTtlMs,
+      address: ['0.0.0.0', '::'].includes(config.httpAddress) ? undefined : config.httpAddress,
+      hostAddresses: ownHostAddresses(),
+    });
     this.#stopSweeping = clock.background.every(READ_MS, () => this.#sweep());
     membership.onChange(() => {
       this.#foreignAnswersUntilMs = clock.nowMs() + this.#dnsTtlMs;
@@ -101,6 +114,16 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     else known.untilMs = Math.max(known.untilMs, untilMs);
   }
 
+  /** A client that `sawRead` has listed has read only a part of the instances. */
+  sawFilter(service: string, name: string, selector: InstanceSelector, forMs = READ_MS): void {
+    const [usage] = usageOf(name, selector);
+    const readUsages = this.#services.get(service)?.readUsages;
+    if (usage === undefined || readUsages === undefined) return;
+    const key = JSON.stringify(selector);
+    if (readUsages.size < READ_USAGES_MAX || readUsages.has(key))
+      readUsages.set(key, { usage, untilMs: this.clock.nowMs() + forMs });
+  }
+
   /** @throws ProblemError */
   report(service: string, key: string, report: CallerReportDto): void {
     const known = this.#services.get(service)?.reports.get(key);
@@ -116,7 +139,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     const { readers = [], reports = [], streams = [] } = this.#services.get(service) ?? {};
     const nowMs = this.clock.nowMs();
     const rows = [...this.#proxies].flatMap((proxy) => proxy.describe(service, question) ?? []);
-    for (const { kind, ...caller } of streams) {
+    for (const { kind, selector: _selector, ...caller } of streams) {
       const confirms = caller.key !== undefined;
       if (kind !== 'observer')
         rows.push({
@@ -141,7 +164,18 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     }));
     const gaps = this.#doubt.untilMs > nowMs ? [this.#doubt.reason] : [];
     const cacheMs = Math.max(0, Math.ceil(this.#foreignAnswersUntilMs - nowMs));
-    return { ...NO_ANSWER, rows, evidence, gaps, cacheMs };
+    const usages = question.ids.length === 0 ? this.#usagesOf(service) : undefined;
+    return { ...NO_ANSWER, rows, evidence, gaps, cacheMs, usages };
+  }
+
+  #usagesOf(service: string): CallerUsage[] {
+    const { readUsages = [], streams = [] } = this.#services.get(service) ?? {};
+    const nowMs = this.clock.nowMs();
+    return [
+      ...[...this.#proxies].flatMap((proxy) => proxy.usages(service)),
+      ...[...streams].flatMap(({ name, selector }) => usageOf(name, selector)),
+      ...[...readUsages].flatMap(([, { untilMs, usage }]) => (untilMs > nowMs ? usage : [])),
+    ];
   }
 
   edges(): CallEdge[] {
@@ -161,7 +195,10 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   #of(service: string): Followed {
     let followed = this.#services.get(service);
     if (followed === undefined)
-      this.#services.set(service, (followed = { streams: new Set(), readers: new Map(), reports: new Map() }));
+      this.#services.set(
+        service,
+        (followed = { streams: new Set(), readers: new Map(), readUsages: new Map(), reports: new Map() }),
+      );
     return followed;
   }
 
@@ -171,7 +208,8 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
 
   #sweep(): void {
     const nowMs = this.clock.nowMs();
-    for (const [service, { readers, reports, streams }] of this.#services) {
+    for (const [service, { readers, readUsages, reports, streams }] of this.#services) {
+      for (const [key, { untilMs }] of readUsages) if (untilMs <= nowMs) readUsages.delete(key);
       for (const [name, { untilMs }] of readers) if (untilMs <= nowMs) readers.delete(name);
       const open = new Set(reports.size === 0 ? [] : [...streams].map(({ key }) => key));
       for (const [key, report] of reports) {

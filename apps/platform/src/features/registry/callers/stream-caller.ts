@@ -1,5 +1,6 @@
 import { CALLER_HEADER, INSTANCE_NAME, invalidField } from '@corral/api/internal';
 import type { CallerIdentity } from '@corral/registry';
+import type { InstanceSelector } from '@corral/registry/internal';
 import type { Requester } from '../../../core/security/access.js';
 
 const KINDS = ['stream', 'proxy', 'template', 'observer'] as const;
@@ -9,6 +10,8 @@ export interface StreamCaller extends CallerIdentity {
   readonly kind: (typeof KINDS)[number] | 'poll';
   /** Set if it reports what it has applied. */
   readonly key?: string | undefined;
+  /** Set if it watches only a part of the instances. */
+  readonly selector?: InstanceSelector | undefined;
 }
 
 /** With the name of the token, so that only that token can confirm for the caller. */

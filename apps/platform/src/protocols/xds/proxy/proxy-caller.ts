@@ -2,9 +2,15 @@ import { clusterTarget } from '@corral/mesh';
 import type { ProxyCaller } from '../../../features/registry/callers/platform-callers.js';
 import type { ProxyStream } from '../stream/proxy-stream.js';
 import type { Proxy } from './proxy.js';
+import type { ProxyResources } from './proxy-resources.js';
 
 /** A proxy as a caller. Every change is sent or queued at once, so one that owes no acknowledgement has this platform's revision. */
-export function proxyCaller({ id, kind, process, service: own, upstreams }: Proxy, stream: ProxyStream): ProxyCaller {
+export function proxyCaller(
+  proxy: Proxy,
+  stream: ProxyStream,
+  resources: Pick<ProxyResources, 'release'>,
+): ProxyCaller {
+  const { id, kind, process, service: own, upstreams } = proxy;
   const from = own || undefined;
   const serviceOf = (name: string): string => clusterTarget(name).service;
   return {
@@ -21,6 +27,12 @@ export function proxyCaller({ id, kind, process, service: own, upstreams }: Prox
         hasReleased: isDrained && hasEndpoints,
         revision: hasEndpoints ? revision : undefined,
       };
+    },
+    usages(service) {
+      const targets = resources.release.targetsIn(service);
+      const isPartial = targets.some(({ portName, version }) => (portName ?? version) !== undefined);
+      if (!isPartial || !stream.endpointNames.some((name) => serviceOf(name) === service)) return [];
+      return [{ caller: id, selectors: targets.map(({ portName, version }) => ({ filter: { version }, portName })) }];
     },
     edges() {
       // Envoy follows every service that it may read, which does not tell which ones it calls.

@@ -1,6 +1,8 @@
 import {
   APPLICATION_CLUSTER,
   applicationCluster,
+  calledClusters,
+  type ClusterTarget,
   cluster,
   clusterNames,
   clusterTarget,
@@ -44,6 +46,9 @@ export class MeshRelease {
   readonly #clusters = new WeakMap<readonly string[], Map<string | undefined, readonly EncodedResource[]>>();
   readonly #routes = new WeakMap<readonly string[], EncodedResource>();
 
+  /** Where the policies of all services lead. */
+  #targets: readonly ClusterTarget[] | undefined;
+
   constructor(revision: string, traffic: TrafficConfig) {
     this.revision = revision;
     this.#traffic = traffic;
@@ -52,6 +57,15 @@ export class MeshRelease {
   /** What the documents say of a service. */
   trafficTo(service: string): ServiceTraffic {
     return this.#traffic.services?.[service] ?? {};
+  }
+
+  /** The versions and ports of a service that get requests, by its own policy or by that of a service which is routed to it. */
+  targetsIn(service: string): readonly ClusterTarget[] {
+    this.#targets ??= Object.entries(this.#traffic.services ?? {})
+      .flatMap(([called, traffic]) => calledClusters(called, traffic))
+      .map(clusterTarget);
+    const named = this.#targets.filter((target) => target.service === service);
+    return this.#traffic.services?.[service] === undefined ? [{ service }, ...named] : named;
   }
 
   /** Who may call a service. */

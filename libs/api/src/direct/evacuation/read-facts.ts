@@ -1,11 +1,10 @@
 import type { CallOptions, Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
-import { Failover } from '@corral/failover';
-import type { Registry } from '@corral/registry';
-import { takesWork } from '@corral/registry/internal';
+import { Failover, type GroupStatus } from '@corral/failover';
+import { isServing, type Registry } from '@corral/registry';
+import { dependsOnCallers, type Shortfall, shortfallOf } from './minimum.js';
 import type { StopFacts } from './reasons-to-stay.js';
-
-type Facts = Omit<StopFacts, 'isKnown'>;
+import { type Departures, minHealthyFor } from './scope.js';
 
 /**
  * Reads what the modules know about an instance. Services and groups without it are not read, however many there are. Call `sync` before, to see all that was
@@ -15,40 +14,57 @@ export async function readFacts(
   client: Client,
   registry: Registry,
   instance: string,
+  departures: Departures,
   call: CallOptions,
 ): Promise<StopFacts> {
-  const [services, { actives, isCandidate }, shards] = await Promise.all([
-    healthyInstances(client, registry, instance, call),
-    activesOf(client, instance, call),
-    workersOfShards(client, instance, call),
+  const [services, { actives, candidacies, successors }, shards] = await Promise.all([
+    shortfallsOf(client, registry, instance, departures, call),
+    activesOf(client, instance, departures, call),
+    workersOfShards(client, instance, departures, call),
   ]);
-  return { isKnown: services.size > 0 || isCandidate || shards.size > 0, services, actives, shards };
+  const roles = [
+    ...[...services.keys()].map((name) => ({ kind: 'service' as const, name })),
+    ...candidacies.map((name) => ({ kind: 'failover-group' as const, name })),
+    ...[...shards.keys()].map((name) => ({ kind: 'shard-group' as const, name })),
+  ];
+  return { roles, services, actives, successors, shards };
 }
 
-async function healthyInstances(
+async function shortfallsOf(
   client: Client,
   registry: Registry,
   instance: string,
+  departures: Departures,
   call: CallOptions,
-): Promise<Facts['services']> {
+): Promise<StopFacts['services']> {
   const { layout } = registry;
   // One that self-preservation keeps has a record, and no znode of its own.
   const names = await namesWith(client, await registry.services(call), call, (service) => [
     layout.instance(service, instance),
     layout.record(service, 'vanished', instance),
   ]);
-  const instancesOf = async (name: string): Promise<[string, string[]]> => {
+  const shortfallIn = async (name: string): Promise<[string, Shortfall | undefined]> => {
     const view = registry.observe(name);
     try {
       await view.ready(call);
       // The view may have been open before the sync.
       await registry.caughtUp(name, instance);
-      return [name, view.instances.filter(takesWork).map(({ id }) => id)];
+      const { instances } = view;
+      const stop = {
+        instances,
+        stopping: instances.filter((each) => each.id === instance && isServing(each)),
+        // An instance that self-preservation keeps may be dead.
+        staying: instances.filter(
+          (each) => each.id !== instance && each.preserved !== true && !departures.isLeaving(each),
+        ),
+        minHealthy: Math.max(1, minHealthyFor(instances, departures)),
+      };
+      return [name, shortfallOf(stop, dependsOnCallers(stop) ? await registry.surveys.usages(name, call) : [])];
     } finally {
       view.close();
     }
   };
-  return new Map(await Promise.all(names.map(instancesOf)));
+  return new Map(await Promise.all(names.map(shortfallIn)));
 }
 
 /** The services or groups for which one of these znodes exists. */
@@ -67,18 +83,34 @@ async function namesWith(
 async function activesOf(
   client: Client,
   instance: string,
+  { isLeaving, leaving }: Departures,
   call: CallOptions,
-): Promise<Pick<Facts, 'actives'> & { readonly isCandidate: boolean }> {
+): Promise<Pick<StopFacts, 'actives' | 'successors'> & { readonly candidacies: readonly string[] }> {
   const failover = new Failover(client);
   const groups = await Promise.all((await failover.groups(call)).map((group) => failover.status(group, call)));
+  const handingOver = groups.filter(({ active, candidates }) =>
+    candidates.some((each) => each.id === active?.id && leaving.has(each)),
+  );
+  const isSuccessor = (each: GroupStatus['candidates'][number]): boolean =>
+    (each.problem ?? each.ineligible) === undefined && (each.id === instance ? !leaving.has(each) : !isLeaving(each));
   return {
     actives: new Map(groups.flatMap(({ active, group }) => (active === undefined ? [] : [[group, active.id]]))),
-    isCandidate: groups.some(({ candidates }) => candidates.some(({ id }) => id === instance)),
+    successors: new Map(
+      handingOver.map(({ candidates, group }) => [group, candidates.filter(isSuccessor).map(({ id }) => id)]),
+    ),
+    candidacies: groups
+      .filter(({ candidates }) => candidates.some(({ id }) => id === instance))
+      .map(({ group }) => group),
   };
 }
 
 /** Of the groups of which the instance is a worker. */
-async function workersOfShards(client: Client, instance: string, call: CallOptions): Promise<Facts['shards']> {
+async function workersOfShards(
+  client: Client,
+  instance: string,
+  { isLeaving }: Departures,
+  call: CallOptions,
+): Promise<StopFacts['shards']> {
   const groups = await client.children('/sharding', call).catch(noneIfMissing);
   if (groups.length === 0) return new Map();
   const { ShardGroup, ShardMap } = await import('@corral/sharding');
@@ -87,7 +119,11 @@ async function workersOfShards(client: Client, instance: string, call: CallOptio
   const shardsOf = async (name: string): Promise<[string, Map<string, string[]>]> => {
     using map = new ShardMap(client, name);
     const [{ workers }] = await Promise.all([new ShardGroup(client, name).status(call), map.ready(call)]);
-    const serving = new Set(workers.filter(({ awaySinceMs }) => awaySinceMs === undefined).map(({ id }) => id));
+    const serving = new Set(
+      workers
+        .filter((each) => each.awaySinceMs === undefined && (each.id === instance || !isLeaving(each)))
+        .map(({ id }) => id),
+    );
     const workersOf = (shard: string): string[] =>
       map.ownersOf(shard).flatMap((owner) => (serving.has(owner.instance) ? [owner.instance] : []));
     return [name, new Map(map.shardsAt(instance).map(({ shard }) => [shard, workersOf(shard)]))];

@@ -1,0 +1,42 @@
+/**
+ * The stops that `may-stop` has approved. Every approval and every admission of an evacuation writes this znode with the version that it has
+ * read, so that of two decisions which have not seen each other, one fails and is made again.
+ */
+import { type CallOptions, type Client, type MultiOperation, ops } from '@corral/client';
+
+/** Holds who may stop until when, by instance, in milliseconds since 1970. */
+const PATH = '/corral/stops';
+
+export interface ApprovedStops {
+  /** When the approval of each id ends. Those that have ended are left out. */
+  readonly untilMs: ReadonlyMap<string, number>;
+  readonly version: number;
+}
+
+/** Must be read before the facts that a decision rests on, and after a `sync`. */
+export async function readApprovedStops(client: Client, call: CallOptions): Promise<ApprovedStops> {
+  const znode = await client.getOrUndefined(PATH, call);
+  const nowMs = client.lifetime.host.clock.wallClockMs();
+  const running = decode(znode?.data).filter(([, untilMs]) => untilMs > nowMs);
+  return { untilMs: new Map(running), version: znode?.stat.version ?? 0 };
+}
+
+/** Creates the znode, without which `writeOfApprovedStops` fails. Idempotent. */
+export async function prepareApprovedStops(client: Client, call: CallOptions): Promise<void> {
+  await client.ensurePath(PATH, { mode: 'persistent', parents: 'persistent', ...call });
+}
+
+/** The write that fails if another decision was made since these stops were read. */
+export function writeOfApprovedStops({ untilMs, version }: ApprovedStops): MultiOperation {
+  return ops.set(PATH, JSON.stringify(Object.fromEntries(untilMs)), version);
+}
+
+/** What cannot be read reserves nothing. */
+function decode(data: Buffer | undefined): [string, number][] {
+  try {
+    const entries = Object.entries((JSON.parse(String(data)) ?? {}) as Record<string, unknown>);
+    return entries.filter((entry): entry is [string, number] => typeof entry[1] === 'number');
+  } catch {
+    return [];
+  }
+}

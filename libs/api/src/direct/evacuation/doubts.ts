@@ -1,0 +1,82 @@
+/** What may be on a host although no step of its evacuation moves it. Pure. */
+import { hostIn, LOCAL_NAMES } from '@corral/registry/internal';
+import { isIP } from 'node:net';
+import type { Fleet } from './fleet.js';
+import { claimedAddresses, hasKnownAddress } from './place.js';
+import { idsOf, isMemberAt, type PlannedStep, quorumOf } from './plan.js';
+import type { Scope } from './scope.js';
+
+const IDS_MAX = 5;
+
+/** One blocked step for each service or group that has such processes, and one for the members. */
+export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
+  const { here, own } = scope;
+  const claimed = claimedAddresses(fleet);
+  const isAddressKnown = hasKnownAddress(here, fleet) || own.names.some((name) => isIP(name) !== 0);
+  const mayBeHere = (role: { readonly host?: string | undefined; readonly address?: string | undefined }): boolean => {
+    if (role.host !== undefined || here.has(role)) return false;
+    const address = hostIn(role.address);
+    return address === undefined || LOCAL_NAMES.has(address) || (!isAddressKnown && !claimed.has(address));
+  };
+  const doubt = (
+    kind: PlannedStep['kind'],
+    name: string,
+    roles: readonly { readonly id: number | string }[],
+  ): PlannedStep[] => {
+    const ids = idsOf(roles);
+    const listed = ids.slice(0, IDS_MAX).join(', ') + (ids.length > IDS_MAX ? ` and ${ids.length - IDS_MAX} more` : '');
+    const subject = kind === 'ensemble' ? `${ids.length === 1 ? 'member' : 'members'} ${listed}` : listed;
+    const detail = `${subject} ${ids.length === 1 ? 'names' : 'name'} no host, and might be on ${own.host}`;
+    return ids.length === 0 ? [] : [{ kind, name, ids, state: 'blocked', detail, isDoubt: true }];
+  };
+  return [
+    ...fleet.failoverGroups.flatMap(({ candidates, group }) =>
+      doubt('failover-group', group, candidates.filter(mayBeHere)),
+    ),
+    ...fleet.shardGroups.flatMap(({ group, workers }) =>
+      doubt(
+        'shard-group',
+        group,
+        workers.filter((each) => each.awaySinceMs === undefined && mayBeHere(each)),
+      ),
+    ),
+    ...[...fleet.services].flatMap(([name, instances]) =>
+      doubt(
+        'service',
+        name,
+        instances.filter((each) => each.status === 'UP' && mayBeHere(each)),
+      ),
+    ),
+    ...doubt('ensemble', 'members', doubtfulMembers(fleet, scope, { claimed, isAddressKnown })),
+  ];
+}
+
+/**
+ * Apache ZooKeeper and earlier releases do not report their host. A host may have more addresses than Corral knows, so such a member is also
+ * doubtful at a foreign address, if the quorum would not survive its loss.
+ */
+function doubtfulMembers(
+  { members }: Fleet,
+  { here, leaving }: Scope,
+  { claimed, isAddressKnown }: { readonly claimed: ReadonlySet<string>; readonly isAddressKnown: boolean },
+): Fleet['members'] {
+  if (members.some((member) => isMemberAt(here, member))) return [];
+  const { left, quorum } = quorumOf(members, leaving);
+  if (isAddressKnown && left.length > quorum) return [];
+  return left.filter(
+    ({ host, hosts }) => host === undefined && hosts.every((each) => isIP(each) !== 0 && !claimed.has(each)),
+  );
+}
+
+/** The doubts that the operator has overridden, and what is worth a look without being a reason to refuse. */
+export function warningsOf({ members }: Fleet, { here, own }: Scope, overridden: readonly PlannedStep[]): string[] {
+  const warnings = overridden.map(
+    ({ detail, kind, name }) => `forced although in ${kind.replace('-', ' ')} ${name}, ${detail}`,
+  );
+  const isEveryMemberPlaced = members.every(({ host, state }) => host !== undefined || state === 'unknown');
+  if (isEveryMemberPlaced || members.some((member) => isMemberAt(here, member))) return warnings;
+  return [
+    ...warnings,
+    `no member is configured at ${own.names.join(', ')}; if one runs on this host, give its address`,
+  ];
+}

@@ -1,0 +1,38 @@
+import { expect, it } from '@jest/globals';
+import type { DrainReport, InstanceDrain, ServiceInstance } from '@corral/registry';
+import { drainOutcome } from './drain-step.js';
+
+const POOL: DrainReport = { confirmed: 1, proxies: 0, waitingFor: [], unconfirmable: [] };
+const PROXY: DrainReport = { ...POOL, proxies: 1 };
+const TCP: DrainReport = { ...PROXY, tcpProxies: ['envoy-1'] };
+const DNS: DrainReport = { ...POOL, unconfirmable: ['DNS clients cannot confirm'], cacheMs: 30_000 };
+
+/** The first full second at which the step is done, if the callers have confirmed after two; or why it never is. */
+function doneAfter(report: DrainReport, drain: InstanceDrain | undefined, isForced = false): number | string {
+  const instances = [{ id: 'a', drain } as ServiceInstance];
+  const outcomeAt = (seconds: number) =>
+    drainOutcome({ instances, report, isForced, confirmedMs: 2000, elapsedMs: seconds * 1000 });
+  for (let seconds = 2; seconds < 60; seconds += 1) if (outcomeAt(seconds).state === 'done') return seconds;
+  return outcomeAt(60).detail;
+}
+
+it.each<[string, DrainReport, InstanceDrain | undefined, number]>([
+  ['an idle instance', PROXY, { activity: 'idle' }, 3],
+  ['an idle instance behind a TCP proxy', TCP, { activity: 'idle' }, 3],
+  ['an idle instance with a drain time', PROXY, { activity: 'idle', minMs: 15_000 }, 15],
+  ['an idle instance with DNS clients', DNS, { activity: 'idle' }, 31],
+  ['an instance that does not report', POOL, undefined, 5],
+  ['such an instance behind a proxy', PROXY, undefined, 7],
+  ['such an instance with a drain time', PROXY, { minMs: 15_000 }, 17],
+  ['such an instance with DNS clients', DNS, undefined, 35],
+])('an evacuation waits for %s', (_name, report, drain, seconds) => {
+  expect(doneAfter(report, drain)).toBe(seconds);
+});
+
+it.each<[string, DrainReport, InstanceDrain | undefined, string]>([
+  ['a busy instance', PROXY, { activity: 'busy', detail: '1 open connection from 127.0.0.9' }, 'from 127.0.0.9'],
+  ['an instance that has yet to report', PROXY, { activity: 'unknown' }, 'to report whether it is idle'],
+  ['connections that nobody counts', TCP, undefined, 'TCP connections through envoy-1'],
+])('only force ends the wait for %s', (_name, report, drain, detail) => {
+  expect([doneAfter(report, drain), doneAfter(report, drain, true)]).toEqual([expect.stringContaining(detail), 7]);
+});

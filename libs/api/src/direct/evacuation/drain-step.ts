@@ -1,0 +1,66 @@
+/** Whether the drained instances of one service can be switched off. Pure. */
+import type { DrainReport, ServiceInstance } from '@corral/registry';
+import { blindStopMs, callerNames, earliestIdleStopMs, LATE_CALL_MS } from '@corral/registry/internal';
+import { counted, type PlannedStep } from './plan.js';
+
+/** For callers that cannot confirm and for calls that nobody counts, as in `corral run`. */
+const FIXED_WAIT_MS = 5000;
+
+/** All times count from the moment at which the last instance was drained. */
+export interface DrainState {
+  /** The instances on the host, as they were at `elapsedMs`. */
+  readonly instances: readonly ServiceInstance[];
+  readonly report: DrainReport;
+  readonly elapsedMs: number;
+  /** When the callers had first confirmed. */
+  readonly confirmedMs: number;
+  /** Whether the operator has accepted that callers or connections may remain after the fixed wait. */
+  readonly isForced: boolean;
+}
+
+type Outcome = Pick<PlannedStep, 'detail' | 'state'>;
+
+export function drainOutcome(state: DrainState): Outcome {
+  const { confirmed, unconfirmable, waitingFor } = state.report;
+  const waiting = (detail: string): Outcome => ({ state: 'waiting', detail });
+  const silent = waitingFor.length === 0 ? [] : [`waiting for ${callerNames(waitingFor)}`];
+  if (silent.length > 0 && !state.isForced) return waiting(silent[0]!);
+  const longest = state.instances.map((instance) => waitOf(instance, state)).reduce((a, b) => (b.ms > a.ms ? b : a));
+  if (state.elapsedMs < longest.ms) return waiting(`waiting ${longest.reason}`);
+  const obstacles = [...silent, ...state.instances.flatMap((instance) => obstacleOf(instance, state.report) ?? [])];
+  if (obstacles.length > 0 && !state.isForced) return waiting(obstacles.join('; '));
+  const facts = [
+    confirmed > 0 && `${counted(confirmed, 'caller')} confirmed`,
+    state.instances.every(({ drain }) => drain?.activity === 'idle') && 'no call is in flight',
+    (unconfirmable.length > 0 || longest.ms >= FIXED_WAIT_MS) && `waited ${longest.reason}`,
+    obstacles.length > 0 && `forced while ${obstacles.join('; ')}`,
+  ];
+  return { state: 'done', detail: facts.filter(Boolean).join('; ') };
+}
+
+/** The least time that an instance needs, and the reason for people. */
+function waitOf({ drain = {}, id }: ServiceInstance, state: DrainState): { ms: number; reason: string } {
+  const { confirmedMs, isForced, report } = state;
+  const { activity, minMs = 0 } = drain;
+  const evidence = { report, confirmedMs, announcedMs: 0, graceMs: FIXED_WAIT_MS };
+  const isCounting = isForced ? activity === 'idle' : activity !== undefined;
+  // A report of the instance is evidence only if it could have been revised after the last call has arrived.
+  const ms = isCounting
+    ? Math.max(earliestIdleStopMs(evidence), confirmedMs + LATE_CALL_MS)
+    : blindStopMs({ ...evidence, graceMs: Math.max(FIXED_WAIT_MS, minMs) });
+  const seconds = `${Math.ceil(Math.max(ms, minMs) / 1000)} s`;
+  if (minMs >= ms) return { ms: minMs, reason: `${seconds}, the drain time of ${id}` };
+  const causes = [...report.unconfirmable, ...(isCounting ? [] : [`${id} does not report that it is idle`])];
+  return {
+    ms,
+    reason: causes.length === 0 ? 'for calls that are on their way' : `${seconds}, because ${causes.join('; ')}`,
+  };
+}
+
+/** What may still fail when the instance is switched off, however long the evacuation has waited. */
+function obstacleOf({ drain = {}, id }: ServiceInstance, { tcpProxies = [] }: DrainReport): string | undefined {
+  if (drain.activity === 'busy') return `waiting for ${id}, which has ${drain.detail ?? 'calls in flight'}`;
+  if (drain.activity === 'unknown') return `waiting for ${id} to report whether it is idle`;
+  if (drain.activity === 'idle' || tcpProxies.length === 0) return undefined;
+  return `waiting for ${id} to stop, because it does not report whether TCP connections through ${tcpProxies.slice(0, 5).join(', ')} are still open`;
+}

@@ -1,0 +1,55 @@
+import type { CallOptions, Client } from '@corral/client';
+import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
+import { Registry } from '@corral/registry';
+import type { StopAnswer } from '../../contract/hosts/responses.js';
+import { prepareApprovedStops, writeOfApprovedStops } from './approved-stops.js';
+import { readFacts } from './read-facts.js';
+import { reasonsToStay, type StopFacts } from './reasons-to-stay.js';
+import { EvacuationRecords } from './records.js';
+import { departuresOf } from './scope.js';
+
+const RESERVE_MS_DEFAULT = 60_000;
+
+export interface MayStopOptions extends CallOptions {
+  /** How long the instance may take to stop; 60,000. Until then, other instances do not count on it. 0 reserves nothing. */
+  readonly reserveMs?: number;
+  /** One with its own options, such as its root. It stays open. */
+  readonly registry?: Registry;
+}
+
+/** Gets the services and groups that have the id. It throws to reject the question, and returns whether an approval is reserved. */
+export type StopGuard = (roles: StopFacts['roles']) => boolean;
+
+/**
+ * Whether an instance may stop, and reserves the stop: of two callers that could only stop one after the other, the second hears no.
+ * Evacuated hosts count as stopped. The instance has the same id in the registry, in failover groups and as a worker of shards. Clocks of
+ * callers have to agree within a small part of `reserveMs`.
+ */
+export function mayStop(client: Client, instance: string, options: MayStopOptions = {}): Promise<StopAnswer> {
+  return guardedMayStop(client, instance, options, () => true);
+}
+
+/** `mayStop` for a caller whose permissions depend on what the id turns out to be. */
+export async function guardedMayStop(
+  client: Client,
+  instance: string,
+  options: MayStopOptions,
+  guard: StopGuard,
+): Promise<StopAnswer> {
+  const { registry = new Registry(client), reserveMs = RESERVE_MS_DEFAULT, ...call } = options;
+  const records = new EvacuationRecords(client, registry.layout);
+  const attempt = async (): Promise<StopAnswer> => {
+    const stored = await records.read(call);
+    const facts = await readFacts(client, registry, instance, departuresOf(stored), call);
+    const isReserving = guard(facts.roles) && reserveMs > 0;
+    const reasons = reasonsToStay(instance, facts);
+    const isKnown = facts.roles.length > 0;
+    if (reasons.length > 0 || !isReserving) return { mayStop: reasons.length === 0, isKnown, reasons };
+    const reservedUntilMs = Math.round(client.lifetime.host.clock.wallClockMs() + reserveMs);
+    const untilMs = new Map(stored.stops.untilMs).set(instance, reservedUntilMs);
+    await prepareApprovedStops(client, call);
+    await client.multi([writeOfApprovedStops({ ...stored.stops, untilMs })], call);
+    return { mayStop: true, isKnown, reasons, reservedUntilMs };
+  };
+  return compareAndSet(attempt, { shouldRetry: isOvertaken });
+}

@@ -1,0 +1,113 @@
+import type { MemberRole } from '@corral/client/internal';
+import { describe, expect, it } from '@jest/globals';
+import type { ServiceInstance } from '@corral/registry';
+import { doubtsOf } from './doubts.js';
+import type { Fleet } from './fleet.js';
+import { namesOf } from './place.js';
+import { planSteps } from './plan.js';
+import type { EvacuationRecord } from './records.js';
+import { type Scope, scopeOf } from './scope.js';
+
+function instance(address: string, host?: string, hostAddresses?: string[]): ServiceInstance {
+  const facts = { status: 'UP', health: 'unknown', weight: 1, metadata: {}, registeredAtMs: 0 } as const;
+  return {
+    ...facts,
+    service: 'web',
+    id: `${host ?? 'x'}@${address}`,
+    serviceType: 'DYNAMIC',
+    address,
+    host,
+    hostAddresses,
+  };
+}
+
+function member(id: number, name?: string, state: MemberRole['state'] = 'following'): MemberRole {
+  return {
+    id,
+    hosts: [`127.0.1.${id}`],
+    votes: true,
+    state,
+    host: name === undefined ? undefined : { name, addresses: [] },
+  };
+}
+
+function fleetOf(instances: ServiceInstance[], members: MemberRole[] = []): Fleet {
+  return { services: new Map([['web', instances]]), failoverGroups: [], shardGroups: [], members, platforms: [] };
+}
+
+function scopeFor(host: string, fleet: Fleet): Scope {
+  const names = namesOf([host], [], fleet);
+  const lists = { names, keptInstances: [], drainedWorkers: [] };
+  const record: EvacuationRecord = { ...lists, host, author: 'ada', startedAtMs: 0, minHealthy: 1, phase: 'moving' };
+  return scopeOf(record, { records: [], stops: { untilMs: new Map(), version: 0 } });
+}
+
+describe('a host', () => {
+  const names = (host: string, ...instances: ServiceInstance[]): string[] =>
+    namesOf([host], [], fleetOf(instances)).sort();
+
+  it('has the containers on its address, whatever they call themselves', () => {
+    const instances = [instance('127.0.0.7', 'web-7'), instance('127.0.0.7', '3f9c'), instance('127.0.0.8', 'web-8')];
+    for (const given of ['web-7', '3f9c', '127.0.0.7'])
+      expect(names(given, ...instances)).toEqual(['127.0.0.7', '3f9c', 'web-7']);
+  });
+
+  it('does not take in another host that shares one address with it, however often it is looked at', () => {
+    const fleet = fleetOf([
+      instance('127.0.0.9', 'web-7'),
+      instance('127.0.0.9', 'web-8'),
+      instance('127.0.0.8', 'web-8'),
+    ]);
+    expect(namesOf(['web-7'], namesOf(['web-7'], [], fleet), fleet)).toEqual(['web-7', '127.0.0.9']);
+  });
+
+  it('has the addresses of its interfaces, except those that other hosts have too', () => {
+    const bridge = '127.0.17.1';
+    const both = [instance('127.0.0.7', 'web-7', ['127.0.2.7', bridge]), instance('127.0.0.8', 'web-8', [bridge])];
+    expect(names('web-7', ...both)).toEqual(['127.0.0.7', '127.0.2.7', 'web-7']);
+  });
+
+  it('is not joined with another by a local address', () => {
+    expect(names('web-7', instance('127.0.0.1', 'web-7'), instance('127.0.0.1', 'web-8'))).toEqual(['web-7']);
+  });
+
+  it('has the member that reports its name, which is needed while another is down', () => {
+    const fleet = fleetOf([], [member(1, 'zk-1'), member(2, 'zk-2', 'leading'), member(3, undefined, 'unknown')]);
+    expect(planSteps(fleet, scopeFor('zk-1', fleet), new Map())).toMatchObject([
+      { kind: 'ensemble', ids: ['1'], state: 'blocked' },
+    ]);
+  });
+});
+
+describe('a process that names no host', () => {
+  const doubted = (fleet: Fleet): string[] => doubtsOf(fleet, scopeFor('web-7', fleet)).flatMap(({ ids }) => ids);
+  const [addressed, unaddressed] = [instance('127.0.0.7', 'web-7'), instance('127.0.0.1', 'web-7')];
+  const members = [member(1), member(2), member(3)];
+
+  it.each<[string, Fleet, string[]]>([
+    [
+      'is elsewhere if it has none of the addresses of the host',
+      fleetOf([addressed, instance('127.0.0.8')], members),
+      [],
+    ],
+    [
+      'might be there if no address of the host is known',
+      fleetOf([unaddressed, instance('127.0.0.8')]),
+      ['x@127.0.0.8'],
+    ],
+    [
+      'is elsewhere if another host has its address',
+      fleetOf([unaddressed, instance('127.0.0.8'), instance('127.0.0.8', 'web-8')]),
+      [],
+    ],
+    ['might be there if it has a local address', fleetOf([addressed, instance('localhost')]), ['x@localhost']],
+    ['might be there if it is a member, and no address is known', fleetOf([unaddressed], members), ['1', '2', '3']],
+    [
+      'might be there if it is a member that the quorum needs',
+      fleetOf([addressed], [member(1), member(2), member(3, undefined, 'unknown')]),
+      ['1', '2'],
+    ],
+  ])('%s', (_name, fleet, ids) => {
+    expect(doubted(fleet)).toEqual(ids);
+  });
+});

@@ -1,0 +1,44 @@
+/** What is about to leave the fleet. Nothing of that counts towards a minimum, even if it still works. Pure. */
+import { type Located, Place } from '@corral/registry/internal';
+import type { EvacuationRecord, StoredEvacuations } from './records.js';
+
+/** All evacuations, and all stops that `may-stop` has approved. */
+export interface Departures {
+  /** The evacuated hosts. */
+  readonly leaving: Place;
+  readonly all: readonly { readonly place: Place; readonly minHealthy: number }[];
+  /** The ids whose stop is approved. */
+  readonly approved: ReadonlySet<string>;
+  /** Whether an instance, a candidate or a worker is on an evacuated host, or may stop. */
+  readonly isLeaving: (role: Located & { readonly id: string }) => boolean;
+}
+
+/** One evacuation among all departures, which include it. */
+export interface Scope extends Departures {
+  readonly own: EvacuationRecord;
+  readonly here: Place;
+}
+
+export function departuresOf({ records, stops }: Pick<StoredEvacuations, 'records' | 'stops'>): Departures {
+  const leaving = new Place(records.flatMap(({ names }) => names));
+  const approved = new Set(stops.untilMs.keys());
+  return {
+    leaving,
+    approved,
+    all: records.map(({ minHealthy, names }) => ({ minHealthy, place: new Place(names) })),
+    isLeaving: (role) => leaving.has(role) || approved.has(role.id),
+  };
+}
+
+export function scopeOf(
+  own: EvacuationRecord,
+  { records, stops }: Pick<StoredEvacuations, 'records' | 'stops'>,
+): Scope {
+  const others = records.filter(({ host }) => host !== own.host);
+  return { ...departuresOf({ records: [own, ...others], stops }), own, here: new Place(own.names) };
+}
+
+/** The highest minimum that an evacuation of one of the service's hosts was started with; 0 if none is evacuated. */
+export function minHealthyFor(instances: readonly Located[], { all }: Departures): number {
+  return Math.max(0, ...all.filter(({ place }) => instances.some(place.has)).map(({ minHealthy }) => minHealthy));
+}
