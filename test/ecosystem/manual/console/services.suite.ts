@@ -1,4 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { Client } from '@corral/client';
+import { Registry } from '@corral/registry';
 import { until } from '../../../harness/until.js';
 import type { ConsoleStage } from './console-stage.js';
 
@@ -8,6 +10,25 @@ export function servicesSuite(stage: () => ConsoleStage): void {
       page.getByRole('link', { name: 'pricing' }).waitFor(),
     );
     await stage().browser.look('/services/pricing', 'service', (page) => page.getByText('2 of 2 healthy').waitFor());
+  });
+
+  it('shows that a service which another one calls has lost its instances, and which ones', async () => {
+    const { api, browser, connect } = stage();
+    await using client = await Client.connect(connect);
+    const caller = new Registry(client, { caller: { name: 'till-1', service: 'till' } });
+    const till = await caller.register({ service: 'till', address: '127.0.0.1', port: 1 });
+    caller.pool('ledger');
+    const lease = { id: 'ledger-1', host: 'db-7', address: '127.0.0.1', port: 2, ttlMs: 3000 };
+    await api.send('POST', '/v1/registry/services/ledger/instances', lease);
+    await browser.look('/services/till', 'service-dependencies', (page) =>
+      page.getByRole('region', { name: 'Dependencies' }).getByText('no instances, 1 lost').waitFor(),
+    );
+    await browser.look('/services/ledger', 'service-lost', async (page) => {
+      await page.getByRole('region', { name: 'No instance is left' }).getByText('Instance ledger-1 was lost').waitFor();
+      expect(await page.getByText('curl').count()).toBe(0);
+    });
+    await till.leave();
+    await caller.close();
   });
 
   it('drains an instance, which consumers notice, and enables it again', async () => {

@@ -5,21 +5,22 @@ import { EventsCard } from '../../common/events/events-card.js';
 import { useLive } from '../../common/live/use-live.js';
 import { stateOf } from '../../common/registry/instance-state.js';
 import { isStoppedOnPurpose, useDepartures } from '../../common/registry/summary.js';
-import { Empty } from '../../common/ui/empty.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import { CallersCard } from './callers-card.js';
 import { ConfigurationCard } from './configuration-card.js';
+import { DependenciesCard } from './dependencies-card.js';
 import { HealthCard } from './health-card.js';
 import { InstanceDetails } from './instance-details.js';
 import { foldInstances } from './instances.js';
 import { InstanceTable } from './instance-table.js';
+import { NoInstances } from './no-instances.js';
 import { TimeLine } from './time-line.js';
 import { useChecks } from './use-checks.js';
 import { useConfiguration } from './use-configuration.js';
 
-/** One service: its health, events, callers, configuration and instances. */
+/** One service: its health, events, dependencies, callers, configuration and instances. */
 export function ServicePage({ service }: { readonly service: string }): React.JSX.Element {
   const { data, problem } = useLive(path`v1/registry/services/${service}/watch`, foldInstances);
   const instances = useMemo(() => [...(data?.byId.values() ?? [])], [data]);
@@ -41,22 +42,16 @@ export function ServicePage({ service }: { readonly service: string }): React.JS
           are down.
         </Alert>
       )}
+      {data !== undefined && instances.length === 0 && <NoInstances service={service} isStopped={isStopped} />}
       {data !== undefined && <HealthCard service={service} healthy={counts.up} />}
       <SimpleGrid cols={{ base: 1, md: 2 }}>
         <EventsCard service={service} />
         <Stack>
+          <DependenciesCard service={service} />
           <CallersCard service={service} />
           <ConfigurationCard {...configuration} />
         </Stack>
       </SimpleGrid>
-      {data !== undefined && instances.length === 0 && (
-        <Empty
-          title={isStopped ? 'All instances have deregistered' : 'No instance is registered'}
-          command={`curl -H 'Content-Type: application/json' -d '{"address": "127.0.0.1", "port": 8080, "ttlMs": 60000}' ${new URL(path`v1/registry/services/${service}/instances`, document.baseURI).href}`}
-        >
-          Calls to the service fail. This registers one for a minute:
-        </Empty>
-      )}
       {instances.length > 0 && (
         <InstanceTable
           instances={instances}

@@ -11,14 +11,23 @@ export interface InstanceChange {
 
 const DONE = { UP: 'is enabled', DRAINING: 'is draining', DOWN: 'is disabled' } as const;
 
-/** Changes an instance until it registers again. */
+/** To enable an instance ends an operator's override, and nothing else that keeps calls away. */
+function outcomeOf({ ownStatus, status }: ServiceInstance, asked: keyof typeof DONE): string {
+  if (asked !== 'UP' || status === 'UP') return DONE[asked];
+  return `is still ${status}, because ${ownStatus === status ? 'its process says so' : 'its host is evacuated'}`;
+}
+
+/** Overrides the status or weight of an instance. */
 export function useInstanceChange({ id, service }: ServiceInstance): Action<InstanceChange> {
   return useAction(
     (change: InstanceChange) =>
-      request(path`v1/registry/services/${service}/instances/${id}/availability`, { method: 'PATCH', body: change }),
+      request<ServiceInstance>(path`v1/registry/services/${service}/instances/${id}/availability`, {
+        method: 'PATCH',
+        body: change,
+      }),
     {
-      done: (_instance, { status, weight }) =>
-        `${shortenIds(id)} ${status === undefined ? `has weight ${weight}` : DONE[status]}`,
+      done: (changed, { status, weight }) =>
+        `${shortenIds(id)} ${status === undefined ? `has weight ${weight}` : outcomeOf(changed, status)}`,
     },
   );
 }
