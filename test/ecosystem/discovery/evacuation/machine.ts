@@ -11,7 +11,18 @@ import { tools } from '../../mesh/tools.js';
 export const CORRAL = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 export const NGINX = '/usr/sbin/nginx';
 export const NUMBERS = [1, 2, 3];
-export const PORT_NAMES = ['client', 'quorum', 'election', 'http', 'grpc', 'pricing', 'nginx', 'envoy'] as const;
+export const PORT_NAMES = [
+  'client',
+  'quorum',
+  'election',
+  'http',
+  'grpc',
+  'pricing',
+  'nginx',
+  'envoy',
+  'dns',
+  'tcp',
+] as const;
 /** Only the superuser may hand over the leadership. */
 export const AUTH = 'digest:super:secret';
 
@@ -20,6 +31,11 @@ const addressOf = (number: number): string => `127.0.0.1${number}`;
 
 /** The same on every host. */
 export type Ports = Readonly<Record<(typeof PORT_NAMES)[number], number>>;
+
+export interface Pod {
+  readonly process: TestProcess;
+  readonly url: string;
+}
 
 /** One of three hosts: a member, a platform, PostgreSQL with its agent, a Nest service, and nginx and Envoy under `corral run`. */
 export class Machine {
@@ -49,7 +65,7 @@ export class Machine {
       .join();
   }
 
-  startServers(): void {
+  startServers(hasDns = false): void {
     const { address, number, ports } = this;
     mkdirSync(join(this.#directory, 'member'), { recursive: true });
     this.#write('member/myid', String(number));
@@ -68,7 +84,7 @@ export class Machine {
       connect: this.servers,
       http: { address, port: ports.http },
       grpc: { address, port: ports.grpc },
-      dns: { enabled: false },
+      dns: { enabled: hasDns, address, port: ports.dns },
     };
     this.#start('platform', [CORRAL, 'platform', this.#write('platform.yaml', JSON.stringify({ platform }))]);
   }
@@ -106,6 +122,42 @@ export class Machine {
     );
   }
 
+  /** A Nest service that needs five seconds to become ready. Like a pod, each has an address of its own. */
+  startPod(generation: number): Pod {
+    const address = `127.0.${this.number}.${generation + 1}`;
+    const script = join(repositoryRoot(), 'test/dist/ecosystem/discovery/evacuation/slow-starter.js');
+    this.#start(`pod-${generation}`, [script, this.servers, address, String(this.ports.pricing)]);
+    return { process: this.processes.get(`pod-${generation}`)!, url: `http://${address}:${this.ports.pricing}` };
+  }
+
+  /** A program under `corral run` that keeps connections open, and that SIGTERM ends at once. */
+  startReports(): void {
+    const { address, ports } = this;
+    const server = `require('http').createServer({ keepAliveTimeout: 0 }, (request, response) => {
+      setTimeout(() => response.end('${address}'), Number(request.headers['x-delay-ms']));
+    }).listen(${ports.pricing}, '${address}');`;
+    const flags = `--service reports --address ${address} --port ${ports.pricing}`;
+    this.#corral(
+      'reports',
+      `run --url ${this.urls} ${flags} -- ${process.execPath} ${this.#write('reports.cjs', server)}`,
+    );
+  }
+
+  /** nginx and Envoy in front of `pricing`, for a machine that only calls. Envoy also forwards TCP. */
+  async startProxies(): Promise<void> {
+    const { address, ports } = this;
+    this.#write('nginx.tpl', nginxTemplate(`${address}:${ports.nginx}`));
+    this.#corral(
+      'nginx',
+      `run --url ${this.urls} --id nginx --template nginx.tpl:nginx.conf --reload SIGHUP -- ${NGINX} -p . -c nginx.conf`,
+    );
+    const listeners = `--listen ${address}:${ports.envoy} --upstream ${ports.tcp}=pricing`;
+    const bootstrap = `mesh bootstrap edge --id envoy ${listeners} --platform ${this.#everywhere(ports.grpc).join()}`;
+    this.#write('envoy.yaml', await run([process.execPath, CORRAL, ...bootstrap.split(' ')]));
+    const flags = '-c envoy.yaml --concurrency 1 --disable-hot-restart -l error'.split(' ');
+    this.processes.set('envoy', new TestProcess(tools.envoy, flags, { cwd: this.#directory }));
+  }
+
   /** All processes stop first, so that none reacts to the end of another. */
   async switchOff(): Promise<void> {
     const running = [...this.processes.values()].filter(({ end }) => end === undefined);
@@ -115,9 +167,11 @@ export class Machine {
     await Promise.all(running.map((each) => each.ended()));
   }
 
-  /** This host first. */
+  /** The hosts with servers, this one first. */
   #everywhere(port: number): string[] {
-    return [...new Set([this.number, ...NUMBERS])].map((number) => `${addressOf(number)}:${port}`);
+    return [...new Set([this.number, ...NUMBERS])]
+      .filter((number) => NUMBERS.includes(number))
+      .map((number) => `${addressOf(number)}:${port}`);
   }
 
   #corral(role: string, line: string): void {
