@@ -304,6 +304,22 @@ tests:
         eval_time: 12m
         exp_samples: []
 
+  - name: a service that has callers loses its instances, briefly and then for long
+    interval: 30s
+    input_series:
+      - { series: 'corral_platform_services_unserved{instance="p1"}', values: '0x3 1 0x5 1x10 0x10' }
+      - { series: 'corral_platform_services_unserved{instance="p2"}', values: '0x32' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralServiceUnserved", alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="CorralServiceUnserved", alertstate="firing"})'
+        eval_time: 8m
+        exp_samples: [{ labels: '{}', value: 1 }]
+      - expr: 'count(ALERTS{alertname="CorralServiceUnserved", alertstate="firing"})'
+        eval_time: 13m
+        exp_samples: []
+
   - name: self-preservation keeps instances
     interval: 1m
     input_series:

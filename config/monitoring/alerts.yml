@@ -137,6 +137,13 @@ groups:
         annotations:
           summary: 'more than a fifth of all instances expired within 5 minutes'
           action: 'They crashed, or cannot reach Corral. Look for a failed zone, network or load balancer.'
+      - alert: CorralServiceUnserved
+        expr: 'max(corral_platform_services_unserved) > 0'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} services have callers and no serving instance'
+          action: 'Their calls fail. The log of the platforms names them, and "corral service status NAME" shows why.'
       - alert: CorralSelfPreservation
         expr: 'max(corral_platform_instances_preserved) > 0'
         labels: { severity: warning }

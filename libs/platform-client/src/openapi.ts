@@ -1537,6 +1537,7 @@ export interface components {
         | 'check.warning'
         | 'check.passing'
         | 'check.unknown'
+        | 'check.flapping'
         | 'preservation.started'
         | 'preservation.ended'
         | 'release.published'

@@ -12,6 +12,7 @@ export const EVENT_KINDS = [
   'check.warning',
   'check.passing',
   'check.unknown',
+  'check.flapping',
   'preservation.started',
   'preservation.ended',
   'release.published',

@@ -33,6 +33,7 @@ const STORMS: Partial<Record<EventKind, readonly [noun: string, predicate: strin
   'check.warning': ['instances', 'have a warning'],
   'check.passing': ['instances', 'pass their checks'],
   'check.unknown': ['instances', 'have no check result'],
+  'check.flapping': ['instances', 'keep changing'],
   'preservation.started': ['instances', 'are kept by self-preservation'],
   'preservation.ended': ['instances', 'are no longer kept by self-preservation'],
   'release.rejected': ['subscribers', 'rejected a release'],

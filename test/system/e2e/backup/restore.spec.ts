@@ -6,10 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { publish, subscribe } from '@corral/live-config';
 import { Mutex, Queue } from '@corral/recipes';
-import { GrantLeases } from '@corral/recipes/internal';
+import { EventLog, GrantLeases } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { LeaseKeeper } from '@corral/registry/internal';
 import { RunningProgram, type RunningServer, startCorral } from '../../../harness/index.js';
+import { until } from '../../../harness/until.js';
+import { ANY_PORTS, PlatformProcess } from '../platform/platform-process.js';
 import { withoutWaitingNotice } from '../waiting-notice.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-restore-'));
@@ -115,6 +117,43 @@ describe('a restore into a data directory', () => {
     expect(first.filter((number, at) => number <= lost[at]!)).toEqual([]);
     expect(second.filter((number, at) => number <= first[at]!)).toEqual([]);
   });
+
+  it('gives a reader of the timeline a gap and every new event, whatever its cursor was before', async () => {
+    /** Records some registrations, and returns the log. */
+    async function record(at: Client, port: number, service: string, count: number): Promise<EventLog> {
+      const commandLine = ['platform', '--connect', `127.0.0.1:${port}`];
+      const platform = await PlatformProcess.start({ commandLine, environment: ANY_PORTS });
+      const [log, registry] = [new EventLog(at), new Registry(at)];
+      try {
+        for (let n = 0; n < count; n += 1) await registry.register({ service, address: '127.0.0.1', port: 1 + n });
+        const page = () => log.page({ service, kinds: ['instance.registered'] });
+        await until(
+          'they are recorded',
+          page,
+          ({ events }) => events.filter(({ process }) => process).length === count,
+        );
+        return log;
+      } finally {
+        await platform.stop();
+      }
+    }
+    const [saved, home] = [join(directory, 'timeline/'), join(directory, 'timeline-home')];
+    await record(client, server.clientPort, 'before', 1);
+    expect(await corral('backup', saved)).toMatch(/^0 /);
+    const cursor = await (await record(client, server.clientPort, 'undone', 3)).lastId();
+    mkdirSync(home);
+    expect(await corral('restore', saved, '--data-dir', join(home, 'data'))).toMatch(/^0 /);
+    const restored = await startCorral({ directory: home });
+    const at = await Client.connect(`127.0.0.1:${restored.clientPort}`);
+    try {
+      const { events } = await (await record(at, restored.clientPort, 'after', 15)).page({ cursor });
+      expect(events[0]?.kind).toBe('timeline.gap');
+      expect(events.filter(({ subject }) => subject.name === 'after')).toHaveLength(15);
+    } finally {
+      await at.close();
+      await restored.stop();
+    }
+  }, 120_000);
 
   it('continues above the token that the operator names', async () => {
     const known = 1_500_000 * 2 ** 32 + 7;

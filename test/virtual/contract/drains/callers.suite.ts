@@ -207,6 +207,28 @@ export function callersSuite(stage: CliStage): void {
     expect(await zxidsFor(5)).toBe(forTwo);
   });
 
+  it('of a service without a serving instance are counted for the alert', async () => {
+    const unserved = async (): Promise<number> => {
+      await stage.pass(100);
+      const text = await stage.result((await scene.request(1, 'GET', '/metrics')).text());
+      return Number(/^corral_platform_services_unserved (\d+)$/m.exec(text)?.[1]);
+    };
+    // The callers of earlier tests end.
+    await stage.pass(70_000);
+    const before = await unserved();
+    const a = await scene.register('a', { status: 'DOWN' });
+    expect(await unserved()).toBe(before);
+    const { pool } = await scene.pool('shop-1');
+    expect(await unserved()).toBe(before + 1);
+    await stage.result(a.update({ status: 'UP' }));
+    expect(await unserved()).toBe(before);
+    pool.close();
+    await stage.result(a.leave());
+    expect(await unserved()).toBe(before);
+    await scene.request(1, 'GET', `${route}/watch`);
+    expect(await unserved()).toBe(before + 1);
+  });
+
   it('of another team are hidden, and a bad header is rejected', async () => {
     new Registry(stage.newClient()).pool('secret');
     await stage.pass(1500);

@@ -176,6 +176,21 @@ describe('the timeline', () => {
     expect(await two.stage.wait(client.children(EVENT_PATHS.inbox))).toEqual([]);
   });
 
+  it('records only some changes of a check that flaps, and always its final state', async () => {
+    await register('flappy', { checks: [{ name: 'db', kind: 'ttl', ttlMs: 600_000 }] });
+    const report = (health: string) => two.apis[0].send('PUT', `${INSTANCES}/flappy/checks/db`, { health });
+    for (let count = 0; count < 81; count += 1) {
+      await report(count % 2 === 0 ? 'failing' : 'passing');
+      await two.stage.sleep(1000);
+    }
+    const flapping = (await events('kinds=check')).map(({ kind }) => kind);
+    expect(flapping.length).toBeLessThan(25);
+    expect(flapping.filter((kind) => kind === 'check.flapping')).toHaveLength(1);
+    await report('warning');
+    await two.stage.sleep(125_000);
+    expect((await events('kinds=check')).at(-1)!.kind).toBe('check.warning');
+  });
+
   it('continues after foreign data, a damaged segment and a deleted log', async () => {
     const { client } = two.stage;
     await two.stage.sleep(2000);

@@ -64,11 +64,11 @@ export class PlatformMetrics {
   }
 
   /** A figure that is read when Prometheus asks. */
-  gauge(name: string, help: string, read: () => number): void {
+  gauge(name: string, help: string, read: () => number | Promise<number>): void {
     new Gauge({
       ...this.#named(name, help),
-      collect() {
-        this.set(read());
+      async collect() {
+        this.set(await read());
       },
     });
   }

@@ -7,6 +7,8 @@ import { LOG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
+import { PlatformCallers } from '../registry/callers/platform-callers.js';
+import { UnservedServices } from './unserved-services.js';
 
 /**
  * Counts the instances of all services, as consumers see them. Removals minus deregistrations is the number of instances whose session or
@@ -16,6 +18,7 @@ import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdown {
   readonly #stop = new AbortController();
   #services: AllServices | undefined;
+  #unserved: UnservedServices | undefined;
   #removedCount = 0;
   #deregisteredCount = 0;
 
@@ -24,10 +27,16 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
     private readonly ensemble: Ensemble,
     @Inject(LOG) private readonly log: Logger,
     metrics: PlatformMetrics,
+    private readonly callers: PlatformCallers,
   ) {
     metrics.gauge('instances', 'Listed instances of all services.', () => this.#count(() => true));
     metrics.gauge('instances_preserved', 'Instances that have vanished, and that self-preservation keeps listed.', () =>
       this.#count(({ preserved }) => preserved === true),
+    );
+    metrics.gauge(
+      'services_unserved',
+      'Services that have callers and no serving instance.',
+      () => this.#unserved?.count() ?? 0,
     );
     metrics.counter(
       'instances_removed_total',
@@ -41,6 +50,13 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
     const logger = libraryLogger(this.log, 'registry');
     this.#services = new AllServices(this.registry, logger, (_view, change) => {
       this.#removedCount += change?.removed.length ?? 0;
+    });
+    this.#unserved = new UnservedServices({
+      client: this.ensemble.client,
+      layout: this.registry.layout,
+      services: this.#services,
+      ownEdges: () => this.callers.edges(),
+      logger,
     });
     this.#countDepartures().catch((error: unknown) => {
       if (this.#stop.signal.aborted) return;

@@ -167,7 +167,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
 
   @Operation({ role: 'reader', on: theService, rate: 'renewals' })
   reportCaller(call: Call, service: string, id: string, report: CallerReportDto): void {
-    this.callers.report(service, callerKey(call, id), report);
+    this.callers.report(service, call.caller.name, callerKey(call, id), report);
   }
 
   #sharedGraph(): Promise<CallGraph> {

@@ -8,7 +8,7 @@ export interface Place {
 }
 
 export interface Observation extends Omit<Place, 'source'> {
-  readonly source: Pick<Source, 'describe'>;
+  readonly source: Pick<Source, 'describe' | 'describeFlapping'>;
   /** JSON; `undefined` if there is no fact. */
   readonly fact: string | undefined;
   readonly zxid: number;

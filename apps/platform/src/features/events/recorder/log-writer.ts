@@ -14,6 +14,7 @@ import {
 import { inBatches } from '../../../core/in-batches.js';
 import type { InboxFact } from '../sources/journal-sources.js';
 import { Checkpoint, type FactWrite, type FencedCall } from './checkpoint.js';
+import { idsToSkip, type LastWrite } from './restored-log.js';
 
 /** Appending rewrites the segment, so it is small. */
 const SEGMENT_BYTES = 16_384;
@@ -47,6 +48,8 @@ export class LogWriter {
   /** `atMs` is 0 in a new log. */
   head: LogHead = { lastId: 0, throughZxid: 0, atMs: 0 };
   #headVersion = 0;
+  /** As `open` has found it, until `skipLostIds` has looked at it. */
+  #lastWrite: LastWrite | undefined;
   #segments: StoredSegment[] = [];
   /** The data of the last segment, if it ends with the last event. */
   #tail: Buffer | undefined;
@@ -91,7 +94,21 @@ export class LogWriter {
     this.head =
       head.throughZxid <= Math.max(stat.mzxid, this.checkpoint.writtenZxid) ? head : { ...head, throughZxid: 0 };
     this.#headVersion = stat.version;
+    this.#lastWrite = { zxid: stat.mzxid, atMs: stat.mtimeMs };
     this.#tail = tailId === head.lastId ? tail : undefined;
+  }
+
+  /**
+   * Call it before the first `append`. After a restore, it leaves out the ids that the lost history may have used, which readers see as a
+   * gap. @returns whether it did
+   */
+  skipLostIds(presentZxid: number): boolean {
+    const count = this.#lastWrite === undefined ? 0 : idsToSkip(this.#lastWrite, presentZxid, this.#nowMs);
+    this.#lastWrite = undefined;
+    if (count === 0) return false;
+    this.head = { ...this.head, lastId: this.head.lastId + count };
+    this.#tail = undefined;
+    return true;
   }
 
   /** Writes entries that are in commit order: as one batch, if they fit. */

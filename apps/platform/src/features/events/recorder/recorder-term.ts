@@ -7,6 +7,7 @@ import { leaderEvent, memberFactOf, memberSource } from '../sources/server-sourc
 import type { Observation } from './backlog.js';
 import { describeChange, entryOf } from './describe-change.js';
 import type { FactReader } from './fact-reader.js';
+import { FlapDamper } from './flap-damper.js';
 import type { Entry, LogWriter } from './log-writer.js';
 import type { TreeObserver } from './tree-observer.js';
 
@@ -29,6 +30,7 @@ export class RecorderTerm {
   readonly #parts: TermParts;
   readonly #log: LogWriter;
   readonly #clock: HostClock;
+  readonly #damper = new FlapDamper();
   /** The observer's `sinceZxid` when the backlog was last compared with the log. */
   #reconciledZxid: number | undefined;
   #members: readonly MemberAnswer[] = [];
@@ -52,7 +54,7 @@ export class RecorderTerm {
       await reader.reconcile(this.#log.checkpoint.facts, this.#log.head.throughZxid);
     this.#reconciledZxid = sinceZxid;
     if (isLast) await reader.settle();
-    const hasWork = reader.hasWork || this.#memberChanges(0).length > 0;
+    const hasWork = reader.hasWork || this.#memberChanges(0).length > 0 || this.#damper.hasDue(this.#clock.nowMs());
     if (hasWork && (isLast || !this.#isStormGrowing())) await this.#record(sinceZxid);
     if (this.#stepCount % TRIM_STEPS !== 0) return;
     await this.#log.trim();
@@ -68,8 +70,10 @@ export class RecorderTerm {
     const leaders = await this.#leaderChanges(changes);
     changes.push(...this.#memberChanges(throughZxid));
     let entries = this.#gap(sinceZxid);
-    if (changes.length + entries.length === 0) return;
-    for (const change of changes) {
+    const { admitted, notices } = this.#damp(changes, throughZxid);
+    // A batch without events would still rewrite the head, for every change that is held back.
+    if (admitted.length + notices.length + entries.length === 0) return done();
+    for (const change of admitted) {
       if (entries.length >= BATCH_CHANGES_MAX) {
         await log.append(entries, entries.at(-1)!.zxid);
         entries = [];
@@ -78,10 +82,25 @@ export class RecorderTerm {
       const entry = await describeChange(change, log.checkpoint);
       if (entry !== undefined) entries.push(entry);
     }
-    await log.append(entries, throughZxid);
+    await log.append([...entries, ...notices], throughZxid);
     done();
     await log.trim();
     await log.checkpoint.compactIfDue();
+  }
+
+  /** The changes to record now, and the events that say that an instance has begun to flap. */
+  #damp(changes: readonly Observation[], zxid: number): { admitted: Observation[]; notices: Entry[] } {
+    const nowMs = this.#clock.nowMs();
+    const notices: Entry[] = [];
+    const admitted = changes.filter((change) => {
+      const { atMs, names, source } = change;
+      if (source.describeFlapping === undefined) return true;
+      const verdict = this.#damper.admit(change, nowMs);
+      if (verdict === 'begin') notices.push(entryOf([source.describeFlapping(names)], zxid, atMs));
+      return verdict === 'record';
+    });
+    const due = this.#damper.takeDue(nowMs).map((change) => ({ ...change, zxid }));
+    return { admitted: [...admitted, ...due], notices };
   }
 
   #isStormGrowing(): boolean {
@@ -94,8 +113,13 @@ export class RecorderTerm {
   /** It comes before all that was found afterwards. */
   #gap(sinceZxid: number): Entry[] {
     const { atMs, throughZxid } = this.#log.head;
-    if (atMs === 0 || sinceZxid <= throughZxid) return [];
     const nowMs = this.#clock.wallClockMs();
+    if (this.#log.skipLostIds(sinceZxid)) {
+      const restored =
+        'The ensemble was restored; the events since its backup are lost, and only lasting changes follow';
+      return [entryOf([gapEvent(restored)], 0, nowMs)];
+    }
+    if (atMs === 0 || sinceZxid <= throughZxid) return [];
     const { interruption } = this.#parts.observer;
     const isOwn = interruption !== undefined && interruption.sinceZxid <= throughZxid && interruption.atMs > atMs;
     const seconds = Math.max(1, Math.ceil((nowMs - (isOwn ? interruption.atMs : atMs)) / 1000));

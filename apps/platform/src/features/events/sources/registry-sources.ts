@@ -58,11 +58,13 @@ export class RegistrySources {
       unread: UNREAD,
       factOf: (znode, [service, id]) => instanceFactOf(decodeInstance(service!, id!, znode.data), znode),
       describe: (change, facts) => this.#instanceChanged(change, facts),
+      describeFlapping,
     };
     const health: Source<HealthFact> = {
       pattern: layout.record('*', 'health', '*'),
       factOf: healthFactOf,
       describe: (change, facts) => this.#healthChanged(change, facts),
+      describeFlapping,
     };
     const availability: Source = { pattern: layout.availability('*', '*'), factOf: ({ data }) => availabilityIn(data) };
     this.all = [this.instances, health, availability, preservationSource(layout)];
@@ -145,6 +147,11 @@ function preservationSource(layout: Layout): Source<Partial<InstanceFact>> {
       return before === undefined ? [eventOf(names, { kind: 'preservation.started', text, of: after })] : [];
     },
   };
+}
+
+function describeFlapping(names: readonly string[]): EventDraft {
+  const text = 'keeps changing; until it is stable, only some of its changes are recorded';
+  return eventOf(names, { kind: 'check.flapping', text, of: {} });
 }
 
 /** A first pass is expected, so it is no event. */

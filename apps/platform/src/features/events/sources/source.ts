@@ -39,6 +39,8 @@ export interface Source<Fact = unknown> {
   /** If it throws, the former fact stays. */
   factOf(znode: Znode, names: readonly string[]): Fact | undefined;
   describe?(change: FactChange<Fact>, facts: Facts): Promise<readonly Described[]> | readonly Described[];
+  /** With it, the changes of a znode that flaps are recorded less and less often. It makes the event that says so. */
+  describeFlapping?(names: readonly string[]): Described;
 }
 
 /** For decoders that answer damage with `undefined`, which would count as a deletion. */

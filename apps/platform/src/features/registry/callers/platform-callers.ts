@@ -1,4 +1,3 @@
-import { ProblemError } from '@corral/api';
 import type { CallerReportDto } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { ownHostAddresses } from '@corral/recipes/internal';
@@ -18,6 +17,7 @@ import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { servesDns } from '../../../core/settings/serves-dns.js';
+import { CallerReports, weightOf } from './caller-reports.js';
 import type { StreamCaller } from './stream-caller.js';
 
 /** How long a client counts as a caller after it has read the instances. */
@@ -44,8 +44,6 @@ interface Followed {
   readonly readers: Map<string, { readonly kind: CallerRow['kind']; untilMs: number }>;
   /** By selector: the filters of those clients. */
   readonly readUsages: Map<string, { readonly usage: CallerUsage; readonly untilMs: number }>;
-  /** By key. The stream may be at another platform. */
-  readonly reports: Map<string, CallerReportDto & { readonly untilMs: number }>;
 }
 
 /** The callers that this platform serves. A stream costs one entry, and a change of instances costs nothing. */
@@ -58,7 +56,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   readonly #dnsTtlMs: number;
   /** Until then, clients may hold answers of a platform that has stopped. Its TTL is taken to be the same as this platform's. */
   #foreignAnswersUntilMs = -Infinity;
-  #reportCount = 0;
+  readonly #reports = new CallerReports(REPORTS_MAX);
   #doubt = { reason: '', untilMs: -Infinity };
 
   constructor(
@@ -125,18 +123,12 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   }
 
   /** @throws ProblemError */
-  report(service: string, key: string, report: CallerReportDto): void {
-    const known = this.#services.get(service)?.reports.get(key);
-    if (known !== undefined && known.sequence > report.sequence) return;
-    const count = this.#reportCount + weightOf(report) - (known === undefined ? 0 : weightOf(known));
-    if (count > REPORTS_MAX)
-      throw new ProblemError('too-many-requests', 'this platform holds too many reports of callers; try another');
-    this.#reportCount = count;
-    this.#of(service).reports.set(key, { ...report, untilMs: this.clock.nowMs() + READ_MS });
+  report(service: string, owner: string, key: string, report: CallerReportDto): void {
+    this.#reports.add({ ...report, service, owner, key, untilMs: this.clock.nowMs() + READ_MS });
   }
 
   callersOf(service: string, question: CallerQuestion): CallerAnswer {
-    const { readers = [], reports = [], streams = [] } = this.#services.get(service) ?? {};
+    const { readers = [], streams = [] } = this.#services.get(service) ?? {};
     const nowMs = this.clock.nowMs();
     const rows = [...this.#proxies].flatMap((proxy) => proxy.describe(service, question) ?? []);
     for (const { kind, selector: _selector, ...caller } of streams) {
@@ -158,7 +150,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
       const dnsTtlMs = kind === 'dns' ? this.#dnsTtlMs : undefined;
       rows.push({ name, kind, dnsTtlMs, confirms: false, hasReleased: false });
     }
-    const evidence = [...reports].map(([key, { confirms = true, released = [], revision, sequence }]) => ({
+    const evidence = this.#reports.of(service).map(({ confirms = true, key, released = [], revision, sequence }) => ({
       ...{ key, sequence, revision, confirms },
       hasReleased: question.ids.every((id) => released.includes(id)),
     }));
@@ -195,10 +187,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   #of(service: string): Followed {
     let followed = this.#services.get(service);
     if (followed === undefined)
-      this.#services.set(
-        service,
-        (followed = { streams: new Set(), readers: new Map(), readUsages: new Map(), reports: new Map() }),
-      );
+      this.#services.set(service, (followed = { streams: new Set(), readers: new Map(), readUsages: new Map() }));
     return followed;
   }
 
@@ -208,19 +197,16 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
 
   #sweep(): void {
     const nowMs = this.clock.nowMs();
-    for (const [service, { readers, readUsages, reports, streams }] of this.#services) {
+    const open = new Set<string>();
+    for (const [service, { readers, readUsages, streams }] of this.#services) {
       for (const [key, { untilMs }] of readUsages) if (untilMs <= nowMs) readUsages.delete(key);
       for (const [name, { untilMs }] of readers) if (untilMs <= nowMs) readers.delete(name);
-      const open = new Set(reports.size === 0 ? [] : [...streams].map(({ key }) => key));
-      for (const [key, report] of reports) {
-        // A caller repeats a report with released instances. One that it no longer repeats was replaced at another platform.
-        if (report.untilMs > nowMs || (open.has(key) && weightOf(report) === 1)) continue;
-        reports.delete(key);
-        this.#reportCount -= weightOf(report);
-      }
-      if (readers.size + reports.size + streams.size === 0) this.#services.delete(service);
+      for (const { key } of streams) if (key !== undefined) open.add(`${service}/${key}`);
+      if (readers.size + streams.size === 0) this.#services.delete(service);
     }
+    // A caller repeats a report with released instances. One that it no longer repeats was replaced at another platform.
+    this.#reports.removeWhere(
+      (report) => report.untilMs <= nowMs && !(open.has(`${report.service}/${report.key}`) && weightOf(report) === 1),
+    );
   }
 }
-
-const weightOf = ({ released = [] }: CallerReportDto): number => 1 + released.length;

@@ -1,0 +1,61 @@
+import type { Client } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
+import type { Logger } from '@corral/primitives';
+import { type CallEdge, isServing } from '@corral/registry';
+import type { AllServices, Layout } from '@corral/registry/internal';
+
+/** A scrape must not wait long for an ensemble that does not answer. */
+const READ_MS_MAX = 1000;
+const LOGGED_MAX = 20;
+
+export interface UnservedSources {
+  readonly client: Client;
+  readonly layout: Layout;
+  readonly services: Pick<AllServices, 'get' | 'loaded'>;
+  /** The calls that go through this platform. The alert takes the highest figure of all platforms. */
+  readonly ownEdges: () => readonly CallEdge[];
+  readonly logger: Logger;
+}
+
+/** Finds the services whose calls fail. The names go to the log, because every token may read the metrics. */
+export class UnservedServices {
+  #isLoaded = false;
+  #names: readonly string[] = [];
+
+  constructor(private readonly sources: UnservedSources) {
+    void sources.services.loaded.then(() => (this.#isLoaded = true));
+  }
+
+  /** How many services have callers and no serving instance. While the ensemble does not answer, it is the last number that was known. */
+  async count(): Promise<number> {
+    const names = this.#isLoaded ? await this.#read().catch(() => this.#names) : [];
+    const added = names.filter((name) => !this.#names.includes(name));
+    if (added.length > 0) {
+      const services = added.slice(0, LOGGED_MAX).join(',');
+      this.sources.logger('warn', 'services have callers and no serving instance', { services, count: added.length });
+    }
+    this.#names = names;
+    return names.length;
+  }
+
+  async #read(): Promise<string[]> {
+    const { client, layout, ownEdges, services } = this.sources;
+    const call = { timeoutMs: READ_MS_MAX };
+    const isUnserved = (service: string): boolean => {
+      const view = services.get(service);
+      return view === undefined || (view.isReady && !view.instances.some(isServing));
+    };
+    // The folder of a service outlives its last caller for a while.
+    const followed = (await client.children(layout.callers, call).catch(noneIfMissing)).filter(isUnserved);
+    const stats = await Promise.all(followed.map((service) => client.exists(layout.callersOf(service), call)));
+    const direct = followed.filter((_, index) => (stats[index]?.numChildren ?? 0) > 0);
+    return [
+      ...new Set([
+        ...direct,
+        ...ownEdges()
+          .map(({ to }) => to)
+          .filter(isUnserved),
+      ]),
+    ];
+  }
+}
