@@ -197,6 +197,11 @@ describe('who may do what', () => {
     const stranger = entry('stranger', { role: 'admin', ...on('bank') });
     writeFileSync(tokenFile, `tokens:\n${reader}${writer}${stranger}`);
     platform = await stage.startPlatform({ CORRAL_PLATFORM_AUTH_TOKEN_FILE: tokenFile });
+    // Who may ask about a stop depends on what has the id.
+    const instance = { address: '127.0.10.1', port: 80 };
+    await stage
+      .http(platform.url, 'writer')
+      .send('PUT', '/v1/registry/services/shop-api/static-instances/a-1', instance);
     const { body } = await stage.http(platform.url).get('/openapi.json');
     operations = Object.entries(body.paths as Record<string, Body>).flatMap(([path, methods]) =>
       Object.keys(methods as object).map((method) => [method.toUpperCase(), path] as const),
@@ -215,6 +220,7 @@ describe('who may do what', () => {
           .replace('{service}', 'shop-web')
           .replace(/\{(name|group)\}/, 'shop-db')
           .replace('sessions/{id}', 'sessions/0x7')
+          .replace('stops/{id}', 'stops/a-1')
           .replaceAll(/\{\w+\}/g, '7');
         const operation = `${method} ${path}`;
         const query = QUERIES.find(([pattern]) => pattern.test(operation))?.[1] ?? '';

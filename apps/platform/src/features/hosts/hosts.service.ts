@@ -22,10 +22,10 @@ export class HostsService extends ApiService<HostsApi> {
   }
 }
 
-/** A team may ask about the ids of its own services and groups. An id that nothing has may stop, but only an operator can reserve it. */
+/** A team may ask about the ids of its own services and groups. An id that nothing has may stop, and nothing is reserved for it. */
 function stopGuard(caller: Caller, id: string): StopGuard {
   return (roles) => {
-    if (roles.length === 0) return mayDo(caller, 'writer', everything());
+    if (roles.length === 0) return false;
     const subjects = roles.map(({ kind, name }) =>
       kind === 'service' ? { kind, service: name } : { kind, group: name },
     );
