@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http';
 import { type AddressInfo, connect, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { DEFAULT_PORT_RANGE, RunningProgram, takeFreePorts } from '../../harness/index.js';
 import { describeWith, needsCorral } from '../../harness/requirements.js';
@@ -56,10 +57,13 @@ const untilSaid = (run: RunningProgram, text: string): Promise<string> =>
 describeWith('sidecars', [needsCorral, needsMeshTools], () => {
   let shop: Sidecar;
   let feed: Sidecar;
+  let app: Server;
 
   beforeAll(async () => {
     await stage.start();
-    const app = createServer(({ url }, response) => (url === '/events' ? response.write('open') : response.end('ok')));
+    app = createServer({ keepAliveTimeout: 600_000 }, ({ url }, response) =>
+      url === '/events' ? response.write('open') : response.end('ok'),
+    );
     app.on('upgrade', (_request, socket) => {
       socket.write('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n');
       socket.on('error', () => undefined).pipe(socket);
@@ -82,6 +86,13 @@ describeWith('sidecars', [needsCorral, needsMeshTools], () => {
     const headers = { connection: 'Upgrade', upgrade: 'TLS/1.2' };
     expect(await statusOf(shop.listenPort, { headers })).toBe(200);
     expect(await statusOf(feed.inboundPort, { headers })).toBe(200);
+  });
+
+  it('close idle connections to their program, which a drain would wait for', async () => {
+    const connections = promisify(app.getConnections.bind(app));
+    expect(await statusOf(shop.listenPort)).toBe(200);
+    expect(await connections()).toBeGreaterThan(0);
+    await until('no connection is left', connections, (count) => count === 0, 10_000);
   });
 
   it('deny HEAD with GET, and no other method', async () => {

@@ -32,6 +32,12 @@ export function cluster(name: string, traffic: ServiceTraffic, reader: Reader): 
   });
 }
 
+/** The same for an Envoy that closes each HTTP connection when it has been idle for this long. */
+export function idleClosingCluster(name: string, traffic: ServiceTraffic, idleMs: number): Message {
+  const options = httpOptions(traffic, { commonHttpProtocolOptions: { idleTimeout: duration(idleMs) } });
+  return { ...cluster(name, traffic, 'envoy'), typedExtensionProtocolOptions: { [HTTP_OPTIONS]: options } };
+}
+
 /** The same for an Envoy with an identity. It uses mutual TLS for each endpoint that is not marked as unmigrated, which lets instances migrate one by one. */
 export function mixedCluster(name: string, traffic: ServiceTraffic, trustDomain: string): Message {
   const unmigrated = traffic.tls === undefined ? PLAINTEXT : transportSocket(traffic.tls, 'envoy');
@@ -68,11 +74,11 @@ function lbPolicy({ strategy }: BalancingPolicy = {}, reader: Reader): string {
   return strategy === 'least-outstanding' ? 'LEAST_REQUEST' : strategy === 'random' ? 'RANDOM' : 'ROUND_ROBIN';
 }
 
-function httpOptions({ protocol }: ServiceTraffic): Message {
+function httpOptions({ protocol }: ServiceTraffic, common: Message = {}): Message {
   const both = { httpProtocolOptions: {}, http2ProtocolOptions: {} };
-  if (protocol === undefined) return anyOf(HTTP_OPTIONS, { useDownstreamProtocolConfig: both });
+  if (protocol === undefined) return anyOf(HTTP_OPTIONS, { ...common, useDownstreamProtocolConfig: both });
   const one = protocol === 'http1' ? { httpProtocolOptions: {} } : { http2ProtocolOptions: {} };
-  return anyOf(HTTP_OPTIONS, { explicitHttpConfig: one });
+  return anyOf(HTTP_OPTIONS, { ...common, explicitHttpConfig: one });
 }
 
 /** The defaults are those of the registry's pools. */

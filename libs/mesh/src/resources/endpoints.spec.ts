@@ -39,14 +39,14 @@ const shown = (instances: readonly MeshInstance[], order = ORDER): string[] =>
       ].join(' '),
   );
 
-it('says of each instance whether it takes work, and its share', () => {
+it('says of each instance whether it takes work, and its share, and leaves out those that drain', () => {
   const instances = [
     instance(1, { weight: 3 }),
     instance(2, { health: 'draining' }),
     instance(3, { health: 'unhealthy' }),
     instance(4, { weight: 0 }),
   ];
-  expect(shown(instances)).toEqual(['a:0 1=HEALTHY*3 2=DRAINING*1 3=UNHEALTHY*1 4=DRAINING*1']);
+  expect(shown(instances)).toEqual(['a:0 1=HEALTHY*3 3=UNHEALTHY*1']);
 });
 
 it('is the same for the same instances in any order', () => {
@@ -94,8 +94,8 @@ it('leaves other regions out during a cut, if load would spill over to them', ()
   const cutOff = { ...EU, isCutOff: true };
   expect(shown(IN_REGIONS, cutOff)).toHaveLength(3);
   const draining = instance(4, { region: 'eu', health: 'draining' });
-  expect(shown([...IN_REGIONS, draining], cutOff)).toEqual(['a:0 1=HEALTHY*1 4=DRAINING*1', 'b:1 2=HEALTHY*1']);
-  expect(shown([IN_REGIONS[2]!, draining], cutOff)).toEqual(['a:0 4=DRAINING*1', 'a:1 3=HEALTHY*1']);
+  expect(shown([...IN_REGIONS, draining], cutOff)).toEqual(['a:0 1=HEALTHY*1', 'b:1 2=HEALTHY*1']);
+  expect(shown([IN_REGIONS[2]!, draining], cutOff)).toEqual(['a:0', 'a:1 3=HEALTHY*1']);
 });
 
 it('lists a zone once for instances with an empty region and without one, because gRPC rejects duplicates', () => {

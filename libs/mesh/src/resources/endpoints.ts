@@ -59,7 +59,7 @@ export function loadAssignment(name: string, instances: readonly MeshInstance[],
       priority: priorities.indexOf(ranks[index]!),
       // gRPC leaves out a zone without a weight.
       loadBalancingWeight: { value: Math.max(1, sum(members.filter(takesWork).map(weightOf))) },
-      lbEndpoints: members.map((member) => endpoint(member, weightOf(member))),
+      lbEndpoints: members.filter(isListed).map((member) => endpoint(member, weightOf(member))),
     })),
   };
 }
@@ -89,10 +89,18 @@ function endpoint(instance: MeshInstance, weight: number): Message {
   const { address, port } = instance;
   return {
     endpoint: { address: { socketAddress: { address, portValue: port } } },
-    healthStatus: takesWork(instance) ? 'HEALTHY' : instance.health === 'unhealthy' ? 'UNHEALTHY' : 'DRAINING',
+    healthStatus: takesWork(instance) ? 'HEALTHY' : 'UNHEALTHY',
     loadBalancingWeight: { value: weight },
     ...(instance.isMutualTls === false && { metadata: UNMIGRATED_METADATA }),
   };
+}
+
+/**
+ * Envoy keeps its idle connections to an endpoint that is marked DRAINING, so the instance would never look idle. When an endpoint is left
+ * out, Envoy lets its calls finish and closes the connections. Its zone stays listed, so that the priorities of the others do not change.
+ */
+function isListed(instance: MeshInstance): boolean {
+  return takesWork(instance) || instance.health === 'unhealthy';
 }
 
 function takesWork({ health, weight }: MeshInstance): boolean {

@@ -89,5 +89,6 @@ export function namesOf(callers: readonly ServiceCaller[]): string {
     else if (callsInFlight > 0) facts.push(`${callsInFlight} ${callsInFlight === 1 ? 'call' : 'calls'} in flight`);
     return `${name} (${facts.join(', ')})`;
   });
-  return names.join(', ') + (callers.length > NAMES_MAX ? ` and ${callers.length - NAMES_MAX} more` : '');
+  // Each platform reports its DNS clients under the same name.
+  return [...new Set(names)].join(', ') + (callers.length > NAMES_MAX ? ` and ${callers.length - NAMES_MAX} more` : '');
 }
