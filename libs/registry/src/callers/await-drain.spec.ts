@@ -22,10 +22,10 @@ it.each<[string, DrainReport, Activity, number]>([
   ['an instance that cannot tell', POOL, () => undefined, 5000],
   ['a proxy of an idle instance', PROXY, idle, 1000],
   ['a slow call through a proxy', PROXY, busyFor(8000), 8000],
-  ['a proxy whose calls nobody counts', PROXY, undefined, 5000],
+  ['a proxy whose calls are not counted', PROXY, undefined, 5000],
   ['a proxy that may reuse a connection', PROXY, keptAlive, 15_000],
   ['DNS clients of an idle instance', DNS, idle, 31_000],
-  ['DNS clients whose calls nobody counts', DNS, undefined, 35_000],
+  ['DNS clients whose calls are not counted', DNS, undefined, 35_000],
 ])('a drain waits for %s', async (_name, report, activity, expectedMs) => {
   const ensemble = new TestEnsemble();
   const { timers } = ensemble;

@@ -28,7 +28,7 @@ export function earliestIdleStopMs(evidence: DrainEvidence): number {
   return Math.max(lastCallMs(evidence), hasDoubt ? evidence.graceMs : 0);
 }
 
-/** When an instance may stop whose calls in flight nobody can count: the last call that it can get has had the fixed wait. */
+/** When an instance may stop whose calls in flight cannot be counted: the last call that it can get has had the fixed wait. */
 export function blindStopMs(evidence: DrainEvidence): number {
   const lastMs = lastCallMs(evidence);
   return Math.max(lastMs, Math.max(0, lastMs - LATE_CALL_MS) + evidence.graceMs);

@@ -21,7 +21,7 @@ export function ownStatusOf({ ownStatus, status }: Statuses): InstanceStatus {
   return ownStatus ?? status;
 }
 
-/** The status that callers see. It is UP only if the process is ready and nobody overrides that. */
+/** The status that callers see. It is UP only if the process is ready and there is no override. */
 export function statusUnder(ownStatus: InstanceStatus, { isEvacuated = false, status }: Override): InstanceStatus {
   return status ?? (isEvacuated && ownStatus === 'UP' ? 'DRAINING' : ownStatus);
 }

@@ -278,7 +278,7 @@ export function evacuateSuite(stage: CliStage): void {
   it("lets no team ask whether another team's instance may stop", async () => {
     await scene.register('theirs', { service: 'bank' });
     expect((await scene.request(0, 'POST', '/v1/stops/theirs', { body: {} })).status).toBe(403);
-    const unknown = await scene.request(0, 'POST', '/v1/stops/nobody', { body: {} });
+    const unknown = await scene.request(0, 'POST', '/v1/stops/unknown', { body: {} });
     expect(await stage.result(unknown.json())).toEqual({ mayStop: true, isKnown: false, reasons: [] });
   });
 

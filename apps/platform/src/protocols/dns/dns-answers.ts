@@ -185,7 +185,7 @@ export class DnsAnswers {
     const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
       const instances = chooseInstances(state?.instances.values() ?? [], subject, this.#random, registry.region);
-      // Anybody can ask for any filter, so only one that has found something is remembered.
+      // A client can ask for any filter, so only one that has found something is remembered.
       if (state?.instances.size) this.#sawRead(subject.service, instances.length > 0 ? subject : undefined);
       if (type === 'SRV') return serviceRecords(instances, subject.portName, options);
       if (subject.portName !== undefined) return { answers: [] };

@@ -32,7 +32,7 @@ it.each<[string, DrainReport, InstanceDrain | undefined, number]>([
 it.each<[string, DrainReport, InstanceDrain | undefined, string]>([
   ['a busy instance', PROXY, { activity: 'busy', detail: '1 open connection from 127.0.0.9' }, 'from 127.0.0.9'],
   ['an instance that has yet to report', PROXY, { activity: 'unknown' }, 'to report whether it is idle'],
-  ['connections that nobody counts', TCP, undefined, 'TCP connections through envoy-1'],
+  ['connections that are not counted', TCP, undefined, 'TCP connections through envoy-1'],
 ])('only force ends the wait for %s', (_name, report, drain, detail) => {
   expect([doneAfter(report, drain), doneAfter(report, drain, true)]).toEqual([expect.stringContaining(detail), 7]);
 });

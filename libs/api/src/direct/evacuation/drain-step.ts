@@ -3,7 +3,7 @@ import type { DrainReport, ServiceInstance } from '@corral/registry';
 import { blindStopMs, callerNames, earliestIdleStopMs, LATE_CALL_MS } from '@corral/registry/internal';
 import { counted, type PlannedStep } from './plan.js';
 
-/** For callers that cannot confirm and for calls that nobody counts, as in `corral run`. */
+/** For callers that cannot confirm and for calls that are not counted, as in `corral run`. */
 const FIXED_WAIT_MS = 5000;
 
 /** All times count from the moment at which the last instance was drained. */
