@@ -1,6 +1,6 @@
 /** What real Envoys do with open connections, offered upgrades and contested ports. */
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http';
+import { createServer, type IncomingMessage, request, type RequestOptions, type Server as HttpServer } from 'node:http';
 import { type AddressInfo, connect, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -57,7 +57,7 @@ const untilSaid = (run: RunningProgram, text: string): Promise<string> =>
 describeWith('sidecars', [needsCorral, needsMeshTools], () => {
   let shop: Sidecar;
   let feed: Sidecar;
-  let app: Server;
+  let app: HttpServer;
 
   beforeAll(async () => {
     await stage.start();

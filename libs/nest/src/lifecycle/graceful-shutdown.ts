@@ -53,12 +53,12 @@ export class GracefulShutdown {
   #drained: Promise<void> | undefined;
 
   @Inject(HttpAdapterHost) private readonly http!: HttpAdapterHost;
+  @Inject(ExclusiveJobs) private readonly jobs!: ExclusiveJobs;
   @Inject(ProcessHealth) private readonly health!: ProcessHealth;
 
   constructor(
     @Inject(ModulesContainer) private readonly modules: ModulesContainer,
     @Inject(OPTIONS_IN_FORCE) options: CorralOptions,
-    @Inject(ExclusiveJobs) private readonly jobs: ExclusiveJobs,
     @Inject(ServiceRegistrar) registrar: ServiceRegistrar,
     @Inject(ShardWorkers) methods: ShardWorkers,
     @Inject(ServerActivity) private readonly activity: ServerActivity,
