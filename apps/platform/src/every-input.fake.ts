@@ -8,6 +8,7 @@ import {
   ChangeDto,
   ChangeGroupDto,
   CheckDto,
+  InstanceDrainDto,
   CheckReportDto,
   NamedCheckDto,
   CheckReleaseDto,
@@ -92,6 +93,7 @@ const instance = {
   check: { kind: 'http' },
   checks: [{ name: 'db', kind: 'ttl' }],
 };
+const drain = { minMs: 5000, activity: 'busy', detail: '2 calls in flight' };
 const check = {
   kind: 'http',
   path: '/health',
@@ -156,7 +158,7 @@ const groupOptions = {
   ...{ loadTolerance: 0.1, patienceMs: 0, lostWorkersMax: 1, handoffs: { total: 5, perWorker: 1, perZone: 5 } },
 };
 const workerFields = {
-  ...{ incarnation: 'run-1', host: 'web-3' },
+  ...{ incarnation: 'run-1', host: 'web-3', hostAddresses: ['127.0.10.3'], drain },
   ...{ zone: 'eu', weight: 2, tags: ['ssd'], capacities: { memoryMb: 4096 }, shardLoads: { 7: 1.5 }, isDraining: true },
 };
 const shardKeys = { kind: 'range', from: 'g', to: 'n' };
@@ -202,6 +204,7 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: ReleaseQuery, samples: [{ release: '1' }] },
   { inputClass: DocumentQuery, samples: [{ profile: 'production', release: '1' }] },
   { inputClass: CheckDto, samples: [check] },
+  { inputClass: InstanceDrainDto, samples: [drain] },
   { inputClass: RegisterDto, samples: [{ ...instance, id: 'a-1', address: '10.0.0.1', ttlMs: 5000 }] },
   { inputClass: StaticInstanceDto, samples: [{ ...instance, address: '10.0.0.1' }] },
   { inputClass: RegisterStaticInput, samples: [{ instance: { service: 'web', address: '10.0.0.1' } }] },
