@@ -78,6 +78,7 @@ import { JoinInput, ReportInput, WorkerInput } from './features/sharding/dto/sha
 import { TargetsQuery } from './protocols/prometheus/targets.query.js';
 import { HeldShardDto, JoinDto, ReportDto, ShardKeysDto } from './features/sharding/dto/worker.dto.js';
 
+const drain = { minMs: 5000, activity: 'busy', detail: '2 calls in flight' };
 const instance = {
   port: 80,
   sslPort: 443,
@@ -89,11 +90,12 @@ const instance = {
   version: '1.0',
   incarnation: 'run-1',
   host: 'web-3',
+  hostAddresses: ['127.0.10.3'],
   status: 'UP',
+  drain,
   check: { kind: 'http' },
   checks: [{ name: 'db', kind: 'ttl' }],
 };
-const drain = { minMs: 5000, activity: 'busy', detail: '2 calls in flight' };
 const check = {
   kind: 'http',
   path: '/health',
@@ -158,7 +160,7 @@ const groupOptions = {
   ...{ loadTolerance: 0.1, patienceMs: 0, lostWorkersMax: 1, handoffs: { total: 5, perWorker: 1, perZone: 5 } },
 };
 const workerFields = {
-  ...{ incarnation: 'run-1', host: 'web-3', hostAddresses: ['127.0.10.3'], drain },
+  ...{ incarnation: 'run-1', host: 'web-3' },
   ...{ zone: 'eu', weight: 2, tags: ['ssd'], capacities: { memoryMb: 4096 }, shardLoads: { 7: 1.5 }, isDraining: true },
 };
 const shardKeys = { kind: 'range', from: 'g', to: 'n' };
