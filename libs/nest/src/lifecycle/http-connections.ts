@@ -60,9 +60,10 @@ export class HttpConnections {
     const nowMs = performance.now();
     for (const [socket, connection] of this.#open) {
       const { bytesRead } = socket;
+      const { idle } = connection;
       if (connection.requestCount > 0 || isUpgraded(socket)) connection.idle = undefined;
-      else if (connection.idle?.bytesRead !== bytesRead) connection.idle = { bytesRead, sinceMs: nowMs };
-      else if (nowMs - connection.idle.sinceMs >= IDLE_MS) socket.destroySoon();
+      else if (idle === undefined || idle.bytesRead !== bytesRead) connection.idle = { bytesRead, sinceMs: nowMs };
+      else if (nowMs - idle.sinceMs >= IDLE_MS) socket.end(() => socket.destroy());
     }
   }
 }
