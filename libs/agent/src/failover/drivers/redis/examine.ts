@@ -15,9 +15,10 @@ import { LineageFile } from './lineage-file.js';
 import type { RedisOptions } from './options.js';
 import { addressOfUpstream } from './probe.js';
 import { type Profile, readProfile, SETTINGS, syncsEachWrite } from './profile.js';
-import { compare, ownFindings, requiredReplicasOf } from './readiness.js';
+import { compare, ownFindings, requiredReplicasOf, tlsFindings } from './readiness.js';
 import { isDenied, isRefused, RedisCli } from './redis-cli.js';
 import { restartFindings } from './restart-findings.js';
+import { sentinelFindings } from './sentinel.js';
 import { serverUserOf } from './server-user.js';
 import { SERVER_NAME } from './server.js';
 import { USER_PREFIX } from './standby-users.js';
@@ -122,6 +123,9 @@ async function examineRunning(
   const findings = [
     ...(await examineCommands(cli, signal)),
     ...ownFindings(own),
+    ...tlsFindings(own.settings, options.local.port),
+    // A user who may not run CLIENT is reported above.
+    ...(await sentinelFindings(cli, signal).catch(() => [])),
     ...restartFindings(own, options.configFile, cli.passwords),
     ...(await examineAgainstPrimary(cli, info, signal)),
   ];

@@ -4,9 +4,10 @@ import { type Address, parseAddress } from '../../address.js';
 import type { Finding } from '../../findings.js';
 import { NOWHERE } from './info.js';
 import { type Profile, readProfile } from './profile.js';
-import { compare } from './readiness.js';
+import { compare, tlsFindings } from './readiness.js';
 import { isDenied, isRejected, type RedisCli } from './redis-cli.js';
 import { restartFindings } from './restart-findings.js';
+import { sentinelFindings } from './sentinel.js';
 import type { RedisServer } from './server.js';
 
 const ROUNDS_PER_PROBE = 3;
@@ -78,6 +79,7 @@ export class Probe {
       ];
     }
     const findings = restartFindings(own, options.configFile, cli.passwords);
+    findings.push(...tlsFindings(own.settings, options.local.port), ...(await visit(options.local, sentinelFindings)));
     if (cli.passwords.length > 1) {
       const text =
         'Redis does not accept the new password in redis.passwordFile yet, so the agent uses the previous one; set it on the server before the agent restarts';

@@ -15,11 +15,14 @@ export const SETTINGS = [
   'min-replicas-max-lag',
   'min-replicas-to-write',
   'no-appendfsync-on-rewrite',
+  'port',
   'proto-max-bulk-len',
   'replica-ignore-maxmemory',
   'replica-read-only',
   'save',
   'stop-writes-on-bgsave-error',
+  'tls-port',
+  'tls-replication',
 ] as const;
 
 export type Settings = Readonly<Record<(typeof SETTINGS)[number], string>>;

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { parseInfo, type RedisInfo } from './info.js';
 import { type Profile, SETTINGS, type Settings } from './profile.js';
-import { acknowledgementsOf, compare, ownFindings } from './readiness.js';
+import { acknowledgementsOf, compare, ownFindings, tlsFindings } from './readiness.js';
 import { areAdmitted, parseUsers, rulesFor } from './standby-users.js';
 
 const INFO =
@@ -87,4 +87,13 @@ it('notices each change to the users of the standbys', () => {
   expect(isRight(right, 'user default on')).toBe(true);
   const changed = [[], [right.replace(' on ', ' off ')], [right.replace(' +sync', '')], [`${right} #0`]];
   for (const lines of [...changed, [right, right.replace('-a ', '-b ')]]) expect(isRight(...lines)).toBe(false);
+});
+
+it.each([
+  ['only TLS', { port: '0', 'tls-port': '6380', 'tls-replication': 'no' }, 1],
+  ["TLS at the agent's port", { port: '6379', 'tls-port': '6380', 'tls-replication': 'no' }, 1],
+  ['TLS at another port', { port: '6380', 'tls-port': '6381', 'tls-replication': 'no' }, 0],
+  ['TLS for replication too', { port: '0', 'tls-port': '6380', 'tls-replication': 'yes' }, 0],
+])('tells whether a server with %s could replicate', (_name, settings, count) => {
+  expect(tlsFindings(settings, 6380)).toHaveLength(count);
 });

@@ -38,6 +38,18 @@ export function ownFindings({ info, settings }: Omit<Profile, 'users'>, survivor
   return texts.map((text) => ({ kind: 'unready', text }));
 }
 
+/** Redis uses `tls-replication` only as a replica, so a primary may never have needed it. `port` is where the agent reaches the server. */
+export function tlsFindings(
+  settings: Pick<Settings, 'port' | 'tls-port' | 'tls-replication'>,
+  port: number,
+): Finding[] {
+  const isReachedOverTls = settings.port === '0' || settings['tls-port'] === String(port);
+  if (!isReachedOverTls || settings['tls-replication'] !== 'no') return [];
+  const text =
+    'it is reached over TLS, but tls-replication is no, so it could not replicate from another server; set it to yes, also in its file';
+  return [{ kind: 'unready', text }];
+}
+
 /** How a standby would fall short of its primary. */
 export function compare(own: Profile, primary: Profile): Finding[] {
   const findings: Finding[] = [];
