@@ -3,6 +3,7 @@ import { readIfExists } from '../../tools/files.js';
 import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
 import { runTool, signalProcess } from '../../tools/run-tool.js';
 import type { DataDirectory } from './data-directory.js';
+import { createRuntimeDirectories } from './runtime-directories.js';
 import { LIMITS, listensOn, RECOVERY_TARGETS } from './settings.js';
 import { freeSocket } from './socket.js';
 import { dropReservations } from './timelines.js';
@@ -140,6 +141,7 @@ export class PostgresServer {
       const addresses = await data.configured('listen_addresses', signal);
       if (!listensOn(addresses, local.host))
         data.assign({ listen_addresses: [addresses, local.host].filter((each) => each !== '').join(',') });
+      await createRuntimeDirectories(data, signal);
       await runTool(
         data.tool('pg_ctl', 'start', '-s', '-w', '-t', '86400', '-D', data.path(), '-l', log, ...extra),
         signal,
@@ -162,13 +164,13 @@ export class PostgresServer {
   }
 
   /** After a postmaster was killed, a busy backend lives on, can still commit, and keeps the next server from starting. */
-  async #clearRemains(signal: AbortSignal): Promise<void> {
+  async #clearRemains(signal: AbortSignal, timeoutMs = Infinity): Promise<void> {
     if (!this.#data.has('postmaster.pid')) return;
     const pids = readdirSync('/proc').map(Number);
     const orphans = pids.filter((pid) => isRunning(pid, POSTGRES) && this.#worksHere(pid) === true);
     if (this.pid !== undefined) return;
     for (const pid of orphans) signalProcess(pid, 'SIGKILL');
-    await waitFor(() => !orphans.some((pid) => isRunning(pid, POSTGRES)), signal);
+    if (!(await waitFor(() => !orphans.some((pid) => isRunning(pid, POSTGRES)), signal, timeoutMs))) return;
     // PostgreSQL takes a zombie, or a later process with the same id, for a running server.
     const recorded = this.#recordedPid;
     if (this.pid === undefined && (Number.isNaN(recorded) || startOf(recorded) !== undefined))
@@ -183,9 +185,10 @@ export class PostgresServer {
       if (isGraceful) await this.#shutDown(pid, senders, signal);
       if (!hasEnded()) signalProcess(pid, 'SIGQUIT');
       if (!(await waitFor(hasEnded, signal, KILL_AFTER_MS))) killWithChildren(pid);
-      await waitFor(hasEnded, signal);
+      // A process that waits for a hung disk cannot end. Once it is killed it never runs again, so it acknowledges nothing, and only a start must wait for it.
+      await waitFor(hasEnded, signal, KILL_AFTER_MS);
     }
-    await this.#clearRemains(signal);
+    await this.#clearRemains(signal, KILL_AFTER_MS);
   }
 
   /** Resolves when the last checkpoint is written and sent. */

@@ -1,11 +1,9 @@
-import { chownSync, existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isRunning } from '../../tools/processes.js';
 import { runTool } from '../../tools/run-tool.js';
 import type { DataDirectory } from './data-directory.js';
-
-/** The server's user can write any path into the log, so root creates only what a service manager would. */
-const RUNTIME_DIRECTORY = /^(\/var)?\/run\/[\w-]+$/;
+import { createRuntimeDirectory } from './runtime-directories.js';
 
 /**
  * Repairs what keeps a server from creating its Unix socket after a reboot or a crash: a missing directory, or a lock file that names a process which
@@ -20,10 +18,7 @@ export async function freeSocket(data: DataDirectory, failure: string): Promise<
       const pid = Number.parseInt(await runTool(data.asOwner('head', '-n', '1', lock)), 10);
       if (isRunning(pid, /^post(gres|master)/)) return false;
       await runTool(data.asOwner('rm', lock));
-    } else if (data.owner !== undefined && RUNTIME_DIRECTORY.test(directory)) {
-      mkdirSync(directory, { mode: 0o755 });
-      chownSync(directory, data.owner.uid, data.owner.gid);
-    } else await runTool(data.asOwner('mkdir', '-p', directory));
+    } else await createRuntimeDirectory(data, directory);
     return true;
   } catch {
     return false;
