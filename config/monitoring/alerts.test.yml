@@ -158,6 +158,24 @@ tests:
               summary: 'automatic failover of down is paused'
               action: 'Run "corral failover resume" when the maintenance is over.'
 
+  - name: maintenance mode has its own alert, instead of that for readiness
+    interval: 1m
+    input_series:
+      - { series: 'corral_failover_primary{group="manual",candidate="a"}', values: '1x70' }
+      - { series: 'corral_failover_ready{group="manual",candidate="a"}', values: '0x70' }
+      - { series: 'corral_failover_maintenance{group="manual",candidate="a"}', values: '1x70' }
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: CorralFailoverNotReady
+        exp_alerts: []
+      - eval_time: 70m
+        alertname: CorralFailoverMaintenance
+        exp_alerts:
+          - exp_labels: { severity: warning, group: manual }
+            exp_annotations:
+              summary: 'nothing supervises the databases of manual, which is in maintenance mode'
+              action: 'Run "corral failover maintenance end" when the work is done.'
+
   - name: only a lasting lack of readiness alerts, and not in a pause, without a primary, or for one agent that is cut off
     interval: 1m
     input_series:
@@ -192,7 +210,7 @@ tests:
           - exp_labels: { severity: critical, group: stuck }
             exp_annotations:
               summary: 'the primary of stuck cannot commit'
-              action: 'Too few standbys acknowledge its writes. "corral failover status" says why.'
+              action: 'Its disk hangs, or too few standbys acknowledge its writes. "corral failover status" says why.'
 
   - name: one platform is down, then both
     interval: 1m

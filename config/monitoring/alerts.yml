@@ -201,10 +201,10 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'the primary of {{ $labels.group }} cannot commit'
-          action: 'Too few standbys acknowledge its writes. "corral failover status" says why.'
-      # A pause and a missing primary have their own alerts.
+          action: 'Its disk hangs, or too few standbys acknowledge its writes. "corral failover status" says why.'
+      # A pause, maintenance mode and a missing primary have their own alerts.
       - alert: CorralFailoverNotReady
-        expr: 'max by (group) (corral_failover_ready) == 0 and max by (group) (corral_failover_primary) == 1 unless max by (group) (corral_failover_paused) == 1'
+        expr: 'max by (group) (corral_failover_ready) == 0 and max by (group) (corral_failover_primary) == 1 unless max by (group) (corral_failover_paused) == 1 unless max by (group) (corral_failover_maintenance) == 1'
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -224,6 +224,13 @@ groups:
         annotations:
           summary: 'automatic failover of {{ $labels.group }} is paused'
           action: 'Run "corral failover resume" when the maintenance is over.'
+      - alert: CorralFailoverMaintenance
+        expr: 'max by (group) (corral_failover_maintenance) == 1'
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'nothing supervises the databases of {{ $labels.group }}, which is in maintenance mode'
+          action: 'Run "corral failover maintenance end" when the work is done.'
       - alert: CorralFailoverDivergedCopies
         expr: 'corral_failover_diverged_copies > 0'
         for: 1d

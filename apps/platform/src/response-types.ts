@@ -51,6 +51,8 @@ declare module './transport/http/openapi/response.decorators.js' {
     EventPage: api.EventPage;
     FailoverGroup: api.GroupView;
     FailoverGroupList: api.GroupList;
+    FailoverHandBackPlan: failover.HandBackPlan;
+    FailoverReseed: failover.Reseed;
     FailoverTransition: failover.Transition;
     GrpcCheck: registry.GrpcCheckSpec;
     HeartbeatsReport: api.HeartbeatsReport;

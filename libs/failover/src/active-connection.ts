@@ -76,7 +76,10 @@ export class ActiveConnection<T> implements AsyncDisposable {
   async #follow(statuses: AsyncIterable<GroupStatus>): Promise<void> {
     let end: unknown = new ClientClosedError(`connection to the active of ${this.#group}`);
     try {
-      for await (const { active } of statuses) if (active?.token !== this.#active?.token) this.#replace(active);
+      for await (const { active } of statuses) {
+        // In maintenance mode, another database can become the active under the same token.
+        if (active?.token !== this.#active?.token || active?.id !== this.#active?.id) this.#replace(active);
+      }
     } catch (error) {
       end = error;
     }

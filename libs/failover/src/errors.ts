@@ -49,3 +49,27 @@ export class DataLossError extends SwitchoverRejectedError {
     );
   }
 }
+
+/** Maintenance mode was not started or ended, and nothing was changed. */
+export class MaintenanceRejectedError extends Error {
+  override readonly name = 'MaintenanceRejectedError';
+
+  constructor(
+    readonly group: string,
+    readonly reason: string,
+  ) {
+    super(`failed to change the maintenance mode of failover group ${group}: ${reason}`);
+  }
+}
+
+/** A standby was not asked for a new copy, and its data is unchanged. */
+export class ReseedRejectedError extends Error {
+  override readonly name = 'ReseedRejectedError';
+
+  constructor(
+    readonly group: string,
+    readonly reason: string,
+  ) {
+    super(`failed to reseed a candidate of failover group ${group}: ${reason}`);
+  }
+}

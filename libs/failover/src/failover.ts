@@ -13,13 +13,17 @@ import {
 import { encodeRecord } from '@corral/primitives';
 import { hostname } from 'node:os';
 import { ActiveConnection, type ConnectionOptions } from './active-connection.js';
-import { NEVER_PROMOTE } from './decision/eligibility.js';
-import { activeIn, type SwitchRequest, type Transition } from './decision/group-state.js';
+import { STOPPING } from './candidate/candidate-znode.js';
+import { isEmptyBesideData, NEVER_PROMOTE } from './decision/eligibility.js';
+import { activeIn, type Reseed, type SwitchRequest, type Transition } from './decision/group-state.js';
+import type { HandBackPlan } from './decision/hand-back.js';
 import { ended, NEW_GROUP } from './decision/transitions.js';
 import { DataLossError, NoHealthyStandbyError, SwitchoverRejectedError } from './errors.js';
 import { deleteOwn } from './group/delete-own.js';
 import { type Active, type GroupStatus, statusOf, watchStatus } from './group/group-status.js';
 import { GroupView } from './group/group-view.js';
+import { endMaintenance, startMaintenance } from './group/maintenance.js';
+import { requestReseed } from './group/request-reseed.js';
 import { GROUP_LOCATION, type GroupLocation, layoutOf, rootOf } from './options.js';
 import { comparePositions } from './replication/position.js';
 
@@ -37,9 +41,17 @@ export interface FailoverOptions extends SwitchoverOptions {
 
 export type PauseOptions = Omit<SwitchoverOptions, 'to'>;
 
+export interface EndMaintenanceOptions extends PauseOptions {
+  /** Only returns the plan, with its risks and obstacles. */
+  readonly dryRun?: boolean;
+  /** Ends the maintenance although the plan has risks, as it does after a recovery to an earlier time or a major upgrade. */
+  readonly acceptDataLoss?: boolean;
+}
+
 const SWITCHOVER_OPTIONS: OptionNames<SwitchoverOptions> = { ...CALL_OPTIONS, to: true, askedBy: true };
 const FAILOVER_OPTIONS: OptionNames<FailoverOptions> = { ...SWITCHOVER_OPTIONS, acceptDataLoss: true };
 const PAUSE_OPTIONS: OptionNames<PauseOptions> = { ...CALL_OPTIONS, askedBy: true };
+const END_OPTIONS: OptionNames<EndMaintenanceOptions> = { ...PAUSE_OPTIONS, dryRun: true, acceptDataLoss: true };
 
 /**
  * Finds the active of failover groups, follows it, and replaces it on request.
@@ -92,7 +104,8 @@ export class Failover {
   }
 
   /**
-   * Switches over to another candidate, and resolves with the transition. When the wait ends early, the request is withdrawn.
+   * Switches over to another candidate, and resolves with the transition. When the wait ends early, the request is withdrawn, but an
+   * active that has already begun to step down goes on.
    * @throws NoHealthyStandbyError; SwitchoverRejectedError if `to` is no healthy standby, there is no active, or another request;
    * CallTimeoutError, the signal's reason
    */
@@ -128,6 +141,65 @@ export class Failover {
     } catch (error) {
       if (!(error instanceof NoNodeError)) throw error;
     }
+  }
+
+  /**
+   * Starts maintenance mode, and resolves when every candidate only watches its database. An operator may then stop, restore, upgrade or promote the
+   * databases by hand. Idempotent.
+   * @throws MaintenanceRejectedError if a candidate cannot do that; CallTimeoutError, the signal's reason
+   */
+  async startMaintenance(group: string, options: PauseOptions = {}): Promise<void> {
+    const { askedBy = hostname(), ...call } = checkOptionNames(options, PAUSE_OPTIONS);
+    const layout = layoutOf(group, this.#location);
+    return this.#within(`start of maintenance in failover group ${group}`, group, call, (view, signal) =>
+      startMaintenance({ client: this.#client, group, layout, view, askedBy, signal }),
+    );
+  }
+
+  /**
+   * Checks the databases, hands them back to their candidates, and resolves with what those do. A running primary is adopted without a restart.
+   * @throws MaintenanceRejectedError if the plan has obstacles, or risks that were not accepted; CallTimeoutError, the signal's reason
+   */
+  async endMaintenance(group: string, options: EndMaintenanceOptions = {}): Promise<HandBackPlan> {
+    const {
+      acceptDataLoss = false,
+      askedBy = hostname(),
+      dryRun = false,
+      ...call
+    } = checkOptionNames(options, END_OPTIONS);
+    const layout = layoutOf(group, this.#location);
+    return this.#within(`end of maintenance in failover group ${group}`, group, call, (view, signal) =>
+      endMaintenance({ client: this.#client, group, layout, view, askedBy, signal }, { acceptDataLoss, dryRun }),
+    );
+  }
+
+  /**
+   * Has a standby discard its data and copy the active's, and resolves when it has begun. The candidate's `reseed` in the status shows the progress.
+   * @throws ReseedRejectedError if it is no standby, or commits depend on it; CallTimeoutError, the signal's reason
+   */
+  async reseed(group: string, id: string, call: CallOptions = {}): Promise<Reseed> {
+    const layout = layoutOf(group, this.#location);
+    return this.#within(
+      `reseed in failover group ${group}`,
+      group,
+      checkOptionNames(call, CALL_OPTIONS),
+      (view, signal) => requestReseed({ client: this.#client, group, layout, view, signal }, id),
+    );
+  }
+
+  /** @internal After the wait for a switchover has ended early: whether it is certain that the request will never be followed. `before` is the status before it. */
+  isWithdrawn({ active, group, transitions }: GroupStatus, call: CallOptions): Promise<boolean> {
+    return this.#within(`withdrawal in failover group ${group}`, group, call, async (view, signal) => {
+      await view.until(({ request }) => request === undefined, signal);
+      await view.refresh({ signal });
+      const { candidates, contenders, record } = view.state;
+      if (record === 'damaged' || record.transitions.at(-1)?.activeAtMs !== transitions.at(-1)?.activeAtMs)
+        return false;
+      if (active === undefined) return contenders.length === 0;
+      const own = candidates.find(({ id }) => id === active.id);
+      const isLeaving = own?.isHandingOver === true || own?.problem === STOPPING;
+      return activeIn(view.state)?.token === active.token && !isLeaving;
+    });
   }
 
   /**
@@ -212,10 +284,15 @@ function lastTokenIn({ state: { record } }: GroupView): number {
 }
 
 /** @throws SwitchoverRejectedError if the active cannot be replaced, by this candidate or, without one, by any */
-function checkTarget({ active, candidates, group }: GroupStatus, to: string | undefined, isForced: boolean): void {
+function checkTarget(
+  { active, candidates, group, maintenance }: GroupStatus,
+  to: string | undefined,
+  isForced: boolean,
+): void {
   const reject = (reason: string): never => {
     throw new SwitchoverRejectedError(group, reason);
   };
+  if (maintenance !== undefined) reject('it is in maintenance mode; promote by hand, or end the maintenance first');
   if (!isForced && active === undefined) reject('no candidate is active; a forced failover (--force) makes one active');
   if (to === undefined) {
     const standbys = candidates.filter(({ id }) => id !== active?.id);
@@ -242,6 +319,13 @@ function checkData(
   const [target = targets[0]] = targets.filter(({ replication }) => replication?.neverPromote !== true);
   if (target?.ineligible === undefined) return;
   const { id, ineligible, lag = 0, replication } = target;
+  if (to === undefined && isEmptyBesideData(target, candidates)) {
+    const strays = candidates.filter((each) => each.replication?.isStray === true).map((each) => each.id);
+    throw new SwitchoverRejectedError(
+      group,
+      `${id} is empty, and only ${strays.join(', ')} has data; name the next active with --to`,
+    );
+  }
   if (ineligible !== NEVER_PROMOTE) {
     if (acceptDataLoss === true) return;
     if (isForced)

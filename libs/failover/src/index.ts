@@ -1,10 +1,33 @@
 export { ActiveConnection, type ConnectionOptions } from './active-connection.js';
 export { type ActiveTerm, FailoverGroup } from './candidate/failover-group.js';
-export type { ActiveEnd, Candidate, Pause, Transition, TransitionCause } from './decision/group-state.js';
+export type {
+  ActiveEnd,
+  Candidate,
+  Maintenance,
+  Pause,
+  Reseed,
+  Transition,
+  TransitionCause,
+} from './decision/group-state.js';
+export type { HandBackPlan } from './decision/hand-back.js';
+export { whyCommitsNeed } from './group/commit-needs.js';
 export type { FlappingPolicy } from './decision/quarantine.js';
 export type { Readiness } from './decision/readiness.js';
-export { DataLossError, NoHealthyStandbyError, SwitchoverRejectedError, type UnhealthyStandby } from './errors.js';
-export { Failover, type FailoverOptions, type PauseOptions, type SwitchoverOptions } from './failover.js';
+export {
+  DataLossError,
+  MaintenanceRejectedError,
+  NoHealthyStandbyError,
+  ReseedRejectedError,
+  SwitchoverRejectedError,
+  type UnhealthyStandby,
+} from './errors.js';
+export {
+  type EndMaintenanceOptions,
+  Failover,
+  type FailoverOptions,
+  type PauseOptions,
+  type SwitchoverOptions,
+} from './failover.js';
 export { commandFence, type FenceHook, type FenceTarget, httpFence } from './fencing/fences.js';
 export type { Active, GroupStatus, ReplicationStatus } from './group/group-status.js';
 export type { HealthCheck } from './health/health-monitor.js';
@@ -19,12 +42,14 @@ export type {
   Holdings,
   Inspection,
   Lifecycle,
+  Observation,
   Peer,
   Promotion,
   ReplicationOptions,
   Standbys,
   TimelineMemory,
   Upstream,
+  Waiting,
 } from './replication/lifecycle.js';
 export type { Position, ReportedPosition } from './replication/position.js';
 export type { ReplicaRole, ReplicaState } from './replication/replica-state.js';

@@ -16,7 +16,7 @@ import type { FenceHook } from './fencing/fences.js';
 import { Layout } from './group/layout.js';
 import type { HealthCheck } from './health/health-monitor.js';
 import type { Lifecycle, ReplicationOptions } from './replication/lifecycle.js';
-import type { ReplicaState } from './replication/replica-state.js';
+import type { ReplicaTraits } from './replication/replica-state.js';
 
 /** Where failover groups are. */
 export interface GroupLocation {
@@ -118,14 +118,15 @@ const REPLICATION: OptionNames<ReplicationOptions> = {
   inspectTimeoutMs: true,
   promoteTimeoutMs: true,
   dropAfterMs: true,
+  continueAloneAfterMs: true,
   failsafe: true,
 };
 
-export type ReplicationSettings = Pick<ReplicationOptions, 'inspectTimeoutMs' | 'failsafe'> &
+export type ReplicationSettings = Pick<ReplicationOptions, 'inspectTimeoutMs' | 'failsafe' | 'continueAloneAfterMs'> &
   Required<Pick<ReplicationOptions, 'synchronousCount' | 'inspectIntervalMs' | 'promoteTimeoutMs' | 'dropAfterMs'>> & {
     readonly lifecycle: Lifecycle;
     /** The part of the candidate's report that never changes. */
-    readonly traits: Pick<ReplicaState, 'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress'>;
+    readonly traits: ReplicaTraits;
   };
 
 /** The options of a candidate, checked and complete. */
@@ -211,8 +212,16 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
   if (failsafe !== undefined && (typeof failsafe.address !== 'string' || typeof failsafe.ask !== 'function')) {
     throw new InvalidOptionError('replication.failsafe', 'must have an address and the function ask');
   }
+  const { continueAloneAfterMs } = given;
+  if (continueAloneAfterMs !== undefined) {
+    whole('replication.continueAloneAfterMs', continueAloneAfterMs);
+    if (synchronousCount !== 1)
+      throw new InvalidOptionError('replication.continueAloneAfterMs', 'requires a synchronousCount of 1');
+  }
+  const canWatch = lifecycle.observe !== undefined && lifecycle.letGo !== undefined;
   return {
     lifecycle,
+    continueAloneAfterMs,
     failsafe,
     synchronousCount,
     inspectIntervalMs: whole('replication.inspectIntervalMs', given.inspectIntervalMs ?? 250),
@@ -220,7 +229,18 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
       inspectTimeoutMs === undefined ? undefined : whole('replication.inspectTimeoutMs', inspectTimeoutMs),
     promoteTimeoutMs: whole('replication.promoteTimeoutMs', given.promoteTimeoutMs ?? 60_000),
     dropAfterMs: whole('replication.dropAfterMs', given.dropAfterMs ?? 60_000),
-    traits: { acknowledges, neverPromote: neverPromote || undefined, lagMax, failsafeAddress: failsafe?.address },
+    traits: {
+      acknowledges,
+      neverPromote: neverPromote || undefined,
+      lagMax,
+      failsafeAddress: failsafe?.address,
+      abilities: {
+        honorsReservations: true,
+        canWatch,
+        canReseed: lifecycle.reseed !== undefined,
+        continuesAlone: continueAloneAfterMs !== undefined,
+      },
+    },
   };
 }
 

@@ -150,6 +150,9 @@ export interface paths {
   readonly '/v1/failover/{group}/pause': { readonly post: operations['pauseFailover'] };
   readonly '/v1/failover/{group}/resume': { readonly post: operations['resumeFailover'] };
   readonly '/v1/failover/{group}/confirm-fenced': { readonly post: operations['confirmFenced'] };
+  readonly '/v1/failover/{group}/reseed': { readonly post: operations['reseedFailoverCandidate'] };
+  readonly '/v1/failover/{group}/start-maintenance': { readonly post: operations['startFailoverMaintenance'] };
+  readonly '/v1/failover/{group}/end-maintenance': { readonly post: operations['endFailoverMaintenance'] };
   readonly '/v1/failover/{group}': { readonly get: operations['getFailoverGroup'] };
   readonly '/v1/failover/{group}/watch': { readonly get: operations['watchFailoverGroup'] };
   readonly '/v1/sharding': { readonly get: operations['listShardGroups'] };
@@ -440,6 +443,8 @@ export interface components {
       readonly timeoutMs?: number;
       readonly acceptDataLoss?: boolean;
     };
+    readonly ReseedDto: { readonly id: string };
+    readonly EndMaintenanceDto: { readonly dryRun?: boolean; readonly acceptDataLoss?: boolean };
     readonly HandoffsDto: { readonly total?: number; readonly perWorker?: number; readonly perZone?: number };
     readonly CreateGroupDto: {
       readonly shards?: number;
@@ -835,11 +840,17 @@ export interface components {
           readonly lagMax?: number;
           readonly failsafeAddress?: string;
         };
+        readonly reseed?: components['schemas']['FailoverReseed'];
         readonly lag?: number;
         readonly ineligible?: string;
       }[];
       readonly transitions: readonly components['schemas']['FailoverTransition'][];
       readonly paused?: { readonly askedBy: string; readonly sinceMs: number };
+      readonly maintenance?: {
+        readonly askedBy: string;
+        readonly sinceMs: number;
+        readonly position?: { readonly timeline: number; readonly offset: string };
+      };
       readonly replication?: {
         readonly timeline: number;
         readonly synchronousCount: number;
@@ -856,6 +867,18 @@ export interface components {
       readonly revision: string;
     };
     readonly FailoverGroupList: { readonly groups: readonly string[] };
+    readonly FailoverHandBackPlan: {
+      readonly primary?: string;
+      readonly steps: readonly string[];
+      readonly risks: readonly string[];
+      readonly obstacles: readonly string[];
+    };
+    readonly FailoverReseed: {
+      readonly token: number;
+      readonly state: 'copying' | 'copied' | 'failed';
+      readonly percent: number;
+      readonly error?: string;
+    };
     readonly FailoverTransition: {
       readonly from?: string;
       readonly to: string;
@@ -2391,6 +2414,26 @@ export interface operations {
   readonly confirmFenced: {
     readonly parameters: { readonly path: { readonly group: string } };
     readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly reseedFailoverCandidate: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['ReseedDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverReseed'] } };
+    };
+  };
+  readonly startFailoverMaintenance: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly endFailoverMaintenance: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['EndMaintenanceDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverHandBackPlan'] } };
+    };
   };
   readonly getFailoverGroup: {
     readonly parameters: {

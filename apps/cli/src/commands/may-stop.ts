@@ -12,7 +12,7 @@ const RESERVE_MS = 60_000;
 const ASK_AGAIN_MS = 1000;
 
 const DESCRIPTION = `Ask if an instance may stop. It may not while it is the last healthy instance
-of a service, the active of a failover group, or the only replica of a shard.
+of a service, the active or the last synchronous standby of a failover group, or the only replica of a shard.
 
 An approval is reserved for a while, so two instances cannot each rely on the other. Use --wait in a
 Kubernetes preStop hook.`;

@@ -25,8 +25,8 @@ export const DECISIONS: readonly Decision[] = [
     text: 'Release policies and approvals: a proposal that was rejected later is open again.',
   },
   {
-    paths: /\/failover\/[^/]+\/pause$/,
-    text: 'Pausing and resuming automatic failover. Check "corral failover status".',
+    paths: /\/failover\/[^/]+\/(?:pause|maintenance)$/,
+    text: 'Pausing and resuming automatic failover, and maintenance mode. Check "corral failover status".',
   },
   { paths: /\/sharding\/[^/]+\/(?:definition|settings)$/, text: 'Changes, pins, drains and pauses of shard groups.' },
   { paths: /\/services\/[^/]+\/[^/]+$/, text: 'Drains and deregistrations of instances that outlast a session.' },

@@ -14,7 +14,7 @@ import { requireProgram } from './tools/run-tool.js';
 
 export type DriverName = 'postgres' | 'redis' | 'command';
 
-export interface AgentConfig extends Omit<AgentOptions, 'signal'> {
+export interface AgentConfig extends Omit<AgentOptions, 'signal' | 'restartSignal'> {
   readonly sessionTimeoutMs: number;
 }
 
@@ -36,6 +36,8 @@ export function readAgentConfig(
   const sections = { failsafe: undefined, [driver]: undefined };
   const defaults = Object.assign(new AgentSettings(), driver === 'command' && COMMAND_DEFAULTS, sections);
   const settings: AgentSettings = readSection(defaults, given, '', source.problems);
+  if (settings.continueAloneAfterMs !== undefined && settings.synchronousCount !== 1)
+    source.fail('continueAloneAfterMs', 'requires a synchronousCount of 1');
   const listen = parseAddress(settings.listen);
   const failsafe = given?.['failsafe'] === undefined ? undefined : readFailsafe(given['failsafe'], source, listen);
   const create = DRIVERS[driver](given?.[driver], source, settings);
@@ -58,6 +60,7 @@ export function readAgentConfig(
       inspectTimeoutMs,
       promoteTimeoutMs,
       dropAfterMs,
+      continueAloneAfterMs: settings.continueAloneAfterMs,
     },
     driver: create({ group, id, synchronousCount, onDiverged, logger }),
   };

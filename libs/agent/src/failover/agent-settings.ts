@@ -29,6 +29,7 @@ export class AgentSettings {
   @IsDuration inspectTimeoutMs?: number;
   @IsDuration promoteTimeoutMs?: number;
   @IsDuration dropAfterMs?: number;
+  @IsDuration continueAloneAfterMs?: number;
   /** Shorter sessions expire in the pauses of a busy machine. */
   @Obeys(integerRule({ min: 5000, max: MS_MAX })) sessionTimeoutMs = 10_000;
 }

@@ -1,4 +1,5 @@
 import type { Client, Timers } from '@corral/client';
+import { onAbort } from '@corral/client/internal';
 import {
   type CandidateOptions,
   Failover,
@@ -31,6 +32,8 @@ export interface AgentOptions {
   readonly logger: Logger;
   /** Hands a primary over to a standby, and ends the agent. */
   readonly signal: AbortSignal;
+  /** Ends the agent, and leaves its database running for the next one. Where that is not possible, it logs why and acts as `signal` does. */
+  readonly restartSignal?: AbortSignal | undefined;
 }
 
 /** Runs a database as a candidate of a failover group until the signal aborts, on the client's timers. @throws AgentSetupError, InvalidOptionError */
@@ -40,7 +43,8 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   const failsafe =
     options.failsafe && new FailsafeLink(options.failsafe.address, { ...options.failsafe, group: name, id });
   const watchdog =
-    options.startWatchdog?.(driver.emergencyStop) ?? new ProcessWatchdog(() => driver.emergencyStop, logger);
+    options.startWatchdog?.(driver.emergencyStop) ??
+    new ProcessWatchdog(() => driver.emergencyStop, logger, driver.watchdogFile);
   const watching = new AbortController();
   let endpoints: ReturnType<typeof createEndpoints> | undefined;
   try {
@@ -54,7 +58,13 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
     });
     let status: GroupStatus | undefined;
     if (options.listen !== undefined) {
-      const state = () => ({ id, status, isPrimary: group.isPrimary, divergedCopies: () => driver.divergedCopies?.() });
+      const state = () => ({
+        id,
+        status,
+        isPrimary: group.isPrimary,
+        isReplicating: group.isReplicating,
+        divergedCopies: () => driver.divergedCopies?.(),
+      });
       endpoints = createEndpoints({
         group: name,
         state,
@@ -70,7 +80,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
     await driver.check();
     logger('info', 'joining the group', { group: name, id });
     try {
-      await group.serve({ signal });
+      await group.serve({ signal: AbortSignal.any([signal, whenReadyToRestart(group, watchdog, options)]) });
     } finally {
       await driver.close?.();
     }
@@ -81,12 +91,46 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   }
 }
 
+/** Aborts after the restart signal, once the group knows that the database keeps running. */
+function whenReadyToRestart(group: FailoverGroup, watchdog: Watchdog, options: AgentOptions): AbortSignal {
+  const { driver, logger, restartSignal } = options;
+  const ready = new AbortController();
+  const canOutlive =
+    watchdog instanceof ProcessWatchdog ? driver.watchdogFile !== undefined : watchdog.outlive !== undefined;
+  const prepare = async (): Promise<void> => {
+    if (group.isPrimary && !canOutlive) throw new Error('its watchdog cannot guard a primary without an agent');
+    await group.prepareRestart();
+  };
+  onAbort(restartSignal, () => {
+    void prepare()
+      .catch((error: Error) =>
+        logger('warn', 'failed to leave the database running; stopping as usual', { error: error.message }),
+      )
+      .finally(() => ready.abort());
+  });
+  return ready.signal;
+}
+
 /** The watchdog is armed from before a promotion until a demotion has succeeded. A primary whose adoption fails is left running. */
 function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle {
   let isDemoted = true;
   let isAdopting = false;
   let leaseEndMs = 0;
+  const letGo: Lifecycle['letGo'] = async ({ demoteAfterMs }) => {
+    if (demoteAfterMs !== undefined) watchdog.outlive?.(demoteAfterMs);
+    else watchdog.disarm();
+    [isDemoted, isAdopting] = [true, false];
+    await driver.letGo?.();
+  };
+  const observe: Lifecycle['observe'] = (signal) => {
+    // Maintenance has begun since the previous agent left its primary running.
+    watchdog.relieve?.();
+    return driver.observe!(signal);
+  };
   return {
+    letGo: driver.letGo && letGo,
+    observe: driver.observe && observe,
+    commitsRequireStandbys: driver.commitsRequireStandbys,
     origin: driver.origin?.bind(driver),
     async adopt(signal) {
       const position = await driver.adopt?.(signal);
@@ -97,6 +141,7 @@ function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle 
     memory: driver.memory,
     detach: driver.detach?.bind(driver),
     rejoin: driver.rejoin?.bind(driver),
+    reseed: driver.reseed?.bind(driver),
     follow: driver.follow?.bind(driver),
     inspect: driver.inspect?.bind(driver),
     setStandbys: driver.setStandbys?.bind(driver),
@@ -108,11 +153,13 @@ function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle 
       if (!isAdopting) arm();
       await driver.promote(promotion, signal);
       if (isAdopting) arm();
+      watchdog.relieve?.();
     },
     async demote(demotion, signal) {
       await driver.demote(demotion, signal);
       [isDemoted, isAdopting] = [true, false];
       watchdog.disarm();
+      watchdog.relieve?.();
     },
     renewLease(remainingMs) {
       leaseEndMs = timers.nowMs() + remainingMs;

@@ -6,7 +6,7 @@ import type { Finding } from './findings.js';
 import type { Tool } from './tools/run-tool.js';
 
 /** Runs one kind of database for a failover agent. */
-export interface Driver extends Omit<Lifecycle, 'renewLease'> {
+export interface Driver extends Omit<Lifecycle, 'renewLease' | 'letGo'> {
   /** Stops the database from acknowledging writes. The watchdog runs it when the agent is killed or frozen. */
   readonly emergencyStop: Tool;
   /** Whether the database counts the acknowledgements of every standby, even of one that is never promoted. */
@@ -17,7 +17,11 @@ export interface Driver extends Omit<Lifecycle, 'renewLease'> {
   examine?(): Promise<readonly Finding[]>;
   /** The names of the copies of diverged data that it has kept. */
   divergedCopies?(): readonly string[];
-  /** Runs after the agent has left its group, with the database demoted. */
+  /** Stops all work on the database and forgets what is known about it, without changing it. `close` must then leave it running. Requires `adopt`. */
+  letGo?(): Promise<void>;
+  /** A file through which an agent relieves the watchdog that its predecessor has left beside a running primary. Without it, a restart stops a primary. */
+  readonly watchdogFile?: string;
+  /** Runs after the agent has left its group, with the database demoted or let go. */
   close?(): Promise<void>;
 }
 

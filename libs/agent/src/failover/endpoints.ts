@@ -13,11 +13,11 @@ export interface EndpointSources {
   readonly confirm: (request: FailsafeRequest) => boolean;
 }
 
-/** Why the database should get no reads. Without the ensemble, the last known state counts. */
-export function whyNoReplica({ id, status }: AgentState): string | undefined {
+/** Why the database should get no reads. The agent's own inspection decides whether it replicates. Only the lag comes from the last known status. */
+export function whyNoReplica({ id, isReplicating, status }: AgentState): string | undefined {
   const own = status?.candidates.find((candidate) => candidate.id === id);
-  if (own?.replication?.role !== 'standby') return own?.problem ?? 'it is not replicating from the active';
-  return (own.lag ?? 0) > (own.replication.lagMax ?? Infinity) ? 'its lag exceeds the maximum' : own.problem;
+  if (!isReplicating) return own?.problem ?? 'it is not replicating from the active';
+  return (own?.lag ?? 0) > (own?.replication?.lagMax ?? Infinity) ? 'its lag exceeds the maximum' : own?.problem;
 }
 
 /** `/primary` and `/replica` for load balancers, `/metrics` for Prometheus, and the failsafe requests of other agents. */

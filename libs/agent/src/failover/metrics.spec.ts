@@ -19,7 +19,13 @@ it.each<[string, GroupStatus | undefined, Record<string, string>]>([
   ['a group that was ready before the ensemble became unreachable', statusWith({}, true), { ready: '0' }],
   ['a group that it has never read', undefined, { ready: '0' }],
 ])('reports %s', async (_, status, expected) => {
-  const text = await metricsOf('db', { id: 'a', isPrimary: true, status, divergedCopies: () => undefined });
+  const text = await metricsOf('db', {
+    id: 'a',
+    isPrimary: true,
+    isReplicating: false,
+    status,
+    divergedCopies: () => undefined,
+  });
   const samples = text.matchAll(/^corral_failover_(ready|commits_blocked|warnings)\{.*\} (.*)$/gm);
   expect(Object.fromEntries([...samples].map(([, name = '', value]) => [name, value]))).toEqual(expected);
 });

@@ -5,6 +5,8 @@ import { Gauge, Registry } from 'prom-client';
 export interface AgentState {
   readonly id: string;
   readonly isPrimary: boolean;
+  /** By the agent's own last inspection, which does not depend on the ensemble. */
+  readonly isReplicating: boolean;
   readonly status: GroupStatus | undefined;
   readonly divergedCopies: () => readonly string[] | undefined;
 }
@@ -38,7 +40,7 @@ const AGENT_METRICS: readonly (readonly [string, string, Reading])[] = [
   [
     'corral_failover_replicating',
     'Whether this standby receives data from the active.',
-    (_, own) => own?.replication?.role === 'standby',
+    ({ isReplicating }) => isReplicating,
   ],
   ['corral_failover_lag_bytes', 'How far this standby is behind the active.', (_, own) => own?.lag],
   [
@@ -54,10 +56,15 @@ const AGENT_METRICS: readonly (readonly [string, string, Reading])[] = [
   ['corral_failover_ready', 'Whether a failover would succeed now; left out while that is unknown.', isReady],
   [
     'corral_failover_commits_blocked',
-    "Whether the primary's commits wait because too few standbys acknowledge them.",
+    "Whether the primary's commits are waiting for its disk or its standbys.",
     (state) => readinessIn(state) && readinessIn(state)?.commitsBlocked !== undefined,
   ],
   ['corral_failover_warnings', "Warnings in the group's status.", (state) => readinessIn(state)?.warnings.length],
+  [
+    'corral_failover_maintenance',
+    'Whether the group is in maintenance mode.',
+    ({ status }) => status?.maintenance !== undefined,
+  ],
   ['corral_failover_paused', 'Whether automatic failover is paused.', ({ status }) => status?.paused !== undefined],
   [
     'corral_failover_ensemble_reachable',

@@ -3,7 +3,7 @@
  * imports only Node.js modules, so that it starts quickly and stays small.
  */
 import { spawnSync } from 'node:child_process';
-import { writeSync } from 'node:fs';
+import { readFileSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Tool } from './tools/run-tool.js';
 
@@ -12,12 +12,16 @@ export interface WatchdogOrder {
   readonly deadlineMs?: number;
   /** Replaces the emergency stop. Its `env` is the whole environment. */
   readonly tool?: Tool;
+  /** With this, the deadline outlasts the agent. The next agent disarms the watchdog by deleting or replacing the file. */
+  readonly whileFile?: { readonly path: string; readonly text: string };
 }
 
 const STOP_MS_MAX = 60_000;
 const BUSY_RETRY_MS = 100;
+const RELIEF_POLL_MS = 200;
 
 let tool: Tool | undefined;
+let whileFile: WatchdogOrder['whileFile'];
 /** Set exactly while the watchdog is armed. */
 let timer: NodeJS.Timeout | undefined;
 
@@ -33,9 +37,24 @@ function arm(delayMs: number): void {
   timer = own;
 }
 
+/** A file that cannot be read for another reason proves nothing. */
+function isRelieved(): boolean {
+  try {
+    return whileFile !== undefined && readFileSync(whileFile.path, 'utf8') !== whileFile.text;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
+}
+
+function onAgentEnd(): void {
+  if (timer === undefined) return;
+  if (whileFile === undefined) stopPrimary();
+  else setInterval(() => isRelieved() && disarm(), RELIEF_POLL_MS).unref();
+}
+
 function stopPrimary(): void {
   disarm();
-  if (tool === undefined) return;
+  if (tool === undefined || isRelieved()) return;
   const { args, busyText, cwd, env, gid, program, uid } = tool;
   // Only a stop that can be busy gets a pipe: a daemon that another one starts would keep the pipe open.
   const stdio = ['ignore', 'ignore', busyText === undefined ? 'ignore' : 'pipe'] as const;
@@ -62,12 +81,11 @@ function obey(line: string): void {
     return;
   }
   tool = order.tool ?? tool;
+  whileFile = order.whileFile;
   if (order.deadlineMs === undefined) disarm();
   else arm(order.deadlineMs - Number(process.hrtime.bigint() / 1_000_000n));
 }
 
 // A service manager sends these to every process of the agent's unit.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
-createInterface({ input: process.stdin })
-  .on('line', obey)
-  .on('close', () => timer !== undefined && stopPrimary());
+createInterface({ input: process.stdin }).on('line', obey).on('close', onAgentEnd);

@@ -1,7 +1,7 @@
 /** The built watchdog, with a shell script as its emergency stop. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -62,4 +62,19 @@ it('repeats the stop while the database is busy, and after no other failure', as
   );
   send({ deadlineMs: inMs(NEVER_MS), tool: tool('x') });
   expect(await endAgent()).toEqual({ log: expect.stringContaining('without success'), stops: 'x\nx\nx\n' });
+});
+
+it.each([
+  ['stops the primary at the deadline', false, 'x\n'],
+  ['ends early once the next agent has deleted its file', true, ''],
+])('outlives an agent that restarts, and %s', async (_name, isRelieved, stops) => {
+  const { endAgent, send, tool } = start();
+  const whileFile = { path: join(home, `file-${String(isRelieved)}`), text: 'first' };
+  writeFileSync(whileFile.path, whileFile.text);
+  const deadlineMs = inMs(isRelieved ? NEVER_MS : 500);
+  send({ deadlineMs, whileFile, tool: tool('x') });
+  const ended = endAgent();
+  if (isRelieved) rmSync(whileFile.path);
+  expect(await ended).toMatchObject({ stops });
+  expect(inMs(0) >= deadlineMs - 1).toBe(!isRelieved);
 });

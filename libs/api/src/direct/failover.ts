@@ -1,10 +1,18 @@
 import { CallTimeoutError, isConnected } from '@corral/client';
-import { Failover, type GroupStatus, SwitchoverRejectedError } from '@corral/failover';
+import {
+  Failover,
+  type GroupStatus,
+  MaintenanceRejectedError,
+  ReseedRejectedError,
+  SwitchoverRejectedError,
+} from '@corral/failover';
 import {
   FAILOVER,
   type FailoverApi,
   type FailoverOperations,
+  MAINTENANCE_WAIT_MS,
   SWITCHOVER_MS_DEFAULT,
+  WITHDRAWAL_WAIT_MS,
 } from '../contract/failover/failover.js';
 import { checkName, ZNODE_NAME } from '../contract/input/names.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
@@ -28,7 +36,7 @@ export function failoverOperations({ client, journal }: DirectParts): Operations
     (isForced: boolean): Operations['switchover'] =>
     async ({ acceptDataLoss, askedBy, group, timeoutMs = SWITCHOVER_MS_DEFAULT, to }, { actor, signal }) => {
       if (acceptDataLoss === true && !isForced) throw invalidField('acceptDataLoss', 'requires a forced failover');
-      existingGroup(await groups.status(group, { signal, timeoutMs }));
+      const before = existingGroup(await groups.status(group, { signal, timeoutMs }));
       const options = { askedBy: actor.authorOf(askedBy), timeoutMs, signal, to };
       try {
         return await (isForced
@@ -36,7 +44,13 @@ export function failoverOperations({ client, journal }: DirectParts): Operations
           : groups.switchover(group, options));
       } catch (error) {
         if (!(error instanceof CallTimeoutError) || !isConnected(client.state)) throw error;
-        const detail = `no other candidate of ${group} is active after ${timeoutMs} ms; the request is withdrawn`;
+        const isWithdrawn = await groups
+          .isWithdrawn(before, { signal, timeoutMs: WITHDRAWAL_WAIT_MS })
+          .catch(() => false);
+        const outcome = isWithdrawn
+          ? 'the request is withdrawn'
+          : 'the change may have begun and still complete, so check the status';
+        const detail = `no other candidate of ${group} is active after ${timeoutMs} ms; ${outcome}`;
         throw new ProblemError('conflict', detail, { cause: error });
       }
     };
@@ -50,10 +64,52 @@ export function failoverOperations({ client, journal }: DirectParts): Operations
       ),
     resume: ({ group }, call) =>
       change(group, call, 'resumed automatic failover', () => groups.resume(group, { signal: call.signal })),
+    ...maintenanceOperations(groups, journal),
     confirmFenced: ({ group }, call) =>
       change(group, call, 'confirmed that the old active is fenced', () =>
         groups.confirmFenced(group, { signal: call.signal }),
       ),
+  };
+}
+
+/** The operations with which an administrator works on the databases of a group. */
+function maintenanceOperations(
+  groups: Failover,
+  journal: DirectParts['journal'],
+): Pick<Operations, 'startMaintenance' | 'endMaintenance' | 'reseed'> {
+  return {
+    startMaintenance: async ({ group }, { actor, signal }) => {
+      existingGroup(await groups.status(group, { signal }));
+      await groups.startMaintenance(group, {
+        askedBy: actor.authorOf(undefined),
+        signal,
+        timeoutMs: MAINTENANCE_WAIT_MS,
+      });
+      journal.record({ kind: 'failover-group', name: group, text: 'started maintenance mode' }, actor.name);
+    },
+    endMaintenance: async ({ acceptDataLoss, dryRun, group }, { actor, signal }) => {
+      existingGroup(await groups.status(group, { signal }));
+      const askedBy = actor.authorOf(undefined);
+      const plan = await groups.endMaintenance(group, {
+        acceptDataLoss,
+        askedBy,
+        dryRun,
+        signal,
+        timeoutMs: MAINTENANCE_WAIT_MS,
+      });
+      const text = ['ended maintenance mode', ...plan.risks.map((risk) => `accepted that ${risk}`)].join('; ');
+      if (dryRun !== true) journal.record({ kind: 'failover-group', name: group, text }, actor.name);
+      return plan;
+    },
+    reseed: async ({ group, id }, { actor, signal }) => {
+      existingGroup(await groups.status(group, { signal }));
+      const begun = await groups.reseed(group, id, { signal, timeoutMs: MAINTENANCE_WAIT_MS });
+      journal.record(
+        { kind: 'failover-group', name: group, text: `had ${id} replace its data with a new copy` },
+        actor.name,
+      );
+      return begun;
+    },
   };
 }
 
@@ -78,7 +134,9 @@ export function existingGroup<Status extends Omit<GroupStatus, 'stale'>>(status:
 }
 
 export function failoverProblem(error: unknown): ProblemError | undefined {
-  return error instanceof SwitchoverRejectedError
+  return error instanceof SwitchoverRejectedError ||
+    error instanceof MaintenanceRejectedError ||
+    error instanceof ReseedRejectedError
     ? new ProblemError('conflict', error.message, { cause: error })
     : undefined;
 }

@@ -9,6 +9,7 @@ import type { ReplicaReport } from '../replication/replica-state.js';
 import { EVACUATED } from '../group/evacuated.js';
 
 const HEALTH_UNKNOWN = 'its health is not known yet';
+export const STOPPING = 'it is stopping';
 
 /** What changes about a candidate while it takes part. */
 export interface CandidateCondition {
@@ -21,6 +22,8 @@ export interface CandidateCondition {
   readonly promotionProblem?: string | undefined;
   readonly replication?: ReplicaReport;
   readonly afterLoss?: CandidateData['afterLoss'];
+  readonly reseed?: CandidateData['reseed'];
+  readonly isHandingOver?: true | undefined;
 }
 
 /**
@@ -72,14 +75,19 @@ export class CandidateZnode {
     this.#check();
   }
 
+  /** Resolves when no write is under way. One that has failed is not repeated for this. */
+  async settled(): Promise<void> {
+    while (this.#writing !== undefined) await this.#writing;
+  }
+
   get #problem(): string | undefined {
     const { databaseProblem, healthProblem, isStopping, promotionProblem } = this.#condition;
-    return isStopping === true ? 'it is stopping' : (healthProblem ?? promotionProblem ?? databaseProblem);
+    return isStopping === true ? STOPPING : (healthProblem ?? promotionProblem ?? databaseProblem);
   }
 
   get #data(): string {
     const { address, host, incarnation, priority } = this.#settings;
-    const { afterLoss, fencingError, obstacle, replication } = this.#condition;
+    const { afterLoss, fencingError, isHandingOver, obstacle, replication, reseed } = this.#condition;
     const evacuated = this.#view.isEvacuated(this.#settings) ? EVACUATED : undefined;
     // Earlier releases know only `problem`, and would wait for this candidate to take over.
     const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated);
@@ -95,6 +103,8 @@ export class CandidateZnode {
       replication,
       changedAtMs,
       afterLoss,
+      isHandingOver,
+      reseed,
     };
     return encodeRecord(data);
   }

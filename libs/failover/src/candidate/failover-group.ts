@@ -18,6 +18,7 @@ import { type CandidateOptions, type CandidateSettings, layoutOf, resolveCandida
 import type { FailsafeRequest } from '../replication/lifecycle.js';
 import { ReplicaContext } from '../replication/replica-context.js';
 import { Replica } from '../replication/replica.js';
+import { acceptRequest } from './accept-request.js';
 import { CandidateZnode } from './candidate-znode.js';
 import { type ActionEnd, type Candidacy, Term } from './term.js';
 
@@ -95,9 +96,24 @@ export class FailoverGroup {
     return this.#replica?.isPrimary === true;
   }
 
+  /** Whether this candidate's database was receiving and replaying the active's data at its last inspection. It stays current without the ensemble. */
+  get isReplicating(): boolean {
+    return this.#replica?.isReplicating === true;
+  }
+
   /** Answers `Failsafe.ask` of the primary. True is a promise not to take part in a failover for `durationMs`. */
   confirmPrimary(request: FailsafeRequest): boolean {
     return this.#replica?.confirmPrimary(request) === true;
+  }
+
+  /**
+   * Call this just before ending `run` or `serve`, to leave the database running for the next process of this candidate. The standbys of a primary wait
+   * three session timeouts for that process. It requires the steps `adopt` and `letGo`.
+   * @throws if the database cannot be left running; ending the candidacy then hands a primary over as usual
+   */
+  async prepareRestart(): Promise<void> {
+    if (this.#replica === undefined) throw new Error('it has not joined its group with a life cycle');
+    await this.#replica.prepareRestart();
   }
 
   /** As `run`, for a candidate whose life cycle does all the work. Resolves after the signal has aborted and the database is demoted. */
@@ -220,17 +236,28 @@ export class FailoverGroup {
       handover ??= { ...next, atMs: settings.wallClockMs() };
       turn.abort();
     };
+    let isAccepting = false;
+    const followRequest = async (): Promise<void> => {
+      if (isAccepting) return;
+      isAccepting = true;
+      const step = await acceptRequest(candidacy, turn.signal);
+      if (step === undefined) isAccepting = false;
+      else endTurn(step);
+    };
     let term: Term | undefined;
     const stops = [
       onAbort(stopping, () => {
-        endTurn({ cause: 'shutdown' });
+        if (replica?.isLettingGo === true) turn.abort();
+        else endTurn({ cause: 'shutdown' });
       }),
       decisions.watch((step) => {
         void term?.repair();
         const isAsked = step.kind === 'step-down' && step.id === this.id;
         const waitsFor = isAsked && (step.cause === 'switchover' || step.cause === 'fail-back') ? step.to : undefined;
         const hasCaughtUp = replica?.hasCaughtUp(waitsFor) !== false;
-        if (isAsked && hasCaughtUp) endTurn(step);
+        if (replica?.isLettingGo === true && view.state.maintenance !== undefined) turn.abort();
+        else if (isAsked && hasCaughtUp && step.askedBy !== undefined) void followRequest();
+        else if (isAsked && hasCaughtUp) endTurn(step);
         else if (!this.#isChosen(candidacy, step) && activeIn(view.state)?.id !== this.id) turn.abort();
       }),
     ];
@@ -264,7 +291,7 @@ export class FailoverGroup {
       if (!turn.signal.aborted) throw error;
     } finally {
       for (const stop of stops) stop();
-      znode.update({ isStopping: false });
+      znode.update({ isStopping: false, isHandingOver: undefined });
     }
     return end;
   }

@@ -5,6 +5,7 @@ import {
   type GroupRecord,
   type GroupState,
   type LastActive,
+  type Maintenance,
   type Pause,
   type SwitchRequest,
   type TransitionCause,
@@ -56,6 +57,7 @@ export function decide(group: GroupState, policy: FailoverPolicy, nowMs: number)
   if (record === 'damaged') {
     return { kind: 'wait', reason: 'the last active is unknown: an operator has to confirm that it is fenced' };
   }
+  if (group.maintenance !== undefined) return { kind: 'wait', reason: maintenanceReason(group.maintenance) };
   const active = activeIn(group);
   return active === undefined
     ? withoutActive(group, record, policy, nowMs)
@@ -196,6 +198,9 @@ function preferred(group: GroupState, { handover, lastActive }: GroupRecord): Ca
 function requestOf({ request }: GroupState, lastActive: LastActive | undefined): SwitchRequest | undefined {
   return request?.token === (lastActive?.token ?? 0) ? request : undefined;
 }
+
+export const maintenanceReason = ({ askedBy }: Maintenance): string =>
+  `${askedBy} has put the group into maintenance mode`;
 
 const pauseReason = ({ askedBy }: Pause): string => `automatic failover was paused by ${askedBy}`;
 

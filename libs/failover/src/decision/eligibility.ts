@@ -16,9 +16,26 @@ export function answerOf({ replication }: CandidateReport, { lastActive }: Group
     : undefined;
 }
 
+/** Whether a candidate that is still replaying has promised that it acknowledged nothing which the database of this answer lacks. */
+export function isCoveredBy({ replication }: CandidateReport, answer: ReplicaReport, record: GroupRecord): boolean {
+  const token = record.lastActive?.token ?? 0;
+  if (replication?.received?.token !== token || answer.position === undefined) return false;
+  // What both have received may end inside a record, which neither can replay.
+  const own = answer.received?.token === token ? answer.received.position : undefined;
+  const reach = own?.timeline === answer.position.timeline ? furthest([own, answer.position]) : answer.position;
+  return comparePositions(replication.received.position, reach) <= 0;
+}
+
 /** Whether an answer comes from a database with data, even if that data does not count, as after a restore. */
 export const hasData = (report: ReplicaReport | undefined): boolean =>
   (report?.position ?? report?.timelineMax) !== undefined;
+
+/** Whether a detached candidate has no data, although another has data that the group does not recognize, as after a major upgrade. */
+export const isEmptyBesideData = ({ replication }: Candidate, candidates: readonly Candidate[]): boolean =>
+  replication?.role === 'detached' &&
+  replication.isComplete !== true &&
+  !hasData(replication) &&
+  candidates.some((other) => other.replication?.isStray === true);
 
 /** The last known position of the active, or of the last one. */
 export function activePositionIn({ candidates }: GroupState, record: GroupRecord): ReportedPosition | undefined {
@@ -33,23 +50,31 @@ export function lagOf({ replication }: Candidate, group: GroupState, record: Gro
 }
 
 /** Why the active cannot hand over to this standby, however long it waits. */
-export function whyNoTarget({ id, replication }: Candidate, record: GroupRecord): string | undefined {
+export function whyNoTarget({ id, replication }: CandidateReport, record: GroupRecord): string | undefined {
   const { isFailsafe, members, synchronousCount } = record.replication ?? NO_REPLICATION;
   if (replication === undefined) {
     return synchronousCount > 0 || isFailsafe === true ? 'it reports no replication position' : undefined;
   }
   if (replication.neverPromote === true) return NEVER_PROMOTE;
   const isMember = members.length === 0 || members.some((member) => member.id === id);
-  return isMember ? undefined : 'it has not joined an active yet';
+  if (isMember) return undefined;
+  return replication.abilities?.continuesAlone === true
+    ? 'the primary has continued without it, and it has not caught up yet'
+    : 'it has not joined an active yet';
 }
 
 /** Why a standby could not take over now, while there is an active. */
-export function whyNotReady(candidate: Candidate, group: GroupState, record: GroupRecord): string | undefined {
+export function whyNotReady(candidate: CandidateReport, group: GroupState, record: GroupRecord): string | undefined {
   const { replication } = candidate;
   const reason = whyNoTarget(candidate, record);
   if (reason !== undefined || replication === undefined) return reason;
   if (replication.role !== 'standby') return 'it is not replicating from the active';
-  return replication.condition?.unready ?? whyTooFar(candidate, group, record);
+  return (
+    replication.stall ??
+    replication.condition?.unready ??
+    whyBelowFloor(replication.position, record) ??
+    whyTooFar(candidate, group, record)
+  );
 }
 
 /** Why promoting this candidate could lose data, while there is no active. */
@@ -69,13 +94,20 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
     const isAllowed = (isFormer && answer.isComplete === true) || hasNothingToLose(group, record);
     return isAllowed ? undefined : 'it is empty, or has lost its position in a restart';
   }
+  const belowFloor = whyBelowFloor(answer.position, record);
+  if (belowFloor !== undefined) return belowFloor;
   const final = finalPositionIn(group, record);
   const isPlanned = record.handover?.cause === 'switchover' || record.handover?.cause === 'fail-back';
   if (final !== undefined && comparePositions(answer.position, final) >= 0) return undefined;
   if (final !== undefined && isPlanned && group.candidates.some(({ id }) => id === record.lastActive?.id)) {
     return `it lacks the last writes of ${record.lastActive?.id ?? 'the old active'}`;
   }
-  return whyNoQuorum(answer.position, group, record) ?? (isFormer ? undefined : whyTooFar(candidate, group, record));
+  return whyNoQuorum(answer, group, record) ?? (isFormer ? undefined : whyTooFar(candidate, group, record));
+}
+
+function whyBelowFloor(position: ReportedPosition | undefined, { replication }: GroupRecord): string | undefined {
+  const isBelow = replication?.floor !== undefined && comparePositions(position, replication.floor) < 0;
+  return isBelow ? 'it has not caught up with the primary that was handed back after maintenance' : undefined;
 }
 
 /** A record that is older than the databases says nothing about who has the newest writes, so every member has to answer. */
@@ -104,17 +136,17 @@ function finalPositionIn({ candidates }: GroupState, record: GroupRecord): Repor
  * An acknowledged write is on k + 1 of n members, so any n - k of them include one that has it. A candidate that is behind none of those has it too, and
  * the k others are too few to acknowledge anything more.
  */
-function whyNoQuorum(position: ReportedPosition, { candidates }: GroupState, record: GroupRecord): string | undefined {
+function whyNoQuorum(own: ReplicaReport, { candidates }: GroupState, record: GroupRecord): string | undefined {
   const { members, synchronousCount, timeline } = record.replication ?? NO_REPLICATION;
   if (synchronousCount === 0) return undefined;
   const voters = members.filter(({ acknowledges }) => acknowledges);
   const missing = voters.flatMap(({ id }) => {
     const voter = candidates.find((candidate) => candidate.id === id);
     const answer = voter && answerOf(voter, record);
-    if (answer === undefined) return `${id} (no answer)`;
+    if (answer === undefined) return voter !== undefined && isCoveredBy(voter, own, record) ? [] : `${id} (no answer)`;
     // Timeline 0 is data from before the group, or a member that has forgotten its timeline.
     if (answer.position === undefined || (answer.position.timeline === 0 && timeline > 0)) return `${id} (no position)`;
-    return comparePositions(answer.position, position) > 0 ? `${id} (ahead)` : [];
+    return comparePositions(answer.position, own.position) > 0 ? `${id} (ahead)` : [];
   });
   if (missing.length <= synchronousCount) return undefined;
   return `acknowledged writes may exist only on ${missing.join(', ')}`;

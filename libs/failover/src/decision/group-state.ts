@@ -1,5 +1,6 @@
 /** What the decision rests on. All of it can be read from the ensemble. */
 import type { ProcessReference } from '@corral/recipes';
+import type { ReportedPosition } from '../replication/position.js';
 import type { ReplicaReport, ReplicaState, ReplicationRecord } from '../replication/replica-state.js';
 
 /** A process that can be active. */
@@ -19,10 +20,21 @@ export interface Candidate extends ProcessReference {
   readonly changedAtMs: number;
   /** The role and position of its database, if it has a life cycle. */
   readonly replication?: ReplicaState;
+  /** The last new copy that an operator has asked its process for. */
+  readonly reseed?: Reseed;
   /** How far it is behind the active, in units of the offset. Only in a status. @fractional */
   readonly lag?: number;
   /** Why its data rules out a promotion now. Only in a status. */
   readonly ineligible?: string;
+}
+
+/** A new copy of the active's data that a standby is taking, or has taken. */
+export interface Reseed {
+  /** Identifies the request. */
+  readonly token: number;
+  readonly state: 'copying' | 'copied' | 'failed';
+  readonly percent: number;
+  readonly error?: string;
 }
 
 /** What candidates tell each other. A status leaves the additions out. */
@@ -30,6 +42,8 @@ export interface CandidateReport extends Candidate {
   readonly replication?: ReplicaReport;
   /** Set by the active, because only candidates know the policy: why its loss would not lead to a failover now. Earlier releases do not set it. */
   readonly afterLoss?: { readonly obstacle?: string };
+  /** Set by the active before it follows an operator's request. From then on, deleting the request may not stop it. */
+  readonly isHandingOver?: boolean;
 }
 
 /** Why another candidate became active. */
@@ -122,6 +136,15 @@ export interface Pause {
   readonly sinceMs: number;
 }
 
+/** An operator has taken over the databases of a group. Its candidates only watch them. */
+export interface Maintenance {
+  readonly askedBy: string;
+  /** Milliseconds since 1970. */
+  readonly sinceMs: number;
+  /** Where the active was when maintenance began. */
+  readonly position?: ReportedPosition;
+}
+
 /** A place in the line for the grant that the active holds. */
 export interface Contender {
   readonly id: string;
@@ -137,6 +160,9 @@ export interface GroupState {
   readonly record: GroupRecord | 'damaged';
   readonly request?: SwitchRequest;
   readonly paused?: Pause;
+  readonly maintenance?: Maintenance;
+  /** An operator asks this standby for a new copy. */
+  readonly reseed?: { readonly id: string; readonly token: number };
 }
 
 /** The active, while it holds its grant. */

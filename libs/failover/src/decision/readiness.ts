@@ -1,6 +1,8 @@
-import type { ReplicationRecord } from '../replication/replica-state.js';
+import { NO_REPLICATION, type ReplicationRecord } from '../replication/replica-state.js';
+import { maintenanceReason } from './decide.js';
 import { whyNotReady } from './eligibility.js';
 import { activeIn, type Candidate, type CandidateReport, type GroupRecord, type GroupState } from './group-state.js';
+import { countSurvivingStandbys, whyFailoverWouldWait } from './rehearsal.js';
 
 /** Whether the group would survive the loss of its active right now. */
 export interface Readiness {
@@ -23,6 +25,8 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
   const warnings = candidates.flatMap(({ id, replication }) =>
     (replication?.condition?.warnings ?? []).map((warning) => `${id}: ${warning}`),
   );
+  if (group.maintenance !== undefined)
+    return { state: 'not-ready', reasons: [maintenanceReason(group.maintenance)], warnings };
   const activeId = activeIn(group)?.id;
   const active = candidates.find(({ id }) => id === activeId);
   if (activeId === undefined) return { state: 'not-ready', reasons: ['no candidate is active'], warnings };
@@ -30,13 +34,14 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
   const standbys = candidates.filter((candidate) => candidate !== active);
   const successor = standbys.find((each) => (each.problem ?? whyNotReady(each, group, record)) === undefined);
   const { notSynchronous, unready } = active.replication?.condition ?? {};
-  const commitsBlocked = record.replication && whyBlocked(active, standbys, record.replication);
+  const commitsBlocked =
+    (record.replication && whyBlocked(active, standbys, record.replication)) ?? active.replication?.stall;
   const obstacles = [
     paused && `automatic failover was paused by ${paused.askedBy}`,
     unready && `${active.id}: ${unready}`,
     notSynchronous && `a failover could lose writes: ${notSynchronous}`,
     successor === undefined ? whyNoSuccessor(standbys, group, record) : active.afterLoss?.obstacle,
-    ...(successor && record.replication ? whyNoWrites(active, standbys, record.replication) : []),
+    ...(successor ? whyNoWrites(active, group, record) : []),
   ].filter((reason) => reason !== undefined);
   const silent = [active, ...standbys].filter((each) => !hasEvidence(each, each === active));
   const reasons =
@@ -64,9 +69,9 @@ function whyNoSuccessor(standbys: readonly Candidate[], group: GroupState, recor
 /** The members that may acknowledge the active's writes, each with the reason why it does not now. */
 function votersOf(
   active: Candidate,
-  standbys: readonly Candidate[],
+  standbys: readonly CandidateReport[],
   { members }: ReplicationRecord,
-): { readonly candidate: Candidate | undefined; readonly absence: string | undefined }[] {
+): { readonly candidate: CandidateReport | undefined; readonly absence: string | undefined }[] {
   return members
     .filter(({ acknowledges, id }) => acknowledges && id !== active.id)
     .map(({ id }) => {
@@ -88,30 +93,35 @@ function whyBlocked(active: Candidate, standbys: readonly Candidate[], record: R
 }
 
 /** Why writes would not resume, although a standby could be promoted. */
-function whyNoWrites(active: Candidate, standbys: readonly Candidate[], record: ReplicationRecord): string[] {
-  const { synchronousCount } = record;
+function whyNoWrites(active: Candidate, group: GroupState, record: GroupRecord): string[] {
+  const replication = record.replication ?? NO_REPLICATION;
+  const { synchronousCount } = replication;
+  const standbys = group.candidates.filter((candidate) => candidate !== active);
   // Any of them may turn out to be the most advanced.
-  const unready = standbys.flatMap(({ id, replication }) => {
-    const reason = replication?.outdatedRecord ?? replication?.condition?.unready;
+  const unready = standbys.flatMap(({ id, replication: report }) => {
+    const reason = report?.outdatedRecord ?? report?.condition?.unready;
     return reason === undefined ? [] : `${id}: ${reason}`;
   });
-  if (synchronousCount === 0) return unready;
-  const voters = votersOf(active, standbys, record);
-  const absences = voters.flatMap(({ absence }) => absence ?? []);
-  // One that cannot be promoted counts like an absent one if it alone has the last write.
-  const passive = voters.flatMap(({ absence, candidate }) => {
-    const reason = candidate?.replication?.neverPromote === true ? 'it is never promoted' : candidate?.problem;
-    return absence !== undefined || reason === undefined ? [] : `${candidate?.id ?? ''}: ${reason}`;
-  });
-  if (absences.length + passive.length >= synchronousCount)
-    return [
-      ...unready,
-      `the last writes may be only on a standby that cannot take over; ${[...absences, ...passive].join('; ')}`,
-    ];
-  const left = voters.length - absences.length - 1;
-  if (left >= synchronousCount) return unready;
+  // A standby that is cut off would answer, but nothing shows that it could replicate from the next primary.
+  const candidates = group.candidates.filter(({ replication: report }) => report?.isCutOff !== true);
+  const obstacle = whyFailoverWouldWait({ ...group, candidates }, record);
+  if (obstacle !== undefined) return [...unready, explainObstacle(obstacle, votersOf(active, standbys, replication))];
+  const left = countSurvivingStandbys({ ...group, candidates }, record);
+  if (left >= synchronousCount || standbys.every((each) => each.replication?.abilities?.continuesAlone)) return unready;
   return [
     ...unready,
     `commits would wait after a failover: each requires ${synchronousCount} of the standbys, and ${left} would be left`,
   ];
+}
+
+/** The decision's own reason describes a failover that has not happened, so an operator is told about the standbys that cause it instead. */
+function explainObstacle(obstacle: string, voters: ReturnType<typeof votersOf>): string {
+  const causes = voters.flatMap(({ absence, candidate }) => {
+    if (candidate === undefined || absence !== undefined) return absence ?? [];
+    const { id, problem, replication } = candidate;
+    const reason = replication?.neverPromote === true ? 'it is never promoted' : (problem ?? replication?.stall);
+    return reason === undefined ? [] : `${id}: ${reason}`;
+  });
+  if (causes.length === 0) return `a failover would wait: ${obstacle}`;
+  return `the last writes may be only on a standby that cannot take over; ${causes.join('; ')}`;
 }

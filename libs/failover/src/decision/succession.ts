@@ -1,5 +1,6 @@
 import { comparePositions } from '../replication/position.js';
-import { answerOf, hasData, whyUnsafe } from './eligibility.js';
+import { reservationIn } from '../replication/replica-state.js';
+import { answerOf, hasData, isCoveredBy, isEmptyBesideData, whyUnsafe } from './eligibility.js';
 import type { Candidate, GroupRecord, GroupState, SwitchRequest } from './group-state.js';
 
 /** The next active of a group in which positions decide, or why there is none yet. */
@@ -18,6 +19,8 @@ export function replicatedSuccessor(
   const mayLoseData = (candidate: Candidate): boolean =>
     request?.acceptDataLoss === true &&
     isForced(candidate) &&
+    // Accepting the loss of some writes is not accepting the loss of the whole database, so an empty server has to be named.
+    (candidate.id === request.to || !isEmptyBesideData(candidate, candidates)) &&
     candidate.replication?.neverPromote !== true &&
     (candidate.replication === undefined || answerOf(candidate, record) !== undefined);
   const eligible = candidates.filter(
@@ -31,18 +34,28 @@ export function replicatedSuccessor(
   const begun = eligible.find(({ id }) => id === begunId);
   if (begun !== undefined) return begun;
 
+  // A standby that is slow to replay is not worth waiting for if an eligible one has all that it received, unless an operator has named it.
+  const isNeedless = (slow: Candidate): boolean =>
+    slow.id !== named &&
+    eligible.some((each) => {
+      const answer = answerOf(each, record);
+      return answer !== undefined && isCoveredBy(slow, answer, record);
+    });
   const awaited = candidates.filter(
     (each) =>
       each.replication !== undefined &&
       each.replication.isForeign !== true &&
       each.problem === undefined &&
-      answerOf(each, record) === undefined,
+      answerOf(each, record) === undefined &&
+      !isNeedless(each),
   );
   // The old active's final position makes the other answers unnecessary for a candidate that has reached it.
   const final = record.replication?.demoted?.position;
   const target = eligible.find(({ id }) => id === named);
   const hasAll = final !== undefined && comparePositions(target?.replication?.position, final) >= 0;
   if (target !== undefined && (hasAll || mayLoseData(target) || target.replication === undefined)) return target;
+  if (awaited.length > 0 && reservationIn(record.replication) !== undefined)
+    return `waiting for ${lastActive?.id ?? 'the last active'} to adopt the primary that was left running`;
   if (awaited.length > 0) return `waiting for the position of ${awaited.map(({ id }) => id).join(', ')}`;
 
   // As without positions: an active that has stepped down comes last among equals, one that has crashed comes first.

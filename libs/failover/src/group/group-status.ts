@@ -5,11 +5,15 @@ import {
   activeIn,
   type Candidate,
   type CandidateReport,
+  type GroupRecord,
+  type GroupState,
+  type Maintenance,
   type Pause,
   type Transition,
 } from '../decision/group-state.js';
 import { type Readiness, readinessOf } from '../decision/readiness.js';
 import { NEW_GROUP } from '../decision/transitions.js';
+import { type ReplicationRecord, reservationIn } from '../replication/replica-state.js';
 import { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
 
@@ -45,6 +49,8 @@ export interface GroupStatus {
   readonly transitions: readonly Transition[];
   /** Set while automatic failover is paused. */
   readonly paused?: Pause;
+  /** Set in maintenance mode. The active is then the only database that runs as a primary, and keeps the last active's token. */
+  readonly maintenance?: Maintenance;
   /** Set once a candidate with a life cycle was promoted. */
   readonly replication?: ReplicationStatus;
   /** Absent only in the answer of a platform of an earlier release, which means unknown. */
@@ -54,20 +60,22 @@ export interface GroupStatus {
 }
 
 export function statusOf(group: string, { isStale, state }: GroupView): GroupStatus {
-  const { paused } = state;
+  const { maintenance, paused } = state;
   const record = state.record === 'damaged' ? NEW_GROUP : state.record;
-  const active = activeIn(state);
-  const candidates = state.candidates.map(publicPartOf).map((candidate): Candidate => {
+  const active = activeIn(state) ?? primaryInMaintenance(state, record);
+  const candidates = state.candidates.map((report): Candidate => {
+    const candidate = publicPartOf(report);
     if (candidate.id === active?.id) return candidate;
-    const lag = lagOf(candidate, state, record);
-    const ineligible = (active === undefined ? whyUnsafe : whyNotReady)(candidate, state, record);
+    const lag = lagOf(report, state, record);
+    const whyIneligible = active === undefined && maintenance === undefined ? whyUnsafe : whyNotReady;
+    const ineligible = whyIneligible(report, state, record);
     return { ...candidate, ...(lag !== undefined && { lag }), ...(ineligible !== undefined && { ineligible }) };
   });
   const replication = record.replication && {
     timeline: record.replication.timeline,
     synchronousCount: record.replication.synchronousCount,
     members: record.replication.members.map(({ id }) => id),
-    isFailsafe: record.replication.isFailsafe === true && record.replication.demoted === undefined,
+    isFailsafe: mayServeWithoutGrant(record.replication, state),
   };
   const { transitions } = record;
   return {
@@ -76,15 +84,42 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
     candidates,
     transitions,
     ...(paused && { paused }),
+    ...(maintenance && { maintenance }),
     ...(replication && { replication }),
     readiness: readinessOf(state, record, isStale),
     stale: isStale,
   };
 }
 
-function publicPartOf({ afterLoss: _afterLoss, replication, ...candidate }: CandidateReport): Candidate {
+/** No candidate holds the grant in maintenance mode. Clients then follow the database that runs as the primary, if exactly one does. */
+function primaryInMaintenance(
+  { candidates, maintenance }: GroupState,
+  { lastActive }: GroupRecord,
+): Active | undefined {
+  const [primary, other] = candidates.filter(({ replication }) => replication?.role === 'primary');
+  if (maintenance === undefined || primary === undefined || other !== undefined) return undefined;
+  const sinceMs = primary.id === lastActive?.id ? lastActive.sinceMs : primary.changedAtMs;
+  return { id: primary.id, address: primary.address, token: lastActive?.token ?? 0, sinceMs };
+}
+
+function mayServeWithoutGrant(record: ReplicationRecord, { maintenance }: GroupState): boolean {
+  if (maintenance !== undefined || reservationIn(record) !== undefined) return true;
+  return (record.isFailsafe === true || record.mayOutlastGrant === true) && record.demoted === undefined;
+}
+
+function publicPartOf(report: CandidateReport): Candidate {
+  const { afterLoss: _afterLoss, isHandingOver: _isHandingOver, replication, ...candidate } = report;
   if (replication === undefined) return candidate;
-  const { condition, mark: _mark, ...state } = replication;
+  const {
+    abilities: _abilities,
+    condition,
+    isCutOff: _isCutOff,
+    mark: _mark,
+    received: _received,
+    stall: _stall,
+    watched: _watched,
+    ...state
+  } = replication;
   const { notes: _notes, ...observed } = condition ?? {};
   return { ...candidate, replication: { ...state, ...(condition && { condition: observed }) } };
 }

@@ -6,7 +6,7 @@ import { encodeRecord, type NewerRecordError, newerRecordError } from '@corral/p
 import type { Contender, GroupRecord, GroupState } from '../decision/group-state.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import type { Layout } from './layout.js';
-import { readCandidate, readPause, readRecord, readRequest } from './znode-data.js';
+import { readCandidate, readMaintenance, readPause, readRecord, readRequest } from './znode-data.js';
 import { covers, EVACUATED } from './evacuated.js';
 
 /** The znodes of a group, kept current. The last known state remains while the ensemble is not reachable. */
@@ -82,10 +82,12 @@ export class GroupView {
   }
 
   get state(): GroupState {
-    const { candidates, election, pause, record, request } = this.#layout;
+    const { candidates, election, maintenance, pause, record, request, reseed } = this.#layout;
     const cache = this.#cache;
     const requestZnode = cache.get(request);
+    const reseedZnode = cache.get(reseed);
     const pauseZnode = cache.get(pause);
+    const maintenanceZnode = cache.get(maintenance);
     return {
       candidates: cache.children(candidates).flatMap((id) => {
         const znode = cache.get(`${candidates}/${id}`);
@@ -102,7 +104,9 @@ export class GroupView {
         .sort((a, b) => a.token - b.token),
       record: this.#lastRecord ?? (cache.get(record) === undefined ? NEW_GROUP : 'damaged'),
       request: requestZnode && readRequest(requestZnode),
+      reseed: reseedZnode && { id: reseedZnode.data.toString('utf8'), token: reseedZnode.stat.czxid },
       paused: pauseZnode && readPause(pauseZnode),
+      maintenance: maintenanceZnode && readMaintenance(maintenanceZnode),
     };
   }
 
@@ -115,6 +119,19 @@ export class GroupView {
     await new Promise<void>((resolve) => this.#client.lifetime.timers.defer(resolve));
     await this.#client.exists(group, { signal });
     await unlessAborted(this.#cache.caughtUp(record), signal);
+  }
+
+  /** Resolves when the group is known to be in a wanted state. @throws the signal's reason */
+  until(isWanted: (state: GroupState) => boolean, signal: AbortSignal | undefined): Promise<void> {
+    let stop = (): void => undefined;
+    const found = new Promise<void>((resolve) => {
+      const look = (): void => {
+        if (!this.isStale && isWanted(this.state)) resolve();
+      };
+      stop = this.onChange(look);
+      look();
+    });
+    return unlessAborted(found, signal).finally(() => stop());
   }
 
   /**

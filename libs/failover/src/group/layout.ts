@@ -22,6 +22,16 @@ export class Layout {
     return `${this.group}/pause`;
   }
 
+  /** Exists while the group is in maintenance mode. */
+  get maintenance(): string {
+    return `${this.group}/maintenance`;
+  }
+
+  /** An ephemeral of the operator who asks a standby for a new copy. It holds the standby's id. */
+  get reseed(): string {
+    return `${this.group}/reseed`;
+  }
+
   /** Below it, a marker for each evacuated host. */
   get evacuated(): string {
     return `${this.group}/evacuated`;

@@ -2,9 +2,16 @@
 import type { Znode } from '@corral/client';
 import { decodeRecord } from '@corral/primitives';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
-import type { Candidate, CandidateReport, GroupRecord, Pause, SwitchRequest } from '../decision/group-state.js';
+import type {
+  Candidate,
+  CandidateReport,
+  GroupRecord,
+  Maintenance,
+  Pause,
+  SwitchRequest,
+} from '../decision/group-state.js';
 import { isPosition } from '../replication/position.js';
-import type { ReplicationRecord } from '../replication/replica-state.js';
+import type { ReplicationRecord, Reservation } from '../replication/replica-state.js';
 
 /** What a candidate says about itself. */
 export type CandidateData = Omit<CandidateReport, 'id' | 'changedAtMs' | 'lag' | 'ineligible'> &
@@ -14,7 +21,8 @@ export function readCandidate(id: string, { data, stat }: Znode): CandidateRepor
   const json = parse<Partial<CandidateData>>(data);
   if (typeof json?.priority !== 'number') return undefined;
   const { changedAtMs = stat.mtimeMs, problem, ...rest } = json;
-  if (![json.replication?.position, json.replication?.activePosition].every(isPositionOrAbsent)) return undefined;
+  const { activePosition, position, received } = json.replication ?? {};
+  if (![position, activePosition, received?.position].every(isPositionOrAbsent)) return undefined;
   const hasProblem = problem !== undefined && problem !== NEVER_PROMOTE;
   return { ...rest, ...(hasProblem && { problem }), id, priority: json.priority, changedAtMs };
 }
@@ -35,6 +43,8 @@ function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefi
   const {
     begun = [],
     demoted,
+    floor,
+    reservation,
     history = [],
     known = [],
     members,
@@ -51,7 +61,8 @@ function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefi
     history.every(isPosition) &&
     Array.isArray(members) &&
     members.every((member: { id?: unknown } | null) => typeof member?.id === 'string') &&
-    isPositionOrAbsent(demoted?.position)
+    [demoted?.position, floor].every(isPositionOrAbsent) &&
+    (reservation === undefined || isPosition((reservation as Partial<Reservation> | null)?.position))
   );
 }
 
@@ -59,6 +70,12 @@ function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefi
 export function readPause({ data, stat }: Znode): Pause {
   const askedBy = parse<Partial<Pause>>(data)?.askedBy;
   return { askedBy: typeof askedBy === 'string' ? askedBy : 'an operator', sinceMs: stat.ctimeMs };
+}
+
+/** As with a pause, the znode's existence is what counts. */
+export function readMaintenance(znode: Znode): Maintenance {
+  const position = parse<Partial<Maintenance>>(znode.data)?.position;
+  return { ...readPause(znode), ...(isPosition(position) && { position }) };
 }
 
 export function readRequest({ data }: Znode): SwitchRequest | undefined {

@@ -6,6 +6,11 @@ import type { ReplicationRecord } from './replica-state.js';
 /** How many timelines a record remembers. */
 export const TIMELINES_MAX = 100;
 
+/** A major upgrade gives a database a new system identifier, so this may be the only current copy of the data. */
+const OTHER_SYSTEM =
+  'it holds another database system than the group has recorded. If it is the upgraded database, promote it with switch --force --accept-data-loss --to ID; ' +
+  'if it is not needed, empty it to get a new copy';
+
 /** `conflicting`: the record has given the same number to another promotion. */
 export type Standing = 'known' | 'unknown' | 'conflicting';
 
@@ -45,8 +50,7 @@ export function claimOf(
   const position = reported(holding);
   if (record === undefined || record.timeline === 0) return { position };
   const { history, system, timeline } = holding;
-  if (system !== undefined && system !== (record.system ?? system))
-    return { stray: 'it is a copy of another database; move its data away to get a new copy' };
+  if (system !== undefined && system !== (record.system ?? system)) return { stray: OTHER_SYSTEM };
   if (holding.hasLostData === true) return {};
   const stray = `it is on timeline ${timeline}, which the group did not begin`;
   const outdated = `it is on timeline ${timeline}, which the record does not know`;

@@ -16,6 +16,8 @@ export interface Standbys {
   /** How many of `acknowledging` must have a write before the primary acknowledges it. 0 means asynchronous replication. */
   readonly synchronousCount: number;
   readonly acknowledging: readonly string[];
+  /** The group has recorded that the primary continues alone, so commits must wait for no standby, not even one that it had before its adoption. */
+  readonly isAlone?: boolean;
 }
 
 export interface Promotion {
@@ -35,10 +37,40 @@ export interface Promotion {
  */
 export type Holdings = (Position & Lineage) | 'unknown' | 'complete';
 
+/**
+ * The work that waits inside a database at the moment of an inspection. Each field is present only while something waits for that resource, and holds
+ * the offset up to which the resource has finished its work. Waiting is normal, so a field counts as a stall only if every inspection reports it and
+ * its offset does not grow. A driver must leave out what waits for anything else, such as a lock, a client or a checkpoint.
+ */
+export interface Waiting {
+  /** A write waits for the local disk. The offset is the end of what is durable there. */
+  readonly storage?: bigint;
+  /** On a primary: a commit waits because too few standbys have received it. The offset is the end of what enough of them have received. */
+  readonly standbys?: bigint;
+  /** On a standby: it has received data that it has not applied, and `detach` could not remove the cause. The offset is the end of what it has applied. */
+  readonly replay?: bigint;
+}
+
 /** `system` and `history` are read once, after a promotion. */
 export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
   readonly position?: Position;
   /** Whether a standby receives data from the active. Default: true. */
+  readonly isStreaming?: boolean;
+  /** Without it, a database that answers inspections counts as making progress. */
+  readonly waiting?: Waiting;
+  /**
+   * On a primary whose life cycle has `commitsRequireStandbys`: for each connected standby that counts for a commit, by id, a value that changes whenever
+   * that standby has sent a message. It must change every second or so, also while nothing is written. It is absent unless the last `setStandbys` is in force.
+   */
+  readonly standbyReplies?: Readonly<Record<string, string>>;
+}
+
+/** What `observe` has found. */
+export interface Observation extends Pick<Lineage, 'system' | 'history'> {
+  readonly state: 'primary' | 'standby' | 'stopped' | 'empty';
+  /** The end of its data, including what it has received and not replayed. It is absent if the database cannot tell without being changed. */
+  readonly position?: Position;
+  /** Whether a standby receives data from a primary. */
   readonly isStreaming?: boolean;
 }
 
@@ -97,17 +129,28 @@ export interface Lifecycle {
   origin?(signal: AbortSignal): Promise<'primary' | 'standby' | 'empty'>;
   /**
    * The position of a database that is running as a primary, without changing it. In a group that has never had an active, such a primary keeps
-   * running, and `promote` gets `isResumed`. In another group it is asked only until the candidate has been a member, and the primary is left alone.
+   * running, and `promote` gets `isResumed`. So does one that `letGo` has left running. Otherwise it is asked only until the candidate has been a
+   * member, and the primary is left alone.
    */
   adopt?(signal: AbortSignal): Promise<(Position & Lineage) | undefined>;
   /** Makes the database the primary. The candidate is announced as active only after this resolves. */
   promote(promotion: Promotion, signal: AbortSignal): Promise<unknown>;
   /** Resolves when the database accepts no writes; does nothing on a standby. If `isGraceful`, the standbys receive its last writes first. */
   demote(demotion: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<unknown>;
-  /** Stops accepting data from any primary until the next `follow`, then reads the position. Without it, priority alone decides. */
-  detach?(signal: AbortSignal): Promise<Holdings>;
+  /**
+   * Stops accepting data from any primary until the next `follow`, then reads the position. Without it, priority alone decides.
+   *
+   * A database that has to replay before it knows its position may call `onReceived` earlier, so that the others need not wait for it. The call promises
+   * that the database acknowledges nothing more, that it has never acknowledged anything beyond `offset`, and that it holds all data up to there.
+   */
+  detach?(signal: AbortSignal, onReceived?: (offset: bigint) => void): Promise<Holdings>;
   /** Runs before `follow`: sets aside data that the active does not have, and copies what replication cannot deliver. */
   rejoin?(active: Upstream, signal: AbortSignal): Promise<unknown>;
+  /**
+   * Replaces the data with a new copy of the active's, at an operator's request. It must delete nothing unless the copy can begin. Until the copy is
+   * whole, `detach` must report `unknown`. `rejoin` and `follow` run afterwards.
+   */
+  reseed?(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<unknown>;
   /** Starts replicating from the active. */
   follow?(active: Upstream, signal: AbortSignal): Promise<unknown>;
   /** Rejects if the database is down or not in this role. A primary is then replaced at once. */
@@ -116,6 +159,19 @@ export interface Lifecycle {
   setStandbys?(standbys: Standbys, signal: AbortSignal): Promise<unknown>;
   /** Runs every second on a primary and on a standby that follows one: compares the database with what it should be, and repairs what it can. */
   maintain?(duty: Duty, signal: AbortSignal): Promise<Condition>;
+  /**
+   * Ends all management of the database, and leaves it running as it is: for maintenance mode, or for a restart of this process. Later steps must
+   * assume nothing about the database. On a primary that is left for a restart, `demoteAfterMs` is set: unless the next process has adopted or demoted
+   * the database by then, a watchdog must demote it. Requires `adopt`.
+   */
+  letGo?(terms: { readonly demoteAfterMs?: number }): Promise<unknown>;
+  /** Runs every second in maintenance mode, and changes nothing. Maintenance mode requires it and `letGo`. */
+  observe?(signal: AbortSignal): Promise<Observation>;
+  /**
+   * Whether the database itself refuses to acknowledge a write that too few of its `Standbys` have. Such a primary keeps running without the ensemble
+   * for as long as `inspect` reports fresh `standbyReplies`.
+   */
+  readonly commitsRequireStandbys?: boolean;
   readonly memory?: TimelineMemory;
   /** The database may remain primary for this long from now. Feed a watchdog with it, which demotes the database if this process stalls. */
   renewLease?(remainingMs: number): void;
@@ -157,6 +213,11 @@ export interface ReplicationOptions {
   readonly promoteTimeoutMs?: number;
   /** A standby that is absent, or whose database is down, for this long no longer has to answer in a failover. Default: 60,000. */
   readonly dropAfterMs?: number;
+  /**
+   * When commits have waited this long for a standby, the primary continues without one, and no standby is promoted until one has caught up again.
+   * Requires a `synchronousCount` of 1. Default: commits wait.
+   */
+  readonly continueAloneAfterMs?: number;
   /** Keeps the primary writable while the ensemble is unreachable and every other candidate confirms it. */
   readonly failsafe?: Failsafe;
 }

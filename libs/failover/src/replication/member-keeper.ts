@@ -1,8 +1,10 @@
 import type { Fence } from '@corral/client';
+import { LonePrimary } from './lone-primary.js';
 import {
   haveReached,
   isAttached,
   isSameMembership,
+  memberOf,
   type Primary,
   standbysOf,
   wantedMembership,
@@ -10,7 +12,7 @@ import {
 } from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
-import { knowing, type Member, type Membership } from './replica-state.js';
+import { knowing, type Membership } from './replica-state.js';
 
 /**
  * Admits and drops the standbys of a primary. A standby is recorded before the database may count it. It leaves the record only after the database has
@@ -22,23 +24,24 @@ export class MemberKeeper {
   readonly #absentSinceMs = new Map<string, number>();
   #applied: { readonly membership: Membership; barrier?: ReportedPosition } | undefined;
   #possible: Membership;
+  #alone: LonePrimary | undefined;
   /** Below the configured count only on an adopted primary, whose commits must not wait for standbys that have not joined yet. It never falls. */
   #synchronousCount: number;
 
   constructor(context: ReplicaContext, primary: Primary, recorded: Membership, isAdopted: boolean) {
-    this.#synchronousCount = isAdopted ? 0 : primary.synchronousCount;
+    this.#synchronousCount = Math.min(primary.synchronousCount, isAdopted ? recorded.synchronousCount : Infinity);
     this.#context = context;
     this.#primary = primary;
     this.#possible = recorded;
   }
 
-  /** Everyone who may be in the record, even if the outcome of a write is unknown. */
-  get possibleMembers(): readonly Member[] {
-    return this.#possible.members;
+  /** Everyone who may be in the record, and the lowest count that it may have, even if the outcome of a write is unknown. */
+  get possible(): Membership {
+    return this.#possible;
   }
 
-  /** Takes the next step, if there is one. */
-  async step(fence: Fence, signal: AbortSignal): Promise<void> {
+  /** Takes the next step, if there is one. `withoutStandbysMs`: how long commits have waited for standbys in vain. */
+  async step(fence: Fence, withoutStandbysMs: number, signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { view } = context;
     const { candidates, record } = view.state;
@@ -55,7 +58,20 @@ export class MemberKeeper {
       if (isWritten) this.#possible = membership;
       await view.refresh({ signal });
     };
-    const { timeline } = this.#primary;
+    const { id: activeId, timeline } = this.#primary;
+    const { continueAloneAfterMs, traits } = context.replication;
+    if (continueAloneAfterMs !== undefined && recorded.synchronousCount === 0 && recorded.members.length === 1) {
+      this.#applied = undefined;
+      this.#synchronousCount = this.#primary.synchronousCount;
+      const protectedAgain = await (this.#alone ??= new LonePrimary(context, this.#primary)).step(recorded, signal);
+      return protectedAgain && write(protectedAgain);
+    }
+    this.#alone = undefined;
+    if (withoutStandbysMs >= (continueAloneAfterMs ?? Infinity)) {
+      // The standbys leave the record first, so that none is promoted once the database has acknowledged a write without them.
+      context.log('warn', 'continuing without a standby: writes are unprotected', {});
+      return write({ synchronousCount: 0, members: [memberOf(activeId, traits)] });
+    }
     const streaming = candidates.filter(
       ({ replication }) =>
         replication?.role === 'standby' && replication.joined === timeline && replication.acknowledges,

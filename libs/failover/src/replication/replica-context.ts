@@ -6,9 +6,9 @@ import type { GroupView } from '../group/group-view.js';
 import { messageOf } from '../message-of.js';
 import type { CandidateSettings, ReplicationSettings } from '../options.js';
 import type { Condition, Inspection, Lifecycle, Peer } from './lifecycle.js';
-import { NO_REPLICATION, type ReplicaReport, type ReplicationRecord } from './replica-state.js';
+import { NO_REPLICATION, type ReplicaReport, type ReplicaTraits, type ReplicationRecord } from './replica-state.js';
 
-export type ReplicaProgress = Omit<ReplicaReport, 'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress'>;
+export type ReplicaProgress = Omit<ReplicaReport, keyof ReplicaTraits>;
 
 /** Shared by the primary's and the standby's side of a candidate with a life cycle. */
 export class ReplicaContext {
@@ -62,6 +62,11 @@ export class ReplicaContext {
   get recorded(): ReplicationRecord | undefined {
     const { record } = this.view.state;
     return record === 'damaged' ? undefined : record.replication;
+  }
+
+  /** Whether this candidate is to leave its database to an operator. */
+  get isInMaintenance(): boolean {
+    return this.view.state.maintenance !== undefined && this.replication.traits.abilities?.canWatch === true;
   }
 
   /** Has the life cycle examine and repair the database. A database that cannot be examined is not ready. */

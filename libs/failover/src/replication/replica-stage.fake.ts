@@ -21,6 +21,7 @@ const BASE = 2n ** 62n;
 export class FakeNode {
   log: number[] = [];
   timeline = 0;
+  system = 'first';
   history: Position[] = [];
   mark: TimelineMark | undefined;
   isStray = false;
@@ -40,6 +41,14 @@ export class FakeNode {
   promisedUntilMs = 0;
   /** How long its answer to a failsafe request travels. */
   answerMs = 10;
+  /** It answers inspections, but writes nothing. */
+  isDiskHung = false;
+  /** Its writes take effect only at every tenth tick. */
+  isDiskSlow = false;
+  /** While set, it receives and acknowledges writes, but has replayed only this many, and `detach` does not end. */
+  stuckAt: number | undefined;
+  /** The length of its log when it last acknowledged a write. */
+  committed = 0;
   promoteMs = 20;
   promoteError: string | undefined;
   client!: Client;
@@ -52,7 +61,8 @@ export class FakeNode {
   ) {}
 }
 
-const copyOf = ({ history, log, timeline }: FakeNode) => ({
+const copyOf = ({ history, log, system, timeline }: FakeNode) => ({
+  system,
   history,
   log: [...log],
   timeline,
@@ -72,6 +82,8 @@ export interface StageOptions {
   readonly hasWatchdog?: boolean;
   /** Whether the databases know their histories, remember their timelines and can be adopted. */
   readonly hasLineage?: boolean;
+  /** Whether the databases report the replies of their standbys, and can be left running and observed. Requires `hasLineage`. */
+  readonly canOutlast?: boolean;
   /** Breaks a rule on purpose, to show that the judge notices. */
   readonly sabotage?: 'detach keeps replicating' | 'promises are assumed';
 }
@@ -150,6 +162,23 @@ export class ReplicaStage {
     void node.group.serve({ signal: node.stopping.signal });
   }
 
+  /** Ends the node's process as before an upgrade, and resolves with whether it has left the database running. */
+  async leave(id: string): Promise<boolean> {
+    const node = this.node(id);
+    const { group, stopping } = node;
+    let isLeft = false;
+    void group
+      .prepareRestart()
+      .then(
+        () => (isLeft = true),
+        () => undefined,
+      )
+      .finally(() => stopping.abort());
+    await this.pass(300);
+    this.killProcess(id);
+    return isLeft;
+  }
+
   /** The database goes on without its candidate. */
   killProcess(id: string): void {
     this.ensemble.suspend(this.node(id).client);
@@ -187,7 +216,8 @@ export class ReplicaStage {
       for (const node of this.nodes.values()) {
         if (this.options.hasWatchdog === true && this.ensemble.timers.nowMs() >= node.leaseUntilMs)
           node.isPrimary = false;
-        if (node.isPrimary && node.isUp) this.#write(node);
+        const isWaiting = node.isDiskHung || (node.isDiskSlow && passedMs % (10 * TICK_MS) !== 0);
+        if (node.isPrimary && node.isUp && !isWaiting) this.#write(node);
       }
     }
   }
@@ -202,11 +232,12 @@ export class ReplicaStage {
   #write(primary: FakeNode): void {
     const write = this.#nextWrite++;
     primary.log.push(write);
-    const followers = this.#followersOf(primary);
+    const followers = this.#followersOf(primary).filter(({ isDiskHung }) => !isDiskHung);
     for (const follower of followers) Object.assign(follower, copyOf(primary));
     const { acknowledging, synchronousCount } = primary.standbys;
     if (followers.filter(({ id }) => acknowledging.includes(id)).length < synchronousCount) return;
     this.acknowledged.push(write);
+    primary.committed = primary.log.length;
     if (primary.timeline < this.#latest.timeline)
       this.violations.push(`${primary.id} acknowledged a write beside ${this.#latest.id}`);
     else this.#latest = { timeline: primary.timeline, id: primary.id };
@@ -223,7 +254,13 @@ export class ReplicaStage {
     const hasLineage = this.options.hasLineage === true;
     const lineage = () =>
       hasLineage
-        ? { history: node.history, isStray: node.isStray, hasLostData: node.hasLostData, canResume: node.canResume }
+        ? {
+            system: node.system,
+            history: node.history,
+            isStray: node.isStray,
+            hasLostData: node.hasLostData,
+            canResume: node.canResume,
+          }
         : {};
     const withLineage: Partial<Lifecycle> = {
       origin: async () => (node.timeline === 0 ? 'empty' : node.isPrimary || node.canResume ? 'primary' : 'standby'),
@@ -239,7 +276,25 @@ export class ReplicaStage {
         Object.assign(node, isDiverged ? copyOf(primary) : { canResume: false });
       },
     };
+    const isStreaming = (): boolean =>
+      [...this.nodes.values()].some((other) => this.#followersOf(other).includes(node));
+    const outlasting: Partial<Lifecycle> = {
+      commitsRequireStandbys: true,
+      reseed: async ({ id }, onProgress, signal) => {
+        await step(signal, { log: [], timeline: 0, upstream: undefined });
+        onProgress(50);
+        await step(signal, copyOf(this.node(id)), 1000);
+      },
+      letGo: async ({ demoteAfterMs = Infinity }) =>
+        void (node.leaseUntilMs = this.ensemble.timers.nowMs() + demoteAfterMs),
+      observe: async () => {
+        if (node.timeline === 0) return { state: 'empty' };
+        const state = !node.isUp ? 'stopped' : node.isPrimary ? 'primary' : 'standby';
+        return { state, position: position(), system: node.system, history: node.history, isStreaming: isStreaming() };
+      },
+    };
     return {
+      ...(this.options.canOutlast === true && outlasting),
       ...(hasLineage && withLineage),
       promote: async ({ isResumed, standbys, timeline }, signal) => {
         if (node.promoteError !== undefined) throw new Error(node.promoteError);
@@ -251,19 +306,30 @@ export class ReplicaStage {
         if (node.isPrimary)
           Object.assign(node, { isPrimary: false, canResume: isGraceful, demotions: node.demotions + 1 });
       },
-      detach: async (signal) => {
+      detach: async (signal, onReceived) => {
         await step(signal, this.options.sabotage === 'detach keeps replicating' ? {} : { upstream: undefined });
+        onReceived?.(position().offset);
+        while (node.stuckAt !== undefined || node.isDiskHung) await step(signal, {}, TICK_MS);
         return node.timeline === 0 && node.log.length === 0 ? 'unknown' : { ...position(), ...lineage() };
       },
       follow: ({ id, timeline }, signal) => step(signal, { upstream: `${id} ${timeline ?? 0}` }),
       setStandbys: (standbys, signal) => step(signal, { standbys }),
       inspect: async (role) => {
         if (!node.isUp || node.isPrimary !== (role === 'primary')) throw new Error(`the database is no ${role}`);
-        const isStreaming = [...this.nodes.values()].some((other) => this.#followersOf(other).includes(node));
         return {
           position: node.timeline === 0 ? undefined : position(),
-          isStreaming,
-          ...(hasLineage && { history: node.history }),
+          isStreaming: isStreaming(),
+          waiting: {
+            storage: node.isDiskHung || node.isDiskSlow ? position().offset : undefined,
+            standbys: node.isPrimary && node.committed < node.log.length ? BigInt(node.committed) : undefined,
+            replay: node.stuckAt === undefined ? undefined : BigInt(node.stuckAt),
+          },
+          ...(hasLineage && { system: node.system, history: node.history }),
+          standbyReplies: Object.fromEntries(
+            this.#followersOf(node)
+              .filter(({ id }) => node.standbys.acknowledging.includes(id))
+              .map(({ id }) => [id, String(this.ensemble.timers.nowMs())]),
+          ),
         };
       },
       renewLease: (remainingMs) => void (node.leaseUntilMs = this.ensemble.timers.nowMs() + remainingMs),

@@ -1,4 +1,4 @@
-import type { Condition } from './lifecycle.js';
+import type { Condition, Observation } from './lifecycle.js';
 import type { TimelineMark } from './lineage.js';
 import type { ReportedPosition } from './position.js';
 
@@ -17,7 +17,7 @@ export interface ReplicaState {
   readonly isComplete?: boolean;
   /** The last position that it saw the active report. */
   readonly activePosition?: ReportedPosition;
-  /** It has lost its grant, and is still primary in failsafe mode. */
+  /** It has no grant, but is still the primary: after an outage of the ensemble, a restart of its agent, or maintenance. */
   readonly isHeldOver?: boolean;
   /** It is a standby of a primary that has not joined this new group. */
   readonly isForeign?: boolean;
@@ -43,6 +43,44 @@ export interface ReplicaState {
 export interface ReplicaReport extends ReplicaState {
   /** The last timeline that the group gave it. */
   readonly mark?: TimelineMark;
+  /** Why its database makes no progress, although it answers. On a primary, this means that commits are blocked. */
+  readonly stall?: string;
+  /** It receives nothing from the active, but its own database answers, so it would take part in a failover. */
+  readonly isCutOff?: boolean;
+  /** It accepts nothing more from the active with this token, and has acknowledged nothing beyond this position. Its replay may still be running. */
+  readonly received?: { readonly token: number; readonly position: ReportedPosition };
+  /** Set while it only watches its database, in maintenance mode. */
+  readonly watched?: WatchedDatabase;
+  /** Absent in the reports of release 263d0b71 and earlier, which can do none of this. */
+  readonly abilities?: {
+    readonly honorsReservations: boolean;
+    readonly canWatch: boolean;
+    readonly canReseed: boolean;
+    readonly continuesAlone: boolean;
+  };
+}
+
+/** The part of a candidate's report that never changes. */
+export type ReplicaTraits = Pick<
+  ReplicaReport,
+  'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress' | 'abilities'
+>;
+
+/** An `Observation` in JSON. Its position is that of the report. `unknown`: the database could not be observed. */
+export interface WatchedDatabase {
+  readonly state: Observation['state'] | 'unknown';
+  readonly system?: string;
+  readonly history?: readonly ReportedPosition[];
+}
+
+/** The last active's database is still running as the primary, and its candidate is to adopt it. Standbys keep replicating from it meanwhile. */
+export interface Reservation {
+  /** A database that is behind this position is not the one that was left running. */
+  readonly position: ReportedPosition;
+  /** The record's value when the reservation was made. Any later promotion raises that, and so voids the reservation. */
+  readonly timelineMax: number;
+  /** How long each standby waits. A watchdog demotes the primary before that time is over. Without a limit, only an operator ends the wait. */
+  readonly durationMs?: number;
 }
 
 /** A candidate that an active has admitted. Only members are promoted. */
@@ -71,6 +109,11 @@ export interface ReplicationRecord extends Membership {
   /** Where the earlier timelines of the last active ended, the oldest first. */
   readonly history?: readonly ReportedPosition[];
   readonly isFailsafe?: boolean;
+  /** The last active may keep running without a grant, for as long as its standbys replicate from it. */
+  readonly mayOutlastGrant?: boolean;
+  readonly reservation?: Reservation;
+  /** Where the primary was when an operator handed it back. No standby is known to have what was written before, so one behind it is not promoted. */
+  readonly floor?: ReportedPosition;
   /** The latest candidates that were members, or began a promotion. */
   readonly known?: readonly string[];
   /** Set once the last active has demoted its database. */
@@ -78,6 +121,12 @@ export interface ReplicationRecord extends Membership {
 }
 
 export const NO_REPLICATION: ReplicationRecord = { timeline: 0, timelineMax: 0, synchronousCount: 0, members: [] };
+
+/** The record's reservation, unless the primary was demoted or another promotion has begun since. */
+export function reservationIn(record: ReplicationRecord | undefined): Reservation | undefined {
+  const { demoted, reservation, timelineMax } = record ?? NO_REPLICATION;
+  return demoted === undefined && reservation?.timelineMax === timelineMax ? reservation : undefined;
+}
 
 const KNOWN_MAX = 100;
 

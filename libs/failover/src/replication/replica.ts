@@ -5,10 +5,11 @@ import { messageOf } from '../message-of.js';
 import type { FailsafeRequest } from './lifecycle.js';
 import { planPromotion } from './plan-promotion.js';
 import { comparePositions, type ReportedPosition } from './position.js';
+import { ownReservation, reserve } from './reclaim.js';
 import type { ReplicaContext } from './replica-context.js';
 import { NO_REPLICATION, type ReplicationRecord } from './replica-state.js';
 import { Standby } from './standby.js';
-import { type PromotionPlan, type SessionProof, Tenure } from './tenure.js';
+import { type PromotionPlan, SAFETY_MARGIN, type SessionProof, StalledError, Tenure } from './tenure.js';
 
 /** Frequent confirmations keep the lease close to its full length. */
 const CONFIRMATIONS_PER_TIMEOUT = { primary: 16, standby: 6 };
@@ -27,6 +28,8 @@ export class Replica {
   #proof: SessionProof | undefined;
   #demoted: ReplicationRecord['demoted'];
   #catchUp: { readonly id: string; readonly position: ReportedPosition | undefined } | undefined;
+  /** Set once the database is to keep running after this process. A primary has until `demoteAtMs` to be adopted again. */
+  #leaving: { readonly demoteAtMs?: number } | undefined;
   /** Set by the holder of the grant, to learn that the primary has failed. */
   onFailure: (() => void) | undefined;
 
@@ -43,7 +46,36 @@ export class Replica {
   }
 
   get isPrimary(): boolean {
-    return this.#tenure?.isServing === true;
+    return this.#tenure?.isServing === true || this.#standby.isSeenAsPrimary;
+  }
+
+  /** Whether the end of the grant leaves the database running as the primary, so that the group must not record a handover. */
+  get isLettingGo(): boolean {
+    return this.#leaving?.demoteAtMs !== undefined || this.#context.isInMaintenance;
+  }
+
+  /** Arranges for the database to keep running when this process ends. @throws if it cannot; the database is then treated as usual */
+  async prepareRestart(): Promise<void> {
+    const context = this.#context;
+    const { lifecycle, nowMs, sessionTimeoutMs } = context;
+    if (lifecycle.letGo === undefined || lifecycle.adopt === undefined)
+      throw new Error('its driver cannot adopt a running database');
+    const tenure = this.#tenure;
+    if (tenure === undefined) {
+      this.#leaving = {};
+      return;
+    }
+    const { fence, position } = tenure;
+    if (!tenure.isServing || fence === undefined || position === undefined)
+      throw new Error('it does not hold the grant of a running primary');
+    const durationMs = await context.bounded(sessionTimeoutMs, tenure.failed, (signal) =>
+      reserve(context, fence, position, signal),
+    );
+    this.#leaving = { demoteAtMs: nowMs + (1 - SAFETY_MARGIN) * durationMs };
+  }
+
+  get isReplicating(): boolean {
+    return this.#standby.isReplicating;
   }
 
   /** Set once the last tenure has ended with a demotion. */
@@ -57,6 +89,9 @@ export class Replica {
 
   readonly #reconcile = (): void => {
     this.#standby.observe();
+    // A primary with a grant is let go when that ends.
+    if (this.#context.isInMaintenance && this.#tenure?.isServing === true && this.#tenure.isHeldOver)
+      void this.#letGo();
     if (this.#tenure === undefined && !this.#stopping.aborted) this.#standby.reconcile();
   };
 
@@ -89,7 +124,8 @@ export class Replica {
       return tenure.isServing ? { ...tenure.record, ...record.replication } : tenure.record;
     }
     const answered = this.#standby.answerTo(record.lastActive?.token ?? 0);
-    if (tenure !== undefined || answered === undefined) {
+    const isVoid = answered?.answer.isAdoptable === true && record.lastActive !== undefined && !ownReservation(context);
+    if (tenure !== undefined || answered === undefined || isVoid) {
       await context.pause(NOT_READY_MS, grant.signal);
       return 'again';
     }
@@ -123,6 +159,8 @@ export class Replica {
       const error = messageOf(tenure.failed.reason);
       context.log('error', 'the primary has failed', { error });
       context.znode.update({ databaseProblem: error });
+      // With its unacknowledged commits, a stalled primary is the most advanced candidate, and would be promoted again.
+      if (tenure.failed.reason instanceof StalledError) this.#standAside(error);
       this.#retire(false).catch(() => undefined);
       this.onFailure?.();
     });
@@ -130,9 +168,14 @@ export class Replica {
   }
 
   #reportFailedPromotion(error: string): void {
+    this.#context.log('error', 'failed to promote', { error });
+    this.#standAside(`failed to promote: ${error}`);
+  }
+
+  /** Lets the other candidates take over first. */
+  #standAside(promotionProblem: string): void {
     const context = this.#context;
-    context.log('error', 'failed to promote', { error });
-    context.znode.update({ promotionProblem: `failed to promote: ${error}` });
+    context.znode.update({ promotionProblem });
     context.pause(PROMOTION_RETRY_MS, this.#closed.signal).then(
       () => context.znode.update({ promotionProblem: undefined }),
       () => undefined,
@@ -141,6 +184,7 @@ export class Replica {
 
   announced(): void {
     this.#tenure?.serve();
+    this.#standby.isSeenAsPrimary = false;
   }
 
   /** Whether the target of a switchover has what the primary had when this was first asked. No `id` ends the wait. */
@@ -152,17 +196,38 @@ export class Replica {
     return report.role === 'standby' && comparePositions(report.position, this.#catchUp?.position) >= 0;
   }
 
-  /** Demotes the database at the end of a grant, unless failsafe mode carries it over a lost session. @throws what `demote` throws */
+  /** Demotes the database at the end of a grant, unless it outlasts a lost session or is to be left running. @throws what `demote` throws */
   async release({ signal }: Grant, isGraceful: boolean): Promise<void> {
     const tenure = this.#tenure;
     const isSessionLost = signal.reason instanceof GrantLostError && signal.reason.reason === 'session-ended';
+    if (tenure?.isServing === true && this.isLettingGo) return this.#letGo();
     if (tenure?.isServing === true && tenure.isHeldOver) return;
-    if (tenure?.isServing === true && isSessionLost && this.#context.replication.failsafe !== undefined) {
-      this.#context.log('warn', 'lost the grant; staying primary while every standby confirms it', {});
+    if (tenure?.isServing === true && isSessionLost && tenure.mayOutlastGrant) {
+      this.#context.log('warn', 'lost the grant; staying primary while the standbys confirm it', {});
       tenure.holdOver();
       return;
     }
     await this.#retire(isGraceful && tenure?.isServing === true);
+  }
+
+  /** Ends a tenure without a demotion. If the life cycle fails at that, its watchdog demotes the database when the lease would have ended. */
+  #letGo(): Promise<void> {
+    const context = this.#context;
+    const leave = async (tenure: Tenure | undefined): Promise<void> => {
+      this.#standby.isSeenAsPrimary = true;
+      await tenure?.leave();
+      const demoteAtMs = this.#leaving?.demoteAtMs;
+      await context.lifecycle.letGo?.({ demoteAfterMs: demoteAtMs && demoteAtMs - context.nowMs });
+      context.log('info', 'left the primary running', {});
+    };
+    return (this.#retiring ??= leave(this.#tenure)
+      .catch((error: unknown) =>
+        context.log('error', 'failed to leave the primary running', { error: messageOf(error) }),
+      )
+      .finally(() => {
+        this.#tenure = this.#retiring = this.#catchUp = undefined;
+        this.#reconcile();
+      }));
   }
 
   #retire(isGraceful: boolean): Promise<void> {
@@ -171,7 +236,10 @@ export class Replica {
     const { replication, settings } = this.#context;
     const mayGiveUp = (): boolean =>
       replication.synchronousCount > 0 || settings.fence !== undefined || this.#stopping.aborted;
-    if (this.#retiring === undefined) this.#context.report({ role: 'starting' });
+    if (this.#retiring === undefined) {
+      this.#standby.isSeenAsPrimary = false;
+      this.#context.report({ role: 'starting' });
+    }
     return (this.#retiring ??= tenure
       .end(isGraceful, mayGiveUp)
       .then((position) => {
@@ -188,5 +256,7 @@ export class Replica {
     await this.#retire(true).catch(() => undefined);
     this.#closed.abort();
     await this.#standby.stop();
+    if (this.#leaving !== undefined && this.#leaving.demoteAtMs === undefined)
+      await this.#context.lifecycle.letGo?.({});
   }
 }

@@ -1,16 +1,27 @@
 import { ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
-import { activeIn, type LastActive } from '../decision/group-state.js';
+import { activeIn, type GroupRecord } from '../decision/group-state.js';
 import { messageOf } from '../message-of.js';
+import { DetachDelay } from './detach-delay.js';
 import { claimOf, standingOf } from './history.js';
 import type { Condition, FailsafeRequest, Holdings, Upstream } from './lifecycle.js';
 import type { Successor } from './plan-promotion.js';
 import { reported, type ReportedPosition } from './position.js';
+import { findReservedPrimary, ownReservation } from './reclaim.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
+import type { ReplicaReport, ReplicaRole } from './replica-state.js';
+import { reseed } from './reseed.js';
+import { Stalls } from './stalls.js';
+import { watchDatabase } from './watch.js';
 
 const RETRY_MS = 1000;
 const PROMISE_POLL_MS = 50;
+const DELAY_POLL_MS = 100;
 /** A standby that receives nothing for this long rejoins: the active may no longer have what it needs. */
 const REJOIN_AFTER_MS = 10_000;
+/** A standby that replays for longer tells the others what it has received. Until then they wait for it, so that its priority counts. */
+const REPLAY_PATIENCE_MS = 2000;
+/** A reserved primary that cannot be adopted is demoted in the end, so that it does not hold up the group for good. */
+const RECLAIMS_MAX = 3;
 /** All candidates without `detach` are at this position, so priority decides. */
 const LEVEL: Holdings = { timeline: 0, offset: 0n };
 
@@ -33,11 +44,38 @@ export class Standby {
   #promisedUntilMs: number;
   #hasFailedToFollow = false;
   #mayFound = false;
+  /** Whether its database has replicated before and still answers, although it receives nothing from the active. */
+  #isCutOff = false;
+  /** The last active that it was seen to receive data from. Offsets that the database has received belong to that timeline. */
+  #streamed: { readonly token: number; readonly timeline: number } | undefined;
+  #isReplicating = false;
+  #isSeenAsPrimary = false;
+  #reclaims = { token: 0, count: 0 };
+  readonly #delay = new DetachDelay();
+  #delayTimer: unknown;
+  #refresh: { readonly key: string; isDone: boolean } | undefined;
+  /** The token under which the active that it follows was last seen. */
+  #followedToken = 0;
+  /** The last request for a new copy that it has seen, and the one that it has yet to begin. */
+  #reseeds: { readonly seen: number; due?: number } = { seen: 0 };
 
   constructor(context: ReplicaContext) {
     this.#context = context;
     // The previous process of this candidate may have made a promise.
     this.#promisedUntilMs = context.nowMs + context.sessionTimeoutMs;
+  }
+
+  get isReplicating(): boolean {
+    return this.#isReplicating;
+  }
+
+  /** Whether the database runs as the primary with the group's consent, but without a tenure: in maintenance mode, or until it is adopted again. */
+  get isSeenAsPrimary(): boolean {
+    return this.#isSeenAsPrimary;
+  }
+
+  set isSeenAsPrimary(isPrimary: boolean) {
+    this.#isSeenAsPrimary = isPrimary;
   }
 
   /** Set while the database is detached from the active with this token. */
@@ -47,7 +85,8 @@ export class Standby {
 
   /** Called after each change of the group, also during a tenure. */
   observe(): void {
-    const { client, view } = this.#context;
+    const { client, nowMs, view, znode } = this.#context;
+    this.#delay.note(!view.isStale && znode.isOwn, nowMs);
     const active = view.isStale ? undefined : activeIn(view.state);
     if (active !== undefined) this.#witnessed = { token: active.token, zxid: client.lastZxid };
   }
@@ -64,24 +103,99 @@ export class Standby {
     // While another session has this id, another process may be in charge of the database.
     if (view.isStale || !znode.isOwn) return;
     const { state } = view;
+    if (this.#context.isInMaintenance) return this.#pursue('watch', 'watch', (signal) => this.#watch(signal));
     if (state.record === 'damaged') return;
     const active = activeIn(state);
     if (active === undefined || active.id === settings.id) {
+      if (this.#delaysDetachment(state.record)) return;
       const token = state.record.lastActive?.token ?? 0;
-      this.#pursue(`detach ${token}`, 'detach', (signal) => this.#detach(token, signal));
+      const key = `detach ${token}`;
+      if (this.#goal?.key !== key && !this.#hasRefreshedFor(key)) return;
+      this.#pursue(key, 'detach', (signal) => this.#detach(token, signal));
       return;
     }
     const report = state.candidates.find(({ id }) => id === active.id)?.replication;
     if (report?.role === 'primary') this.#activePosition = report.position;
     const timeline = state.record.replication?.timeline;
     const upstream = { id: active.id, address: active.address, timeline };
-    this.#pursue(`follow ${active.token}`, `follow ${active.id}`, (signal) => this.#follow(active, upstream, signal));
+    this.#followedToken = active.token;
+    if (state.reseed?.id === settings.id && state.reseed.token !== this.#reseeds.seen)
+      this.#reseeds = { seen: state.reseed.token, due: state.reseed.token };
+    // A primary that has only claimed a new grant is still the same upstream, so replication from it is not disturbed.
+    const key = `follow ${timeline === undefined ? active.token : JSON.stringify(upstream)} ${this.#reseeds.seen}`;
+    this.#pursue(key, `follow ${active.id}`, (signal) => this.#follow(upstream, signal));
+  }
+
+  /**
+   * The view learns of a deleted znode at once, but has to fetch a changed record. So it can show the end of a grant or of the maintenance without the
+   * reservation that was written before. This starts a refresh, after which the goal is chosen again.
+   */
+  #hasRefreshedFor(key: string): boolean {
+    if (this.#refresh?.key === key) return this.#refresh.isDone;
+    const refresh = (this.#refresh = { key, isDone: false as boolean });
+    const resume = (isDone: boolean): void => {
+      if (this.#refresh !== refresh) return;
+      if (isDone) refresh.isDone = true;
+      else this.#refresh = undefined;
+      this.#reconcileSoon(isDone ? 0 : DELAY_POLL_MS);
+    };
+    this.#context.view.refresh().then(
+      () => resume(true),
+      () => resume(false),
+    );
+    return false;
+  }
+
+  #reconcileSoon(delayMs: number): void {
+    const { timers } = this.#context.client.lifetime;
+    timers.clearTimeout(this.#delayTimer);
+    if (delayMs === 0) this.reconcile();
+    else this.#delayTimer = timers.setTimeout(() => this.reconcile(), delayMs);
+  }
+
+  /** Whether to go on as before for now. The answer also depends on the time and on the database, so it is asked again shortly. */
+  #delaysDetachment(record: GroupRecord): boolean {
+    const { nowMs, sessionTimeoutMs, settings, view } = this.#context;
+    const own = { id: settings.id, isReplicating: this.#isReplicating, sessionTimeoutMs };
+    if (this.#delay.untilMs(view.state, record, own, nowMs) <= nowMs) return false;
+    this.#refresh = undefined;
+    this.#reconcileSoon(DELAY_POLL_MS);
+    return true;
+  }
+
+  #watch(signal: AbortSignal): Promise<void> {
+    this.#streamed = this.#confirming = this.#condition = undefined;
+    const onRole = (role: ReplicaRole): void => {
+      this.#isSeenAsPrimary = role === 'primary';
+      this.#isReplicating = role === 'standby';
+    };
+    return watchDatabase(this.#context, onRole, signal);
+  }
+
+  /** Offers the running primary that the group is reserved for, until it is adopted. Resolves at once if there is none. */
+  async #reclaim(token: number, signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const count = this.#reclaims.token === token ? this.#reclaims.count : 0;
+    const answer = count < RECLAIMS_MAX ? await findReservedPrimary(context, signal) : undefined;
+    signal.throwIfAborted();
+    this.#isSeenAsPrimary = answer !== undefined;
+    if (answer === undefined) return;
+    this.#reclaims = { token, count: count + 1 };
+    this.#answered = { token, answer, canResume: false };
+    context.report({ role: 'starting', position: answer.position, isHeldOver: true });
+    context.znode.update({ databaseProblem: undefined });
+    while (ownReservation(context) !== undefined) {
+      await context.pause(context.replication.inspectIntervalMs, signal);
+      await context.inspect('primary', signal);
+    }
+    throw new Error('another promotion has begun since its primary was left running');
   }
 
   /** Resolves when no step is running. The last report stands. */
   stop(): Promise<void> {
+    this.#context.client.lifetime.timers.clearTimeout(this.#delayTimer);
     this.#goal?.ending.abort();
-    this.#goal = this.#answered = this.#confirming = this.#condition = undefined;
+    this.#goal = this.#refresh = this.#answered = this.#confirming = this.#condition = undefined;
     return this.#running;
   }
 
@@ -97,9 +211,11 @@ export class Standby {
   }
 
   #pursue(key: string, action: string, attempt: (signal: AbortSignal) => Promise<void>): void {
+    this.#refresh = undefined;
     if (this.#goal?.key === key) return;
     this.#goal?.ending.abort();
     this.#answered = undefined;
+    this.#isCutOff = false;
     const ending = new AbortController();
     this.#goal = { key, ending };
     this.#running = this.#running.then(() => this.#retry(action, attempt, ending.signal));
@@ -110,24 +226,41 @@ export class Standby {
     let known: string | undefined;
     while (!signal.aborted) {
       try {
-        await attempt(signal);
+        await attempt(signal).finally(() => (this.#isReplicating = false));
       } catch (cause) {
         if (signal.aborted) return;
         const error = messageOf(cause);
         this.#hasFailedToFollow = action !== 'detach' && !(cause instanceof UnresponsiveError);
         this.#answered = undefined;
-        context.report({ role: 'starting' });
+        this.#isSeenAsPrimary = false;
+        context.report({ role: 'starting', isCutOff: this.#isCutOff || undefined });
         context.znode.update({ databaseProblem: `failed to ${action}: ${error}` });
         if (error !== known) context.log('error', `failed to ${action}`, { error });
         known = error;
+        await this.#reportIfCutOff(signal);
         await context.pause(RETRY_MS, signal).catch(() => undefined);
       }
     }
   }
 
+  /** Tells a standby that cannot reach its primary from one whose own database has failed. Only the first could replace a primary that cannot commit. */
+  async #reportIfCutOff(signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const answers = (): Promise<boolean> =>
+      context.inspect('standby', signal).then(
+        () => true,
+        () => false,
+      );
+    const isCutOff = this.#hasFailedToFollow && this.#streamed !== undefined && (await answers());
+    if (signal.aborted) return;
+    this.#isCutOff = isCutOff;
+    context.report({ role: 'starting', isCutOff: isCutOff || undefined });
+  }
+
   async #detach(token: number, signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { lifecycle, znode } = context;
+    await this.#reclaim(token, signal);
     await this.#keepPromise(signal);
     if (token === 0) await this.#waitIfForeign(signal);
     // A standby that could not reach the old active may still be the most advanced, so the others should wait for it.
@@ -138,6 +271,20 @@ export class Standby {
     const overdue = timers.setTimeout(() => {
       znode.update({ databaseProblem: 'its database has not reported a position yet' });
     }, context.inspectTimeoutMs);
+    let received: ReplicaReport['received'];
+    let isSlow = false;
+    const reportReceived = (): void => {
+      if (isSlow && received !== undefined && !signal.aborted) context.report({ role: 'joining', received });
+    };
+    const slow = timers.setTimeout(() => {
+      isSlow = true;
+      reportReceived();
+    }, REPLAY_PATIENCE_MS);
+    const onReceived = (offset: bigint): void => {
+      if (this.#streamed?.token !== token || this.#isRestoredSince(token)) return;
+      received = { token, position: reported({ timeline: this.#streamed.timeline, offset }) };
+      reportReceived();
+    };
     let holdings: Holdings | undefined;
     let isAdoptable: boolean;
     try {
@@ -146,19 +293,20 @@ export class Standby {
       if (isAdoptable && token !== 0) throw new Error(UNRELATED_PRIMARY);
       // A primary that founds a group has not failed, and is in use.
       if (!isAdoptable) await lifecycle.demote({ isGraceful: token === 0 }, signal);
-      holdings ??= (await lifecycle.detach?.(signal)) ?? LEVEL;
+      holdings ??= (await lifecycle.detach?.(signal, onReceived)) ?? LEVEL;
     } finally {
       timers.clearTimeout(overdue);
+      timers.clearTimeout(slow);
     }
     signal.throwIfAborted();
-    this.#answer(token, holdings, isAdoptable);
+    this.#answer(token, holdings, isAdoptable, received);
     for (;;) {
       await context.pause(REPORT_INTERVAL_MS, signal);
       await context.inspect(isAdoptable ? 'primary' : 'standby', signal);
     }
   }
 
-  #answer(token: number, holdings: Holdings, isAdoptable: boolean): void {
+  #answer(token: number, holdings: Holdings, isAdoptable: boolean, received: ReplicaReport['received']): void {
     const context = this.#context;
     const holding = typeof holdings === 'string' ? undefined : holdings;
     const mark = holdings === 'unknown' ? undefined : context.lifecycle.memory?.read();
@@ -178,6 +326,7 @@ export class Standby {
       ...answer,
       role: 'detached',
       detachedFrom: token,
+      received,
       isComplete: holdings === 'complete' || undefined,
       activePosition: this.#activePosition,
       outdatedRecord: outdated ?? (isRestored ? 'the ensemble was restored from a backup' : undefined),
@@ -236,20 +385,25 @@ export class Standby {
     this.#confirming = undefined;
   }
 
-  async #follow(active: LastActive, source: Omit<Upstream, 'isKnown'>, signal: AbortSignal): Promise<void> {
+  async #follow(source: Omit<Upstream, 'isKnown'>, signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { lifecycle, view, znode } = context;
     const joined = source.timeline;
     this.#condition = undefined;
+    this.#isSeenAsPrimary = false;
+    const { due } = this.#reseeds;
+    this.#reseeds.due = undefined;
+    if (due !== undefined) await reseed(context, source, due, signal);
     // An earlier process of this candidate may have detached from this active for good.
     await view.refresh({ signal });
-    if (activeIn(view.state)?.token !== active.token) throw new Error(`${active.id} is no longer active`);
+    signal.throwIfAborted();
+    if (activeIn(view.state)?.token !== this.#followedToken) throw new Error(`${source.id} is no longer active`);
     const upstream = { ...source, isKnown: await this.#isDataKnown(signal) };
     if (joined !== undefined && !upstream.isKnown && (await lifecycle.origin?.(signal)) === 'primary') {
       throw new Error(UNRELATED_PRIMARY);
     }
     this.#confirming = { upstream, untilMs: Infinity };
-    context.report({ role: 'joining' });
+    context.report({ role: 'joining', isCutOff: this.#isCutOff || undefined });
     await lifecycle.demote({ isGraceful: false }, signal);
     await lifecycle.rejoin?.(upstream, signal);
     signal.throwIfAborted();
@@ -257,18 +411,31 @@ export class Standby {
       const mark = context.recorded?.begun?.find(({ timeline }) => timeline === joined);
       lifecycle.memory?.write(mark ?? { timeline: joined, id: '' });
     }
-    context.report({ role: 'joining', joined });
+    context.report({ role: 'joining', joined, isCutOff: this.#isCutOff || undefined });
     await lifecycle.follow?.(upstream, signal);
     let last: { readonly isStreaming: boolean; readonly atMs: number } | undefined;
     let maintainedAtMs = context.nowMs - REPORT_INTERVAL_MS;
+    const stalls = new Stalls();
     for (let streamedAtMs = context.nowMs; context.nowMs - streamedAtMs < REJOIN_AFTER_MS;) {
-      const { isStreaming = true, position } = await context.inspect('standby', signal);
+      const { isStreaming = true, position, waiting } = await context.inspect('standby', signal);
       const { nowMs } = context;
+      stalls.note(waiting, nowMs);
+      const stall = whyStalled(stalls, context.inspectTimeoutMs);
+      this.#isReplicating = isStreaming && stall === undefined;
+      if (isStreaming && joined !== undefined) this.#streamed = { token: this.#followedToken, timeline: joined };
       if (isStreaming) streamedAtMs = nowMs;
-      if (isStreaming && last?.isStreaming !== true) context.log('info', 'following the active', { active: active.id });
+      if (isStreaming && last?.isStreaming !== true) context.log('info', 'following the active', { active: source.id });
       const role = isStreaming ? 'standby' : 'joining';
+      this.#isCutOff = !isStreaming && joined !== undefined && this.#streamed?.timeline === joined;
       const report = (): void =>
-        context.report({ role, joined, position: position && reported(position), condition: this.#condition });
+        context.report({
+          role,
+          joined,
+          position: position && reported(position),
+          condition: this.#condition,
+          stall,
+          isCutOff: this.#isCutOff || undefined,
+        });
       // A switchover waits for this report.
       if (last?.isStreaming !== isStreaming || nowMs - last.atMs >= REPORT_INTERVAL_MS || view.state.request) {
         report();
@@ -284,4 +451,9 @@ export class Standby {
       await context.pause(context.replication.inspectIntervalMs, signal);
     }
   }
+}
+
+function whyStalled(stalls: Stalls, timeoutMs: number): string | undefined {
+  if (stalls.durationMs('storage') >= timeoutMs) return 'its disk does not finish a write';
+  return stalls.durationMs('replay') >= timeoutMs ? 'its replay is stuck; restart its database' : undefined;
 }

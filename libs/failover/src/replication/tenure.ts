@@ -1,6 +1,7 @@
 import type { Fence, SessionId } from '@corral/client';
 import { linkSignals, onAbort, withDeadline } from '@corral/client/internal';
 import { messageOf } from '../message-of.js';
+import { CommitWatch } from './commit-watch.js';
 import { TIMELINES_MAX } from './history.js';
 import { Lease } from './lease.js';
 import type { Condition, Inspection, Promotion } from './lifecycle.js';
@@ -8,12 +9,15 @@ import { MemberKeeper } from './member-keeper.js';
 import { memberOf, standbysOf, widened } from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
-import type { ReplicationRecord } from './replica-state.js';
+import { type ReplicationRecord, reservationIn } from './replica-state.js';
+import { countRequiredReplies, StandbyReplies } from './standby-lease.js';
 
 /** This part of a lease is left for the demotion itself, and for clocks that run at different rates. */
-const SAFETY_MARGIN = 0.1;
+export const SAFETY_MARGIN = 0.1;
 /** A failsafe promise lasts this part of the session timeout, so that it ends before the session of a crashed primary does. */
 const PROMISE_SHARE = 0.75;
+/** The standbys' replies renew the lease for this part of the session timeout, so that a primary that is cut off from everything stops before its session ends. */
+const REPLY_SHARE = 0.75;
 const PROMISES_PER_TIMEOUT = 8;
 const RETRY_MS = 1000;
 
@@ -30,10 +34,19 @@ export interface PromotionPlan extends Omit<Promotion, 'standbys'> {
   readonly isAdoption: boolean;
 }
 
-/** The time from the start of a promotion to the end of the demotion. In failsafe mode it can span several grants. */
+/** The primary answers, but has completed no commit for too long. */
+export class StalledError extends Error {
+  override readonly name = 'StalledError';
+}
+
+/** The time from the start of a promotion to the end of the demotion. It spans several grants if the primary outlasts an outage of the ensemble. */
 export class Tenure {
   readonly #context: ReplicaContext;
   readonly #lease: Lease;
+  readonly #commits: CommitWatch;
+  readonly #replies = new StandbyReplies();
+  /** Until then no other candidate can be promoted, because of the session or of failsafe promises. */
+  #exclusiveUntilMs = -Infinity;
   readonly #failure = new AbortController();
   readonly #duties = new AbortController();
   #grant: { readonly fence: Fence; readonly sessionId: SessionId } | undefined;
@@ -49,6 +62,7 @@ export class Tenure {
   constructor(context: ReplicaContext, plan: PromotionPlan) {
     this.#context = context;
     this.#plan = plan;
+    this.#commits = new CommitWatch(context);
     this.#isInCharge = !plan.isAdoption;
     this.#lease = new Lease(context.client.lifetime.timers, (ms) => context.lifecycle.renewLease?.(ms));
     onAbort(this.#lease.lapsed, () => this.#failure.abort(this.#lease.lapsed.reason));
@@ -68,6 +82,15 @@ export class Tenure {
     return this.#grant === undefined;
   }
 
+  /** Whether the primary may keep running after its session was lost. */
+  get mayOutlastGrant(): boolean {
+    return this.#context.replication.failsafe !== undefined || this.#record?.mayOutlastGrant === true;
+  }
+
+  get fence(): Fence | undefined {
+    return this.#grant?.fence;
+  }
+
   get position(): ReportedPosition | undefined {
     return this.#position;
   }
@@ -81,7 +104,7 @@ export class Tenure {
     this.#grant = { fence, sessionId: this.#context.client.sessionId };
   }
 
-  /** From now on, only the promises of the standbys renew the lease. */
+  /** From now on, only the promises and the replies of the standbys renew the lease. */
   holdOver(): void {
     this.#grant = undefined;
     this.#report();
@@ -92,7 +115,24 @@ export class Tenure {
     const grant = this.#grant;
     if (grant?.sessionId !== sessionId) return;
     if (!view.state.contenders.some(({ token }) => token === grant.fence.token)) return;
-    this.#lease.extend(untilMs - SAFETY_MARGIN * sessionTimeoutMs);
+    this.#extendExclusively(untilMs - SAFETY_MARGIN * sessionTimeoutMs);
+  }
+
+  #extendExclusively(untilMs: number): void {
+    this.#exclusiveUntilMs = Math.max(this.#exclusiveUntilMs, untilMs);
+    this.#lease.extend(untilMs);
+  }
+
+  /** Renews the lease while enough standbys are attached. @throws if they have left and nothing else excludes a successor, which may be running then */
+  #renewByReplies({ standbyReplies }: Inspection, askedAtMs: number): void {
+    const { nowMs, replication, sessionTimeoutMs } = this.#context;
+    if (this.#record?.mayOutlastGrant !== true || this.#keeper === undefined) return;
+    this.#replies.note(standbyReplies, askedAtMs);
+    const required = countRequiredReplies(this.#keeper.possible, replication.continueAloneAfterMs !== undefined);
+    const attachedAtMs = this.#replies.attachedAtMs(required);
+    if (attachedAtMs !== undefined) this.#lease.extend(attachedAtMs + REPLY_SHARE * sessionTimeoutMs);
+    else if (nowMs >= this.#exclusiveUntilMs)
+      throw new Error('the ensemble has not confirmed its session, and too few standbys replicate from it');
   }
 
   async promote(grantSignal: AbortSignal): Promise<void> {
@@ -100,7 +140,8 @@ export class Tenure {
     const { lifecycle, replication, settings } = context;
     const { isAdoption, recorded, ...promotion } = this.#plan;
     const { promoteTimeoutMs, traits } = replication;
-    const synchronousCount = isAdoption ? 0 : replication.synchronousCount;
+    // An adopted primary keeps the standbys that the record has: none in a new group, and its own after a restart or maintenance.
+    const synchronousCount = Math.min(replication.synchronousCount, isAdoption ? recorded.synchronousCount : Infinity);
     if (!this.#lease.isValid) throw new Error('the ensemble has not confirmed the session');
     const membership = widened(recorded, { synchronousCount, members: [memberOf(settings.id, traits)] });
     const standbys = standbysOf({ ...membership, synchronousCount }, settings.id);
@@ -123,6 +164,8 @@ export class Tenure {
     const mark = begun?.find((each) => each.timeline === timeline);
     if (mark !== undefined) lifecycle.memory?.write(mark);
     const timelineMax = Math.max(timeline, recorded.timelineMax);
+    const reservation = reservationIn(recorded);
+    const isHandedBack = reservation !== undefined && reservation.durationMs === undefined;
     this.#record = {
       ...membership,
       timeline,
@@ -132,6 +175,8 @@ export class Tenure {
       system,
       history: history?.slice(-TIMELINES_MAX).map(reported),
       isFailsafe: replication.failsafe && true,
+      mayOutlastGrant: (lifecycle.commitsRequireStandbys === true && replication.synchronousCount > 0) || undefined,
+      floor: isAdoption ? (isHandedBack ? this.#position : recorded.floor) : undefined,
     };
   }
 
@@ -151,7 +196,7 @@ export class Tenure {
     let maintainedAtMs = -Infinity;
     const keep = async (): Promise<void> => {
       try {
-        if (this.#grant !== undefined) await keeper.step(this.#grant.fence, signal);
+        if (this.#grant !== undefined) await keeper.step(this.#grant.fence, this.#commits.withoutStandbysMs, signal);
       } catch (cause) {
         const error = messageOf(cause);
         if (!signal.aborted && error !== known) context.log('warn', 'failed to change the standbys', { error });
@@ -174,6 +219,7 @@ export class Tenure {
       position: this.#position,
       isHeldOver: this.isHeldOver || undefined,
       condition: this.#condition,
+      stall: this.#commits.stall,
     });
   }
 
@@ -183,7 +229,11 @@ export class Tenure {
     signal.throwIfAborted();
     const wanted = context.replication.synchronousCount;
     const isShort = (context.recorded?.synchronousCount ?? wanted) < wanted;
-    const short = isShort ? `synchronousCount is ${wanted}, but fewer standbys have caught up` : undefined;
+    const reason =
+      context.replication.continueAloneAfterMs === undefined
+        ? `synchronousCount is ${wanted}, but fewer standbys have caught up`
+        : 'the primary continues alone, so its writes are unprotected until a standby has caught up';
+    const short = isShort ? reason : undefined;
     const before = this.#condition && JSON.stringify({ ...this.#condition, notes: undefined });
     this.#condition = { ...condition, notSynchronous: condition.notSynchronous ?? short };
     // Notes change all the time, and wait for the next report of the position.
@@ -196,8 +246,13 @@ export class Tenure {
     while (!signal.aborted) {
       try {
         await context.pause(context.replication.inspectIntervalMs, signal);
-        const { position } = await context.inspect('primary', signal);
-        this.#position = position && reported(position);
+        const askedAtMs = context.nowMs;
+        const inspection = await context.inspect('primary', signal);
+        this.#renewByReplies(inspection, askedAtMs);
+        this.#position = inspection.position && reported(inspection.position);
+        this.#commits.note(inspection, this.#condition);
+        const reason = this.#commits.reasonToStepDown;
+        if (reason !== undefined) throw new StalledError(reason);
         if (context.nowMs - reportedAtMs < REPORT_INTERVAL_MS) continue;
         reportedAtMs = context.nowMs;
         this.#report();
@@ -211,12 +266,12 @@ export class Tenure {
   }
 
   /** A promotion needs the answer of the promoted candidate itself, so there is none while every member keeps a promise. */
-  async #collectPromises({ possibleMembers }: MemberKeeper, timeline: number): Promise<void> {
+  async #collectPromises({ possible }: MemberKeeper, timeline: number): Promise<void> {
     const { client, nowMs: sentMs, replication, sessionTimeoutMs, settings, view } = this.#context;
     if (view.state.candidates.some((candidate) => candidate.replication === undefined)) return;
     const request = { id: settings.id, timeline, durationMs: Math.floor(PROMISE_SHARE * sessionTimeoutMs) };
     const deadline = { timeoutMs: request.durationMs / 2, timers: client.lifetime.timers };
-    const peers = possibleMembers.filter(({ id }) => id !== settings.id);
+    const peers = possible.members.filter(({ id }) => id !== settings.id);
     const answers = await withDeadline(deadline, (signal) =>
       Promise.all(
         peers.map(
@@ -226,7 +281,14 @@ export class Tenure {
       ),
     );
     if (answers.every((answer) => answer === true))
-      this.#lease.extend(sentMs + (1 - SAFETY_MARGIN) * request.durationMs);
+      this.#extendExclusively(sentMs + (1 - SAFETY_MARGIN) * request.durationMs);
+  }
+
+  /** Ends the tenure, and leaves the database running. */
+  async leave(): Promise<void> {
+    this.#duties.abort();
+    await this.#keeping;
+    this.#lease.end();
   }
 
   /**

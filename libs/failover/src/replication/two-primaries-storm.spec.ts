@@ -29,7 +29,8 @@ const BY_ADMINISTRATORS = [
   'switchover',
   'repair all',
 ] as const;
-type Kind = (typeof KINDS | typeof BY_ADMINISTRATORS)[number];
+const WITH_RESTARTS = [...KINDS, 'upgrade agent', 'upgrade agent', 'leave for good', 'hang disk'] as const;
+type Kind = (typeof WITH_RESTARTS | typeof BY_ADMINISTRATORS)[number];
 
 /** `at` counts from the primary, so that half of the faults hit it. */
 const incidentOf = (kinds: readonly Kind[]) =>
@@ -49,7 +50,7 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
   const backup = options.hasLineage === true ? await stage.backUp() : undefined;
   const repair = (id: string): void => {
     const node = stage.node(id);
-    node.isIsolated = false;
+    node.isIsolated = node.isDiskHung = false;
     const wasSilenced = silenced.delete(id);
     if (dead.delete(id)) return stage.launch(id);
     // TCP delivers everything or fails. A connection that went on after losing bytes could miss a watch event for good.
@@ -85,6 +86,12 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
       stage.launch(id);
       dead.delete(id);
     }
+    if (kind === 'hang disk') node.isDiskHung = true;
+    if ((kind === 'upgrade agent' || kind === 'leave for good') && !dead.has(id)) {
+      await stage.leave(id);
+      if (kind === 'upgrade agent') stage.launch(id);
+      else dead.add(id);
+    }
     if (kind === 'restore' && !isStopped) {
       await stage.restore(backup!);
       for (const each of ids) dead.add(each);
@@ -110,6 +117,8 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
   ];
 }
 
+const OUTLASTING = { hasLineage: true, hasWatchdog: true, canOutlast: true };
+
 /** Without a watchdog, only the quorum stops a deposed primary. Without synchronous standbys, only its lease does. */
 it.each<[string, string, StageOptions]>([
   ['synchronous, without a watchdog', 'abc', { replication: { synchronousCount: 1 } }],
@@ -124,10 +133,28 @@ it.each<[string, string, StageOptions]>([
     'abc',
     { replication: { synchronousCount: 1 }, hasLineage: true, hasWatchdog: true },
   ],
+  [
+    'synchronous, outlasting the ensemble and its agents',
+    'abc',
+    { ...OUTLASTING, replication: { synchronousCount: 1 } },
+  ],
+  [
+    'synchronous with five, outlasting them',
+    'abcde',
+    { ...OUTLASTING, replication: { synchronousCount: 2, dropAfterMs: 500 } },
+  ],
+  ['asynchronous, outlasting its agents', 'abc', { ...OUTLASTING, replication: {} }],
+  [
+    'two servers that continue alone',
+    'ab',
+    { ...OUTLASTING, replication: { synchronousCount: 1, continueAloneAfterMs: 500 } },
+  ],
 ])(
   '%s',
   async (_name, ids, options) => {
-    const incident = incidentOf(options.hasLineage === true ? BY_ADMINISTRATORS : KINDS);
+    const incident = incidentOf(
+      options.canOutlast === true ? WITH_RESTARTS : options.hasLineage === true ? BY_ADMINISTRATORS : KINDS,
+    );
     await fc.assert(
       fc.asyncProperty(fc.array(incident, { minLength: 6, maxLength: 10, size: 'max' }), async (incidents) => {
         expect(await storm(options, ids, incidents)).toEqual([]);

@@ -218,8 +218,15 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await call('failover.failover', { ...group, to: 'a' })).toMatchObject({ to: 'a', cause: 'failover' });
     expect(await get('failover/shop-db')).toMatchObject({ active: { id: 'a' } });
     expect(await kindOf('failover.confirmFenced', group)).toBe('conflict');
+    expect(await kindOf('failover.reseed', { ...group, id: 'b' })).toBe('conflict');
+    expect(await kindOf('failover.startMaintenance', group)).toBe('conflict');
     for (const client of clients.reverse()) await stage.wait(client.close());
     await call('failover.confirmFenced', group);
+    await call('failover.startMaintenance', group);
+    expect(await get('failover/shop-db')).toMatchObject({ maintenance: { askedBy: 'team' } });
+    expect(await call('failover.endMaintenance', group)).toMatchObject({ risks: [] });
+    expect(await kindOf('failover.endMaintenance', group)).toBe('conflict');
+    expect(await journal('shop-db')).toContain('team: ended maintenance mode');
     expect(await journal('shop-db')).toContain('team: confirmed that the old active is fenced');
   });
 

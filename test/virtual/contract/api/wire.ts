@@ -118,6 +118,9 @@ export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
   'failover.pause': { method: 'Pause' },
   'failover.resume': { method: 'Resume' },
   'failover.confirmFenced': { method: 'ConfirmFenced' },
+  'failover.startMaintenance': { method: 'StartMaintenance' },
+  'failover.endMaintenance': { method: 'EndMaintenance', shared: both(({ risks, steps }) => ({ risks, steps })) },
+  'failover.reseed': { method: 'Reseed', shared: both(({ state }) => ({ state })) },
   'sharding.findOwner': {
     method: 'FindOwner',
     shared: both(({ key, owners, shard }) => ({

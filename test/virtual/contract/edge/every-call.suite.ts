@@ -99,6 +99,8 @@ const samples = {
   LeaseRequest: { kind: 'lock', name: 'report', leaseId: 'l-1' },
   HoldersRequest: { kind: 'lock', name: 'report', revision: '' },
   GroupRequest: { group: 'orders-db', revision: '' },
+  EndMaintenanceRequest: { group: 'orders-db', dryRun: true, acceptDataLoss: false },
+  ReseedRequest: { group: 'orders-db', id: 'db-2' },
   SwitchoverRequest: {
     group: 'orders-db',
     to: 'db-2',

@@ -43,7 +43,7 @@ export function defineAgentCommands(group: Command): void {
   connected(group.command('run'))
     .summary('run a database as a candidate')
     .description(
-      'Run a database as a candidate: promote it, demote it and keep it following the active. Stopping the agent hands a primary over.',
+      'Run a database as a candidate: promote it, demote it and keep it following the active. Stopping the agent hands a primary over. SIGUSR2 ends the agent and leaves the database running, for a restart or an upgrade.',
     )
     .argument('<group>', 'a failover group')
     .addOption(driverOption)

@@ -8,16 +8,20 @@ import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { withApi } from '../../platform/with-api.js';
 import { defineAgentCommands } from './agent-commands.js';
+import { defineMaintenance } from './maintenance.js';
+import { defineReseed } from './reseed.js';
 import { statusLines, transitionInWords } from './status-lines.js';
 
 const SWITCH_TIMEOUT_MS = 30_000;
 
-/** `corral failover list|status|switch|pause|resume|confirm|check|run|proxy` */
+/** `corral failover list|status|switch|pause|resume|maintenance|reseed|confirm|check|run|proxy` */
 export const failover: DefineCommand = (group) => {
   defineList(group);
   defineStatus(group);
   defineSwitch(group);
   definePause(group);
+  defineMaintenance(group);
+  defineReseed(group);
   viaPlatform(group.command('confirm'))
     .summary('confirm that the old active is fenced')
     .description(
@@ -63,7 +67,7 @@ function defineStatus(group: Command): void {
       'after',
       notes({
         examples: ['corral failover status orders-db'],
-        exitCodes: { 0: 'a candidate is active', 1: 'none is' },
+        exitCodes: { 0: 'a candidate is active', 1: 'none is, or its commits are blocked' },
       }),
     )
     .action(async (name, options) => {
@@ -72,7 +76,7 @@ function defineStatus(group: Command): void {
         throw new CommandFailedError(`no failover group ${name}; "corral failover list" shows them`);
       }
       await show(options, status, () => statusLines(status));
-      if (status.active === undefined) throw new Exit();
+      if (status.active === undefined || status.readiness?.commitsBlocked !== undefined) throw new Exit();
     });
 }
 

@@ -29,7 +29,8 @@ function replicationInWords({
   replication,
 }: GroupStatus): string | undefined {
   if (replication === undefined) return undefined;
-  if (replication.synchronousCount === 0) return 'asynchronous';
+  if (replication.synchronousCount === 0)
+    return readiness.notSynchronous === undefined ? 'asynchronous' : `asynchronous: ${readiness.notSynchronous}`;
   const standbys = `${replication.synchronousCount} of the standbys`;
   if (readiness.notSynchronous !== undefined) return `writes may not reach ${standbys}: ${readiness.notSynchronous}`;
   // The count is missing if the examination has failed, or if the driver has none.

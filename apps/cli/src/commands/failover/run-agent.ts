@@ -37,15 +37,18 @@ export function runAgent(
         granted: client.sessionTimeoutMs,
       });
     });
+    const restarting = new AbortController();
+    const stopHandling = host.processes.onSignals(['SIGUSR2'], () => restarting.abort());
     try {
       const { host: machine, incarnation } = newProcessIdentity();
       await runFailoverAgent(client, {
         ...config,
         candidate: { ...config.candidate, host: machine, incarnation },
         signal,
+        restartSignal: restarting.signal,
       });
     } finally {
-      await client.close();
+      await client.close().finally(stopHandling);
     }
   });
 }

@@ -6,17 +6,18 @@ import { readinessLines } from './readiness-lines.js';
 
 /** A group as an operator reads it: its candidates, its readiness, and how the last one became active. */
 export function statusLines(status: GroupStatus): string[] {
-  const { active, candidates, paused, transitions } = status;
+  const { active, candidates, maintenance, paused, transitions } = status;
   const hasPositions = candidates.some((candidate) => candidate.replication !== undefined);
   const rows = candidates.map((candidate) => {
-    const { address = '', fencingError, id, ineligible, obstacle, priority, problem } = candidate;
+    const { address = '', fencingError, id, ineligible, obstacle, priority, problem, reseed } = candidate;
+    const copying = reseed?.state === 'copying' ? `it is copying the active: ${reseed.percent}%` : undefined;
     return [
       id,
       id === active?.id ? 'active' : 'standby',
       String(priority),
       address,
       ...(hasPositions ? replicationCells(candidate) : []),
-      problem ?? fencingError ?? ineligible ?? (hasPositions ? undefined : obstacle) ?? '',
+      problem ?? fencingError ?? copying ?? ineligible ?? (hasPositions ? undefined : obstacle) ?? '',
     ];
   });
   const head = [
@@ -35,7 +36,9 @@ export function statusLines(status: GroupStatus): string[] {
     ...readinessLines(status),
     paused !== undefined &&
       `automatic failover: paused by ${paused.askedBy}, ${new Date(paused.sinceMs).toISOString()}`,
-    obstacle !== undefined && `waiting: ${obstacle}`,
+    maintenance !== undefined &&
+      `maintenance: started by ${maintenance.askedBy}, ${new Date(maintenance.sinceMs).toISOString()}; the agents only watch`,
+    maintenance === undefined && obstacle !== undefined && `waiting: ${obstacle}`,
     last !== undefined && `last change: ${transitionInWords(last)}`,
   ].filter((note) => note !== false);
   return [...tableOf(withProcessColumns([head, ...rows], candidates)), '', ...notes.map(printable)];

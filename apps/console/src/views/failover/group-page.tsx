@@ -10,6 +10,7 @@ import { shortenIds } from '../../common/ui/short-ids.js';
 import { CandidateBadge } from './candidate-badge.js';
 import { FenceNotice } from './fence-notice.js';
 import { obstacleIn } from './obstacle.js';
+import { MaintenanceNotice } from './maintenance-notice.js';
 import { PauseButton, PauseNotice } from './pause.js';
 import { ReadinessNotices } from './readiness.js';
 import { SwitchoverButton } from './switchover.js';
@@ -57,6 +58,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
           {obstacleIn(data) ?? 'One becomes active as soon as it is healthy, and the old active is fenced.'}
         </Alert>
       )}
+      <MaintenanceNotice status={data} />
       <PauseNotice status={data} />
       <FenceNotice status={data} />
       <ReadinessNotices status={data} />

@@ -17,12 +17,12 @@ export async function readFacts(
   instance: string,
   call: CallOptions,
 ): Promise<StopFacts> {
-  const [services, { actives, isCandidate }, shards] = await Promise.all([
+  const [services, { actives, groups, isCandidate }, shards] = await Promise.all([
     healthyInstances(client, registry, instance, call),
     activesOf(client, instance, call),
     workersOfShards(client, instance, call),
   ]);
-  return { isKnown: services.size > 0 || isCandidate || shards.size > 0, services, actives, shards };
+  return { isKnown: services.size > 0 || isCandidate || shards.size > 0, services, actives, groups, shards };
 }
 
 async function healthyInstances(
@@ -68,10 +68,11 @@ async function activesOf(
   client: Client,
   instance: string,
   call: CallOptions,
-): Promise<Pick<Facts, 'actives'> & { readonly isCandidate: boolean }> {
+): Promise<Pick<Facts, 'actives' | 'groups'> & { readonly isCandidate: boolean }> {
   const failover = new Failover(client);
   const groups = await Promise.all((await failover.groups(call)).map((group) => failover.status(group, call)));
   return {
+    groups,
     actives: new Map(groups.flatMap(({ active, group }) => (active === undefined ? [] : [[group, active.id]]))),
     isCandidate: groups.some(({ candidates }) => candidates.some(({ id }) => id === instance)),
   };

@@ -1,3 +1,5 @@
+import { type GroupStatus, whyCommitsNeed } from '@corral/failover';
+
 /** What an instance could be needed for. Only what can take over now is listed. */
 export interface StopFacts {
   /** Whether a service, a failover group or a group of shards has the instance. */
@@ -6,6 +8,8 @@ export interface StopFacts {
   readonly services: ReadonlyMap<string, readonly string[]>;
   /** The active, by failover group. */
   readonly actives: ReadonlyMap<string, string>;
+  /** The failover groups, whose commits may wait for a standby. */
+  readonly groups: readonly GroupStatus[];
   /** By group of shards: the workers of each shard that the instance has. */
   readonly shards: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 }
@@ -21,6 +25,7 @@ export function reasonsToStay(instance: string, facts: StopFacts, stopping: Read
   for (const [group, active] of facts.actives) {
     if (active === instance) reasons.push(`active of failover group ${group}`);
   }
+  reasons.push(...facts.groups.flatMap((group) => whyCommitsNeed(group, instance, stopping) ?? []));
   for (const [group, shards] of facts.shards) {
     const count = [...shards.values()].filter(isAlone).length;
     if (count > 0) reasons.push(`only replica of ${count} ${count === 1 ? 'shard' : 'shards'} of group ${group}`);

@@ -27,7 +27,7 @@ export function commandDriver(options: CommandOptions, { group, id, onDiverged }
   const run = async (command: Command, variables: Variables, signal: AbortSignal): Promise<string> =>
     (await runTool(toolOf(command, variables), signal)).trim();
   const { demote, detach, follow, inspect, promote, rejoin, setStandbys } = options;
-  const optional: Partial<Lifecycle> = {
+  const optional: Pick<Lifecycle, Exclude<(typeof STEPS)[number], 'promote' | 'demote'>> = {
     detach: detach && (async (signal) => holdingsIn(await run(detach, {}, signal))),
     rejoin: rejoin && ((active, signal) => run(rejoin, ofActive(active), signal)),
     follow: follow && ((active, signal) => run(follow, ofActive(active), signal)),

@@ -38,3 +38,11 @@ export async function waitFor(
   }
   return true;
 }
+
+/** A value that changes whenever the process runs. It is absent if the process has ended, or `/proc` does not tell. */
+export function activityOf(pid: number): string | undefined {
+  const switches = readIfExists(`/proc/${pid}/status`)?.match(/(?<=ctxt_switches:\s+)\d+/g);
+  // A process that has a core to itself is never switched out, but uses processor time.
+  const times = readIfExists(`/proc/${pid}/stat`)?.replace(/.*\) /s, '').split(' ').slice(11, 13);
+  return switches && times ? [...switches, ...times].join() : undefined;
+}

@@ -59,13 +59,19 @@ export function toolError(tool: Tool, output: string): Error {
 }
 
 /** Resolves with the standard output. An aborted tool is killed, and has ended when this rejects. */
-export function runTool(tool: Tool, signal?: AbortSignal, onStart?: (pid: number) => void): Promise<string> {
+export function runTool(
+  tool: Tool,
+  signal?: AbortSignal,
+  onStart?: (pid: number) => void,
+  onErrorOutput?: (text: string) => void,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     const child = spawnTool(tool);
     let [stdout, stderr] = ['', ''];
     child.stdout.on('data', (text: string) => (stdout = (stdout + text).slice(-OUTPUT_MAX)));
     child.stderr.on('data', (text: string) => (stderr = (stderr + text).slice(-OUTPUT_MAX)));
+    if (onErrorOutput !== undefined) child.stderr.on('data', onErrorOutput);
     child.stdin.end();
     const kill = (): void => killTool(child);
     signal?.addEventListener('abort', kill);

@@ -1,4 +1,4 @@
-import type { GroupStatus, Transition } from '@corral/failover';
+import type { GroupStatus, HandBackPlan, Reseed, Transition } from '@corral/failover';
 import { FlagField, IntegerField, NameField, TextField } from '../input/fields.js';
 import { ZNODE_NAME } from '../input/names.js';
 import { type Feature, type Nothing, type Operation, WAIT_MS_MAX, type WatchOptions } from '../operation.js';
@@ -9,6 +9,10 @@ export interface FailoverGroupRef {
 }
 
 export const SWITCHOVER_MS_DEFAULT = 30_000;
+/** How long the candidates may take to let go of their databases, to take them back, or to begin a new copy. */
+export const MAINTENANCE_WAIT_MS = 30_000;
+/** How long it may take to find out whether a switchover that has timed out was withdrawn. */
+export const WITHDRAWAL_WAIT_MS = 2000;
 
 /** A request for another active. */
 export class SwitchoverDto {
@@ -43,6 +47,21 @@ export class SwitchoverDto {
   readonly acceptDataLoss?: boolean;
 }
 
+/** A request to end maintenance mode. */
+export class EndMaintenanceDto {
+  @FlagField({ description: 'Only return the plan, with its risks and obstacles', optional: true })
+  readonly dryRun?: boolean;
+
+  @FlagField({ description: 'End the maintenance although the primary may lack acknowledged writes', optional: true })
+  readonly acceptDataLoss?: boolean;
+}
+
+/** A request for a new copy of a standby's data. */
+export class ReseedDto {
+  @NameField({ description: 'The standby whose data is discarded', example: 'db-2' }, ZNODE_NAME)
+  readonly id!: string;
+}
+
 export interface FailoverOperations {
   readonly list: Operation<Nothing, GroupList>;
   /** Resolves when another candidate is active. */
@@ -52,6 +71,12 @@ export interface FailoverOperations {
   readonly pause: Operation<FailoverGroupRef, void>;
   readonly resume: Operation<FailoverGroupRef, void>;
   readonly confirmFenced: Operation<FailoverGroupRef, void>;
+  /** Resolves when every candidate only watches its database. */
+  readonly startMaintenance: Operation<FailoverGroupRef, void>;
+  /** Resolves with what the candidates do, once the running primary is active again. */
+  readonly endMaintenance: Operation<FailoverGroupRef & EndMaintenanceDto, HandBackPlan>;
+  /** Resolves when the standby has begun to copy. The status shows its progress. */
+  readonly reseed: Operation<FailoverGroupRef & ReseedDto, Reseed>;
 }
 
 export interface FailoverApi extends FailoverOperations {
@@ -110,6 +135,33 @@ export const FAILOVER: Feature<FailoverOperations> = {
       status: 204,
       grpc: 'ConfirmFenced',
       role: 'admin',
+    },
+    reseed: {
+      id: 'reseedFailoverCandidate',
+      summary: "Have a standby discard its data and copy the active's",
+      http: 'POST /v1/failover/{group}/reseed',
+      grpc: 'Reseed',
+      role: 'admin',
+      input: ReseedDto,
+      waitMs: () => MAINTENANCE_WAIT_MS,
+    },
+    startMaintenance: {
+      id: 'startFailoverMaintenance',
+      summary: 'Start maintenance mode, and wait until the candidates only watch their databases',
+      http: 'POST /v1/failover/{group}/start-maintenance',
+      status: 204,
+      grpc: 'StartMaintenance',
+      role: 'admin',
+      waitMs: () => MAINTENANCE_WAIT_MS,
+    },
+    endMaintenance: {
+      id: 'endFailoverMaintenance',
+      summary: 'Check the databases, and hand them back to their candidates',
+      http: 'POST /v1/failover/{group}/end-maintenance',
+      grpc: 'EndMaintenance',
+      role: 'admin',
+      input: EndMaintenanceDto,
+      waitMs: () => MAINTENANCE_WAIT_MS,
     },
   },
 };

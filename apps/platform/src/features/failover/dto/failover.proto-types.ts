@@ -20,6 +20,7 @@ export interface Candidate {
   ineligible?: string;
   incarnation?: string;
   host?: string;
+  reseed?: ReseedProgress | null;
 }
 
 export interface Condition {
@@ -41,6 +42,20 @@ export interface Group {
   paused?: Paused | null;
   replication?: Replication | null;
   readiness?: Readiness | null;
+  maintenance?: Maintenance | null;
+}
+
+export interface HandBackPlan {
+  primary?: string;
+  steps?: readonly string[];
+  risks?: readonly string[];
+  obstacles?: readonly string[];
+}
+
+export interface Maintenance {
+  askedBy?: string;
+  sinceMs?: number;
+  position?: Position | null;
 }
 
 export type PauseResponse = Record<string, never>;
@@ -82,7 +97,16 @@ export interface Replication {
   isFailsafe?: boolean;
 }
 
+export interface ReseedProgress {
+  token?: number;
+  state?: string;
+  percent?: number;
+  error?: string;
+}
+
 export type ResumeResponse = Record<string, never>;
+
+export type StartMaintenanceResponse = Record<string, never>;
 
 export interface Transition {
   from?: string;

@@ -3,7 +3,14 @@ import type { Standbys } from '@corral/failover';
 import type { Notes } from './notes.js';
 import type { Configuration, Observation, Sender } from './observation.js';
 import { LIMITS, RECOVERY_TARGETS, safeguardsFor, SLOT_SYNC_VERSION, synchronousNames } from './settings.js';
-import { isStandbySlot, isSubscriberSlot, KEEPING_SLOT, keptBytesOf } from './slot-rules.js';
+import {
+  expiresIdleSlots,
+  isStandbySlot,
+  isSubscriberSlot,
+  KEEPING_SLOT,
+  keptBytesOf,
+  serverSlotBytesMax,
+} from './slot-rules.js';
 import { parseLsn } from './wal.js';
 
 /** A promotion writes a new segment and a checkpoint. */
@@ -74,6 +81,45 @@ export function whyArchiveIsAtRisk(
   return `the archive is ${mebibytes(backlogBytes)} behind, more than slotSizeMaxMb or its disk lets it keep, so a failover would leave a gap; repair the archive`;
 }
 
+/** A server's own limits on slots override the agent's, so under them only the files show what a standby still has. */
+export function whyArchiveWouldHaveGap(
+  seen: Observation,
+  notes: Notes | undefined,
+  oldestSegment: () => number,
+): string | undefined {
+  const bytesMax = serverSlotBytesMax(seen);
+  if (notes?.archive === undefined || (bytesMax === Infinity && !expiresIdleSlots(seen))) return undefined;
+  // The next restartpoint removes what is beyond the limit.
+  const isBeyondLimit = whyArchiveIsAtRisk(seen, notes, bytesMax) !== undefined;
+  if (!isBeyondLimit && oldestSegment() <= notes.archive.to) return undefined;
+  const setting = bytesMax === Infinity ? 'idle_replication_slot_timeout' : 'max_slot_wal_keep_size';
+  return `it does not keep all WAL that is not archived yet, so a failover would leave a gap; repair the archive, and raise ${setting}`;
+}
+
+export function slotLimitWarning(seen: Observation, slotBytesMax: number): string | false {
+  const bytesMax = serverSlotBytesMax(seen);
+  return (
+    bytesMax < slotBytesMax &&
+    `max_slot_wal_keep_size limits the agent's slots to ${mebibytes(bytesMax)}, less than slotSizeMaxMb; the group is not ready while the archive is further behind`
+  );
+}
+
+/** Nothing advances such a slot on a standby. Patroni leaves one for each of the other members. */
+export function unusedSlotWarnings({ slots }: Observation): string[] {
+  const unused = slots.filter(
+    (slot) =>
+      slot.active_pid === null &&
+      slot.restart_lsn !== null &&
+      slot.synced !== true &&
+      !isStandbySlot(slot) &&
+      slot.slot_name !== KEEPING_SLOT,
+  );
+  return unused.map(
+    ({ slot_name: name }) =>
+      `nothing uses the slot ${name} on this standby, so it keeps WAL until the disk is full; run select pg_drop_replication_slot('${name}') there`,
+  );
+}
+
 /** For an adopted primary that still has its own `synchronous_standby_names`. */
 export function whyOwnStandbysBlock(seen: Observation): string | undefined {
   const names = seen.settings['synchronous_standby_names'] ?? '';
@@ -100,7 +146,7 @@ export function restartWarnings(seen: Observation): string[] {
     ),
     ...(pending.length === 0
       ? []
-      : [`${pending.join(', ')} takes effect after a restart; restart its agent when it suits you`]),
+      : [`${pending.join(', ')} takes effect after a restart; stop and start its agent when it suits you`]),
   ];
 }
 

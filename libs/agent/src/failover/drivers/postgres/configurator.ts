@@ -22,6 +22,17 @@ export class Configurator {
     return this.#intent;
   }
 
+  /** Whether a primary with this running value is known to wait for the intended standbys. */
+  isEnforcing(names: string): boolean {
+    const { role, standbys } = this.#intent ?? {};
+    return (
+      role === 'primary' &&
+      standbys !== undefined &&
+      standbys.synchronousCount > 0 &&
+      names === synchronousNames(standbys)
+    );
+  }
+
   /** A standby names synchronous standbys too, so that one that is promoted by hand acknowledges nothing. */
   get asStandby(): Intent {
     return { role: 'standby', standbys: { synchronousCount: this.#parts.context.synchronousCount, acknowledging: [] } };

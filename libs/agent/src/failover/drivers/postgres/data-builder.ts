@@ -19,8 +19,8 @@ import {
 import { BACKUP_LABEL, type Marker, readMarker, removeMarker, writeMarker } from './rebuild-marker.js';
 import type { PostgresServer } from './server.js';
 import type { Source } from './source.js';
-import { adoptHistory } from './timelines.js';
-import { parseLsn } from './wal.js';
+import { adoptHistory, isReserved, timelinesIn } from './timelines.js';
+import { historyName, parseLsn } from './wal.js';
 
 /** Creates, rewinds and copies a data directory. */
 export class DataBuilder {
@@ -87,8 +87,12 @@ export class DataBuilder {
     this.finish();
   }
 
-  /** Stops the server, and keeps a copy of its data if the policy says so, once for each `content`. @throws if the data must stay as it is */
-  async setAside(active: Upstream, content: string, signal: AbortSignal): Promise<void> {
+  /**
+   * Stops the server, and keeps a copy of its diverged data if the policy says so, once for each `content`. If the `segments` with the diverged WAL are
+   * known and all there, they are enough. Otherwise the whole database is copied.
+   * @throws if the data must stay as it is
+   */
+  async setAside(active: Upstream, content: string, signal: AbortSignal, segments?: readonly string[]): Promise<void> {
     const { id } = active;
     const data = this.#data;
     const { logger, onDiverged } = this.#context;
@@ -97,17 +101,42 @@ export class DataBuilder {
     if (onDiverged === 'discard') return logger('warn', 'discarding diverged data', { active: id });
     if (data.state.current.copiedContent === content) return;
     const copy = data.sibling(divergedSuffix());
-    const sizeKiB = Number.parseInt(await runTool(data.asOwner('du', '-skL', data.path()), signal), 10);
-    checkRoom(dirname(copy), 1024 * sizeKiB);
+    const isWalEnough = segments?.every((name) => data.has('pg_wal', name)) === true;
     try {
-      // -L: the WAL directory and tablespaces may be links.
-      await runTool(data.asOwner('cp', '-RLp', data.path(), copy), signal);
+      await (isWalEnough ? this.#copyWal(segments, copy, signal) : this.#copyAll(copy, signal));
     } catch (error) {
       await rm(copy, { recursive: true, force: true });
       throw error;
     }
     data.state.update({ copiedContent: content });
-    logger('warn', 'kept a copy of diverged data', { active: id, path: copy });
+    logger('warn', 'kept a copy of diverged data', {
+      active: id,
+      path: copy,
+      content: isWalEnough ? 'WAL' : 'database',
+    });
+  }
+
+  /** With their history files, the segments serve as the end of an archive, from which a backup can recover the diverged commits. */
+  async #copyWal(segments: readonly string[], copy: string, signal: AbortSignal): Promise<void> {
+    const data = this.#data;
+    const histories = timelinesIn(data)
+      .filter((timeline) => !isReserved(data, timeline))
+      .map(historyName);
+    const names = [...segments, ...histories];
+    checkRoom(
+      dirname(copy),
+      names.reduce((sum, name) => sum + statSync(data.path('pg_wal', name)).size, 0),
+    );
+    const script = 'umask 077; mkdir "$0" && cp -p "$@" "$0" && sync -f "$0"';
+    await runTool({ ...data.asOwner('sh', '-c', script, copy, ...names), cwd: data.path('pg_wal') }, signal);
+  }
+
+  async #copyAll(copy: string, signal: AbortSignal): Promise<void> {
+    const data = this.#data;
+    const sizeKiB = Number.parseInt(await runTool(data.asOwner('du', '-skL', data.path()), signal), 10);
+    checkRoom(dirname(copy), 1024 * sizeKiB);
+    // -L: the WAL directory and tablespaces may be links.
+    await runTool(data.asOwner('cp', '-RLp', data.path(), copy), signal);
   }
 
   /** Takes a stopped server on `timeline` back to the branch point. Resolves with whether it succeeded. */
@@ -137,7 +166,7 @@ export class DataBuilder {
     return true;
   }
 
-  async clone(source: Source, signal: AbortSignal): Promise<void> {
+  async clone(source: Source, signal: AbortSignal, onProgress?: (percent: number) => void): Promise<void> {
     const data = this.#data;
     const connections = this.#connections;
     // Nothing is deleted unless the copy can be made.
@@ -162,10 +191,16 @@ export class DataBuilder {
       '-l',
       BACKUP_LABEL,
       ...slot,
+      ...(onProgress === undefined ? [] : ['--progress']),
     ];
+    const onErrorOutput = (text: string): void => {
+      const percent = [...text.matchAll(/ kB \((\d+)%\)/g)].at(-1)?.[1];
+      if (percent !== undefined) onProgress?.(Number(percent));
+    };
     await this.#write(
       connections.remoteTool('pg_basebackup', ...args, ...claimLayout(data, source.tablespaces)),
       signal,
+      onErrorOutput,
     );
     await this.#end(source, signal);
   }
@@ -218,7 +253,7 @@ export class DataBuilder {
     chmodSync(data.path(), 0o700);
   }
 
-  async #write(tool: Tool, signal: AbortSignal): Promise<void> {
-    await runTool(tool, signal, (pid) => this.mark({ stage: 'writing', pid }));
+  async #write(tool: Tool, signal: AbortSignal, onErrorOutput?: (text: string) => void): Promise<void> {
+    await runTool(tool, signal, (pid) => this.mark({ stage: 'writing', pid }), onErrorOutput);
   }
 }

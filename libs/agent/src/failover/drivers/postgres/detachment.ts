@@ -1,12 +1,13 @@
 /** Finds the end of a server's WAL once it receives no more. */
 import type { Position } from '@corral/failover';
-import { waitFor } from '../../tools/processes.js';
+import { activityOf, waitFor } from '../../tools/processes.js';
+import { signalProcess } from '../../tools/run-tool.js';
 import type { Parts } from './parts.js';
 import { LIMITS, RETRIEVE_INTERVAL_MS } from './settings.js';
 import { parseLsn } from './wal.js';
 
-/** How long replay may wait for a query or for the archive before the agent steps in. */
-const PATIENCE_MS = { query: 300, archive: 2000 };
+/** How long replay may wait for a query or for the archive, keep its WAL receiver, or not run at all, before the agent steps in. */
+const PATIENCE_MS = { query: 300, archive: 2000, receiver: 1000, frozen: 5000 };
 
 const PROGRESS_QUERY = `
   select pg_is_in_recovery(),
@@ -16,7 +17,11 @@ const PROGRESS_QUERY = `
     wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%' or wait_event = 'BufferCleanup',
     current_setting('restore_command') <> '' or wait_event = 'RestoreCommand',
     case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
-    current_setting('recovery_min_apply_delay') <> '0'
+    current_setting('recovery_min_apply_delay') <> '0',
+    pid,
+    (select pid from pg_stat_wal_receiver),
+    case when current_setting('primary_conninfo') = '' and pg_last_wal_receive_lsn() is not null
+      then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) end
   from (select) one left join pg_stat_activity on backend_type = 'startup'`;
 
 const END_QUERIES = `
@@ -67,9 +72,19 @@ async function unpause(parts: Parts, signal: AbortSignal): Promise<void> {
   else await parts.connections.ask('select pg_wal_replay_resume()', signal);
 }
 
-/** The position of a running standby without a primary, once it has replayed all that it has. Nothing may hold that up: the group has no primary. */
-export async function replayedPosition(parts: Parts, signal: AbortSignal): Promise<Position> {
-  const { connections } = parts;
+/**
+ * The position of a running standby without a primary, once it has replayed all that it has. Nothing may hold that up: the group has no primary.
+ * `onReceived` gets the end of its WAL before that, if it has streamed since it started. It streams only after it has replayed all older WAL.
+ */
+export async function replayedPosition(
+  parts: Parts,
+  signal: AbortSignal,
+  onReceived?: (offset: bigint) => void,
+): Promise<Position> {
+  const { connections, regression, server } = parts;
+  const startMs = performance.now();
+  let replayer: { readonly activity: string | undefined; readonly sinceMs: number } | undefined;
+  let wasReceiving = true;
   let last: { readonly lsn: string | undefined; readonly isIdle: boolean; readonly sinceMs: number } | undefined;
   let hasRestarted = false;
   await waitFor(async () => {
@@ -82,7 +97,25 @@ export async function replayedPosition(parts: Parts, signal: AbortSignal): Promi
     if (last === undefined || !isSteady) last = { lsn: row[2], isIdle: isIdle === true, sinceMs: performance.now() };
     const steadyMs = performance.now() - last.sinceMs;
     if (isDelayed === true && parts.data.assign({ recovery_min_apply_delay: '0' })) parts.server.reload();
-    if (isPaused === true) {
+    const [replayerPid = '', receiverPid = '', received = ''] = row.slice(8);
+    const isOverdue = performance.now() - startMs > PATIENCE_MS.receiver;
+    // Only the replaying process ends the receiver after a reload, so a stuck standby would go on acknowledging commits.
+    if (isOverdue && receiverPid !== '') signalProcess(Number(receiverPid), 'SIGTERM');
+    // The columns of one row are read at different moments, so the receiver must have been gone in the row before.
+    if (!wasReceiving && receiverPid === '' && received !== '' && (isOverdue || isIdle === true)) {
+      regression.look(parseLsn(received));
+      if (!regression.hasLostData) onReceived?.(parseLsn(received));
+    }
+    wasReceiving = receiverPid !== '';
+    const activity = activityOf(Number(replayerPid));
+    if (activity === undefined || activity !== replayer?.activity) replayer = { activity, sinceMs: performance.now() };
+    if (!hasRestarted && performance.now() - replayer.sinceMs > PATIENCE_MS.frozen) {
+      // It may be the only standby with the last commit, and a frozen process would not take part in a graceful stop.
+      hasRestarted = true;
+      connections.close();
+      await server.stop(false, signal);
+      await server.startStandby(signal);
+    } else if (isPaused === true) {
       await unpause(parts, signal);
     } else if (isInConflict === true && steadyMs > PATIENCE_MS.query) {
       await connections.ask(END_QUERIES, signal);

@@ -10,6 +10,7 @@ import type { DataDirectory } from './data-directory.js';
 import { checkInstallation, settingErrors, whoElseStartsIt } from './examine-files.js';
 import { type Configuration, type Observation, observe, readConfiguration } from './observation.js';
 import type { Parts } from './parts.js';
+import { whyRecoveryIsPending } from './recovery-target.js';
 import { LIMITS, MANAGED_SETTINGS, RECOVERY_TARGETS, RETRIEVE_INTERVAL_MS, SLOT_SYNC_VERSION } from './settings.js';
 import { isSubscriberSlot, KEEPING_SLOT, slotOf } from './slot-rules.js';
 
@@ -39,6 +40,7 @@ export async function examine(parts: Parts): Promise<Finding[]> {
         `${data.path()} has no database; the agent copies the primary's, or creates one if the group is new. No login was examined`,
       ]),
     ];
+  findings.push(...each('unready', [await whyRecoveryIsPending(data)]));
   // The agent must be able to repair a server that it manages, whatever state that is in.
   const isManaged =
     data.state.current.role !== undefined ||
@@ -110,8 +112,9 @@ async function examineRunning(parts: Parts, isManaged: boolean, signal: AbortSig
       ...tlsWarnings(parts, seen),
       ...archiveWarnings(data, seen, configuration),
       ...judge.asynchronousWarnings(configuration, context.synchronousCount),
+      judge.slotLimitWarning(seen, data.options.slotBytesMax),
       ...(seen.isStandby
-        ? []
+        ? judge.unusedSlotWarnings(seen)
         : [...judge.foreignSlotWarnings(seen, data.version), await unloggedWarning(connections, signal)]),
     ]),
   ];

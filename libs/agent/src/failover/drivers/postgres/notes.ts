@@ -1,5 +1,6 @@
 import { decodeRecord } from '@corral/primitives';
 import type { ArchiveProgress } from './archive-progress.js';
+import type { SettingHashes } from './setting-differences.js';
 
 /** What a primary's agent tells those of its standbys, through the ensemble. */
 export interface Notes {
@@ -12,6 +13,8 @@ export interface Notes {
   readonly timelineMax: number;
   /** See `Configuration`. Absent from agents of earlier releases. */
   readonly clientRulesHash?: string;
+  /** Absent from agents of release 263d0b71 and earlier. */
+  readonly settingHashes?: SettingHashes;
 }
 
 /** A primary of an earlier release has none. */

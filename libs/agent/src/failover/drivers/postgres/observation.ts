@@ -1,5 +1,6 @@
 /** One look at a running server. */
 import type { Connections } from './connections.js';
+import { SETTING_HASHES_QUERY, type SettingHashes } from './setting-differences.js';
 import { LIMITS, RECOVERY_TARGETS, safeguardsFor } from './settings.js';
 import { parseLsn } from './wal.js';
 
@@ -50,6 +51,7 @@ const SETTINGS = [
   ...['archive_mode', 'archive_command', 'archive_library', 'restore_command', 'data_directory', 'wal_log_hints'],
   ...['primary_conninfo', 'primary_slot_name', 'synchronous_standby_names', 'synchronized_standby_slots'],
   ...['hot_standby', 'max_replication_slots', 'recovery_end_command'],
+  ...['max_slot_wal_keep_size', 'idle_replication_slot_timeout'],
 ];
 
 const QUERY = `
@@ -89,6 +91,7 @@ export interface Configuration {
    * stored in the ensemble, so it omits the secrets of LDAP and RADIUS.
    */
   readonly clientRulesHash: string;
+  readonly settingHashes: SettingHashes;
 }
 
 const CONFIGURATION_QUERY = `
@@ -105,6 +108,7 @@ const CONFIGURATION_QUERY = `
       select row(type, database, user_name, address, netmask, auth_method,
           array(select entry from unnest(options) entry where entry !~ '^(ldapbindpasswd|radiussecrets)='))::text
         from pg_hba_file_rules where error is null and database <> '{replication}' and user_name <> array[session_user::text])::text)), 'hex'),
+    'settingHashes', (${SETTING_HASHES_QUERY}),
     'inFiles', (select coalesce(jsonb_object_agg(lower(name), setting order by seqno), '{}') from files
       where lower(name) in ('archive_command', 'archive_library', 'restore_command', 'synchronous_commit') and sourcefile !~ '/postgresql.auto.conf$'))`;
 

@@ -3,6 +3,7 @@ import type {
   Duty,
   Inspection,
   Lineage,
+  Observation,
   Position,
   Promotion,
   Standbys,
@@ -23,21 +24,17 @@ import { prepareStop } from './handover.js';
 import { Liveness } from './liveness.js';
 import type { PostgresOptions } from './options.js';
 import { type Parts, partsOf } from './parts.js';
+import { type Progress, PROGRESS_QUERY, WaitObserver } from './progress.js';
 import { adoptPrimary, promoteStandby, resumePrimary } from './promotion.js';
+import { whyRecoveryIsPending } from './recovery-target.js';
 import { type Joining, Rejoiner } from './rejoin.js';
 import { RECOVERY_TARGETS } from './settings.js';
 import { Supervisor } from './supervisor.js';
 import { historyIn, timelinesIn } from './timelines.js';
 import { parseLsn } from './wal.js';
+import { observeServer } from './watching.js';
 
 const STOP_MS_MAX = 60_000;
-
-const INSPECT_QUERY = `
-  select pg_is_in_recovery(),
-    case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end,
-    case when pg_is_in_recovery() then (select to_hex(received_tli) from pg_stat_wal_receiver where status = 'streaming')
-      else substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) end,
-    current_setting('synchronous_standby_names')`;
 
 type Holding = Position & Lineage;
 
@@ -45,9 +42,12 @@ type Holding = Position & Lineage;
 export class PostgresDriver implements Driver {
   readonly emergencyStop: Tool;
   readonly memory: TimelineMemory;
-  readonly #parts: Parts & { readonly configurator: Configurator };
-  readonly #liveness: Liveness;
-  readonly #rejoiner: Rejoiner;
+  readonly watchdogFile: string;
+  readonly commitsRequireStandbys = true;
+  #parts!: Parts & { readonly configurator: Configurator };
+  #liveness!: Liveness;
+  #rejoiner!: Rejoiner;
+  readonly #waits = new WaitObserver();
   #supervisor: Supervisor | undefined;
   #joining: Joining | undefined;
   /** The postmaster that is known to be a standby, with no promotion under way. */
@@ -62,13 +62,32 @@ export class PostgresDriver implements Driver {
 
   /** @throws AgentSetupError */
   constructor(options: PostgresOptions, context: DriverContext) {
-    const parts = partsOf(options, context);
-    const { connections, data } = parts;
-    this.#parts = { ...parts, configurator: new Configurator(parts) };
-    this.#liveness = new Liveness(connections, options.local.host);
-    this.#rejoiner = new Rejoiner({ ...parts, detach: (signal) => this.#detach(false, signal) });
+    this.#assemble(options, context);
+    const { data } = this.#parts;
+    this.watchdogFile = data.sibling('watchdog');
     this.emergencyStop = data.tool('pg_ctl', 'stop', '-m', 'immediate', '-D', data.path());
     this.memory = memoryInFile(data.sibling('timeline'), data.owner);
+  }
+
+  #assemble(options: PostgresOptions, context: DriverContext): void {
+    const parts = partsOf(options, context);
+    this.#parts = { ...parts, configurator: new Configurator(parts) };
+    this.#liveness = new Liveness(parts.connections, options.local.host);
+    this.#rejoiner = new Rejoiner({ ...parts, detach: (signal) => this.#detach(false, signal) });
+  }
+
+  /** An operator may change anything from now on, so the driver goes on as that of a new agent would. */
+  async letGo(): Promise<void> {
+    const { archive, connections, context, data } = this.#parts;
+    archive.stop();
+    connections.close();
+    this.#supervisor = this.#joining = this.#lineage = this.#detached = undefined;
+    this.#standbyPid = this.#checkedPid = undefined;
+    this.#assemble(data.options, context);
+  }
+
+  observe(signal: AbortSignal): Promise<Observation> {
+    return observeServer(this.#parts, signal);
   }
 
   examine(): Promise<readonly Finding[]> {
@@ -128,6 +147,7 @@ export class PostgresDriver implements Driver {
     const own = isResumed ? this.#detached?.holdings : await this.detach(signal);
     if (own === 'unknown') throw new Error(`${data.path()} has no data`);
     if (own === undefined) await this.#look('primary', signal);
+    await this.#noteSystem(signal);
     await archive.prime(signal);
     this.#detached = this.#standbyPid = undefined;
     this.#needsCheckpoint = !isResumed;
@@ -141,6 +161,14 @@ export class PostgresDriver implements Driver {
     this.#supervisor = new Supervisor(parts, position.timeline);
     data.state.update({ isStray: undefined });
     parts.regression.forget();
+  }
+
+  /** A major upgrade makes a new database system, to which the progress of the former one's archive does not apply. */
+  async #noteSystem(signal: AbortSignal): Promise<void> {
+    const { data } = this.#parts;
+    const system = (await data.controlData(signal)).get('Database system identifier');
+    const isOther = (data.state.current.system ?? system) !== system;
+    data.state.update({ system, ...(isOther && { archive: undefined, timelineMax: undefined }) });
   }
 
   async demote({ isGraceful }: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<void> {
@@ -161,7 +189,8 @@ export class PostgresDriver implements Driver {
     connections.close();
     await server.stop(isPrepared, signal, senders);
     configurator.intend(configurator.asStandby);
-    if (builder.isIntact && server.pid === undefined) this.#markAsStandby();
+    // A restored backup is no primary, and the mark would override the recovery that an operator has prepared.
+    if (builder.isIntact && server.pid === undefined && !data.has('recovery.signal')) this.#markAsStandby();
   }
 
   /** If something else starts the server, it comes up as a standby. A full disk must not make the demotion fail. */
@@ -189,14 +218,19 @@ export class PostgresDriver implements Driver {
     return isStandby;
   }
 
-  detach(signal: AbortSignal): Promise<Holding | 'unknown'> {
-    return this.#detach(true, signal);
+  detach(signal: AbortSignal, onReceived?: (offset: bigint) => void): Promise<Holding | 'unknown'> {
+    return this.#detach(true, signal, onReceived);
   }
 
-  async #detach(isWithoutPrimary: boolean, signal: AbortSignal): Promise<Holding | 'unknown'> {
+  async #detach(
+    isWithoutPrimary: boolean,
+    signal: AbortSignal,
+    onReceived?: (offset: bigint) => void,
+  ): Promise<Holding | 'unknown'> {
     const { archive, builder, configurator, data, regression, server } = this.#parts;
     this.#supervisor = undefined;
     archive.stop();
+    await this.#refusePendingRecovery(signal);
     if (!builder.isIntact) {
       await server.stop(false, signal);
       this.#detached = { holdings: 'unknown', pid: undefined };
@@ -213,12 +247,20 @@ export class PostgresDriver implements Driver {
       if (stopped === undefined) await this.#startStandby(signal);
       if (stopped === undefined && readsArchive) await exhaustArchive(this.#parts, signal);
       configurator.apply(standby);
-      const holding = await this.#holdingAt(stopped ?? (await replayedPosition(this.#parts, signal)), signal);
+      const holding = await this.#holdingAt(
+        stopped ?? (await replayedPosition(this.#parts, signal, onReceived)),
+        signal,
+      );
       regression.look(holding.offset);
       const { hasLostData } = regression;
       this.#detached = { holdings: { ...holding, hasLostData, canResume: stopped !== undefined }, pid: server.pid };
     }
     return this.#detached.holdings;
+  }
+
+  async #refusePendingRecovery(signal: AbortSignal): Promise<void> {
+    const reason = await whyRecoveryIsPending(this.#parts.data, signal);
+    if (reason !== undefined) throw new Error(reason);
   }
 
   /** A standby that something else has started may be about to stop at an old recovery target. */
@@ -238,7 +280,14 @@ export class PostgresDriver implements Driver {
     const { archive } = this.#parts;
     this.#joining = undefined;
     archive.stop();
+    await this.#refusePendingRecovery(signal);
     this.#joining = await this.#rejoiner.rejoin(active, signal);
+  }
+
+  async reseed(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<void> {
+    this.#supervisor = this.#joining = this.#detached = undefined;
+    this.#parts.archive.stop();
+    await this.#rejoiner.reseed(active, onProgress, signal);
   }
 
   /** Must run before the agent first replaces `primary_slot_name`. */
@@ -253,6 +302,7 @@ export class PostgresDriver implements Driver {
     const { archive, builder, configurator, connections, context, data } = this.#parts;
     const { readsArchive = false, slot = '', timeline = active.timeline ?? 1 } = this.#joining ?? {};
     this.#detached = undefined;
+    await this.#noteSystem(signal);
     await archive.prime(signal);
     archive.dismissWaiting();
     connections.writePassfile();
@@ -294,19 +344,28 @@ export class PostgresDriver implements Driver {
   async #look(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection> {
     const { configurator, connections } = this.#parts;
     const { intent } = configurator;
-    const [inRecovery, lsn, timeline, ...names] = await connections.row(INSPECT_QUERY, signal);
-    if ((inRecovery === 't') !== (role === 'standby')) throw new Error(`PostgreSQL is not running as a ${role}`);
+    const progress = JSON.parse(await connections.ask(PROGRESS_QUERY, signal)) as Progress;
+    const { isStandby, lsn, synchronousNames, timeline } = progress;
+    if (isStandby !== (role === 'standby')) throw new Error(`PostgreSQL is not running as a ${role}`);
     // The answer may be older than a change of the standbys.
-    if (intent?.standbys === configurator.intent?.standbys && configurator.guardCommits(names.join('|')))
-      this.#supervisor?.noteUnprotected();
-    if (timeline === undefined || timeline === '') return { isStreaming: false };
-    return { position: { timeline: Number.parseInt(timeline, 16), offset: parseLsn(lsn) } };
+    const isUnprotected =
+      intent?.standbys === configurator.intent?.standbys && configurator.guardCommits(synchronousNames);
+    if (isUnprotected) this.#supervisor?.noteUnprotected();
+    const replies = progress.senders.map(({ name, replyTime }): [string, string] => [name, replyTime ?? '']);
+    if (timeline === null) return { isStreaming: false };
+    return {
+      position: { timeline: Number.parseInt(timeline, 16), offset: parseLsn(lsn) },
+      waiting: this.#waits.waitingIn(progress, intent?.standbys?.synchronousCount ?? 0),
+      standbyReplies:
+        !isUnprotected && configurator.isEnforcing(synchronousNames) ? Object.fromEntries(replies) : undefined,
+    };
   }
 
   async setStandbys(wanted: Standbys, signal: AbortSignal): Promise<void> {
     const { configurator, connections, context } = this.#parts;
     // An adopted primary keeps the synchronous standbys that it has until the group has some.
-    const standbys = wanted.synchronousCount === 0 && context.synchronousCount > 0 ? undefined : wanted;
+    const keepsOwn = wanted.synchronousCount === 0 && context.synchronousCount > 0 && wanted.isAlone !== true;
+    const standbys = keepsOwn ? undefined : wanted;
     configurator.apply({ ...configurator.intent, role: 'primary', standbys });
     if (standbys !== undefined) await configurator.confirm(standbys, signal);
     if (!this.#needsCheckpoint) return;

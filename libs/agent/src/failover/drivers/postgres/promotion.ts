@@ -11,6 +11,8 @@ import { type Intent, SLOT_SYNC_VERSION } from './settings.js';
 import { slotsBeforeSubscribers } from './slot-rules.js';
 import { dropTimelinesAbove, laterTimelines, reserveBelow } from './timelines.js';
 
+const PROMOTION_QUERY = "select pg_is_in_recovery(), current_setting('summarize_wal', true)";
+
 type Promoter = Parts & { readonly configurator: Configurator };
 
 function take({ configurator, data }: Promoter, intent: Intent): void {
@@ -57,7 +59,12 @@ export async function promoteStandby(
   await configurator.confirm(standbys, signal);
   reserveBelow(data, timeline, own.timeline);
   await connections.ask('select case when pg_is_in_recovery() then pg_promote(false) end', signal);
-  await waitFor(async () => (await connections.ask('select pg_is_in_recovery()', signal)) === 'f', signal);
+  await waitFor(async () => {
+    const [isInRecovery, summarizes] = await connections.row(PROMOTION_QUERY, signal);
+    // The end of recovery waits for the WAL summarizer, which sleeps for up to 30 s on a quiet server. A reload wakes it.
+    if (isInRecovery === 't' && summarizes === 'on') server.reload();
+    return isInRecovery === 'f';
+  }, signal);
   // Beside standby.signal, some versions leave it, and a later crash recovery would end on a new timeline.
   rmSync(data.path('recovery.signal'), { force: true });
   // Only a primary may start with lower limits than the WAL has recorded.

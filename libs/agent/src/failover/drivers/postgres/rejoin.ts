@@ -9,7 +9,7 @@ import type { Parts } from './parts.js';
 import { KEEPING_SLOT, slotOf } from './slot-rules.js';
 import { contactSource, type Source } from './source.js';
 import { adoptHistory, dropTimelinesAbove, historyIn, laterTimelines } from './timelines.js';
-import { type Ancestry, ancestryOf, historyName, parseLsn } from './wal.js';
+import { type Ancestry, ancestryOf, historyName, parseLsn, segmentsFrom } from './wal.js';
 
 interface RejoinParts extends Parts {
   readonly detach: (signal: AbortSignal) => Promise<(Position & Lineage) | 'unknown'>;
@@ -93,6 +93,20 @@ export class Rejoiner {
     return joining(await this.#reconcile(active, source, contact, signal));
   }
 
+  /** Replaces the data with a new copy, whatever it is. WAL that the archive may still need is saved first. */
+  async reseed(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<void> {
+    const { archive, builder, connections, context, data } = this.#parts;
+    const source = await contactSource(
+      connections,
+      active,
+      { isStreaming: false, system: undefined, slot: slotOf(context.id) },
+      signal,
+    );
+    if (builder.isIntact && data.state.current.system === source.system)
+      await archive.rescue(source, source.offset, signal);
+    await builder.clone(source, signal, onProgress);
+  }
+
   /** @throws the error, unless it is a denied login at a server that has only been a standby */
   #allowDenial<const T>(error: unknown, result: T): T {
     const { hasPrimarySlots, isStray } = this.#parts.data.state.current;
@@ -141,7 +155,11 @@ export class Rejoiner {
         await this.#aim(own.timeline, source, signal);
         return readsArchive;
       }
-    } else await builder.setAside(active, `${own.timeline}:${own.offset}`, signal);
+    } else {
+      const segments =
+        ancestry.forkedAt === undefined ? undefined : segmentsFrom(ancestry.forkedAt, reach, source.segmentBytes);
+      await builder.setAside(active, `${own.timeline}:${own.offset}`, signal, segments);
+    }
     const forkedAt = ancestry.isDiverged ? ancestry.forkedAt : own.offset;
     if (forkedAt !== undefined) await archive.rescue(source, forkedAt, signal);
     const isRewound =

@@ -113,6 +113,8 @@ export function assignmentsFor(intent: Intent, { port, present, settings, versio
   const suspended = (name: string, isSuspended: boolean): Assignments =>
     suspension(present, name, isSuspended, settings[name]);
   return {
+    // While the ensemble is unreachable, the standbys' replies keep an idle primary running. By default they would come only every 10 s.
+    wal_receiver_status_interval: '1s',
     ...settings,
     port: String(port),
     hot_standby: 'on',

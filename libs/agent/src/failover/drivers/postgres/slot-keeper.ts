@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Connections, literal } from './connections.js';
 import type { PostgresOptions } from './options.js';
 import type { Observation, Slot } from './observation.js';
-import { isStandbySlot, isSubscriberSlot, KEEPING_SLOT, keptBytesOf, slotOf } from './slot-rules.js';
+import { expiresIdleSlots, isStandbySlot, isSubscriberSlot, KEEPING_SLOT, keptBytesOf, slotOf } from './slot-rules.js';
 import { formatLsn, segmentOf } from './wal.js';
 
 const ALTER_MS_MAX = 5000;
@@ -83,6 +83,12 @@ export class SlotKeeper {
       if (location > lsn - BigInt(keptBytesOf(slot, lsn)))
         await this.#connections.ask(
           `select pg_replication_slot_advance(slot_name, '${formatLsn(location)}') from pg_replication_slots where slot_name = '${KEEPING_SLOT}' and restart_lsn < '${formatLsn(location)}'`,
+          signal,
+        );
+      // Nothing streams from this slot, and advancing it, even by nothing, counts as a use.
+      else if (expiresIdleSlots(seen))
+        await this.#connections.ask(
+          `select pg_replication_slot_advance(slot_name, restart_lsn) from pg_replication_slots where slot_name = '${KEEPING_SLOT}'`,
           signal,
         );
     }

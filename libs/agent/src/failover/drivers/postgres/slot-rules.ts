@@ -21,6 +21,16 @@ export const isStandbySlot = ({ slot_name: name, slot_type: type }: Slot): boole
 export const isSubscriberSlot = ({ slot_name: name, slot_type: type, temporary, wal_status: status }: Slot): boolean =>
   type === 'logical' && !temporary && status !== 'lost' && !/^pg_\d+_sync_/.test(name);
 
+/** The server invalidates every slot that keeps more WAL than this, including the agent's. */
+export function serverSlotBytesMax({ settings }: Pick<Observation, 'settings'>): number {
+  const mebibytes = Number(settings['max_slot_wal_keep_size'] ?? -1);
+  return mebibytes < 0 ? Infinity : mebibytes * 2 ** 20;
+}
+
+/** From version 18 on, the server can also invalidate a slot that nothing has used for a while. */
+export const expiresIdleSlots = ({ settings }: Pick<Observation, 'settings'>): boolean =>
+  Number(settings['idle_replication_slot_timeout'] ?? 0) > 0;
+
 export const keptBytesOf = ({ restart_lsn: restart }: Slot, lsn: bigint): number =>
   restart === null ? 0 : Math.max(0, Number(lsn - parseLsn(restart)));
 

@@ -6,6 +6,8 @@ import type { ArchiveProgress } from './archive-progress.js';
 export interface DriverState {
   /** What the agent last made of the server. */
   readonly role?: 'primary' | 'standby';
+  /** The database system that `archive` and `timelineMax` are about. Release 263d0b71 does not record it. */
+  readonly system?: string;
   /** It was a standby, and something else has promoted it. */
   readonly isStray?: boolean;
   /** It may have slots from its time as a primary, which nothing would advance on a standby. */

@@ -1,6 +1,6 @@
 import type { Condition, Duty } from '@corral/failover';
 import { encodeRecord } from '@corral/primitives';
-import { statfsSync } from 'node:fs';
+import { readdirSync, statfsSync } from 'node:fs';
 import type { ArchiveCommands } from './archive-keeper.js';
 import { isInArchive } from './archive-tools.js';
 import { ownValueOf } from './auto-conf.js';
@@ -10,11 +10,12 @@ import { type Notes, readNotes } from './notes.js';
 import { type Configuration, type Observation, observe, readConfiguration } from './observation.js';
 import type { Parts } from './parts.js';
 import { PeerProbes } from './peer-probes.js';
+import { comparedOf, differenceWarning } from './setting-differences.js';
 import { type Intent, SLOT_SYNC_VERSION } from './settings.js';
 import { SlotKeeper } from './slot-keeper.js';
 import { isStandbySlot, isSubscriberSlot, slotsBeforeSubscribers } from './slot-rules.js';
 import { historyIn } from './timelines.js';
-import { historyName } from './wal.js';
+import { historyName, SEGMENT_NAME, segmentOf, segmentStart } from './wal.js';
 
 const CONFIGURATION_INTERVAL_MS = 3000;
 const ARCHIVE_PROBE_INTERVAL_MS = 60_000;
@@ -133,6 +134,7 @@ export class Supervisor {
       timelineMax,
       logicalSlots: subscribers.map((slot) => slot.slot_name),
       clientRulesHash: configuration.clientRulesHash,
+      settingHashes: comparedOf(configuration.settingHashes),
     };
     const warnings = [
       judge.whyDiskIsFull(freeBytes, seen),
@@ -204,6 +206,7 @@ export class Supervisor {
       ...peerProblems,
       judge.whySlotsAreMissing(seen, notes),
       judge.whyArchiveIsAtRisk(seen, notes, this.#slots.boundOf(freeBytes)),
+      judge.whyArchiveWouldHaveGap(seen, notes, () => this.#oldestSegment(seen)),
       this.#parts.regression.hasLostData ? 'it was restored from an older copy, and has not caught up yet' : undefined,
     ].filter((reason) => reason !== undefined);
     const warnings = [
@@ -215,6 +218,8 @@ export class Supervisor {
         notes.clientRulesHash !== configuration.clientRulesHash &&
         "its client rules in pg_hba.conf differ from the primary's, so it may refuse applications after a failover; make them equal, and reload PostgreSQL",
       !hasSlot && NO_SLOT_LEFT,
+      ...judge.unusedSlotWarnings(seen),
+      differenceWarning(configuration.settingHashes, notes?.settingHashes),
       intent.upstream?.slot === '' && 'it replicates without a slot; raise max_replication_slots on the primary',
     ].filter((warning) => typeof warning === 'string');
     const copiesLogicalSlots = (notes?.logicalSlots.length ?? 0) > 0 && seen.settings['wal_level'] === 'logical';
@@ -222,6 +227,14 @@ export class Supervisor {
       condition: { unready, warnings },
       intent: { copiesLogicalSlots, ...(seen.isStreaming && { readsArchive: false }) },
     };
+  }
+
+  #oldestSegment({ segmentBytes }: Observation): number {
+    const names = readdirSync(this.#parts.data.path('pg_wal')).filter((name) => SEGMENT_NAME.test(name));
+    return names.reduce(
+      (oldest, name) => Math.min(oldest, segmentOf(segmentStart(name, segmentBytes), segmentBytes)),
+      Infinity,
+    );
   }
 
   /** The slot that the standby used before its adoption would keep WAL on the primary for ever. */

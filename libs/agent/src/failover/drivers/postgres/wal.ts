@@ -47,6 +47,13 @@ export function skippedHistory(skipped: number, { ends }: History): string {
   return lines.map(({ offset, timeline }) => `${timeline}\t${formatLsn(offset)}\tnever used\n`).join('');
 }
 
+/** The files that hold a server's WAL from this location to its end. */
+export function segmentsFrom(lsn: bigint, reach: Reach, segmentBytes: number): string[] {
+  const first = segmentOf(lsn, segmentBytes);
+  const count = Math.max(1, segmentOf(reach.offset - 1n, segmentBytes) - first + 1);
+  return Array.from({ length: count }, (_, at) => segmentName(first + at, reach, segmentBytes));
+}
+
 /** How a copy relates to a primary. `forkedAt` is absent if it cannot be told where they part. */
 export type Ancestry = { readonly isDiverged: false } | { readonly isDiverged: true; readonly forkedAt?: bigint };
 

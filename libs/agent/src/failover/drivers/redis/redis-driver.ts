@@ -35,6 +35,7 @@ const DRAIN_MS_MAX = 1500;
 export class RedisDriver implements Driver {
   readonly countsEveryStandby = true;
   readonly memory: TimelineMemory;
+  readonly watchdogFile: string;
   readonly #context: DriverContext;
   readonly #server: RedisServer;
   readonly #users: StandbyUsers;
@@ -47,6 +48,7 @@ export class RedisDriver implements Driver {
   constructor(options: RedisOptions, context: DriverContext) {
     this.#context = context;
     this.memory = memoryInFile(`${options.stateFile}.timeline`);
+    this.watchdogFile = `${options.stateFile}.watchdog`;
     const server = (this.#server = new RedisServer(options));
     const users = (this.#users = new StandbyUsers(server, context.group));
     const follower = (this.#follower = new Follower(server, users, context));
@@ -196,6 +198,12 @@ export class RedisDriver implements Driver {
 
   maintain(duty: Duty, signal: AbortSignal): Promise<Condition> {
     return this.#maintainer.maintain(duty, signal);
+  }
+
+  async letGo(): Promise<void> {
+    this.#maintainer.stop();
+    this.#users.forget();
+    this.#isPromoted = false;
   }
 
   /** The server keeps running as a replica, because stopping it could lose its data. */

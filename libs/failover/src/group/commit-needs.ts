@@ -1,0 +1,23 @@
+import type { GroupStatus } from './group-status.js';
+
+/**
+ * Why the commits of a group would wait if this standby stopped, together with the candidates in `stopping`. The answer is absent if they would not, and
+ * for a candidate that acknowledges no commits now.
+ */
+export function whyCommitsNeed(
+  { active, candidates, group, replication }: GroupStatus,
+  id: string,
+  stopping: ReadonlySet<string> = new Set(),
+): string | undefined {
+  if (replication === undefined) return undefined;
+  const { members, synchronousCount } = replication;
+  const voters = candidates.filter(
+    (each) => each.id !== active?.id && members.includes(each.id) && each.replication?.acknowledges === true,
+  );
+  // Without an active, each standby's position may be needed for the failover, and its acknowledgements after that.
+  const working = voters.filter((each) => active === undefined || each.replication?.role === 'standby');
+  const left = working.filter((each) => each.id !== id && !stopping.has(each.id)).length;
+  const needed = synchronousCount + (active === undefined && synchronousCount > 0 ? 1 : 0);
+  if (left >= needed || !working.some((each) => each.id === id)) return undefined;
+  return `synchronous standby that the commits of failover group ${group} would wait for`;
+}

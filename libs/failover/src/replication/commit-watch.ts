@@ -1,0 +1,72 @@
+import { standbyCanDoBetter } from '../decision/rehearsal.js';
+import type { Condition, Inspection } from './lifecycle.js';
+import { furthest } from './position.js';
+import type { ReplicaContext } from './replica-context.js';
+import { Stalls } from './stalls.js';
+
+/**
+ * After these multiples of the inspection timeout, a stalled primary is replaced. Standbys that are dead or stalled themselves also block commits, and
+ * that shows in their reports only after one timeout, so the primary waits longer before it concludes that the fault is its own.
+ */
+const REPLACE_AFTER = { storage: 1, standbys: 1.5 };
+/** The status shows a stall after this part of the inspection timeout. */
+const REPORT_AFTER = 0.5;
+
+const CAUSES = {
+  storage: "the primary's disk does not finish a write",
+  standbys: 'too few standbys receive what the primary writes',
+};
+
+/** Judges a primary by whether its commits complete. A server with a hung disk still answers queries from memory. */
+export class CommitWatch {
+  readonly #context: ReplicaContext;
+  readonly #stalls = new Stalls();
+
+  constructor(context: ReplicaContext) {
+    this.#context = context;
+  }
+
+  /** Records one inspection of the primary, beside its latest condition. */
+  note({ waiting }: Inspection, condition: Condition | undefined): void {
+    const standbys = waiting?.standbys ?? this.#offsetWhileTooFew(condition);
+    this.#stalls.note({ ...waiting, standbys }, this.#context.nowMs);
+  }
+
+  /** While the database counts too few standbys, no commit can complete. The standbys' own reports then show whether they are catching up. */
+  #offsetWhileTooFew(condition: Condition | undefined): bigint | undefined {
+    const { recorded, view } = this.#context;
+    if ((condition?.acknowledgingCount ?? Infinity) >= (recorded?.synchronousCount ?? 0)) return undefined;
+    const positions = view.state.candidates.map(({ replication }) =>
+      replication?.role === 'standby' && replication.acknowledges ? replication.position : undefined,
+    );
+    return BigInt(furthest(positions)?.offset ?? 0);
+  }
+
+  /** How long commits have waited for standbys in vain. */
+  get withoutStandbysMs(): number {
+    return this.#stalls.durationMs('standbys');
+  }
+
+  /** Why commits are blocked, if they have been for long enough to tell an operator. */
+  get stall(): string | undefined {
+    return this.#stalledFor({ storage: REPORT_AFTER, standbys: REPORT_AFTER });
+  }
+
+  /** Why the primary has to step down now. It stays if the policy forbids a failover or no standby could commit either, because it still serves reads. */
+  get reasonToStepDown(): string | undefined {
+    const { replication, settings, view } = this.#context;
+    const continuesAlone = replication.continueAloneAfterMs !== undefined;
+    const cause = this.#stalledFor(continuesAlone ? { ...REPLACE_AFTER, standbys: Infinity } : REPLACE_AFTER);
+    if (cause === undefined || view.isStale) return undefined;
+    return standbyCanDoBetter(view.state, settings.policy, settings.wallClockMs())
+      ? `it could not commit: ${cause}`
+      : undefined;
+  }
+
+  #stalledFor(timeouts: typeof REPLACE_AFTER): string | undefined {
+    const resource = (['storage', 'standbys'] as const).find(
+      (each) => this.#stalls.durationMs(each) >= timeouts[each] * this.#context.inspectTimeoutMs,
+    );
+    return resource && CAUSES[resource];
+  }
+}

@@ -1,0 +1,92 @@
+/** A database is judged by whether it commits or replays, not by whether it answers. */
+import { expect, it } from '@jest/globals';
+import { GROUP, ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
+
+const OPTIONS = { replication: { synchronousCount: 1 }, hasLineage: true };
+const EXPIRY_MS = SESSION_TIMEOUT_MS + 1000;
+
+type Fault = (stage: ReplicaStage) => unknown;
+const hangDisk: Fault = (stage) => (stage.node('a').isDiskHung = true);
+const cutLinks: Fault = (stage) => (stage.node('a').isIsolated = true);
+
+it.each([
+  ['its disk hangs', hangDisk, /disk does not finish a write/],
+  ['it reaches the ensemble but no standby', cutLinks, /c: it is not replicating|too few standbys/],
+])(
+  'reports blocked commits, and replaces a primary within three session timeouts if %s',
+  async (_name, fault, cause) => {
+    const stage = await ReplicaStage.start(OPTIONS);
+    fault(stage);
+    const count = stage.acknowledged.length;
+    await stage.pass(SESSION_TIMEOUT_MS);
+    expect((await stage.status()).readiness?.commitsBlocked).toMatch(cause);
+    await stage.pass(2 * SESSION_TIMEOUT_MS);
+    expect(stage.acknowledged.length).toBeGreaterThan(count);
+    expect([stage.primaries, stage.missingAt('b'), stage.violations]).toEqual([['b'], [], []]);
+  },
+);
+
+it('replaces a cut-off primary after its standbys have given up following it', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  await stage.ensemble.result(stage.failover.pause(GROUP));
+  cutLinks(stage);
+  await stage.pass(15_000);
+  expect((await stage.status()).candidates[1]?.problem).toContain('a is unreachable');
+  await stage.ensemble.result(stage.failover.resume(GROUP));
+  await stage.pass(SESSION_TIMEOUT_MS);
+  expect([stage.primaries, stage.missingAt('b')]).toEqual([['b'], []]);
+});
+
+it.each<[string, Fault]>([
+  ['its disk is only slow', (stage) => (stage.node('a').isDiskSlow = true)],
+  ["the standbys' disks hang", (stage) => (stage.node('b').isDiskHung = stage.node('c').isDiskHung = true)],
+  ["the standbys' databases are down", (stage) => (stage.node('b').isUp = stage.node('c').isUp = false)],
+  ["the standbys' hosts are dead", (stage) => ['b', 'c'].forEach((id) => stage.killHost(id))],
+  ['its disk hangs and one standby is dead', (stage) => [hangDisk(stage), stage.killHost('c')]],
+  ['its disk hangs during a pause', (stage) => [hangDisk(stage), stage.failover.pause(GROUP)]],
+])('keeps the primary if %s', async (name, fault) => {
+  const stage = await ReplicaStage.start({
+    ...OPTIONS,
+    replication: { synchronousCount: 1, inspectTimeoutMs: EXPIRY_MS },
+  });
+  fault(stage);
+  await stage.pass(15_000);
+  expect([stage.primaries, stage.node('a').demotions]).toEqual([['a'], 0]);
+  expect((await stage.status()).readiness?.commitsBlocked === undefined).toBe(name.includes('slow'));
+});
+
+it('is not ready while a replay is stuck, and does not wait for that standby if another has all it received', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  stage.node('c').stuckAt = 1;
+  await stage.pass(2 * SESSION_TIMEOUT_MS);
+  expect((await stage.status()).readiness).toMatchObject({
+    state: 'not-ready',
+    reasons: [expect.stringContaining('c: its replay is stuck')],
+  });
+  expect([stage.node('b').group.isReplicating, stage.node('c').group.isReplicating]).toEqual([true, false]);
+  stage.killHost('a');
+  await stage.pass(EXPIRY_MS + 2500);
+  expect([stage.primaries, stage.missingAt('b')]).toEqual([['b'], []]);
+});
+
+it('waits for a stuck standby that alone has received an acknowledged write', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  Object.assign(stage.node('c'), { stuckAt: 1 });
+  stage.node('b').isIsolated = true;
+  await stage.pass(300);
+  stage.killHost('a');
+  stage.node('b').isIsolated = false;
+  await stage.pass(5 * SESSION_TIMEOUT_MS);
+  expect(stage.primaries).toEqual([]);
+  stage.node('c').stuckAt = undefined;
+  await stage.pass(1000);
+  expect([stage.primaries, stage.missingAt('c')]).toEqual([['c'], []]);
+});
+
+it('knows without the ensemble that a standby has stopped replicating', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  stage.ensemble.stop();
+  stage.node('b').isUp = false;
+  await stage.pass(500);
+  expect([stage.node('b').group.isReplicating, stage.node('c').group.isReplicating]).toEqual([false, true]);
+});

@@ -1,0 +1,38 @@
+import { activeIn, type Reseed } from '../decision/group-state.js';
+import { messageOf } from '../message-of.js';
+import type { Upstream } from './lifecycle.js';
+import type { ReplicaContext } from './replica-context.js';
+
+/** Replaces a standby's data at an operator's request, and reports the progress. It is tried once, so that no request destroys data long after it was made. */
+export async function reseed(
+  context: ReplicaContext,
+  source: Omit<Upstream, 'isKnown'>,
+  token: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const { lifecycle, view, znode } = context;
+  let percent = 0;
+  const report = (state: Reseed['state'], error?: string): void =>
+    znode.update({ reseed: { token, state, percent, error } });
+  try {
+    // The view may be old. Once the active is gone, this data may be needed for the failover.
+    await view.refresh({ signal });
+    if (view.state.reseed?.token !== token) return;
+    if (activeIn(view.state)?.id !== source.id) throw new Error(`${source.id} is no longer active`);
+    context.log('warn', 'replacing the data with a new copy', { active: source.id });
+    context.report({ role: 'joining' });
+    znode.update({ databaseProblem: undefined });
+    report('copying');
+    await lifecycle.demote({ isGraceful: false }, signal);
+    const onProgress = (done: number): void => {
+      percent = done;
+      report('copying');
+    };
+    await lifecycle.reseed?.({ ...source, isKnown: true }, onProgress, signal);
+    percent = 100;
+    report('copied');
+  } catch (error) {
+    report('failed', signal.aborted ? 'the group has changed during the copy' : messageOf(error));
+    throw error;
+  }
+}

@@ -1,0 +1,25 @@
+import type { Waiting } from './lifecycle.js';
+
+const RESOURCES: readonly (keyof Waiting)[] = ['storage', 'standbys', 'replay'];
+
+/** Measures how long a database has waited for each resource without any progress. A slow resource advances its offset, and so never stalls. */
+export class Stalls {
+  readonly #waits = new Map<keyof Waiting, { readonly offset: bigint; readonly sinceMs: number }>();
+  #inspectedAtMs = 0;
+
+  /** Records the result of one inspection. */
+  note(waiting: Waiting | undefined, nowMs: number): void {
+    this.#inspectedAtMs = nowMs;
+    for (const resource of RESOURCES) {
+      const offset = waiting?.[resource];
+      const known = this.#waits.get(resource);
+      if (offset === undefined) this.#waits.delete(resource);
+      else if (known === undefined || offset > known.offset) this.#waits.set(resource, { offset, sinceMs: nowMs });
+    }
+  }
+
+  /** The duration of the stall as of the last inspection, or 0 if there is none. */
+  durationMs(resource: keyof Waiting): number {
+    return this.#inspectedAtMs - (this.#waits.get(resource)?.sinceMs ?? this.#inspectedAtMs);
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * Lets a synchronous primary keep running without the ensemble.
+ *
+ * A candidate is promoted only after so many standbys have detached that the rest are too few to acknowledge a commit. So a primary that hears from
+ * enough standbys has not been replaced, and one that has been replaced acknowledges nothing, whatever its lease says. The lease only limits how long
+ * such a primary serves stale reads.
+ */
+import type { Inspection } from './lifecycle.js';
+import type { Membership } from './replica-state.js';
+
+/**
+ * How many standbys must answer. Those that are silent must also be too few to form a primary with standbys of its own, so that not even a forced
+ * failover behind a partition yields a second primary that commits. A primary that may continue alone needs no standby, so none may be silent.
+ */
+export function countRequiredReplies({ members, synchronousCount }: Membership, continuesAlone: boolean): number {
+  if (synchronousCount === 0) return Infinity;
+  const standbyCount = members.filter(({ acknowledges }) => acknowledges).length - 1;
+  return Math.max(synchronousCount, standbyCount - (continuesAlone ? 0 : synchronousCount));
+}
+
+/** Remembers when each standby was last known to be attached to the primary. */
+export class StandbyReplies {
+  #replies = new Map<string, { readonly value: string; readonly heardAtMs: number }>();
+  #askedAtMs = -Infinity;
+
+  /** Records an inspection that began at `askedAtMs`. A reply that it shows for the first time arrived after the previous inspection began. */
+  note(replies: Inspection['standbyReplies'], askedAtMs: number): void {
+    const entries = Object.entries(replies ?? {}).map(([id, value]) => {
+      const known = this.#replies.get(id);
+      // The age of a standby's first value is unknown.
+      const heardAtMs = known === undefined ? -Infinity : known.value === value ? known.heardAtMs : this.#askedAtMs;
+      return [id, { value, heardAtMs }] as const;
+    });
+    this.#replies = new Map(entries);
+    this.#askedAtMs = askedAtMs;
+  }
+
+  /** The latest time at which so many standbys were attached. It is absent if fewer are connected now. */
+  attachedAtMs(count: number): number | undefined {
+    const times = [...this.#replies.values()].map(({ heardAtMs }) => heardAtMs);
+    return times.sort((a, b) => Math.sign(b - a) || 0)[count - 1];
+  }
+}

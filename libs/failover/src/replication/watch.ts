@@ -1,0 +1,45 @@
+import { messageOf } from '../message-of.js';
+import { TIMELINES_MAX } from './history.js';
+import type { Observation } from './lifecycle.js';
+import { reported } from './position.js';
+import { REPORT_INTERVAL_MS, type ReplicaContext } from './replica-context.js';
+import type { ReplicaRole } from './replica-state.js';
+
+const PROBLEMS: Partial<Record<Observation['state'], string>> = {
+  stopped: 'its database is not running',
+  empty: 'it has no database',
+};
+
+/** Reports what an operator makes of the database in maintenance mode, and changes nothing. It runs until the signal aborts. */
+export async function watchDatabase(
+  context: ReplicaContext,
+  onRole: (role: ReplicaRole) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const { lifecycle, znode } = context;
+  await lifecycle.letGo?.({});
+  context.log('warn', 'only watching the database: the group is in maintenance mode', {});
+  for (;;) {
+    let seen: Observation | undefined;
+    let problem: string | undefined;
+    try {
+      seen = await context.bounded(context.inspectTimeoutMs, signal, async (limit) => lifecycle.observe?.(limit));
+      problem = seen && PROBLEMS[seen.state];
+    } catch (error) {
+      problem = `failed to observe its database: ${messageOf(error)}`;
+    }
+    signal.throwIfAborted();
+    const role = roleOf(seen);
+    onRole(role);
+    const history = seen?.history?.slice(-TIMELINES_MAX).map(reported);
+    const watched = { state: seen?.state ?? 'unknown', system: seen?.system, history } as const;
+    context.report({ role, position: seen?.position && reported(seen.position), watched });
+    znode.update({ databaseProblem: problem });
+    await context.pause(REPORT_INTERVAL_MS, signal);
+  }
+}
+
+function roleOf(seen: Observation | undefined): ReplicaRole {
+  if (seen?.state === 'standby') return seen.isStreaming === true ? 'standby' : 'joining';
+  return seen?.state === 'primary' ? 'primary' : 'starting';
+}
