@@ -192,6 +192,10 @@ const suites = [
       'test/ecosystem/databases/production.spec.ts': ['is adopted', 'break the archive', 'is restored in full'],
       'test/ecosystem/databases/supervision.spec.ts': ['claims no position for a restored member'],
       'test/ecosystem/databases/backups.spec.ts': ['has a history file'],
+      'test/ecosystem/databases/outages.spec.ts': [
+        'during an outage of the ensemble',
+        'during a restart of every agent',
+      ],
       'test/ecosystem/databases/redis.spec.ts': ['is adopted without a failed write'],
     },
   },

@@ -9,6 +9,7 @@ import {
   clearDivergedCopies,
   type FaultName,
   FULL_DISK,
+  HUNG_DISK,
   survive,
 } from './harness/faults.js';
 import { audit } from './harness/judges.js';
@@ -44,7 +45,10 @@ export function productionSuite(database: Database): void {
       expect(cluster.adoption).toEqual({ failedWrites: 0, lostUnloggedRows: 0, wasRestarted: false });
     });
 
-    it.each(ADMINISTRATOR_FAULT_NAMES.filter((name) => name !== FULL_DISK))('survives: %s', expectToSurvive);
+    it.each(ADMINISTRATOR_FAULT_NAMES.filter((name) => name !== FULL_DISK && name !== HUNG_DISK))(
+      'survives: %s',
+      expectToSurvive,
+    );
 
     describeWith('on a disk of its own', [whyNoSmallDisk], () => {
       it(`survives: ${FULL_DISK}`, () => expectToSurvive(FULL_DISK));

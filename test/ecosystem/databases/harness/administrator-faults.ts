@@ -1,9 +1,10 @@
 /** What an administrator does to a production database. Most are followed by a failure of the primary, because only that shows the damage. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CORRAL } from './cluster.js';
 import { quoted, sql } from './debian-server.js';
+import { FreezableDisk } from './freezable-disk.js';
 import type { Group } from './group.js';
 import type { Host } from './host.js';
 import { run } from './processes.js';
@@ -180,5 +181,22 @@ export const ADMINISTRATOR_FAULTS = {
     primary.start();
     // Time to promote it by mistake.
     await delay(4000);
+  },
+  "hang the primary's WAL disk": async ({ askReadiness, group, onRepair, primary, replaced }) => {
+    const disk = group.production!.walDisk(primary);
+    if (!(disk instanceof FreezableDisk)) throw new Error('its disk cannot hang');
+    await askReadiness();
+    onRepair(() => disk.thaw());
+    await disk.freeze();
+    await replaced();
+  },
+  "freeze a standby's replay, then kill the primary": async ({ askReadiness, group, primary, replaced, standby }) => {
+    await askReadiness();
+    standby.freeze(
+      standby.databasePids.filter((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('startup')),
+    );
+    await group.writer.progress();
+    await primary.kill();
+    await replaced();
   },
 } satisfies Record<string, Fault>;

@@ -6,7 +6,7 @@ import type { ProcessEnsemble } from '../../../harness/process-ensemble.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { GROUP, Group, type GroupOptions, type HostLayout } from './group.js';
 import { type Host, startEnsemble } from './host.js';
-import { Daemon } from './processes.js';
+import { Daemon, run } from './processes.js';
 
 export const CORRAL = [process.execPath, join(repositoryRoot(), 'apps/cli/bin/corral.js')];
 /** The shortest that an agent accepts. */
@@ -25,6 +25,7 @@ export class Cluster extends Group<ClusterOptions> {
   readonly failover: Failover;
   readonly sessionTimeoutMs: number;
   readonly hasWatchdog = true;
+  readonly restartSignal = 'SIGUSR2';
   readonly promotionText = ' promoting ';
 
   private constructor(
@@ -71,6 +72,11 @@ export class Cluster extends Group<ClusterOptions> {
 
   protected startManagers(): void {
     for (const host of this.hosts) host.start();
+  }
+
+  /** Runs `corral failover WORDS GROUP FLAGS`, and resolves with its output. @throws unless it exits with 0 */
+  command(words: string, ...flags: string[]): Promise<string> {
+    return run([...CORRAL, 'failover', ...words.split(' '), GROUP, ...flags, '--server', this.servers]);
   }
 
   status(): Promise<GroupStatus> {

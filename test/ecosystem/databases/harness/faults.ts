@@ -17,6 +17,7 @@ export type FaultName = keyof typeof FAULTS;
 export const MACHINE_FAULT_NAMES = Object.keys(MACHINE_FAULTS) as FaultName[];
 export const ADMINISTRATOR_FAULT_NAMES = Object.keys(ADMINISTRATOR_FAULTS) as FaultName[];
 export const FULL_DISK: FaultName = "fill the primary's WAL disk";
+export const HUNG_DISK: FaultName = "hang the primary's WAL disk";
 
 export interface Outcome {
   /** Why the group did not survive: it stopped taking writes, lost some, or needed an operator. Empty if it did. */

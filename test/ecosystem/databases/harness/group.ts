@@ -32,6 +32,8 @@ export interface GroupOptions {
   readonly hasPaths: boolean;
   /** Whether each production server has its WAL on a tmpfs that can be filled. A sync costs nothing there. */
   readonly hasSmallDisks?: boolean;
+  /** Whether those disks are ext4 instead, so that they can also hang. */
+  readonly canFreezeDisks?: boolean;
   readonly parentDirectory?: string;
   /** How long the group may take to accept writes again, or to become healthy. */
   readonly waitMsMax?: number;
@@ -72,6 +74,8 @@ export abstract class Group<Options extends GroupOptions = GroupOptions> impleme
   readonly #ports: number[] = [];
 
   abstract readonly sessionTimeoutMs: number;
+  /** The signal that ends a manager and leaves its database running. */
+  abstract readonly restartSignal: NodeJS.Signals;
   /** Whether a primary is demoted even if its manager is dead or frozen. */
   abstract readonly hasWatchdog: boolean;
   /** What the manager logs when it begins a promotion. */
@@ -116,7 +120,7 @@ export abstract class Group<Options extends GroupOptions = GroupOptions> impleme
         this.paths.set(host, paths);
         this.healthPorts.set(host, layout.healthPort);
       }
-      await this.production?.start(this.options.hasSmallDisks === true);
+      await this.production?.start(this.options.hasSmallDisks === true, this.options.canFreezeDisks);
       for (const { port } of this.hosts) this.writer.add(port);
       if (this.production === undefined) await this.#manage();
       else this.adoption = await this.#adopt(this.production);

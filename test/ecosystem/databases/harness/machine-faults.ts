@@ -105,4 +105,24 @@ export const MACHINE_FAULTS = {
     await group.switchover(primary, standby);
     await replaced();
   },
+  'cut the replication links': async ({ askReadiness, group, primary, replaced }) => {
+    await askReadiness();
+    const [path] = group.paths.get(primary)!;
+    path!.isolate();
+    await replaced();
+    path!.cut();
+  },
+  'restart every agent': async ({ group, primary }) => {
+    const { restartSignal, writer } = group;
+    const [failures, [pid]] = [writer.errors.get(primary.port), primary.databasePids];
+    for (const host of group.hosts) {
+      await host.agent.stop(restartSignal);
+      await writer.progress();
+      host.start();
+      await group.healthy();
+    }
+    if (primary.databasePids[0] !== pid || (await group.healthy()) !== primary)
+      throw new Error('the primary was restarted or replaced');
+    if (writer.errors.get(primary.port) !== failures) throw new Error('a write has failed');
+  },
 } satisfies Record<string, Fault>;

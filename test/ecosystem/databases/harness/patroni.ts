@@ -36,6 +36,8 @@ export class Patroni extends Group<PatroniOptions> {
   readonly sessionTimeoutMs = TIMING.ttl * 1000;
   /** Its watchdog is a device that resets the machine. */
   readonly hasWatchdog = false;
+  /** After any other signal it stops its database, unless the cluster is paused. */
+  readonly restartSignal = 'SIGKILL';
   readonly promotionText = 'promoted self to leader';
   readonly #layouts: HostLayout[] = [];
 

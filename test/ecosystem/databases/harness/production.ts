@@ -4,6 +4,7 @@ import { until } from '../../../harness/until.js';
 import { Archive } from './archive.js';
 import { APPLICATION, type Installation, PASSWORD, postgres, postgresClient } from './databases.js';
 import { DebianServer, type Place, quoted, sql } from './debian-server.js';
+import { FreezableDisk } from './freezable-disk.js';
 import { makeOwnedDirectory } from './host.js';
 import { asDatabaseUser, run, signalAll } from './processes.js';
 import { SmallDisk } from './small-disk.js';
@@ -26,7 +27,7 @@ export class Production {
   readonly subscriber: DebianServer;
   readonly archive: Archive;
   readonly #home: string;
-  readonly #walDisks = new Map<number, SmallDisk>();
+  readonly #walDisks = new Map<number, SmallDisk | FreezableDisk>();
 
   /** The first place is the primary's. */
   constructor(
@@ -51,18 +52,18 @@ export class Production {
     return this.servers.find((server) => server.port === port)!;
   }
 
-  walDisk({ port }: Place): SmallDisk {
+  walDisk({ port }: Place): SmallDisk | FreezableDisk {
     return this.#walDisks.get(port)!;
   }
 
-  async start(hasSmallDisks: boolean): Promise<void> {
+  async start(hasSmallDisks: boolean, canFreeze = false): Promise<void> {
     const common = { ...SIZES, ...(await this.#makeCertificate()), listen_addresses: LISTEN_ADDRESSES };
     const replication = { wal_level: 'logical', wal_keep_size: '16MB', max_standby_streaming_delay: -1 };
     await all([
       ...this.servers.map((server) => {
         const disk = dirname(server.wal);
         mkdirSync(disk);
-        if (hasSmallDisks) this.#walDisks.set(server.port, new SmallDisk(disk));
+        if (hasSmallDisks) this.#walDisks.set(server.port, canFreeze ? new FreezableDisk(disk) : new SmallDisk(disk));
         makeOwnedDirectory(disk);
         return server.create({ ...common, ...replication, ...this.archive.settingsOf(server) });
       }),

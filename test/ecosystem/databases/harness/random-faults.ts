@@ -6,10 +6,12 @@ import {
   clearDivergedCopies,
   type FaultName,
   FULL_DISK,
+  HUNG_DISK,
   inject,
   MACHINE_FAULT_NAMES,
   type Outcome,
 } from './faults.js';
+import { whyNoFreezableDisk } from './freezable-disk.js';
 import type { Group, GroupOptions } from './group.js';
 import { audit } from './judges.js';
 import { whyNoSmallDisk } from './small-disk.js';
@@ -17,7 +19,12 @@ import { whyNoSmallDisk } from './small-disk.js';
 type Progress = (line: string) => void;
 
 /** A group that takes no writes for a minute has not survived. */
-export const RUN_OPTIONS = { hasPaths: true, hasSmallDisks: true, waitMsMax: 60_000 };
+export const RUN_OPTIONS = {
+  hasPaths: true,
+  hasSmallDisks: true,
+  canFreezeDisks: whyNoFreezableDisk() === undefined,
+  waitMsMax: 60_000,
+};
 
 /** The figures of a run that must be 0. */
 export const HARMS = {
@@ -51,9 +58,12 @@ export interface Plan {
 
 export function faultsFor(database: Database, progress: Progress): FaultName[] {
   if (database.installation === undefined) return MACHINE_FAULT_NAMES;
-  const reason = whyNoSmallDisk();
-  if (reason !== undefined) progress(`skipped: ${FULL_DISK}: ${reason}`);
-  const administrators = ADMINISTRATOR_FAULT_NAMES.filter((name) => name !== FULL_DISK || reason === undefined);
+  const obstacles = new Map([
+    [FULL_DISK, whyNoSmallDisk()],
+    [HUNG_DISK, whyNoFreezableDisk()],
+  ]);
+  for (const [name, reason] of obstacles) if (reason !== undefined) progress(`skipped: ${name}: ${reason}`);
+  const administrators = ADMINISTRATOR_FAULT_NAMES.filter((name) => obstacles.get(name) === undefined);
   return [...MACHINE_FAULT_NAMES, ...administrators];
 }
 
