@@ -158,10 +158,6 @@ export const knownFailures: readonly KnownFailure[] = [
     circumstances: ['died during the wait'],
     seed: 78,
   },
-  { name: 'corral-outage-stops-primary', invariants: ['CommitGap'], circumstances: ['Corral was down'], seed: 0 },
-  { name: 'primary-disk-hangs', invariants: ['CommitGap'], circumstances: ['disk hung'], seed: 10 },
-  { name: 'primary-cut-from-standbys', invariants: ['CommitGap'], circumstances: ['replication was cut'], seed: 94 },
-  { name: 'stuck-replay-counts-as-ready', invariants: ['ReadyIsTrue'], circumstances: ['replay was stuck'], seed: 44 },
 ];
 
 export function knownFailureOf({ circumstances, invariant }: Violation): KnownFailure | undefined {

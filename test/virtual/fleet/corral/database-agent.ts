@@ -2,7 +2,7 @@
 import { type Driver, runFailoverAgent, type Watchdog } from '@corral/agent';
 import { pause } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
-import type { Lifecycle } from '@corral/failover';
+import type { Lifecycle, Waiting } from '@corral/failover';
 import type { DatabaseGroup, DatabaseServer } from '../world/database.js';
 import type { Dice } from '../world/dice.js';
 import type { World } from '../world/world.js';
@@ -113,6 +113,19 @@ function watchdogOf(world: World, server: DatabaseServer): Watchdog {
   return { arm, close, disarm };
 }
 
+/** What the wait events of the server's processes would show. The application always has a commit under way. */
+function waitingIn(group: DatabaseGroup, server: DatabaseServer): Waiting {
+  const storage = server.isDiskHung || server.flushEveryTicks > 1 ? BigInt(server.log.length) : undefined;
+  if (server.state !== 'primary')
+    return { storage, replay: server.replayedCount < server.log.length ? BigInt(server.replayedCount) : undefined };
+  const received = group
+    .acknowledgingOf(server)
+    .map(({ log }) => log.length)
+    .sort((a, b) => b - a);
+  const acknowledged = BigInt(received[server.standbys.synchronousCount - 1] ?? 0);
+  return { storage, standbys: group.isAwaitingStandbys(server) ? acknowledged : undefined };
+}
+
 /**
  * Does to the simulated server what the PostgreSQL driver does to a real one, and reports what that driver reports. It must not know
  * more than a query could tell, or the simulation would pass where production fails.
@@ -137,6 +150,7 @@ function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost):
     waitFor(() => server.replayedCount >= server.log.length || server.state === 'down', signal).then(requireUp);
   return {
     emergencyStop: { program: 'pg_ctl', args: [] },
+    commitsRequireStandbys: true,
     check: () => Promise.resolve(),
     origin: async () => (server.timeline === 0 ? 'empty' : server.isCleanlyStopped ? 'primary' : 'standby'),
     promote: async ({ standbys, timeline }, signal) => {
@@ -154,8 +168,10 @@ function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost):
       server.crash();
       server.isCleanlyStopped = isGraceful;
     },
-    detach: async (signal) => {
+    detach: async (signal, onReceived) => {
+      const wasRunning = server.state === 'standby';
       await startAsStandby(signal);
+      if (wasRunning) onReceived?.(position().offset);
       await replay(signal);
       if (server.timeline === 0) return 'unknown';
       return { ...position(), history: server.history, canResume: server.isCleanlyStopped };
@@ -182,7 +198,17 @@ function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost):
     inspect: async (role) => {
       if (server.state !== role) throw new Error(`the database is no ${role}`);
       const { history, isStreaming, timeline } = server;
-      return { position: timeline === 0 ? undefined : position(), isStreaming, history };
+      // A standby whose disk hangs stops replying, because its receiver waits for that disk.
+      const replies = group
+        .acknowledgingOf(server)
+        .map(({ id, isDiskHung }): [string, string] => [id, isDiskHung ? 'hung' : String(host.clock.nowMs())]);
+      return {
+        position: timeline === 0 ? undefined : position(),
+        isStreaming,
+        history,
+        waiting: waitingIn(group, server),
+        standbyReplies: Object.fromEntries(replies),
+      };
     },
     maintain: async ({ role }) =>
       role === 'primary' ? { acknowledgingCount: group.acknowledgingOf(server).length } : {},

@@ -169,6 +169,11 @@ export class DatabaseGroup {
     );
   }
 
+  /** Whether a commit on this primary is waiting for its standbys. */
+  isAwaitingStandbys(primary: DatabaseServer): boolean {
+    return (this.#waiting.get(primary)?.length ?? 0) > 0;
+  }
+
   #write(primary: DatabaseServer): void {
     const write = ++this.#writeCount;
     this.#waiting.get(primary)!.push({ write, index: primary.log.push(write) - 1 });
