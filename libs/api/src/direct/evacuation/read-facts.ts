@@ -1,6 +1,6 @@
 import type { CallOptions, Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
-import { Failover, type GroupStatus } from '@corral/failover';
+import { Failover, type GroupStatus, whyCommitsNeed } from '@corral/failover';
 import { isServing, type Registry } from '@corral/registry';
 import { dependsOnCallers, type Shortfall, shortfallOf } from './minimum.js';
 import type { StopFacts } from './reasons-to-stay.js';
@@ -17,7 +17,7 @@ export async function readFacts(
   departures: Departures,
   call: CallOptions,
 ): Promise<StopFacts> {
-  const [services, { actives, candidacies, successors }, shards] = await Promise.all([
+  const [services, { candidacies, ...failover }, shards] = await Promise.all([
     shortfallsOf(client, registry, instance, departures, call),
     activesOf(client, instance, departures, call),
     workersOfShards(client, instance, departures, call),
@@ -27,7 +27,7 @@ export async function readFacts(
     ...candidacies.map((name) => ({ kind: 'failover-group' as const, name })),
     ...[...shards.keys()].map((name) => ({ kind: 'shard-group' as const, name })),
   ];
-  return { roles, services, actives, successors, shards };
+  return { roles, services, ...failover, shards };
 }
 
 async function shortfallsOf(
@@ -85,7 +85,7 @@ async function activesOf(
   instance: string,
   { isLeaving, leaving }: Departures,
   call: CallOptions,
-): Promise<Pick<StopFacts, 'actives' | 'successors'> & { readonly candidacies: readonly string[] }> {
+): Promise<Pick<StopFacts, 'actives' | 'successors' | 'waitingCommits'> & { readonly candidacies: readonly string[] }> {
   const failover = new Failover(client);
   const groups = await Promise.all((await failover.groups(call)).map((group) => failover.status(group, call)));
   const handingOver = groups.filter(({ active, candidates }) =>
@@ -94,6 +94,10 @@ async function activesOf(
   const isSuccessor = (each: GroupStatus['candidates'][number]): boolean =>
     (each.problem ?? each.ineligible) === undefined && (each.id === instance ? !leaving.has(each) : !isLeaving(each));
   return {
+    waitingCommits: groups.flatMap((group) => {
+      const stopping = new Set(group.candidates.filter(isLeaving).map(({ id }) => id));
+      return whyCommitsNeed(group, instance, stopping) ?? [];
+    }),
     actives: new Map(groups.flatMap(({ active, group }) => (active === undefined ? [] : [[group, active.id]]))),
     successors: new Map(
       handingOver.map(({ candidates, group }) => [group, candidates.filter(isSuccessor).map(({ id }) => id)]),

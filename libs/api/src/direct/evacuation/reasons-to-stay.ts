@@ -10,6 +10,8 @@ export interface StopFacts {
   readonly actives: ReadonlyMap<string, string>;
   /** By failover group whose active is on an evacuated host: the candidates that could take over. */
   readonly successors: ReadonlyMap<string, readonly string[]>;
+  /** For each failover group whose commits would wait without the instance, the reason. */
+  readonly waitingCommits: readonly string[];
   /** By group of shards: the workers of each shard that the instance has. */
   readonly shards: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 }
@@ -30,6 +32,7 @@ export function reasonsToStay(instance: string, facts: StopFacts): string[] {
   for (const [group, ids] of facts.successors) {
     if (isAlone(ids)) reasons.push(`only successor in failover group ${group}, whose active is on an evacuated host`);
   }
+  reasons.push(...facts.waitingCommits);
   for (const [group, shards] of facts.shards) {
     const count = [...shards.values()].filter(isAlone).length;
     if (count > 0) reasons.push(`only replica of ${count} ${count === 1 ? 'shard' : 'shards'} of group ${group}`);
