@@ -1,13 +1,15 @@
 import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
+import type { HostClock } from '@corral/client/internal';
 
 /** Callers that follow the registry have moved on by then, so closing the connection rarely crosses a new request. */
 const IDLE_MS = 2000;
 const SWEEP_MS = 250;
 
 interface Connection {
-  requestCount: number;
+  /** The responses that are not finished yet. */
+  readonly responses: Set<ServerResponse>;
   /** What the socket had received when it was first found idle in this drain, and when that was. */
   idle: { readonly bytesRead: number; readonly sinceMs: number } | undefined;
 }
@@ -18,7 +20,12 @@ interface Connection {
  */
 export class HttpConnections {
   readonly #open = new Map<Socket, Connection>();
-  #sweeper: NodeJS.Timeout | undefined;
+  readonly #clock: HostClock;
+  #stopSweeping: (() => void) | undefined;
+
+  constructor(clock: HostClock) {
+    this.#clock = clock;
+  }
 
   /** The connections that carry HTTP. */
   get plain(): Socket[] {
@@ -34,38 +41,47 @@ export class HttpConnections {
     // An HTTP/2 server has sessions instead, which only its clients end.
     if ('updateSettings' in server) return;
     server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => {
-      this.#open.set(socket, { requestCount: 0, idle: undefined });
+      this.#open.set(socket, { responses: new Set(), idle: undefined });
       socket.once('close', () => this.#open.delete(socket));
     });
+    server.once('close', () => this.setDraining(false));
     server.prependListener('request', (request, response) => this.#onRequest(request, response));
   }
 
   /** While the server drains, each response ends its connection, and idle connections are closed. */
   setDraining(isDraining: boolean): void {
-    if (isDraining === (this.#sweeper !== undefined)) return;
-    clearInterval(this.#sweeper);
-    this.#sweeper = isDraining ? setInterval(() => this.#closeIdle(), SWEEP_MS).unref() : undefined;
-    for (const connection of this.#open.values()) connection.idle = undefined;
+    if (isDraining === (this.#stopSweeping !== undefined)) return;
+    this.#stopSweeping?.();
+    this.#stopSweeping = isDraining ? this.#clock.background.every(SWEEP_MS, () => this.#closeIdle()) : undefined;
+    for (const connection of this.#open.values()) {
+      connection.idle = undefined;
+      // A slow call may end after the drain, and its connection would then bring a new call into the shutdown.
+      if (isDraining) connection.responses.forEach(endConnectionWith);
+    }
   }
 
   #onRequest({ socket }: IncomingMessage, response: ServerResponse): void {
     const connection = this.#open.get(socket);
     if (connection === undefined) return;
-    if (this.#sweeper !== undefined) response.setHeader('connection', 'close');
-    connection.requestCount += 1;
-    response.once('close', () => (connection.requestCount -= 1));
+    if (this.#stopSweeping !== undefined) endConnectionWith(response);
+    connection.responses.add(response);
+    response.once('close', () => connection.responses.delete(response));
   }
 
   #closeIdle(): void {
-    const nowMs = performance.now();
+    const nowMs = this.#clock.nowMs();
     for (const [socket, connection] of this.#open) {
       const { bytesRead } = socket;
       const { idle } = connection;
-      if (connection.requestCount > 0 || isUpgraded(socket)) connection.idle = undefined;
+      if (connection.responses.size > 0 || isUpgraded(socket)) connection.idle = undefined;
       else if (idle === undefined || idle.bytesRead !== bytesRead) connection.idle = { bytesRead, sinceMs: nowMs };
       else if (nowMs - idle.sinceMs >= IDLE_MS) socket.end(() => socket.destroy());
     }
   }
+}
+
+function endConnectionWith(response: ServerResponse): void {
+  if (!response.headersSent) response.setHeader('connection', 'close');
 }
 
 /** Node.js detaches its HTTP parser at an upgrade. A listener for `upgrade` would tell too, but would change how the server treats one. */

@@ -1,7 +1,8 @@
 import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
 import type { InstanceActivity } from '@corral/registry';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
-import { Injectable } from '@nestjs/common';
+import { Client } from '@corral/client';
+import { Inject, Injectable } from '@nestjs/common';
 import type { Server } from '@nestjs/microservices';
 import { HttpConnections } from './http-connections.js';
 import { InProgress } from './in-progress.js';
@@ -18,7 +19,11 @@ export class ServerActivity {
   /** The requests of an `EventSource`. They do not end by themselves and their clients reconnect, so only a drain counts them. */
   readonly #eventSources = new InProgress();
   readonly #checks = new InProgress();
-  readonly #connections = new HttpConnections();
+  readonly #connections: HttpConnections;
+
+  constructor(@Inject(Client) client: Client) {
+    this.#connections = new HttpConnections(client.lifetime.host.clock);
+  }
 
   /** Whether a health check of Corral is being answered now. */
   get isAnsweringCheck(): boolean {

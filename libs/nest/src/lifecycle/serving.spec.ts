@@ -157,8 +157,8 @@ it('reports calls and WebSockets while it is drained, and ends connections betwe
   expect((await send('GET', '/ready')).headers.connection).toBe('close');
   webSocket.end();
   app.get(Pages).finishSlowCall();
-  expect((await slow).statusCode).toBe(201);
-  // The connection of the slow call stays open until the server closes it.
+  // The call began before the drain, and its connection must not bring another one either.
+  expect(await slow).toMatchObject({ statusCode: 201, headers: { connection: 'close' } });
   await until(async () => (await listed())?.drain?.activity === 'idle');
   expect((await listed())?.status).toBe('DRAINING');
 }, 20_000);

@@ -192,7 +192,8 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     if (isStarting) void check.passed.then(() => this.#offer(registration));
     if (activity !== undefined) {
       const follow = (): void =>
-        activity.setDraining(!this.#left.signal.aborted && registration.instance.status !== 'UP');
+        // The server keeps ending connections after the deregistration, because calls on them would meet the shutdown hooks.
+        activity.setDraining(this.#left.signal.aborted || registration.instance.status !== 'UP');
       registration.onChange(follow);
       follow();
       reportActivity({ registration, activity: () => activity.read(), timers, signal: this.#left.signal });
@@ -268,7 +269,6 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     this.#state = 'leaving';
     await drainAndLeave(registration, this.#options, this.#parts);
     this.#left.abort();
-    this.#parts.activity?.setDraining(false);
     this.#state = 'left';
   }
 }
