@@ -77,6 +77,8 @@ const suites = [
   {
     name: 'compatibility',
     tier: 'system',
+    // The snapshots load every public package by a computed path.
+    reads: ['libs'],
     place: 'disk',
     ci: ALL,
   },
