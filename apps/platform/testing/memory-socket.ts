@@ -20,6 +20,7 @@ export class MemorySocket extends Duplex {
   readonly remotePort: number;
   /** Set on the caller's end until it emits `connect`. */
   connecting = false;
+  bytesRead = 0;
   readonly #send: Send;
   /** Sent, and not yet read by the peer. */
   #unreadBytes = 0;
@@ -95,6 +96,7 @@ export class MemorySocket extends Duplex {
 
   #receive(bytes: Buffer): void {
     if (this.destroyed) return;
+    this.bytesRead += bytes.length;
     this.#unconfirmedBytes += bytes.length;
     if (this.push(bytes)) this._read();
   }

@@ -19,6 +19,8 @@ export interface TestClusterOptions {
   readonly seed?: number;
   /** What differs from members that grant any session timeout. */
   readonly member?: ConstructorParameters<typeof TestEnsemble>[0];
+  /** The machines that the three members report. By default they report none. */
+  readonly memberHosts?: NonNullable<ConstructorParameters<typeof TestEnsemble>[1]>['memberHosts'];
 }
 
 /**
@@ -45,8 +47,8 @@ export class TestCluster {
   readonly #time: VirtualTime;
   readonly #random: () => number;
 
-  constructor({ member, seed = 1 }: TestClusterOptions = {}) {
-    this.ensemble = new TestEnsemble(member, { seed });
+  constructor({ member, memberHosts, seed = 1 }: TestClusterOptions = {}) {
+    this.ensemble = new TestEnsemble(member, { memberHosts, seed });
     this.network = new MemoryNetwork((deliver) => this.ensemble.post(deliver));
     this.#random = seeded(seed);
     this.#time = new VirtualTime(this.ensemble);

@@ -28,6 +28,8 @@ interface Path {
 export interface TestEnsembleOptions extends Partial<ServerTraits> {
   /** With three members, clients are connected to followers, and the first client's follower lags behind the others. */
   readonly memberCount?: 1 | 3;
+  /** The machines that three members report, in the order of their ids. By default they report none, as Apache ZooKeeper does. */
+  readonly memberHosts?: readonly MemberOptions['host'][] | undefined;
   /** Of the random numbers of all hosts. Default: 1. */
   readonly seed?: number;
 }
@@ -58,7 +60,10 @@ export class TestEnsemble {
   #isPassing = false;
 
   /** `member`: what differs from members that grant any session timeout. */
-  constructor(member: Partial<MemberOptions> = {}, { memberCount = 3, seed = 1, ...traits }: TestEnsembleOptions = {}) {
+  constructor(
+    member: Partial<MemberOptions> = {},
+    { memberCount = 3, memberHosts, seed = 1, ...traits }: TestEnsembleOptions = {},
+  ) {
     this.#random = seeded(seed);
     this.#traits = {
       lacking: traits.lacking ?? new Set(),
@@ -70,7 +75,8 @@ export class TestEnsemble {
       },
       sessionTimeoutMsMax: traits.sessionTimeoutMsMax ?? (() => Infinity),
     };
-    this.#servers = memberCount === 1 ? new LoneMember(this.timers, member) : new ThreeMembers(this.timers, member);
+    this.#servers =
+      memberCount === 1 ? new LoneMember(this.timers, member) : new ThreeMembers(this.timers, member, memberHosts);
     this.#nextTickMs = this.timers.nowMs() + TEST_TICK_MS;
   }
 

@@ -11,9 +11,9 @@ export class ThreeMembers implements TestServers {
   /** The leader at the last `peek`. Finding it is too slow for a caller that peeks after every step. */
   #leader: MemoryMember | undefined;
 
-  constructor(timers: VirtualTimers, options: Partial<MemberOptions>) {
+  constructor(timers: VirtualTimers, options: Partial<MemberOptions>, hosts?: readonly MemberOptions['host'][]) {
     this.#ensemble = new MemoryEnsemble(
-      { tickMs: TEST_TICK_MS, member: { ...ANY_SESSION_TIMEOUT, ...options } },
+      { hosts, tickMs: TEST_TICK_MS, member: { ...ANY_SESSION_TIMEOUT, ...options } },
       {
         clock: timers.serverClock,
         logger: () => undefined,

@@ -29,6 +29,8 @@ export interface MemoryEnsembleOptions {
   /** How much time the owner lets pass between two calls of `tick`. */
   readonly tickMs: number;
   readonly member: Partial<MemberOptions>;
+  /** The machines that the members report, in the order of their ids. */
+  readonly hosts?: readonly MemberOptions['host'][] | undefined;
 }
 
 /**
@@ -40,7 +42,10 @@ export class MemoryEnsemble {
   readonly #network = new MemoryNetwork();
 
   /** When it returns, clients are served. */
-  constructor({ member, tickMs }: MemoryEnsembleOptions, { clock, flushConnections, logger }: MemoryEnsemblePorts) {
+  constructor(
+    { hosts, member, tickMs }: MemoryEnsembleOptions,
+    { clock, flushConnections, logger }: MemoryEnsemblePorts,
+  ) {
     const ids = [1, 2, 3] as ServerId[];
     const quorums = majorityQuorums(ids);
     // A follower tells its leader at each tick which sessions it has heard of, so that sessions end as soon as with one member.
@@ -48,6 +53,7 @@ export class MemoryEnsemble {
     const optionsOf = (serverId: ServerId): EnsembleOptions => ({
       ...DEFAULT_MEMBER_OPTIONS,
       ...member,
+      ...(hosts && { host: hosts[serverId - 1] }),
       serverId,
       replica: { serverId, quorums, observers: [], timing, config: null },
       configText:

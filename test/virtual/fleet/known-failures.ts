@@ -14,28 +14,15 @@ export interface KnownFailure {
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    name: 'nest-closes-under-open-connections',
+    name: 'may-stop-trusts-wall-clocks',
     invariants: ['NoFailedCall'],
-    circumstances: ['nest', 'stopped gracefully', 'kept connection', 'call was cut'],
-    seed: 76,
-  },
-  {
-    name: 'evacuate-breaks-quorum',
-    invariants: ['QuorumSurvives'],
-    circumstances: ['member under another name'],
-    endsRun: true,
-    seed: 59,
-  },
-  {
-    name: 'may-stop-ignores-evacuation',
-    invariants: ['NoFailedCall'],
-    circumstances: ['host was being evacuated', 'another stop was approved', 'no instance'],
+    circumstances: ['no instance', 'host was being evacuated', 'another stop was approved', 'wall clocks differ'],
     seed: 12,
   },
   {
     name: 'dead-instance-stays-in-large-fleet',
     invariants: ['DeadInstance', 'RightService', 'Revocation'],
-    circumstances: ['large fleet'],
+    circumstances: ['expiry was paused'],
     seed: 0,
   },
   {
@@ -75,7 +62,7 @@ export const knownFailures: readonly KnownFailure[] = [
   {
     name: 'scale-out-widens-canary',
     invariants: ['StageSize', 'Victims'],
-    circumstances: ['joined during the stage'],
+    circumstances: ['absent when the stage began'],
     seed: 0,
   },
   {

@@ -66,6 +66,7 @@ async function runSeeds(options: Options): Promise<void> {
   const { bail, count, first, jobs, logs, mutant, strict, trace, workload } = options;
   const seeds = seedsOf(first, count, workload);
   const isParallel = jobs > 1 && count >= PARALLEL_SEEDS_MIN && !logs && mutant === undefined;
+  const flags = `${strict ? ' --strict' : ''}${mutant === undefined ? '' : ` --mutant '${options.chosen[0]!.name}'`}`;
   const totals: Record<string, number> = { seeds: 0, failed: 0 };
   const seedsByKnown = new Map(knownFailures.map(({ name }) => [name, [] as number[]]));
   for await (const outcome of isParallel ? runInParallel(seeds, jobs, { isStrict: strict }) : runHere(seeds, options)) {
@@ -77,7 +78,7 @@ async function runSeeds(options: Options): Promise<void> {
     if (failure === undefined) continue;
     totals['failed']! += 1;
     process.exitCode = 1;
-    console.log(trace ? `seed ${seed} failed: ${failure.message}` : `${storyOf(outcome)}\n`);
+    console.log(trace ? `seed ${seed} failed: ${failure.message}` : `${storyOf(outcome, flags)}\n`);
     if (bail) break;
   }
   for (const [name, shown] of seedsByKnown) {

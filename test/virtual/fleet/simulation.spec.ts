@@ -15,19 +15,20 @@ describe('the simulated fleet', () => {
     expect(again).toEqual(once);
   });
 
-  it.each(['gives every canary stage to the whole fleet', 'a check that has passed once cannot fail'])(
-    'finds the mutant "%s", and tells the story',
-    async (name) => {
-      const outcome = await findMutant(
-        mutants.find((each) => each.name === name)!,
-        1,
-        10,
-      );
-      const story = storyOf(outcome!).split('\n');
-      expect(story.slice(-2)).toEqual([expect.stringContaining('VIOLATION'), `  replay: ${replayOf(outcome!.seed)}`]);
-      expect(story.length).toBeLessThan(40);
-    },
-  );
+  it.each([
+    'gives every canary stage to the whole fleet',
+    'gives every stage with only a percentage to the whole fleet',
+    'a check that has passed once cannot fail',
+  ])('finds the mutant "%s", and tells the story', async (name) => {
+    const outcome = await findMutant(
+      mutants.find((each) => each.name === name)!,
+      1,
+      10,
+    );
+    const story = storyOf(outcome!).split('\n');
+    expect(story.slice(-2)).toEqual([expect.stringContaining('VIOLATION'), `  replay: ${replayOf(outcome!.seed)}`]);
+    expect(story.length).toBeLessThan(40);
+  });
 
   it.each([
     [3, 1, 3],

@@ -4,7 +4,9 @@ import type { Plan, Replica } from './world/plan.js';
 
 const STORY_LINE_COUNT = 20;
 
-export const replayOf = (seed: number): string => `npm run simulate:fleet -- --seed ${seed} --trace`;
+/** `flags` are those that change the outcome of a seed, as a shell takes them. */
+export const replayOf = (seed: number, flags = ''): string =>
+  `npm run simulate:fleet -- --seed ${seed} --trace${flags}`;
 
 export function describePlan(plan: Plan): string[] {
   const { callers, database, replicas, stages } = plan;
@@ -41,13 +43,13 @@ function describeReplica({ application, check, habits, hasOwnHostName, transport
 }
 
 /** The facts of a failed seed, the last things that happened, and how to see the rest. */
-export function storyOf({ facts, failure, history, seed }: Outcome): string {
+export function storyOf({ facts, failure, history, seed }: Outcome, flags = ''): string {
   const skipped = history.length - STORY_LINE_COUNT;
   return [
     `seed ${seed} failed: ${failure!.message}`,
     ...facts.map((line) => `  ${line}`),
     ...(skipped > 0 ? [`  ... ${skipped} earlier lines`] : []),
     ...history.slice(-STORY_LINE_COUNT),
-    `  replay: ${replayOf(seed)}`,
+    `  replay: ${replayOf(seed, flags)}`,
   ].join('\n');
 }

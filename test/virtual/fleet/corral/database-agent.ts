@@ -2,14 +2,14 @@
 import { type Driver, runFailoverAgent, type Watchdog } from '@corral/agent';
 import { pause } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
-import type { Lifecycle, Waiting } from '@corral/failover';
+import type { Inspection, Lifecycle } from '@corral/failover';
 import type { DatabaseGroup, DatabaseServer } from '../world/database.js';
 import type { Dice } from '../world/dice.js';
 import type { World } from '../world/world.js';
 import type { Servers } from './servers.js';
 
 export const GROUP = 'shop-db';
-const STEP_MS = 100;
+const FROZEN_REPLAY_MS = 5000;
 
 type TimelineMark = ReturnType<NonNullable<Lifecycle['memory']>['read']>;
 
@@ -50,7 +50,7 @@ export class DatabaseAgent {
     const watchdog = (this.#watchdog = watchdogOf(world, server));
     const ended = runFailoverAgent(client, {
       group: GROUP,
-      driver: { ...driverOf(this.#group, server, host), memory },
+      driver: { ...driverOf(this.#group, server, host, this.#dice.pick([20, 20, 200])), memory },
       candidate: {
         id: server.id,
         priority: server.priority,
@@ -113,29 +113,16 @@ function watchdogOf(world: World, server: DatabaseServer): Watchdog {
   return { arm, close, disarm };
 }
 
-/** What the wait events of the server's processes would show. The application always has a commit under way. */
-function waitingIn(group: DatabaseGroup, server: DatabaseServer): Waiting {
-  const storage = server.isDiskHung || server.flushEveryTicks > 1 ? BigInt(server.log.length) : undefined;
-  if (server.state !== 'primary')
-    return { storage, replay: server.replayedCount < server.log.length ? BigInt(server.replayedCount) : undefined };
-  const received = group
-    .acknowledgingOf(server)
-    .map(({ log }) => log.length)
-    .sort((a, b) => b - a);
-  const acknowledged = BigInt(received[server.standbys.synchronousCount - 1] ?? 0);
-  return { storage, standbys: group.isAwaitingStandbys(server) ? acknowledged : undefined };
-}
-
 /**
  * Does to the simulated server what the PostgreSQL driver does to a real one, and reports what that driver reports. It must not know
  * more than a query could tell, or the simulation would pass where production fails.
  */
-function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost): Driver {
+function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost, stepMs: number): Driver {
   const position = () => ({ timeline: server.timeline, offset: BigInt(server.log.length) });
   const serverOf = (id: string): DatabaseServer => group.servers.find((each) => each.id === id)!;
-  /** Every step takes time, and one that writes waits for the disk. */
+  /** Every step takes at least `stepMs`, and one that writes waits for the disk. */
   const waitFor = async (isDone: () => boolean, signal: AbortSignal): Promise<void> => {
-    do await pause(host.clock, STEP_MS, signal);
+    do await pause(host.clock, stepMs, signal);
     while (!isDone());
   };
   const startAsStandby = async (signal: AbortSignal): Promise<void> => {
@@ -171,7 +158,10 @@ function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost):
     detach: async (signal, onReceived) => {
       const wasRunning = server.state === 'standby';
       await startAsStandby(signal);
-      if (wasRunning) onReceived?.(position().offset);
+      if (wasRunning && server.timeline > 0) onReceived?.(position().offset);
+      // The driver restarts a server whose replay does not move.
+      const restart = host.clock.setTimeout(() => (server.isReplayStuck = false), FROZEN_REPLAY_MS);
+      signal.addEventListener('abort', () => host.clock.clearTimeout(restart));
       await replay(signal);
       if (server.timeline === 0) return 'unknown';
       return { ...position(), history: server.history, canResume: server.isCleanlyStopped };
@@ -198,19 +188,25 @@ function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost):
     inspect: async (role) => {
       if (server.state !== role) throw new Error(`the database is no ${role}`);
       const { history, isStreaming, timeline } = server;
-      // A standby whose disk hangs stops replying, because its receiver waits for that disk.
-      const replies = group
-        .acknowledgingOf(server)
-        .map(({ id, isDiskHung }): [string, string] => [id, isDiskHung ? 'hung' : String(host.clock.nowMs())]);
-      return {
-        position: timeline === 0 ? undefined : position(),
-        isStreaming,
-        history,
-        waiting: waitingIn(group, server),
-        standbyReplies: Object.fromEntries(replies),
-      };
+      return { position: timeline === 0 ? undefined : position(), isStreaming, history, ...progressOf(group, server) };
     },
     maintain: async ({ role }) =>
       role === 'primary' ? { acknowledgingCount: group.acknowledgingOf(server).length } : {},
+  };
+}
+
+/** What `pg_stat_activity` and `pg_stat_replication` show. The application always has a commit waiting. */
+function progressOf(group: DatabaseGroup, server: DatabaseServer): Pick<Inspection, 'standbyReplies' | 'waiting'> {
+  const { flushEveryTicks, isDiskHung, log, replayedCount, standbys } = server;
+  const storage = isDiskHung || flushEveryTicks > 1 ? BigInt(log.length) : undefined;
+  if (server.state === 'standby') {
+    return { waiting: { storage, replay: replayedCount < log.length ? BigInt(replayedCount) : undefined } };
+  }
+  const senders = group.acknowledgingOf(server);
+  const received = senders.map((each) => each.log.length).sort((a, b) => b - a);
+  const acknowledged = standbys.synchronousCount === 0 ? log.length : (received[standbys.synchronousCount - 1] ?? 0);
+  return {
+    waiting: { storage, standbys: acknowledged < log.length ? BigInt(acknowledged) : undefined },
+    standbyReplies: Object.fromEntries(senders.map(({ id, repliedAtMs }) => [id, String(repliedAtMs)])),
   };
 }

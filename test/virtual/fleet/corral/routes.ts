@@ -3,7 +3,7 @@ import { silentLogger } from '@corral/primitives';
 import { NoInstanceError, Registry } from '@corral/registry';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { FakeProcess } from '../../contract/cli/fake-process.js';
-import { type Directory, keptConnections, type Result, roundRobin, type Route } from '../world/caller.js';
+import { type Directory, keptConnections, type Result, roundRobin, type Route, sendTo } from '../world/caller.js';
 import type { Dice } from '../world/dice.js';
 import type { CallerPlan } from '../world/plan.js';
 import { type Endpoint, serviceOf } from '../world/process.js';
@@ -21,13 +21,13 @@ export function openRoute(servers: Servers, caller: CallerPlan, dice: Dice): Rou
     case 'pool':
       return throughPool(world, caller, dice);
     case 'DNS':
-      return roundRobin(resolver(world, service, dice), { isProxy: false });
+      return roundRobin(world, resolver(world, service, dice), { isProxy: false });
     case 'nginx':
-      return roundRobin(nginx(servers, service, dice), { isProxy: true });
+      return roundRobin(world, nginx(servers, service, dice), { isProxy: true });
     case 'Envoy':
-      return roundRobin(envoy(world, service, dice), { isProxy: true });
+      return roundRobin(world, envoy(world, service, dice), { isProxy: true });
     case 'Envoy with TCP':
-      return keptConnections(world, envoy(world, service, dice), KEPT_CONNECTION_COUNT);
+      return keptConnections(world, envoy(world, service, dice, true), KEPT_CONNECTION_COUNT);
   }
 }
 
@@ -37,10 +37,10 @@ function throughPool(world: World, { application, version }: CallerPlan, dice: D
   const pool = new Registry(client, { caller, logger: silentLogger }).pool(serviceOf(application), {
     filter: version === undefined ? undefined : { version },
   });
-  return async (send) => {
+  return async () => {
     let result: Result | undefined;
     const attempt = async ({ address, port }: { readonly address: string; readonly port?: number | undefined }) => {
-      result = await send({ address, port: port! });
+      result = await sendTo(world, { address, port: port! });
       // The pool tries another instance only after an error that says that no connection was made.
       const syscall = result.answer === 'refused' ? 'connect' : 'read';
       if (result.answer !== 'ok') throw Object.assign(new Error(result.answer), { syscall });
@@ -66,9 +66,9 @@ function resolver(world: World, service: string, dice: Dice): Directory {
   };
 }
 
-function envoy(world: World, service: string, dice: Dice): Directory {
+function envoy(world: World, service: string, dice: Dice, forwardsTcp = false): Directory {
   let connectionCount = dice.between(0, 1);
-  const look = followEndpoints(world, () => connectionCount++ % 2, service);
+  const look = followEndpoints(world, () => connectionCount++ % 2, service, forwardsTcp);
   return () => look()?.filter(({ isServing }) => isServing) ?? [];
 }
 

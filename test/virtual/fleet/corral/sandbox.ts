@@ -1,6 +1,7 @@
 /** The few things that the product takes from its process instead of its host. A run replaces them, so that it stays in virtual time. */
 import { systemTimers } from '@corral/client';
-import { largeFleet } from '@corral/registry/internal';
+import { largeFleet, networkProbes } from '@corral/registry/internal';
+import { simulatedHost } from '@corral/platform/testing';
 import type { Servers } from './servers.js';
 
 /** The thresholds of a registry in which each lease counts as a thousand. Limits of concurrency shrink as far as they can. */
@@ -16,7 +17,7 @@ const SCALED_DOWN: typeof largeFleet = {
 
 /** Returns how to restore the process. */
 export function enterSandbox({ logs, world }: Servers): () => void {
-  const { clock } = world.cluster;
+  const { caller, clock, network } = world.cluster;
   const restores = [
     override(largeFleet, world.plan.actsLarge ? SCALED_DOWN : {}),
     // The Nest module times its shutdown with these.
@@ -25,6 +26,8 @@ export function enterSandbox({ logs, world }: Servers): () => void {
       setTimeout: (run, delayMs) => clock.setTimeout(run, delayMs),
       clearTimeout: (timer) => clock.clearTimeout(timer),
     }),
+    // The Nest module runs its own check with these.
+    override(networkProbes, simulatedHost(caller, network).probes),
     // Commands print their results here.
     override(process.stdout, { write: (text: unknown) => logs.push(() => String(text)) > 0 }),
   ];

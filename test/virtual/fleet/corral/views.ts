@@ -185,11 +185,15 @@ export function followEndpoints(
   world: World,
   nextPlatform: () => number,
   service: string,
+  forwardsTcp = false,
 ): () => readonly Entry[] | undefined {
-  const node = {
-    id: `proxy-${world.dice.between(0, 2 ** 30)}`,
-    metadata: { fields: { namespace: { stringValue: 'shop' } } },
+  // This is how the bootstrap file of `--upstream PORT=SERVICE` asks for a local TCP port.
+  const upstream = { structValue: { fields: { port: { numberValue: 5432 }, service: { stringValue: service } } } };
+  const fields = {
+    namespace: { stringValue: 'shop' },
+    ...(forwardsTcp && { upstreams: { listValue: { values: [upstream] } } }),
   };
+  const node = { id: `proxy-${world.dice.between(0, 2 ** 30)}`, metadata: { fields } };
   const question = { typeUrl: `type.googleapis.com/${ASSIGNMENT}`, resourceNames: [service] };
   return following(world, (show) =>
     call(world, nextPlatform(), DISCOVER, (stream) => {

@@ -1,7 +1,7 @@
 /** Planned work fails no call. The operator never takes the last instance away by hand, so only a fault excuses a failed call. */
 import type { Call } from '../world/caller.js';
 import { type Interval, isOpen, overlaps } from '../world/interval.js';
-import type { CallerPlan } from '../world/plan.js';
+import type { CallerPlan, Plan } from '../world/plan.js';
 import { describeProcess, type Process } from '../world/process.js';
 import type { Truth } from '../world/truth.js';
 import { type Circumstance, circumstancesOf, Violation } from '../world/violation.js';
@@ -32,7 +32,7 @@ const FAILURES: Readonly<Record<Call['answer'], readonly Circumstance[]>> = {
   ok: [],
 };
 
-export function checkFailedCall(truth: Truth, call: Call): void {
+export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   const { answer, caller, process } = call;
   const serverFaults = [...truth.outages, ...truth.platformFaults.flat()];
   if (serverFaults.some((each) => overlaps({ ...each, toMs: each.toMs + SERVER_RECOVERY_MS }, call))) return;
@@ -67,7 +67,7 @@ export function checkFailedCall(truth: Truth, call: Call): void {
           process !== undefined && !isSwitchedOff && !isOpen(process.fitness.at(-1)) && process.fitness.length > 0,
         'host was being evacuated': (process === undefined ? usable : subjects).some(isEvacuated),
         'another stop was approved': truth.approvedStops.some((each) => overlaps(each, call)),
-        'undone while cut off': process === undefined && live.some(({ cutOffs }) => cutOffs.length > 0),
+        'wall clocks differ': plan.skewMsMax > 0,
       }),
     ],
   );

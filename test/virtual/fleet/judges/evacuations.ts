@@ -1,6 +1,6 @@
 /** An evacuation leaves Corral working, and is not refused when it is plainly safe. `calls.ts` judges what it does to callers. */
 import { isOpen } from '../world/interval.js';
-import type { Drain, Machine } from '../world/process.js';
+import type { Drain, Machine, Process } from '../world/process.js';
 import { circumstancesOf, Violation } from '../world/violation.js';
 import type { World } from '../world/world.js';
 
@@ -44,4 +44,13 @@ export function checkRefusal({ machines, nowMs, plan, truth }: World, machine: M
     'EvacuationGetsThrough',
     `${machine.name} was not evacuated, although other machines have healthy instances`,
   );
+}
+
+/** Runs when `corral service drain` or `enable` has failed. That needs a fault, or an instance that was not there to be changed. */
+export function checkFailedCommand({ truth }: World, process: Process, verb: string, fromMs: number): void {
+  const faults = [...truth.outages, ...truth.platformFaults.flat(), ...process.cutOffs];
+  const isSteady = isOpen(process.life) && process.leavingAtMs === Infinity && !process.subscribes;
+  const wasRegistered = Math.max(process.registeredAtMs, process.fitness[0]?.fromMs ?? Infinity) + SETTLED_MS < fromMs;
+  if (!isSteady || !wasRegistered || faults.some(({ toMs }) => toMs + SETTLED_MS > fromMs)) return;
+  throw new Violation('CommandWorks', `corral service ${verb} has failed for ${process.name}, without any fault`);
 }

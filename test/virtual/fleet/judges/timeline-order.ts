@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '@corral/api';
 import { isDeepStrictEqual } from 'node:util';
-import { circumstancesOf, Violation } from '../world/violation.js';
+import { type Circumstance, Violation } from '../world/violation.js';
 
 /** What a run has done to a world in which nothing else happens. */
 export interface TimelineScript {
@@ -33,18 +33,31 @@ export function checkTimelineOrder(views: readonly (readonly TimelineEvent[])[],
   require(events.every(({ id }, at) => id === at + 1), 'Agreement', 'the ids are not consecutive');
 
   const lines = events.filter(({ kind }) => !UNORDERED.test(kind)).map(lineOf);
-  const at = [...expected, undefined].findIndex((line, index) => line !== lines[index]);
-  const invariant = isDeepStrictEqual(lines.toSorted(), expected.toSorted()) ? 'Order' : 'Exactly once';
-  if (at >= 0) {
-    const circumstances = circumstancesOf({ 'recovery is missing': expected[at]?.startsWith('check.passing') });
-    throw new Violation(
-      invariant,
-      `incident ${at + 1} is "${expected[at]}", but the timeline has "${lines[at]}"`,
-      circumstances,
-    );
-  }
+  const difference = firstDifference(expected, lines);
+  // A recovery that comes late or never shifts the later changes of that instance's check, and nothing else.
+  const [, recovered] = /^check\.passing (.+)/.exec(difference?.expected ?? '') ?? [];
+  const isOther = (line: string): boolean => !(line.startsWith('check.') && line.endsWith(` ${recovered}`));
+  const failureCountIn = (some: readonly string[]): number =>
+    some.filter((line) => line === `check.failing ${recovered}`).length;
+  const isRecoveryMissing =
+    recovered !== undefined &&
+    failureCountIn(lines) <= failureCountIn(expected) &&
+    firstDifference(expected.filter(isOther), lines.filter(isOther)) === undefined;
+  if (difference !== undefined && !isRecoveryMissing) throw difference.violation([]);
 
   requireCount('Exactly once', 'server.stopped', stopCount, stopCount);
   requireCount('Exactly once', 'server.lost', crashCount, crashCount + pauseCount);
   requireCount('Gaps', 'timeline.gap', Math.min(1, blackoutCount), blackoutCount);
+  if (difference !== undefined) throw difference.violation(['recovery is missing']);
+}
+
+function firstDifference(expected: readonly string[], lines: readonly string[]) {
+  const at = [...expected, undefined].findIndex((line, index) => line !== lines[index]);
+  if (at < 0) return undefined;
+  const invariant = isDeepStrictEqual(lines.toSorted(), expected.toSorted()) ? 'Order' : 'Exactly once';
+  const what = `incident ${at + 1} is "${expected[at]}", but the timeline has "${lines[at]}"`;
+  return {
+    expected: expected[at],
+    violation: (circumstances: Circumstance[]) => new Violation(invariant, what, circumstances),
+  };
 }

@@ -46,6 +46,8 @@ const TAKEOVER_MS = 12_000;
 /** A platform that has come back works fully after this time. */
 const PLATFORM_START_MS = 9000;
 const REVOCATION_MS = 30_000;
+/** A large fleet pauses expiry after a failure: for a dozen leases that count as thousands, up to five times 12 s. */
+export const EXPIRY_PAUSE_MS = 60_000;
 /** When three instances vanish within this time, self-preservation lists the first ones again until they are found dead. */
 const PRESERVATION_MS = 10_000;
 /** A supervisor may drain its instance for a release this long after the release, because the replicas restart in turn. */
@@ -66,7 +68,6 @@ export function* violationsIn(truth: Truth, plan: Plan, sighting: Sighting): Ite
     new Violation(invariant, `${where} ${what}`, [
       ...circumstances,
       ...(process === undefined ? [] : circumstancesOfProgram(process)),
-      ...circumstancesOf({ 'large fleet': plan.actsLarge }),
     ]);
   const blind = [...outagesOf(truth), ...(platform === undefined ? [] : truth.platformFaults[platform]!)];
   const seenFor: SeenFor = (sinceMs) => sightMs(blind, { fromMs: sinceMs, toMs: sighting.fromMs });
@@ -97,7 +98,7 @@ export function* violationsIn(truth: Truth, plan: Plan, sighting: Sighting): Ite
         `says that ${describeProcess(latest)} passes, which has never answered a check`,
       ]);
     }
-    const objections = entry.isServing ? owners.map((each) => objectionTo(truth, each, seenFor)) : [undefined];
+    const objections = entry.isServing ? owners.map((each) => objectionTo(truth, plan, each, seenFor)) : [undefined];
     if (objections.includes(undefined)) continue;
     const [invariant, why, circumstances] = objections.at(-1)!;
     yield violation(latest, [invariant, `serves ${describeProcess(latest)}, ${why}`, circumstances]);
@@ -155,10 +156,17 @@ function mustServeFromMs(truth: Truth, process: Process, nowMs: number): number 
 }
 
 /** Why the process must get no calls by now. */
-function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objection | undefined {
+function objectionTo(truth: Truth, plan: Plan, process: Process, seenFor: SeenFor): Objection | undefined {
   const { application, fitness, life, revokedAtMs, ttlMs } = process;
-  if (seenFor(lastTakeoverMs(truth, revokedAtMs)) > REVOCATION_MS) {
-    return ['Revocation', `whose token was revoked at ${inSeconds(revokedAtMs)}`];
+  const overdue = (byMs: number): Circumstance[] =>
+    circumstancesOf({ 'expiry was paused': plan.actsLarge && byMs <= EXPIRY_PAUSE_MS && !isDirect(process) });
+  const revokedForMs = seenFor(lastTakeoverMs(truth, revokedAtMs));
+  if (revokedForMs > REVOCATION_MS) {
+    return [
+      'Revocation',
+      `whose token was revoked at ${inSeconds(revokedAtMs)}`,
+      overdue(revokedForMs - REVOCATION_MS),
+    ];
   }
   // A drain ends with the program for which it was ordered, and a supervisor may start another.
   const drains = process.runs.length > 1 && isSupervised(process) ? process.machine.evacuations : drainsOf(process);
@@ -178,11 +186,16 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
   const deadTogether = truth
     .instancesOf(application)
     .filter((each) => Math.abs(each.life.toMs - life.toMs) <= ttlMs + PRESERVATION_MS);
-  if (seenFor(sinceMs) <= 2 * ttlMs + (deadTogether.length >= 3 ? PRESERVATION_MS : 0)) return undefined;
+  const lateMs = seenFor(sinceMs) - 2 * ttlMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
+  if (lateMs <= 0) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
   return heir.application === application
-    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`]
-    : ['RightService', `which ended at ${inSeconds(life.toMs)}, and whose address belongs to ${heir.name}`];
+    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`, overdue(lateMs)]
+    : [
+        'RightService',
+        `which ended at ${inSeconds(life.toMs)}, and whose address belongs to ${heir.name}`,
+        overdue(lateMs),
+      ];
 }
 
 function objectionToLive(truth: Truth, process: Process, seenFor: SeenFor): Objection | undefined {

@@ -31,6 +31,15 @@ const judging = (judge: (step: Step, ...input: Parameters<Step>) => ReturnType<S
 const judgingWith = (change: (facts: StageFacts) => Partial<StageFacts>): Mutation =>
   judging((step, trial, facts) => step(trial, { ...facts, ...change(facts) }));
 
+const selectingEveryone = (isAffected: (select: object) => boolean): Mutation =>
+  judging((step, trial, facts) => {
+    const { canaries = [], stage, stages } = trial.state;
+    const everyone = [...facts.fleet.values()].flat().map(({ instanceId }) => instanceId);
+    if (!isAffected(stages[stage]!.select) || everyone.every((each) => canaries.includes(each)))
+      return step(trial, facts);
+    return { kind: 'change', state: { ...trial.state, canaries: [...new Set([...canaries, ...everyone])] } };
+  });
+
 const hostingWith = (change: Partial<Arrival>, lingerMs?: number): Mutation =>
   replacing(
     SessionlessSubscribers.prototype,
@@ -57,12 +66,12 @@ export const rolloutMutants: readonly Mutant[] = [
   {
     name: 'gives every canary stage to the whole fleet',
     violates: ['Selection', 'StageSize', 'Victims'],
-    apply: judging((step, trial, facts) => {
-      const everyone = [...facts.fleet.values()].flat().map(({ instanceId }) => instanceId);
-      const { canaries = [] } = trial.state;
-      if (everyone.every((each) => canaries.includes(each))) return step(trial, facts);
-      return { kind: 'change', state: { ...trial.state, canaries: [...new Set([...canaries, ...everyone])] } };
-    }),
+    apply: selectingEveryone(() => true),
+  },
+  {
+    name: 'gives every stage with only a percentage to the whole fleet',
+    violates: ['StageSize', 'Victims'],
+    apply: selectingEveryone((select) => !('labels' in select)),
   },
   {
     name: 'forgets a subscriber with its connection',

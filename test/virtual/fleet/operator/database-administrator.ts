@@ -84,7 +84,7 @@ export class DatabaseAdministrator {
       isDirect: this.#dice.chance(0.3),
     });
     event.toMs = world.nowMs;
-    const isUndisturbed = wasSettled && this.group.events.at(-1) === event && world.plan.faultIntervalMs === Infinity;
+    const isUndisturbed = wasSettled && this.group.events.every((each) => each === event || each.toMs < event.fromMs);
     const hasSwitched = this.group.primary !== undefined && this.group.primary !== before;
     if (!isUndisturbed || (code === 0 && hasSwitched)) return;
     world.onViolation(

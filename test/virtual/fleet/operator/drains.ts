@@ -1,5 +1,6 @@
 import { runCommand } from '../corral/command.js';
 import type { Servers } from '../corral/servers.js';
+import { checkFailedCommand } from '../judges/evacuations.js';
 import type { Dice } from '../world/dice.js';
 import { type Drain, type Process, serviceOf } from '../world/process.js';
 
@@ -15,7 +16,10 @@ export async function drainInstance(servers: Servers, dice: Dice, process: Proce
   const { world } = servers;
   const succeeds = async (verb: string): Promise<boolean> => {
     const words = ['service', verb, serviceOf(process.application), process.name];
-    return (await runCommand(servers, dice, { words, isDirect: dice.chance(0.3) })) === 0;
+    const fromMs = world.nowMs;
+    const code = await runCommand(servers, dice, { words, isDirect: dice.chance(0.3) });
+    if (code !== 0) world.judge(() => checkFailedCommand(world, process, verb, fromMs));
+    return code === 0;
   };
   const drain = drainFrom(world.nowMs);
   // The command names an id. If the replica restarts meanwhile, it may reach the next process with that name.

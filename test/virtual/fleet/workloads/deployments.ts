@@ -29,7 +29,7 @@ export async function playDeployments(fleet: Fleet): Promise<void> {
   fleet.watch('web', dice.chance(0.75) ? dice.pick(['library', 'HTTP', 'SSE'] as const) : dice.pick(VIEWS));
   const administrator = plan.database && new DatabaseAdministrator(servers);
   await Promise.all([administrator?.setUp(), world.sleep(START_MS)]);
-  world.events.on('call failed', (call) => world.judge(() => checkFailedCall(truth, call)));
+  world.events.on('call failed', (call) => world.judge(() => checkFailedCall(truth, plan, call)));
   await fleet.startCallers();
 
   const deployer = new Deployer(servers, scheduler);
@@ -51,7 +51,8 @@ export async function playDeployments(fleet: Fleet): Promise<void> {
   for (let count = 0; count < JOB_COUNT; count += 1) {
     const job = dice.weighted<Fault>([
       [5, () => deployer.rollingUpdate(false)],
-      [1, () => deployer.rollingUpdate(true)],
+      // A program that calls the library itself decides when it registers, so Corral cannot keep calls from it.
+      [['library', 'remote'].includes(plan.replicas[0]!.transport) ? 0 : 1, () => deployer.rollingUpdate(true)],
       [1, () => deployer.scaleOut()],
       [1, () => deployer.scaleIn()],
       [2, () => deployer.restartOne()],

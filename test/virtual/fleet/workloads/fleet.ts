@@ -6,7 +6,14 @@ import { readTimeline } from '../corral/timeline.js';
 import { openView } from '../corral/views.js';
 import { ServerFaults } from '../faults/server-faults.js';
 import { judgeLock } from '../judges/locks.js';
-import { checkRelease, checkRun, VictimJudge } from '../judges/releases/containment.js';
+import {
+  candidatesIn,
+  checkRelease,
+  checkRun,
+  checkStageSize,
+  checkSuccessor,
+  VictimJudge,
+} from '../judges/releases/containment.js';
 import { checkPassedStage } from '../judges/releases/stages.js';
 import { checkTimeline } from '../judges/timeline.js';
 import { violationsIn, type View } from '../judges/views.js';
@@ -55,6 +62,10 @@ export class Fleet {
       // A process can get a release in the step that commits it.
       observe();
       world.judge(() => checkRun(truth, process, run));
+      for (const release of candidatesIn(truth, process, run)) {
+        world.judge(() => checkStageSize(truth, release, process.application, run.fromMs));
+        world.judge(() => checkSuccessor(truth, release, process, run));
+      }
     });
     events.on('harmed', (process, content) => world.judge(() => victims.check(process, content, world.nowMs)));
     events.on('released', (release) => world.judge(() => checkRelease(truth, release)));

@@ -42,6 +42,8 @@ export class DatabaseServer {
     synchronousCount: 0,
     acknowledging: [],
   };
+  /** When the server has last sent its primary a status message. */
+  repliedAtMs = 0;
   /** A server with a hung disk still answers queries from memory, but flushes nothing. */
   isDiskHung = false;
   /** A busy disk flushes only once in this many ticks. */
@@ -154,6 +156,7 @@ export class DatabaseGroup {
       for (const server of flushing) if (server.state === 'primary') this.#write(server);
       for (const server of flushing) if (server.isStreaming) server.receiveFrom(server.upstream!);
       for (const server of this.servers) {
+        if (server.isStreaming && flushing.includes(server)) server.repliedAtMs = world.nowMs;
         if (!server.isReplayStuck) server.replayedCount = server.log.length;
         if (server.state === 'primary') this.#acknowledge(server);
       }
@@ -167,11 +170,6 @@ export class DatabaseGroup {
       ({ id, isStreaming, upstream }) =>
         isStreaming && upstream === primary && primary.standbys.acknowledging.includes(id),
     );
-  }
-
-  /** Whether a commit on this primary is waiting for its standbys. */
-  isAwaitingStandbys(primary: DatabaseServer): boolean {
-    return (this.#waiting.get(primary)?.length ?? 0) > 0;
   }
 
   #write(primary: DatabaseServer): void {

@@ -34,6 +34,7 @@ export const OUTSIDE_GATE = 'smoke-test';
 export const QUICK_CHECK: Check = { intervalMs: 4000, timeoutMs: 1000, fall: 3, rise: 2 };
 /** The defaults that the manual states for sessions and for leases. */
 const TTL_MS = { session: 10_000, lease: 15_000 };
+const CROWD_SIZE = 12;
 const PLAIN_HABITS: Habits = { warmUpMs: 0, callMs: 0, finishesCalls: true };
 
 /** A stage as an operator writes it. */
@@ -171,6 +172,12 @@ function forReleases(dice: Dice): Population {
     [{ percent: 5 }, { percent: 60 }],
     [{ labels: CANARY, percent: 20 }],
   ]);
+  // In a fleet of four, even a small percentage may select everyone by chance. Only a larger one shows a stage that is too wide.
+  const crowdSize =
+    isStaged && !hasOutsideGate && selections[0]!.labels === undefined && dice.chance(0.5) ? CROWD_SIZE : 0;
+  for (let number = 1; number <= crowdSize; number += 1) {
+    replicas.push(replicaOf('web', `web-c${number}`, 'library', { subscribes: true, registers: false }));
+  }
   const stages = (hasOutsideGate ? [{ labels: CANARY }] : selections).map((select): Stage => {
     const gate = hasOutsideGate ? OUTSIDE_GATE : dice.chance(0.7) ? 'applied' : undefined;
     return { select, soakMs: dice.between(12, 16) * 1000, gateTimeoutMs: 40_000, ...(gate && { gate }) };
@@ -202,7 +209,7 @@ function forDeployments(dice: Dice, { hasPodAddresses }: Surroundings): Populati
   const habits: Habits = {
     warmUpMs: dice.pick([0, 0, 2000, 5000]),
     callMs: dice.pick([0, 200, 3000, 4000, 6000]),
-    // Only the program can end a kept connection, so nobody could stop one that drops its calls without failing some.
+    // Only the program can end a kept connection, so one that drops its calls could never stop without failing some.
     finishesCalls: transport === 'nest' || callers.some(({ route }) => route === 'Envoy with TCP') || dice.chance(0.5),
   };
   const isSupervised = transport.startsWith('run-');

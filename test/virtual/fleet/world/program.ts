@@ -13,13 +13,21 @@ export interface ProgramEffects {
 /** How a program answers a call. `cut` means that it ended before it had answered. */
 export type Answer = 'ok' | 'cut' | 'ill' | 'not ready' | 'refused';
 
+/** A TCP connection to a program. It carries one call at a time. */
+export interface Connection {
+  /** False once the program has closed the connection. */
+  readonly isOpen: boolean;
+  call(): Promise<Answer>;
+  close(): void;
+}
+
 type Ailment = Content | 'dependency' | 'environment';
 
 /** The application code of a process. It serves calls, suffers the flaws of what it runs, and writes all that into the truth. */
 export class Program {
   readonly process: Process;
-  /** Carries a call to `serve`. A framework that must see the calls of its program replaces it. */
-  deliver: () => Promise<Answer> = () => this.serve();
+  /** Opens a connection, whose calls reach `serve`. A framework that must see the connections of its program replaces this. */
+  connect: () => Connection = () => this.#connect();
   readonly #world: World;
   readonly #effects: ProgramEffects;
   readonly #detectionMs: number;
@@ -28,6 +36,7 @@ export class Program {
   /** Why its checks fail. */
   readonly #ailments = new Set<Ailment>();
   readonly #calls = new Set<(answer: Answer) => void>();
+  readonly #connections = new Set<Connection>();
   #config: Config | undefined;
   #port: 'closed' | 'open' | 'unopened' = 'unopened';
   #isWarm = false;
@@ -50,8 +59,9 @@ export class Program {
     return this.#port === 'open';
   }
 
-  get callCount(): number {
-    return this.#calls.size;
+  /** How many connections the operating system would list for the program. */
+  get connectionCount(): number {
+    return this.#connections.size;
   }
 
   /** What the program's readiness endpoint answers now. */
@@ -184,6 +194,20 @@ export class Program {
 
   dropCalls(): void {
     for (const finish of this.#calls) finish('cut');
+  }
+
+  #connect(): Connection {
+    // A machine that is switched off closes nothing, so its callers still take their connections for open.
+    const seemsOpen = (): boolean => this.isListening || isOpen(this.process.machine.downtimes.at(-1));
+    const connection: Connection = {
+      get isOpen() {
+        return seemsOpen();
+      },
+      call: () => this.serve(),
+      close: () => void this.#connections.delete(connection),
+    };
+    this.#connections.add(connection);
+    return connection;
   }
 
   #arm(content: Content): void {

@@ -34,13 +34,14 @@ export type Circumstance =
   // Rollouts.
   | 'one profile changed'
   | 'canary was drained'
-  | 'joined during the stage'
+  | 'absent when the stage began'
   | 'gate was asked early'
   | 'subscriber vanished'
   | 'died during the wait'
   | 'shared name'
   // The servers.
-  | 'large fleet'
+  | 'expiry was paused'
+  | 'wall clocks differ'
   | 'member under another name'
   | 'recovery is missing'
   // Databases.

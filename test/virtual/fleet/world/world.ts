@@ -44,7 +44,6 @@ export class World {
   readonly #startMs: number;
 
   constructor(seed: number) {
-    this.cluster = new TestCluster({ seed });
     this.dice = new Dice(seed);
     this.plan = drawPlan(workloadOf(seed), this.dice.fork());
     this.truth = new Truth(this.plan.applications, this.plan.stages);
@@ -57,6 +56,10 @@ export class World {
       downtimes: [],
       evacuations: [],
     }));
+    const memberHosts = this.machines.map(({ address, memberId, name }, index) =>
+      memberId === undefined ? { name: `server-${index + 1}`, addresses: [] } : { name, addresses: [address] },
+    );
+    this.cluster = new TestCluster({ memberHosts, seed });
     this.#startMs = this.cluster.clock.nowMs();
     this.failed = new Promise((_resolve, reject) => (this.fail = reject));
   }

@@ -2,14 +2,13 @@
 import 'reflect-metadata';
 import { offLoop } from '@corral/client/internal';
 import { CorralModule } from '@corral/nest';
-import { fetchOver } from '@corral/platform/testing';
+import type { MemorySocket } from '@corral/platform/testing';
 import { Module } from '@nestjs/common';
 import { HttpAdapterHost, NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { hostNameOf, serviceOf } from '../../world/process.js';
-import { type Answer, Program } from '../../world/program.js';
+import { type Answer, type Connection, Program } from '../../world/program.js';
 import type { Launched } from '../../world/scheduler.js';
-import { keyOf } from '../../world/world.js';
 import { type ConnectedStart, declaredCheckOf } from './start.js';
 
 /** A real server closes only when its last reply has left. */
@@ -22,12 +21,7 @@ export function startNest(start: ConnectedStart): Launched {
   const { exit, host, process, world } = start;
   const { cluster } = world;
   const program = new Program(world, process, { crash: exit, healthChanged: () => undefined });
-  const fetch = fetchOver(() => cluster.network.connect(cluster.caller, process));
-  program.deliver = () =>
-    fetch(`http://${keyOf(process)}/price`)
-      // Fastify turns a call away that arrives just as it closes.
-      .then(async (response) => (response.ok ? ((await response.text()) as Answer) : 'refused'))
-      .catch(() => 'cut');
+  program.connect = () => httpConnection(cluster.network.connect(cluster.caller, process));
   // Creating an application takes real time, in which virtual time must stand still.
   const created = offLoop((lastCreation = lastCreation.catch(() => undefined).then(() => create(start, program))));
   const listening = (created as Promise<NestFastifyApplication>).then((application) => {
@@ -82,4 +76,35 @@ async function create(start: ConnectedStart, program: Program): Promise<NestFast
   } finally {
     process.env['CORRAL_HOST_NAME'] = hostName;
   }
+}
+
+/** Speaks as much HTTP/1.1 as the route `/price` needs, whose body is the answer of the program. */
+function httpConnection(socket: MemorySocket): Connection {
+  let isOpen = true;
+  let received = '';
+  let settle: ((answer: Answer) => void) | undefined;
+  const onEnd = (): void => {
+    isOpen = false;
+    settle?.('cut');
+  };
+  socket.on('error', onEnd).on('end', onEnd);
+  socket.on('data', (chunk: Buffer) => {
+    const [head = '', body = ''] = (received += chunk.toString()).split('\r\n\r\n');
+    if (body === '') return;
+    received = '';
+    isOpen &&= !/^connection: close/im.test(head);
+    // Fastify turns a call away that arrives just as it closes.
+    settle?.(head.startsWith('HTTP/1.1 200') ? (body as Answer) : 'refused');
+  });
+  return {
+    get isOpen() {
+      return isOpen;
+    },
+    call: () =>
+      new Promise((resolve) => {
+        settle = resolve;
+        socket.write('GET /price HTTP/1.1\r\nhost: service\r\n\r\n');
+      }),
+    close: () => void socket.destroy(),
+  };
 }

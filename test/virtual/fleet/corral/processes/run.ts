@@ -8,6 +8,7 @@ import { NAMESPACE } from '../servers.js';
 import { answerProbes, type ConnectedStart } from './start.js';
 
 const BOOT_MS = 400;
+const CALLER_ADDRESS = '127.0.1.8';
 /** `corral run` calls a program unhealthy after three failed checks. */
 const DETECTION_CHECKS = 3;
 /** The manual prescribes a fixed drain time for calls that take longer than the default one. */
@@ -27,6 +28,9 @@ export function startRun(start: ConnectedStart): Launched {
     const values = { own: env['OWN'], defaults: env['DEFAULTS'] };
     const objection = process.subscribes ? program.objection(values) : undefined;
     running = { program, child };
+    Object.defineProperty(child, 'peers', {
+      get: () => Array.from({ length: program.connectionCount }, () => CALLER_ADDRESS),
+    });
     child.handlers.SIGTERM = () => {
       program.disarm();
       program.terminate(() => child.exitWith(0));

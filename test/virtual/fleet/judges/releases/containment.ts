@@ -32,15 +32,19 @@ export function checkRun(truth: Truth, process: Process, run: Run): void {
       const what = `${describeProcess(process)} runs ${describeRelease(given.at(-1)!)}, which was withdrawn before its start`;
       throw new Violation('Withdrawal', what);
     }
-    const [release] = given;
-    if (given.length > 1 || !release!.isStaged || release!.outcome !== undefined) continue;
-    checkStageSize(truth, release!, process.application, run.fromMs);
-    checkSuccessor(truth, release!, process, run);
   }
 }
 
+/** The releases in a rollout that a run has, if no earlier release explains its content. */
+export function candidatesIn(truth: Truth, process: Process, run: Run): Release[] {
+  return [DEFAULTS, process.application].flatMap((scope) => {
+    const given = truth.releases.filter((release) => release.scope === scope && holds(run.config, release, process));
+    return given.length === 1 && given[0]!.isStaged && given[0]!.outcome === undefined ? given : [];
+  });
+}
+
 /** No more processes run a release than the text of its stage allows. */
-function checkStageSize(truth: Truth, release: Release, application: string, nowMs: number): void {
+export function checkStageSize(truth: Truth, release: Release, application: string, nowMs: number): void {
   const rollout = { fromMs: release.createdAtMs, toMs: nowMs };
   const fleet = truth.subscribersOf(application).filter(({ life }) => overlaps(life, rollout));
   const running = fleet.filter((each) => isOpen(each.life) && hasReceived(each, release, nowMs));
@@ -50,12 +54,12 @@ function checkStageSize(truth: Truth, release: Release, application: string, now
   throw new Violation(
     'StageSize',
     `${running.length} of ${fleet.length} processes of ${application} have ${describeRelease(release)}, and stage ${release.stages.length} allows ${size}`,
-    circumstancesOf({ 'joined during the stage': early.length <= size }),
+    circumstancesOf({ 'absent when the stage began': early.length <= size }),
   );
 }
 
 /** A release that has crashed a known canary gets no further one in that application, unless that canary was restored and then stopped. */
-function checkSuccessor(truth: Truth, release: Release, process: Process, run: Run): void {
+export function checkSuccessor(truth: Truth, release: Release, process: Process, run: Run): void {
   // A process that restarts for a release, or that was disturbed, may have been selected long before it runs the release.
   const stage = { fromMs: release.stages.at(-1)!.fromMs, toMs: run.fromMs };
   if (!run.isReload || isSupervised(process) || !isCalm(truth, stage, process)) return;
@@ -94,7 +98,7 @@ export function checkRelease(truth: Truth, release: Release): void {
   throw new Violation('RequiredStrategy', what);
 }
 
-/** Counts the replicas that each content has harmed. A staged release may harm its first canaries, and nobody after its rollout. */
+/** Counts the replicas that each content has harmed. A staged release may harm its first canaries, and none after its rollout. */
 export class VictimJudge {
   readonly #victims = new Map<Content, Set<Process>>();
 
@@ -122,7 +126,7 @@ export class VictimJudge {
     throw new Violation(
       'Victims',
       `${describeRelease(release)} has harmed ${countOf(own)} replicas of ${process.application}, and its first stage allows ${size}`,
-      circumstancesOf({ 'joined during the stage': countOf(early) <= size }),
+      circumstancesOf({ 'absent when the stage began': countOf(early) <= size }),
     );
   }
 
