@@ -1,4 +1,4 @@
-import { standbyCanDoBetter } from '../decision/rehearsal.js';
+import { countSurvivingStandbys, standbyCanDoBetter } from '../decision/rehearsal.js';
 import type { Condition, Inspection } from './lifecycle.js';
 import { furthest } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
@@ -21,6 +21,8 @@ const CAUSES = {
 export class CommitWatch {
   readonly #context: ReplicaContext;
   readonly #stalls = new Stalls();
+  /** Since when the group has shown enough standbys to commit without this primary. */
+  #standbysSeenAtMs: number | undefined;
 
   constructor(context: ReplicaContext) {
     this.#context = context;
@@ -30,6 +32,13 @@ export class CommitWatch {
   note({ waiting }: Inspection, condition: Condition | undefined): void {
     const standbys = waiting?.standbys ?? this.#offsetWhileTooFew(condition);
     this.#stalls.note({ ...waiting, standbys }, this.#context.nowMs);
+    this.#standbysSeenAtMs = this.#seesStandbys ? (this.#standbysSeenAtMs ?? this.#context.nowMs) : undefined;
+  }
+
+  get #seesStandbys(): boolean {
+    const { isStale, state } = this.#context.view;
+    if (isStale || state.record === 'damaged') return false;
+    return countSurvivingStandbys(state, state.record) >= (state.record.replication?.synchronousCount ?? 0);
   }
 
   /** While the database counts too few standbys, no commit can complete. The standbys' own reports then show whether they are catching up. */
@@ -54,9 +63,12 @@ export class CommitWatch {
 
   /** Why the primary has to step down now. It stays if the policy forbids a failover or no standby could commit either, because it still serves reads. */
   get reasonToStepDown(): string | undefined {
-    const { replication, settings, view } = this.#context;
+    const { inspectTimeoutMs, nowMs, replication, settings, view } = this.#context;
     const continuesAlone = replication.continueAloneAfterMs !== undefined;
-    const cause = this.#stalledFor(continuesAlone ? { ...REPLACE_AFTER, standbys: Infinity } : REPLACE_AFTER);
+    // After an outage of their own, standbys may reach the ensemble before their databases have connected again.
+    const mayReconnect = nowMs - (this.#standbysSeenAtMs ?? nowMs) < inspectTimeoutMs;
+    const waitsForStandbys = continuesAlone || mayReconnect;
+    const cause = this.#stalledFor(waitsForStandbys ? { ...REPLACE_AFTER, standbys: Infinity } : REPLACE_AFTER);
     if (cause === undefined || view.isStale) return undefined;
     return standbyCanDoBetter(view.state, settings.policy, settings.wallClockMs())
       ? `it could not commit: ${cause}`

@@ -37,6 +37,22 @@ it('replaces a cut-off primary after its standbys have given up following it', a
   expect([stage.primaries, stage.missingAt('b')]).toEqual([['b'], []]);
 });
 
+it('keeps the primary if its standbys return to the ensemble a moment before they replicate again', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  const standbys = [stage.node('b'), stage.node('c')];
+  for (const node of standbys) {
+    stage.ensemble.cut(node.client);
+    node.isIsolated = true;
+  }
+  await stage.pass(4 * SESSION_TIMEOUT_MS);
+  for (const { client } of standbys) stage.ensemble.heal(client);
+  while ((await stage.status()).candidates.length < 3) await stage.pass(100);
+  await stage.pass(SESSION_TIMEOUT_MS / 2);
+  for (const node of standbys) node.isIsolated = false;
+  await stage.pass(2 * SESSION_TIMEOUT_MS);
+  expect([stage.primaries, stage.node('a').demotions]).toEqual([['a'], 0]);
+});
+
 it.each<[string, Fault]>([
   ['its disk is only slow', (stage) => (stage.node('a').isDiskSlow = true)],
   ["the standbys' disks hang", (stage) => (stage.node('b').isDiskHung = stage.node('c').isDiskHung = true)],
