@@ -4,7 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
 import { Cluster, FASTEST_SESSION_TIMEOUT_MS } from './harness/cluster.js';
-import { postgres } from './harness/databases.js';
+import { postgres, production15 } from './harness/databases.js';
+import { sql } from './harness/debian-server.js';
 import { awaitReadiness, survive } from './harness/faults.js';
 import { untilDemoted } from './harness/scene.js';
 
@@ -79,7 +80,7 @@ describeWith('PostgreSQL without failsafe mode', [postgres.whyMissing], () => {
   });
 });
 
-describeWith('two PostgreSQL servers', [postgres.whyMissing], () => {
+describeWith('two PostgreSQL servers', [postgres.whyMissing, production15.whyMissing], () => {
   it('continue alone, and promote the standby only after it has caught up again', async () => {
     const settings = { continueAloneAfterMs: 2000, dropAfterMs: 1000, failsafe: undefined };
     const cluster = await Cluster.start({
@@ -113,6 +114,36 @@ describeWith('two PostgreSQL servers', [postgres.whyMissing], () => {
       await primary.kill();
       await writer.progress((port) => port === standby!.port);
       expect(await writer.missingAt(standby!.port)).toEqual([]);
+    } finally {
+      await cluster.stop();
+    }
+  });
+
+  it('count as protected again only when commits really wait, which a busy checkpointer delays', async () => {
+    const settings = { continueAloneAfterMs: 2000, dropAfterMs: 1000, failsafe: undefined };
+    const cluster = await Cluster.start({
+      database: production15,
+      sessionTimeoutMs: SESSION_TIMEOUT_MS,
+      hasPaths: false,
+      settings,
+    });
+    const isUnprotected = async (): Promise<boolean> => (await cluster.readiness())?.notSynchronous !== undefined;
+    try {
+      const primary = await cluster.healthy();
+      const [standby, third] = cluster.hosts.filter((host) => host !== primary);
+      await third!.agent.stop('SIGTERM');
+      await standby!.agent.stop('SIGTERM');
+      await until('the primary is alone', isUnprotected, Boolean);
+      await cluster.writer.progress();
+      const [checkpointer] = await sql(primary, "select pid from pg_stat_activity where backend_type = 'checkpointer'");
+      primary.freeze([Number(checkpointer)]);
+      standby!.start();
+      const namesOf = async () => (await sql(primary, 'show synchronous_standby_names')).join();
+      await until('the setting names the standby', namesOf, (names) => names.includes(standby!.id));
+      await delay(3000);
+      expect((await cluster.status()).replication?.synchronousCount).toBe(0);
+      primary.thaw();
+      await until('the writes are protected', isUnprotected, (is) => !is);
     } finally {
       await cluster.stop();
     }

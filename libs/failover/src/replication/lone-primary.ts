@@ -19,7 +19,7 @@ export class LonePrimary {
   /** Commits wait for a standby only once it is close, because they would otherwise stop while it catches up. */
   #target: { readonly position: ReportedPosition | undefined; readonly atMs: number } | undefined;
   /** Set while commits wait for these standbys. Every write that was acknowledged without them is before the barrier. */
-  #trial: { readonly membership: Membership; readonly sinceMs: number; barrier?: ReportedPosition } | undefined;
+  #trial: { readonly membership: Membership; sinceMs: number; barrier?: ReportedPosition } | undefined;
 
   constructor(context: ReplicaContext, primary: Primary) {
     this.#context = context;
@@ -34,6 +34,8 @@ export class LonePrimary {
     if (trial !== undefined && nowMs - trial.sinceMs < CLOSE_MS + (replication.continueAloneAfterMs ?? 0)) {
       const standbys = standbysOf(trial.membership, this.#primary.id);
       await this.#apply(standbys, signal);
+      // A database may take long to put the change into force, and that time must not count against the standby.
+      if (trial.barrier === undefined) trial.sinceMs = this.#context.nowMs;
       trial.barrier ??= await this.#position(signal);
       return trial.barrier && haveReached(standbys, candidates, trial.barrier) ? trial.membership : undefined;
     }

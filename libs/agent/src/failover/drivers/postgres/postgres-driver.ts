@@ -55,6 +55,11 @@ export class PostgresDriver implements Driver {
   /** The postmaster that is known to have no recovery target. */
   #checkedPid: number | undefined;
   #needsCheckpoint = false;
+  /**
+   * When `synchronous_standby_names` stops being empty, commits wait only once the checkpointer has read the new value, although every session
+   * shows it. This is set until a later checkpoint has proved that.
+   */
+  #mayCommitAlone = false;
   /** That of the primary. */
   #lineage: Lineage | undefined;
   /** The last result of `detach`, and the postmaster that gave it, if one was running. */
@@ -366,8 +371,14 @@ export class PostgresDriver implements Driver {
     // An adopted primary keeps the synchronous standbys that it has until the group has some.
     const keepsOwn = wanted.synchronousCount === 0 && context.synchronousCount > 0 && wanted.isAlone !== true;
     const standbys = keepsOwn ? undefined : wanted;
+    const mustWait = standbys !== undefined && standbys.synchronousCount > 0;
+    if (mustWait) this.#mayCommitAlone ||= (await connections.ask('show synchronous_standby_names', signal)) === '';
     configurator.apply({ ...configurator.intent, role: 'primary', standbys });
     if (standbys !== undefined) await configurator.confirm(standbys, signal);
+    if (mustWait && this.#mayCommitAlone) {
+      await connections.askOnce('checkpoint', signal);
+      this.#mayCommitAlone = false;
+    }
     if (!this.#needsCheckpoint) return;
     this.#needsCheckpoint = false;
     // Until its first checkpoint on the new timeline, this server could not be rewound after a crash.
