@@ -34,7 +34,7 @@ export const knownFailures: readonly KnownFailure[] = [
   {
     name: 'canary-not-affected-by-change',
     invariants: ['Victims'],
-    circumstances: ['one profile changed'],
+    circumstances: ['no canary had the profile'],
     endsRun: true,
     seed: 155,
   },

@@ -9,6 +9,15 @@ import { OneAtATime } from './storm.js';
 /** Begins a fault, and returns how to repair it. */
 type Break = (agent: DatabaseAgent) => () => void;
 
+interface DatabaseFault {
+  readonly kind: DatabaseEvent['kind'];
+  readonly how: string;
+  readonly begin: Break;
+  readonly durationMs: number;
+  /** Set if the status has promised to survive the fault, which may then come on top of another. */
+  readonly isTrusted?: boolean;
+}
+
 /** What goes wrong with database servers and their agents. Each server suffers one fault at a time. */
 export class DatabaseFaults {
   readonly #dice: Dice;
@@ -81,16 +90,22 @@ export class DatabaseFaults {
       judge.expectSurvival(group.events.at(-1)!);
       return loseMachine(agent);
     };
-    return this.#fail(primary, { kind: 'primary dies', how: 'loses its machine after "ready"', begin, durationMs });
+    return this.#fail(primary, {
+      kind: 'primary dies',
+      how: 'loses its machine after "ready"',
+      begin,
+      durationMs,
+      isTrusted: true,
+    });
   }
 
   async #fail(
     agent: DatabaseAgent | undefined,
-    { begin, durationMs, how, kind }: { kind: DatabaseEvent['kind']; how: string; begin: Break; durationMs: number },
+    { begin, durationMs, how, isTrusted, kind }: DatabaseFault,
   ): Promise<void> {
     const { world } = this;
     if (agent?.isRunning !== true) return;
-    await this.#turns.run(agent, async () => {
+    await this.#turns.run(isTrusted ? 'after the status' : agent, async () => {
       const event = this.administrator.group.begin(kind);
       world.log(`fault: ${agent.server.id}, ${agent.server.state}, ${how} for ${durationMs} ms`);
       world.count('faults');

@@ -13,6 +13,8 @@ const SERVER_RECOVERY_MS = 20_000;
 const PROCESS_RECOVERY_MS = 50_000;
 /** A machine that is switched on has replaced the registrations of its dead processes within this time. */
 const RESTART_MS = 12_000;
+/** Every caller that opens new connections has stopped using a drained instance within this time. */
+const DRAIN_MS = 8000;
 
 const ROUTES: Readonly<Record<CallerPlan['route'], readonly Circumstance[]>> = {
   pool: ['through a pool'],
@@ -40,7 +42,15 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   const usable = all.filter(({ version }) => (caller.version ?? version) === version);
   // A balancer that has been refused has tried the other instances too.
   const involved = process === undefined || answer === 'refused' ? usable : [process];
-  if (involved.some((each) => wasTroubled(each, call))) return;
+  // Calls do not belong on a drained instance, so its troubles excuse none.
+  const isDrained = ({ drains }: Process): boolean =>
+    drains.some(({ doneAtMs, liftAskedAtMs }) => doneAtMs + DRAIN_MS < call.fromMs && call.toMs < liftAskedAtMs);
+  if (
+    involved.some(
+      (each) => wasTroubled(each, call) && !(isDrained(each) && answer === 'ill' && caller.route !== 'Envoy with TCP'),
+    )
+  )
+    return;
   // The operator has put the machine back before it worked, and Corral cannot know that until the registration has expired.
   const isUndoneEarly = process?.machine.evacuations.every(({ liftAskedAtMs }) => liftAskedAtMs <= call.toMs);
   const downtime = process?.machine.downtimes.at(-1);

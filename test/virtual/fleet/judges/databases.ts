@@ -1,4 +1,7 @@
-/** Databases keep committing, and lose nothing. */
+/**
+ * Databases keep committing, and lose nothing. No fault excuses a lost write of a synchronous group, or two primaries. A gap in commits
+ * is excused by two faults at once, and by the loss of a server that every commit needs, unless the status had said "ready".
+ */
 import type { DatabaseEvent, DatabaseGroup } from '../world/database.js';
 import { inSeconds } from '../world/interval.js';
 import { type Circumstance, Violation } from '../world/violation.js';
@@ -154,16 +157,16 @@ export class DatabaseJudge {
   }
 
   /** Nothing is promised after two events at once, or after the loss of a server that every commit needs. */
-  #gapMsMax([event, another]: readonly DatabaseEvent[]): number {
-    if (event === undefined) return PAUSE_MS;
+  #gapMsMax(events: readonly DatabaseEvent[]): number {
+    const [event, another] = events;
+    // Corral agrees to each switchover and evacuation, so it also answers for several at once.
+    if (event === undefined || events.every(({ kind }) => kind === 'switchover')) return PAUSE_MS;
     if (another !== undefined) return Infinity;
     const { servers, synchronousCount } = this.#group;
     // Without synchronous standbys, nothing but its lease keeps a primary from running beside its successor.
     if (event.kind === 'Corral is down') return synchronousCount > 0 ? PAUSE_MS : Infinity;
     const canSpareOne = servers.length - 2 >= synchronousCount;
-    return canSpareOne || event.kind === 'switchover' || event.kind === 'leader changes'
-      ? GAP_MS[event.kind]
-      : Infinity;
+    return canSpareOne || event.kind === 'leader changes' ? GAP_MS[event.kind] : Infinity;
   }
 
   #recentEvents(): DatabaseEvent[] {

@@ -11,6 +11,8 @@ export interface TimelineScript {
   readonly crashCount: number;
   /** Cuts and freezes, which may or may not end a platform's session. */
   readonly pauseCount: number;
+  /** The instances that have recovered while a platform was failing. */
+  readonly recoveredDuringFault: ReadonlySet<string>;
 }
 
 /** Side effects, whose place among the incidents the simulation does not control. */
@@ -41,6 +43,7 @@ export function checkTimelineOrder(views: readonly (readonly TimelineEvent[])[],
     some.filter((line) => line === `check.failing ${recovered}`).length;
   const isRecoveryMissing =
     recovered !== undefined &&
+    script.recoveredDuringFault.has(recovered) &&
     failureCountIn(lines) <= failureCountIn(expected) &&
     firstDifference(expected.filter(isOther), lines.filter(isOther)) === undefined;
   if (difference !== undefined && !isRecoveryMissing) throw difference.violation([]);

@@ -85,6 +85,8 @@ function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: D
       );
     case 'release.completed':
       return release?.outcome?.kind === 'completed';
+    case 'release.rolled_back':
+      return release !== undefined && (release.rollbackOf !== undefined || release.withdrawnAtMs < Infinity);
     case 'release.published':
       return release !== undefined;
     case 'failover.activated':

@@ -159,7 +159,9 @@ function mustServeFromMs(truth: Truth, process: Process, nowMs: number): number 
 function objectionTo(truth: Truth, plan: Plan, process: Process, seenFor: SeenFor): Objection | undefined {
   const { application, fitness, life, revokedAtMs, ttlMs } = process;
   const overdue = (byMs: number): Circumstance[] =>
-    circumstancesOf({ 'expiry was paused': plan.actsLarge && byMs <= EXPIRY_PAUSE_MS && !isDirect(process) });
+    circumstancesOf({
+      'expiry was paused': plan.actsLarge && truth.outages.length > 0 && byMs <= EXPIRY_PAUSE_MS && !isDirect(process),
+    });
   const revokedForMs = seenFor(lastTakeoverMs(truth, revokedAtMs));
   if (revokedForMs > REVOCATION_MS) {
     return [

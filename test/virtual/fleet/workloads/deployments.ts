@@ -58,7 +58,7 @@ export async function playDeployments(fleet: Fleet): Promise<void> {
       [2, () => deployer.restartOne()],
       [2, () => deployer.workOnOne()],
       [5, () => evacuator.maintain(dice.pick(scheduler.live)?.process.machine ?? machines[0]!)],
-      [plan.members === 'apart' ? 1 : 3, evacuateTwo],
+      [administrator ? 10 : plan.members === 'apart' ? 2 : 3, evacuateTwo],
       [1, stopBesideEvacuation],
       [
         subscribes && deployer.spare.length === scheduler.replicas.length ? 5 : 0,

@@ -143,6 +143,9 @@ async function releaseGood(fleet: Fleet, publisher: Publisher, dice: Dice): Prom
   world.log('all is settled, so good releases must complete');
   const possible = world.truth.scopes.filter((scope) => canComplete(world.plan, scope));
   const scopes = dice.chance(0.3) ? possible : [dice.pick(possible)];
+  if (possible.includes('web') && !world.plan.replicas.some(({ hasProfile }) => hasProfile) && dice.chance(0.3)) {
+    return requireCompletion(fleet, [await publisher.publishAndWait('web')], []);
+  }
   const contents = await Promise.all(scopes.map((scope) => publisher.publish(scope)));
   await world.sleep(dice.between(0, 10_000));
   const routine = dice.pick(['nothing', 'process', 'process', 'platforms', 'platforms', 'leader']);

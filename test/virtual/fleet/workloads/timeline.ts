@@ -35,10 +35,14 @@ class TimelineRun {
       if (dice.chance(0.4)) await (dice.chance(0.5) ? this.#changeLeader() : this.#crashAll());
     }
     await world.sleep(RECOVERY_MS);
-    const { expected } = this.#incidents;
+    const { expected, recoveredDuringFault } = this.#incidents;
     const views = await Promise.all([0, 1].map((platform) => readTimeline(servers, platform)));
     world.count('incidents', expected.length);
-    checkTimelineOrder([...views, streamed.slice(0, views[0]!.length)], { expected, ...this.#faults });
+    checkTimelineOrder([...views, streamed.slice(0, views[0]!.length)], {
+      expected,
+      recoveredDuringFault,
+      ...this.#faults,
+    });
   }
 
   /** A state that is overwritten before a platform has read it has no event, so the shortest pause leaves the time for that read. */

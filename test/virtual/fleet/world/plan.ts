@@ -233,7 +233,7 @@ function forDeployments(dice: Dice, { hasPodAddresses }: Surroundings): Populati
     replicas,
     callers,
     members: dice.pick(['apart', 'apart', 'on the machines', 'by another name'] as const),
-    database: dice.chance(0.15) ? { serverCount: 3, synchronousCount: 1 } : undefined,
+    database: dice.chance(0.25) ? { serverCount: 3, synchronousCount: 1 } : undefined,
   };
 }
 

@@ -32,7 +32,7 @@ export type Circumstance =
   | 'not ready'
   | 'no instance'
   // Rollouts.
-  | 'one profile changed'
+  | 'no canary had the profile'
   | 'canary was drained'
   | 'absent when the stage began'
   | 'gate was asked early'

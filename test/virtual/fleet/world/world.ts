@@ -14,6 +14,8 @@ import { Violation } from './violation.js';
 /** Messages arrive at multiples of this time, so that many share one step of the simulation. */
 const ARRIVAL_GRID_MS = 10;
 const MACHINE_COUNT = 3;
+/** The multiplier of Fibonacci hashing, which gives neighbouring moments unrelated seeds. */
+const GOLDEN_RATIO = 0x9e3779b1;
 
 export const keyOf = ({ address, port }: Endpoint): string => `${address}:${port}`;
 
@@ -114,9 +116,12 @@ export class World {
   /** The clocks and the network of one more host. */
   drawHostOptions(dice: Dice): TestHostOptions {
     const { driftMax, latencyMsMax } = this.plan;
-    const latencies = dice.fork();
+    const hostNumber = dice.between(0, 2 ** 30);
+    // The travel time depends only on the host and the moment. If each message drew a number, one more chunk from Node's streams,
+    // which do not run in virtual time, would change the rest of the run.
     const drawLatencyMs = (): number => {
-      const arrivalMs = this.nowMs + latencies.between(1, latencyMsMax);
+      const arrivalMs =
+        this.nowMs + new Dice(hostNumber ^ Math.imul(Math.ceil(this.nowMs), GOLDEN_RATIO)).between(1, latencyMsMax);
       return Math.ceil(arrivalMs / ARRIVAL_GRID_MS) * ARRIVAL_GRID_MS - this.nowMs;
     };
     return {

@@ -145,7 +145,7 @@ export class VictimJudge {
       'Victims',
       `${describeRelease(release)} has completed its rollout, and now harms ${describeProcess(process)}`,
       circumstancesOf({
-        'one profile changed': release.content.isForProfile === true,
+        'no canary had the profile': release.content.isForProfile === true && canaries.length === 0,
         'canary was drained': release.content.flaw!.needsCalls === true,
       }),
     );

@@ -34,7 +34,10 @@ export function checkWait(truth: Truth, wait: Wait): void {
   );
   if (exitCode !== 0) {
     const isPlain = content.flaw === undefined && witnesses.length === subscribers.length && !hasSharedName;
-    if (!isPlain || release === undefined || release.outcome !== undefined || release.withdrawnAtMs < Infinity) return;
+    if (!isPlain || witnesses.length === 0) return;
+    if (release === undefined) throw new Violation('WaitSucceeds', `the good ${content.id} was not published`);
+    // `Completion` judges whether a good release may be withdrawn.
+    if (release.withdrawnAtMs < Infinity) return;
     if (truth.releases.some((each) => each.scope === scope && each.number > release.number)) return;
     if (witnesses.some(({ illnesses }) => illnesses.some(({ toMs }) => toMs >= wait.fromMs))) return;
     throw new Violation('WaitSucceeds', `the wait for the good ${describeRelease(release)} exited with ${exitCode}`);
