@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { OpCode } from '@corral/model';
 import { InvalidInstanceError } from '../errors.js';
+import { changeAvailability } from '../lease/change-availability.js';
 import { type Actor, RegistryStage } from '../registry-stage.fake.js';
 
 const WEB = { service: 'web', id: 'a', address: '10.0.0.1', port: 80 };
@@ -41,6 +42,32 @@ describe('a registration that others interfere with', () => {
     await stage.result(after.registry.register({ ...WEB, port: 81 }));
     await stage.result(registration.leave());
     expect(await portAt(stage, after)).toBe(81);
+  });
+});
+
+describe('a registration that is updated with a copy of its instance', () => {
+  it.each([
+    ['DOWN', 'UP'],
+    ['DRAINING', 'UP'],
+    ['DOWN', 'DRAINING'],
+  ] as const)('goes from %s to %s if the copy says so', async (before, status) => {
+    const stage = new RegistryStage();
+    const { registry } = await stage.actor();
+    const registration = await stage.result(registry.register({ ...WEB, status: before }));
+    await stage.result(registration.update({ ...registration.instance, status }));
+    expect(await stage.result(registry.instances('web'))).toMatchObject([{ status }]);
+  });
+
+  it("does not take an operator's drain for its own", async () => {
+    const stage = new RegistryStage();
+    const [service, { client, registry }] = [await stage.actor(), await stage.actor()];
+    const set = (status: 'DRAINING' | 'UP'): Promise<boolean> =>
+      stage.result(changeAvailability(client, registry, WEB, { status }, () => undefined));
+    const registration = await stage.result(service.registry.register(WEB));
+    await set('DRAINING');
+    await stage.result(registration.update({ ...registration.instance, port: 81 }));
+    await set('UP');
+    expect(await stage.result(registry.instances('web'))).toMatchObject([{ status: 'UP', port: 81 }]);
   });
 });
 

@@ -128,9 +128,10 @@ export class SessionRegistration implements Registration {
     if (this.#left.signal.aborted) throw new RegistryClosedError(`the registration of ${this.#path}`);
     checkInstanceFields(patch);
     const { service, id } = this.#instance;
-    // A patch may be a copy of `instance`, whose status is then an override.
-    const { ownStatus } = patch as Partial<ServiceInstance>;
-    const spec = { ...specOf(this.#instance), ...patch, ...(ownStatus && { status: ownStatus }), service, id };
+    // A patch may be a copy of `instance`. Its status is then an override, unless the program has put another one into the copy.
+    const { ownStatus, status } = patch as Partial<ServiceInstance>;
+    const isCopied = ownStatus !== undefined && status !== 'UP' && [status, 'UP'].includes(this.instance.status);
+    const spec = { ...specOf(this.#instance), ...patch, ...(isCopied && { status: ownStatus }), service, id };
     const wasWritten = this.#isRegistered && this.#written === this.#data;
     this.#instance = newInstance(inRegion(spec, this.#parts.region), () => id, this.#instance.registeredAtMs);
     this.#hasSetWeight ||= patch.weight !== undefined;
