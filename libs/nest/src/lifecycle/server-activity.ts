@@ -19,15 +19,16 @@ export class ServerActivity {
   /** The requests of an `EventSource`. They do not end by themselves and their clients reconnect, so only a drain counts them. */
   readonly #eventSources = new InProgress();
   readonly #checks = new InProgress();
+  readonly #kubeletProbes = new InProgress();
   readonly #connections: HttpConnections;
 
   constructor(@Inject(Client) client: Client) {
     this.#connections = new HttpConnections(client.lifetime.host.clock);
   }
 
-  /** Whether a health check of Corral is being answered now. */
+  /** Whether a health check of Corral is being answered now, and no probe of Kubernetes that could be mistaken for it. */
   get isAnsweringCheck(): boolean {
-    return this.#checks.size > 0;
+    return this.#checks.size > 0 && this.#kubeletProbes.size === 0;
   }
 
   attachHttp(server: HttpServer): void {
@@ -56,6 +57,7 @@ export class ServerActivity {
 
   #begin({ headers }: IncomingMessage, response: ServerResponse): () => void {
     if (headers['user-agent'] === CHECK_USER_AGENT) return this.#checks.begin();
+    if (headers['user-agent']?.startsWith('kube-probe/') === true) response.once('close', this.#kubeletProbes.begin());
     if (headers.accept === 'text/event-stream') return this.#eventSources.begin();
     return this.requests.begin(() => isEventStream(response));
   }

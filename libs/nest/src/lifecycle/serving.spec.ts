@@ -33,6 +33,11 @@ class Pages {
     return 'ready';
   }
 
+  @Get('slow-check')
+  slowCheck(): Promise<void> {
+    return this.slow();
+  }
+
   @Post('slow')
   slow(): Promise<void> {
     return new Promise((resolve) => (this.finishSlowCall = resolve));
@@ -84,8 +89,8 @@ const port = (): number => ((app.getHttpServer() as Server).address() as Address
 const readiness = (): { status: string; reason?: string } => app.get(CorralReadinessIndicator).check().corral;
 const listed = async () => (await new Registry(operator).instances('pricing'))[0];
 
-async function send(method: string, path: string): Promise<IncomingMessage> {
-  const [response] = (await once(request({ agent, method, path, port: port() }).end(), 'response')) as [
+async function send(method: string, path: string, headers = {}): Promise<IncomingMessage> {
+  const [response] = (await once(request({ agent, headers, method, path, port: port() }).end(), 'response')) as [
     IncomingMessage,
   ];
   return response.resume();
@@ -114,6 +119,14 @@ it('is offered only when its own check has passed, also if that check asks the r
   app.get(Pages).isWarm = true;
   await until(async () => (await listed())?.status === 'UP');
   expect((await send('GET', '/ready')).statusCode).toBe(200);
+});
+
+it('is not ready for Kubernetes while its own check waits for an answer', async () => {
+  await start({ registerService: { name: 'pricing', check: { kind: 'http', path: '/slow-check', timeoutMs: 4000 } } });
+  await once(app.getHttpServer() as Server, 'request');
+  const { statusCode } = await send('GET', '/ready', { 'user-agent': 'kube-probe/1.31' });
+  app.get(Pages).finishSlowCall();
+  expect(statusCode).toBe(503);
 });
 
 it('is not ready while it is drained, and stays ready during an outage', async () => {
