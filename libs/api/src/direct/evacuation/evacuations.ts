@@ -122,7 +122,8 @@ export class Evacuations {
   ): Promise<Look> {
     const seen = await this.#readFleet(call);
     const known = recordOf(host, stored);
-    const names = namesOf([host, ...addresses], known?.names ?? [], seen.fleet);
+    const givenNames = [...new Set([...(known?.givenNames ?? []), ...addresses])];
+    const names = namesOf([host, ...givenNames], known?.names ?? [], seen.fleet);
     const isSame = known !== undefined && addresses.every((each) => known.names.includes(each));
     const other = stored.records.find((each) => each !== known && each.names.some((name) => names.includes(name)));
     if (other !== undefined && !isSame)
@@ -134,7 +135,7 @@ export class Evacuations {
       keptInstances: draining.filter(new Place(names).has).map(({ id, service }) => `${service}/${id}`),
     };
     const forcedBy = base.forcedBy ?? (force ? author : undefined);
-    const record = { ...base, names, minHealthy: minHealthy ?? base.minHealthy, forcedBy };
+    const record = { ...base, names, givenNames, minHealthy: minHealthy ?? base.minHealthy, forcedBy };
     const look = await this.#lookAt(record, stored, seen, call);
     const isKnown = known !== undefined || force || look.steps.some(({ isDoubt }) => isDoubt !== true);
     if (isKnown || (await hasHistory(this.#client, host, call))) return look;
@@ -151,7 +152,8 @@ export class Evacuations {
     const record = recordOf(host, stored);
     if (record === undefined) throw notEvacuated(host);
     const seen = await this.#readFleet(call);
-    return this.#lookAt({ ...record, names: namesOf([host], record.names, seen.fleet) }, stored, seen, call);
+    const names = namesOf([host, ...(record.givenNames ?? [])], record.names, seen.fleet);
+    return this.#lookAt({ ...record, names }, stored, seen, call);
   }
 
   async #readFleet(call: Call): Promise<Pick<Look, 'atMs' | 'fleet'>> {

@@ -61,6 +61,23 @@ describe('a host', () => {
     expect(namesOf(['web-7'], namesOf(['web-7'], [], fleet), fleet)).toEqual(['web-7', '127.0.0.9']);
   });
 
+  it.each([
+    [
+      'has been given one of its former addresses',
+      'node-1',
+      ['node-1', '127.0.1.5'],
+      [instance('127.0.1.5', 'node-3')],
+    ],
+    [
+      'has been given one of its former containers',
+      '127.0.0.7',
+      ['127.0.0.7', 'web-0'],
+      [instance('127.0.0.8', 'web-0')],
+    ],
+  ])('does not take in another host that %s', (_name, host, known, instances) => {
+    expect(namesOf([host], known, fleetOf(instances))).toEqual(known);
+  });
+
   it('has the addresses of its interfaces, except those that other hosts have too', () => {
     const bridge = '127.0.17.1';
     const both = [instance('127.0.0.7', 'web-7', ['127.0.2.7', bridge]), instance('127.0.0.8', 'web-8', [bridge])];

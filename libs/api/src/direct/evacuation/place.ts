@@ -36,6 +36,7 @@ function reportsIn({ failoverGroups, members, platforms, services }: Fleet): Hos
 
 /**
  * All names and addresses of the host that an operator has called `given`, including those that are `known` from earlier looks.
+ * Nothing is concluded from a known name, because a pod's address or a container may have passed to another host since.
  *
  * All processes on one address are on one host. The name that a container gives itself is therefore a name of that host, unless it also
  * occurs at another address: then it is that of another machine behind a shared proxy, or one that many containers have.
@@ -57,12 +58,12 @@ export function namesOf(given: readonly string[], known: readonly string[], flee
   const named = new Set(
     reports.filter((report) => asked.isNamed(report.name) || ownAddressesOf(report).some(asked.isNamed)),
   );
-  const names = [...given, ...known, ...[...named].flatMap(({ name }) => name ?? [])];
+  const names = [...given, ...[...named].flatMap(({ name }) => name ?? [])];
   const byName = new Place(names);
   names.push(...reports.filter((report) => byName.isNamed(report.name) || named.has(report)).flatMap(ownAddressesOf));
   const byAddress = new Place(names);
   const containers = [...addressesByName].filter(([, addresses]) => [...addresses].every(byAddress.isNamed));
-  return [...new Set([...names, ...containers.map(([name]) => name)])].filter(
+  return [...new Set([...given, ...known, ...names, ...containers.map(([name]) => name)])].filter(
     (name) => given.includes(name) || !LOCAL_NAMES.has(name),
   );
 }

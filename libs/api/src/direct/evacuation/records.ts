@@ -13,6 +13,8 @@ export type Call = Pick<CallOptions, 'signal'>;
 export interface EvacuationRecord extends EvacuatedHost {
   /** All names and addresses of the host. */
   readonly names: readonly string[];
+  /** The names that an operator has added to `host`. Unlike the other `names`, they cannot have passed to another host. */
+  readonly givenNames?: readonly string[] | undefined;
   readonly minHealthy: number;
   /** In `draining`, instances of the host register as DRAINING. */
   readonly phase: 'moving' | 'draining' | 'undoing';
