@@ -48,6 +48,8 @@ spec:
         - name: member
           {{- include "corral.container" . | nindent 10 }}
           env:
+            # What `corral evacuate` calls this host.
+            - { name: CORRAL_HOST_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
             - name: ZOO_MY_ID
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
             # The operator may do everything.
