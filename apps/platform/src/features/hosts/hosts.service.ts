@@ -29,10 +29,10 @@ function stopGuard(caller: Caller, id: string): StopGuard {
     const subjects = roles.map(({ kind, name }) =>
       kind === 'service' ? { kind, service: name } : { kind, group: name },
     );
-    if (subjects.some((subject) => mayDo(caller, 'writer', subject))) return true;
+    if (subjects.every((subject) => mayDo(caller, 'writer', subject))) return true;
     throw new ProblemError(
       'forbidden',
-      `asking whether ${id} may stop requires the writer role on its service or group`,
+      `asking whether ${id} may stop requires the writer role on each service and group that has this id`,
     );
   };
 }
