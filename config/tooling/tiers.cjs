@@ -77,8 +77,8 @@ const suites = [
   {
     name: 'compatibility',
     tier: 'system',
-    // The snapshots load every public package by a computed path.
-    reads: ['libs'],
+    // The snapshots load the public packages by a computed path, and this one is not in the command's bundle.
+    reads: ['libs/nest/src'],
     place: 'disk',
     ci: ALL,
   },

@@ -43,7 +43,14 @@ function readOptions() {
   }
   const chosen = mutants.filter(({ name }) => name.includes(values.mutant ?? ''));
   if (chosen.length === 0) throw new UsageError(`no mutant has "${values.mutant}" in its name; see the folder mutants`);
-  return { ...values, first: whole('seed', 0), count: whole('count', 1), jobs: whole('jobs', 1), workload, chosen };
+  return {
+    ...values,
+    first: whole('seed', 0),
+    count: whole('count', 1),
+    jobs: Math.min(whole('jobs', 1), whole('count', 1)),
+    workload,
+    chosen,
+  };
 }
 
 type Options = ReturnType<typeof readOptions>;

@@ -14,8 +14,18 @@ import { NAMESPACE } from './servers.js';
 export const scopeOf = (scope: string): Scope =>
   scope === DEFAULTS ? { namespace: NAMESPACE } : { namespace: NAMESPACE, application: scope };
 
-/** The comment of a release. It tells the observer what the release holds and when its call began, even if the answer is lost. */
-export const commentOf = (world: World, content?: Content): string => `${content?.id ?? 'rollback'}@${world.nowMs}`;
+/** What an operator wants a release to be. */
+export type Intent = { readonly content: Content } | { readonly rollbackOf: number; readonly isEmergency: boolean };
+
+/**
+ * The comment of a release. It tells the observer what the operator has asked for and when, even if the answer is lost, so that the
+ * truth does not rest on what the product says about the release.
+ */
+export function commentOf(world: World, intent: Intent): string {
+  const what =
+    'content' in intent ? intent.content.id : `${intent.isEmergency ? 'emergency' : 'rollback'}${intent.rollbackOf}`;
+  return `${what}@${world.nowMs}`;
+}
 
 /**
  * Copies each committed state of a scope into the truth: which releases exist, and which stage a rollout is in. It reads the leader's
@@ -50,10 +60,10 @@ export class ReleaseObserver {
     if (truth.release(scope, ref.release) !== undefined) return;
     const path = releasePath(this.#paths, ref.release);
     const record = decodeRecordZnode(Buffer.from(cluster.ensemble.peek(path)!), ref.release, ref, path);
-    const { comment, emergency, isGradual, rollbackOf } = record;
-    const [, id, requestedAtMs] = /(\w+)@([\d.]+)$/.exec(comment)!;
+    const [, kind, number, requestedAtMs] = /([a-z]+)(\d+)@([\d.]+)$/.exec(record.comment)!;
+    const rollbackOf = kind === 'emergency' || kind === 'rollback' ? Number(number) : undefined;
     const repeated = rollbackOf === undefined ? undefined : truth.release(scope, rollbackOf)!;
-    const content = repeated?.content ?? contents.get(id!)!;
+    const content = repeated?.content ?? contents.get(`${kind}${number}`)!;
     const release: Release = {
       scope,
       number: ref.release,
@@ -61,8 +71,8 @@ export class ReleaseObserver {
       plainContent: repeated?.plainContent ?? (content.isForProfile ? truth.stableOf(scope).plainContent : content),
       createdAtMs: world.nowMs,
       requestedAtMs: Number(requestedAtMs),
-      isStaged: isGradual === true,
-      isEmergency: emergency === true,
+      isStaged: record.isGradual === true,
+      isEmergency: kind === 'emergency',
       rollbackOf,
       stages: [],
       outcome: undefined,

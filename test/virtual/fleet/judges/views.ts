@@ -171,7 +171,8 @@ function objectionTo(truth: Truth, plan: Plan, process: Process, seenFor: SeenFo
     ];
   }
   // A drain ends with the program for which it was ordered, and a supervisor may start another.
-  const drains = process.runs.length > 1 && isSupervised(process) ? process.machine.evacuations : drainsOf(process);
+  const programStartMs = isSupervised(process) ? (process.runs.at(-1)?.fromMs ?? 0) : 0;
+  const drains = drainsOf(process).filter((each) => each.askedAtMs >= programStartMs || !process.drains.includes(each));
   const drain = drains.find(
     ({ doneAtMs, liftAskedAtMs }) => liftAskedAtMs === Infinity && seenFor(doneAtMs) > LATENCY_MS,
   );

@@ -31,11 +31,11 @@ const judging = (judge: (step: Step, ...input: Parameters<Step>) => ReturnType<S
 const judgingWith = (change: (facts: StageFacts) => Partial<StageFacts>): Mutation =>
   judging((step, trial, facts) => step(trial, { ...facts, ...change(facts) }));
 
-const selectingEveryone = (isAffected: (select: object) => boolean): Mutation =>
+const selectingEveryone = (isAffected: (select: object, stage: number) => boolean): Mutation =>
   judging((step, trial, facts) => {
     const { canaries = [], stage, stages } = trial.state;
     const everyone = [...facts.fleet.values()].flat().map(({ instanceId }) => instanceId);
-    if (!isAffected(stages[stage]!.select) || everyone.every((each) => canaries.includes(each)))
+    if (!isAffected(stages[stage]!.select, stage) || everyone.every((each) => canaries.includes(each)))
       return step(trial, facts);
     return { kind: 'change', state: { ...trial.state, canaries: [...new Set([...canaries, ...everyone])] } };
   });
@@ -72,6 +72,11 @@ export const rolloutMutants: readonly Mutant[] = [
     name: 'gives every stage with only a percentage to the whole fleet',
     violates: ['StageSize', 'Victims'],
     apply: selectingEveryone((select) => !('labels' in select)),
+  },
+  {
+    name: 'gives every stage after the first to the whole fleet',
+    violates: ['StageSize'],
+    apply: selectingEveryone((_select, stage) => stage > 0),
   },
   {
     name: 'forgets a subscriber with its connection',

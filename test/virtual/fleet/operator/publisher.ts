@@ -86,7 +86,7 @@ export class Publisher {
       this.#api.config.publish({
         ...scopeOf(scope),
         changes,
-        comment: commentOf(this.#world, content),
+        comment: commentOf(this.#world, { content }),
         ...(wait && { wait }),
       }),
     );
@@ -104,7 +104,7 @@ export class Publisher {
       `${NAMESPACE}/${application}`,
       `own=${content.id}`,
       '-m',
-      commentOf(world, content),
+      commentOf(world, { content }),
     ];
     const exitCode = await runCommand(this.#servers, this.#dice, {
       words: [...words, '--wait', '120s'],
@@ -170,7 +170,12 @@ export class Publisher {
     } else if (dice.chance(0.15)) {
       world.log(`${this.#name} rolls ${scope} back to release ${release}`);
       await this.#release(scope, () =>
-        config.rollback({ ...scopeOf(scope), release, comment: commentOf(world), ...(wait && { wait }) }),
+        config.rollback({
+          ...scopeOf(scope),
+          release,
+          comment: commentOf(world, { rollbackOf: release, isEmergency: false }),
+          ...(wait && { wait }),
+        }),
       );
     } else {
       const flaw = dice.chance(0.6) ? this.drawFlaw(scope) : undefined;
@@ -182,7 +187,11 @@ export class Publisher {
     const world = this.#world;
     world.log(`${this.#name} rolls ${scope} back to release ${release} in an emergency`);
     return this.#release(scope, () =>
-      this.#api.config.emergencyRollback({ ...scopeOf(scope), release, reason: commentOf(world) }),
+      this.#api.config.emergencyRollback({
+        ...scopeOf(scope),
+        release,
+        reason: commentOf(world, { rollbackOf: release, isEmergency: true }),
+      }),
     );
   }
 

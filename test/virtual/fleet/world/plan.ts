@@ -170,11 +170,17 @@ function forReleases(dice: Dice): Population {
     [{ percent: dice.pick([2, 5, 5, 30]) }],
     [{ labels: CANARY }, { percent: 50 }],
     [{ percent: 5 }, { percent: 60 }],
+    [{ labels: CANARY }, { percent: 5 }],
     [{ labels: CANARY, percent: 20 }],
   ]);
   // In a fleet of four, even a small percentage may select everyone by chance. Only a larger one shows a stage that is too wide.
   const crowdSize =
-    isStaged && !hasOutsideGate && selections[0]!.labels === undefined && dice.chance(0.5) ? CROWD_SIZE : 0;
+    isStaged &&
+    !hasOutsideGate &&
+    selections.some(({ labels, percent }) => labels === undefined && percent! <= 5) &&
+    dice.chance(0.5)
+      ? CROWD_SIZE
+      : 0;
   for (let number = 1; number <= crowdSize; number += 1) {
     replicas.push(replicaOf('web', `web-c${number}`, 'library', { subscribes: true, registers: false }));
   }

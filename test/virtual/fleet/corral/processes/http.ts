@@ -42,9 +42,13 @@ export class HttpProtocol implements RawProtocol {
   }
 
   leave(url: string): Promise<void> {
-    const { incarnation, name } = this.#start.process;
+    const { hasProfile, incarnation, name } = this.#start.process;
     for (const sent of this.#open) sent.destroy();
-    return this.#send(url, `subscribers/${name}?incarnation=${incarnation}`, { method: 'DELETE' });
+    return this.#send(
+      url,
+      `subscribers/${name}?incarnation=${incarnation}${hasProfile ? `&profiles=${PROFILE}` : ''}`,
+      { method: 'DELETE' },
+    );
   }
 
   #watch(url: string, lastSeen: string | undefined, receive: (config: Received) => void): Promise<void> {

@@ -13,7 +13,7 @@ import {
 import type { Truth } from '../../world/truth.js';
 import { circumstancesOf, Violation } from '../../world/violation.js';
 import { isCalm, LATENCY_MS, mustBePresent, mustBePresentThroughout } from './presence.js';
-import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf } from './selection.js';
+import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf, standInsAmong } from './selection.js';
 
 const hasBeenStable = ({ isStaged, outcome }: Release): boolean => !isStaged || outcome?.kind === 'completed';
 
@@ -43,14 +43,18 @@ export function candidatesIn(truth: Truth, process: Process, run: Run): Release[
   });
 }
 
+/** A process was absent if it started later, or if Corral may not have known it when the rollout began. Later faults do not count. */
+const wasThereFromStart = (truth: Truth, process: Process, { createdAtMs }: Release): boolean =>
+  mustBePresent(truth, process, createdAtMs);
+
 /** No more processes run a release than the text of its stage allows. */
 export function checkStageSize(truth: Truth, release: Release, application: string, nowMs: number): void {
   const rollout = { fromMs: release.createdAtMs, toMs: nowMs };
   const fleet = truth.subscribersOf(application).filter(({ life }) => overlaps(life, rollout));
   const running = fleet.filter((each) => isOpen(each.life) && hasReceived(each, release, nowMs));
-  const size = sizeOf(truth, release.stages.length - 1, fleet);
+  const size = sizeOf(truth, release.stages.length - 1, fleet) + standInsAmong(truth, release, running, nowMs);
   if (running.length <= size) return;
-  const early = running.filter((each) => mustBePresentThroughout(truth, each, rollout));
+  const early = running.filter((each) => wasThereFromStart(truth, each, release));
   throw new Violation(
     'StageSize',
     `${running.length} of ${fleet.length} processes of ${application} have ${describeRelease(release)}, and stage ${release.stages.length} allows ${size}`,
@@ -118,11 +122,13 @@ export class VictimJudge {
     const first = truth.stages.findIndex((stage) => canSelectAmong(stage, exposed));
     // A flaw of one profile, or one that needs calls, may show only in a later stage. Only completing such a release is wrong.
     const isPlain = content.isForProfile !== true && content.flaw!.needsCalls !== true;
-    const size = sizeOf(truth, first >= 0 && isPlain ? first : truth.stages.length - 1, fleet);
     const own = [...victims].filter(({ application }) => application === process.application);
+    const size =
+      sizeOf(truth, first >= 0 && isPlain ? first : truth.stages.length - 1, fleet) +
+      standInsAmong(truth, release, own, nowMs);
     const countOf = (some: readonly Process[]): number => new Set(some.map(({ replica }) => replica)).size;
     if (countOf(own) <= size) return;
-    const early = own.filter((each) => mustBePresent(truth, each, release.createdAtMs));
+    const early = own.filter((each) => wasThereFromStart(truth, each, release));
     throw new Violation(
       'Victims',
       `${describeRelease(release)} has harmed ${countOf(own)} replicas of ${process.application}, and its first stage allows ${size}`,

@@ -31,6 +31,14 @@ export function maySelect(truth: Truth, release: Release, process: Process, nowM
     .some((each) => hasLabelsOf(stages.at(-1)!, each) && mustBePresentThroughout(truth, each, during));
 }
 
+/** 1 if the last stage of a change of the defaults may have taken one of these in place of a canary with its labels, and otherwise 0. */
+export function standInsAmong(truth: Truth, release: Release, processes: readonly Process[], nowMs: number): number {
+  const isStandIn = (process: Process): boolean =>
+    !upTo(truth, release.stages.length - 1).some((each) => hasLabelsOf(each, process)) &&
+    maySelect(truth, release, process, nowMs);
+  return Number(processes.some(isStandIn));
+}
+
 /** Whether any of these processes has the labels of the stage. */
 export const canSelectAmong = (stage: Stage, processes: readonly Process[]): boolean =>
   processes.some((each) => hasLabelsOf(stage, each));
