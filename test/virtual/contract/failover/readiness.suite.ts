@@ -43,9 +43,10 @@ export function readinessSuite(stage: InterfaceStage): void {
   /** The output of `corral failover status`, which must be the same on the ensemble and through a platform. */
   async function printed(...flags: string[]): Promise<string> {
     const line = ['failover', 'status', group, ...flags];
-    const direct = await stage.outputOf(line, stage.direct);
-    expect(await stage.outputOf(line, stage.as('team'))).toBe(direct);
-    return direct;
+    const direct = await stage.corral(line, stage.direct);
+    expect(await stage.corral(line, stage.as('team'))).toEqual(direct);
+    expect(direct.code).toBe(direct.stdout.includes('commits are blocked') ? 1 : 0);
+    return direct.stdout;
   }
 
   const overHttp = async (path: string): Promise<Body> =>
