@@ -47,7 +47,7 @@ export class DatabaseFaults {
       [1, fail('primary dies', primary, 'crashes', crashServer)],
       [1, fail('agent of the primary fails', primary, 'loses its agent', killAgent)],
       [2, fail('agent of the primary fails', primary, 'has a frozen agent', freezeAgent)],
-      [2, fail('primary loses Corral', primary, 'cannot reach Corral', cutAgent)],
+      [2, () => this.silencePrimaryAgent(durationMs)],
       [3, fail('standby dies', standby, 'loses its machine', loseMachine)],
       [1, fail('standby dies', standby, 'has a frozen agent', freezeAgent)],
       [1, fail('standby dies', standby, 'cannot reach Corral', cutAgent)],
@@ -62,11 +62,24 @@ export class DatabaseFaults {
     ])();
   }
 
+  /** The primary keeps running, and only its lease keeps it from accepting writes beside its successor. */
+  silencePrimaryAgent(durationMs: number): Promise<void> {
+    const { cluster } = this.world;
+    const begin: Break = ({ host }) => (cluster.cutOff(host), () => cluster.heal(host));
+    return this.#fail(this.administrator.primary, {
+      kind: 'primary loses Corral',
+      how: 'cannot reach Corral',
+      begin,
+      durationMs,
+    });
+  }
+
   /** One standby falls behind. Then the primary dies, and in a rack that loses power another standby dies with it. */
   async failWhileOneLags(durationMs: number): Promise<void> {
-    const { agents, primary } = this.administrator;
+    const { agents, group, primary } = this.administrator;
     const standbys = agents.filter((each) => each !== primary);
-    const [laggard, other] = this.#dice.chance(0.5) ? standbys : standbys.reverse();
+    // The preferred standby is the one that a wrong decision would promote.
+    const [laggard, other] = standbys.sort((a, b) => b.server.priority - a.server.priority);
     const lag = setting({ flushEveryTicks: 1000 });
     const lagging = this.#fail(laggard, {
       kind: 'standby lags',
@@ -79,7 +92,8 @@ export class DatabaseFaults {
     await Promise.all([
       lagging,
       this.#fail(primary, { ...death, kind: 'primary dies' }),
-      this.#dice.chance(0.5) && this.#fail(other, { ...death, kind: 'standby dies' }),
+      this.#dice.chance(group.synchronousCount > 0 ? 0.6 : 0.2) &&
+        this.#fail(other, { ...death, kind: 'standby dies' }),
     ]);
   }
 

@@ -79,8 +79,9 @@ function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: D
       return (
         !isCalm ||
         any(
-          ({ cutOffs, habits, illnesses, life }) =>
-            habits.warmUpMs > 0 || illnesses.length + cutOffs.length > 0 || life.toMs < Infinity,
+          // A process whose token was revoked runs on, but its reports are refused.
+          ({ cutOffs, habits, illnesses, life, revokedAtMs }) =>
+            habits.warmUpMs > 0 || illnesses.length + cutOffs.length > 0 || Math.min(life.toMs, revokedAtMs) < Infinity,
         )
       );
     case 'release.completed':

@@ -26,10 +26,12 @@ export async function playDatabases(fleet: Fleet): Promise<void> {
   };
   const after = (delayMs: number, act: () => Promise<void>): Promise<void> => world.sleep(delayMs).then(act);
   const fault = world.plan.faultIntervalMs === Infinity ? 0 : 1;
+  const isAsynchronous = administrator.group.synchronousCount === 0;
   for (let round = 0; round < ROUND_COUNT; round += 1) {
     await dice.weighted<() => Promise<unknown>>([
       [2, plannedWork],
-      [3 * fault, () => faults.failWhileOneLags(LONG_MS)],
+      [isAsynchronous ? 4 * fault : 0, () => after(dice.between(0, 3000), () => faults.silencePrimaryAgent(NOTICE_MS))],
+      [5 * fault, () => faults.failWhileOneLags(LONG_MS)],
       [3 * fault, () => faults.any(drawMs())],
       [
         3 * fault,

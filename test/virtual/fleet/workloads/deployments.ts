@@ -35,11 +35,11 @@ export async function playDeployments(fleet: Fleet): Promise<void> {
   const deployer = new Deployer(servers, scheduler);
   const evacuator = new Evacuator(servers, scheduler, administrator);
   const evacuateTwo = async (): Promise<unknown> => {
-    const first = dice.between(0, machines.length - 1);
-    const second = world
-      .sleep(dice.pick([0, 7000]))
-      .then(() => evacuator.maintain(machines[(first + 1) % machines.length]!));
-    return Promise.all([evacuator.maintain(machines[first]!), second]);
+    // Machines with instances come first, because only two of those can take the last instance away between them.
+    const inUse = scheduler.live.map(({ process }) => process.machine);
+    const [first, second] = [...new Set([...(dice.chance(0.5) ? inUse : inUse.reverse()), ...machines])];
+    const later = world.sleep(dice.pick([0, 0, 7000])).then(() => evacuator.maintain(second!));
+    return Promise.all([evacuator.maintain(first!), later]);
   };
   const stopBesideEvacuation = async (): Promise<unknown> => {
     const one = dice.pick(scheduler.live) as LiveProcess | undefined;

@@ -117,7 +117,7 @@ export class DatabaseGroup {
     this.synchronousCount = synchronousCount;
     this.servers = Array.from(
       { length: serverCount },
-      (_, at) => new DatabaseServer(`db-${at + 1}`, world.machines[at], world.dice.between(0, 2)),
+      (_, at) => new DatabaseServer(`db-${at + 1}`, world.machines[at], world.dice.between(0, 9)),
     );
   }
 
