@@ -28,7 +28,7 @@ export {
   fromConsulLabels,
   isInMaintenance,
 } from './instance/consul-fields.js';
-export { healthRecordIn, subjectOf, withRecord } from './health/health-record.js';
+export { healthRecordIn, healthWithoutCopies, subjectOf, withRecord } from './health/health-record.js';
 export { hash32 } from './hash.js';
 export { availabilityIn } from './instance/availability-record.js';
 export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';

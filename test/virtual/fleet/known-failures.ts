@@ -26,12 +26,6 @@ export const knownFailures: readonly KnownFailure[] = [
     seed: 0,
   },
   {
-    name: 'timeline-misses-recovery',
-    invariants: ['Exactly once', 'Order'],
-    circumstances: ['recovery is missing'],
-    seed: 240,
-  },
-  {
     name: 'canary-not-affected-by-change',
     invariants: ['Victims'],
     circumstances: ['no canary had the profile'],

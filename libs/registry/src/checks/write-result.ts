@@ -1,5 +1,12 @@
 import type { Client } from '@corral/client';
-import { type HealthRecord, healthRecordIn, resultsOf, storedResults, subjectOf } from '../health/health-record.js';
+import {
+  copiedChecksOf,
+  type HealthRecord,
+  healthRecordIn,
+  resultsOf,
+  storedResults,
+  subjectOf,
+} from '../health/health-record.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { Layout } from '../layout.js';
 import { writeRecord } from '../platform/write-record.js';
@@ -47,6 +54,7 @@ function writeResults(
       heardBy: resultNamed(stored, result.name)?.heardBy,
       isNew: resultNamed(stored, result.name)?.isNew,
     }));
-    return JSON.stringify({ ...worstOf(checks), subject, checks } satisfies HealthRecord);
+    const copied = copiedChecksOf(instance);
+    return JSON.stringify({ ...worstOf(checks), subject, checks, copied } satisfies HealthRecord);
   });
 }

@@ -23,6 +23,8 @@ export interface HealthRecord {
   readonly isNew?: true | undefined;
   /** Of an instance with `checks`: the results of which `health` is the worst. */
   readonly checks?: readonly StoredResult[];
+  /** The checks whose results are copies from the instance's own znode. A copy can be behind the original. */
+  readonly copied?: readonly string[] | undefined;
 }
 
 /** Tells a registration from an earlier one under the same id. A static instance stands for its address, however often it is declared. */
@@ -34,7 +36,7 @@ export function subjectOf(instance: RegisteredInstance): string {
 
 /** A record; its health is `unknown` when it is damaged. */
 export function healthRecordIn(data: Buffer): HealthRecord {
-  const { checks, health, isNew, reason, subject } = objectIn(data) ?? {};
+  const { checks, copied, health, isNew, reason, subject } = objectIn(data) ?? {};
   if (!isHealth(health)) return { health: 'unknown' };
   return {
     health,
@@ -42,7 +44,21 @@ export function healthRecordIn(data: Buffer): HealthRecord {
     ...(typeof subject === 'string' && { subject }),
     ...(isNew === true && { isNew }),
     ...(Array.isArray(checks) && { checks: resultsIn(checks) }),
+    ...(Array.isArray(copied) && { copied: copied.filter((name) => typeof name === 'string') }),
   };
+}
+
+/** What the record says beyond the instance's own znode. */
+export function healthWithoutCopies(record: HealthRecord): Pick<HealthRecord, 'health' | 'reason'> {
+  const { checks, copied } = record;
+  if (checks === undefined || copied === undefined) return record;
+  return worstOf(checks.filter(({ name }) => !copied.includes(name)));
+}
+
+/** The names of the checks that the instance reports in its own znode, if there are any. */
+export function copiedChecksOf(instance: RegisteredInstance): string[] | undefined {
+  const own = timesItself(instance) ? allChecks(instance).filter(({ kind }) => kind === 'ttl') : [];
+  return own.length === 0 ? undefined : own.map(({ name }) => name);
 }
 
 /** The results in the record that are about this registration, and about checks that it still has. */

@@ -27,8 +27,6 @@ interface Instance {
 export class Incidents {
   /** In the form of `lineOf`. */
   readonly expected: string[] = [];
-  /** The instances that have recovered while a platform was failing, or before its session could have expired. */
-  readonly recoveredDuringFault = new Set<string>();
   readonly #client: Client;
   readonly #api: Api;
   readonly #instances: Instance[] = [];
@@ -115,11 +113,6 @@ export class Incidents {
     instance.isFailing = !instance.isFailing;
     const health = instance.isFailing ? 'failing' : 'passing';
     await instance.registration.report('self', { health, reason: 'disk full' });
-    const { cluster, nowMs, truth } = this.world;
-    const isPlatformFailing =
-      cluster.platforms.some(({ host }) => host.hasCrashed) ||
-      truth.platformFaults.flat().some(({ toMs }) => toMs + SESSION_TIMEOUT_MS > nowMs);
-    if (health === 'passing' && isPlatformFailing) this.recoveredDuringFault.add(instance.id);
     this.expect(`check.${health}`, instance.id);
   }
 

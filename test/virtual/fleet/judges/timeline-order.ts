@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '@corral/api';
 import { isDeepStrictEqual } from 'node:util';
-import { type Circumstance, Violation } from '../world/violation.js';
+import { Violation } from '../world/violation.js';
 
 /** What a run has done to a world in which nothing else happens. */
 export interface TimelineScript {
@@ -11,8 +11,6 @@ export interface TimelineScript {
   readonly crashCount: number;
   /** Cuts and freezes, which may or may not end a platform's session. */
   readonly pauseCount: number;
-  /** The instances that have recovered while a platform was failing. */
-  readonly recoveredDuringFault: ReadonlySet<string>;
 }
 
 /** Side effects, whose place among the incidents the simulation does not control. */
@@ -35,32 +33,17 @@ export function checkTimelineOrder(views: readonly (readonly TimelineEvent[])[],
   require(events.every(({ id }, at) => id === at + 1), 'Agreement', 'the ids are not consecutive');
 
   const lines = events.filter(({ kind }) => !UNORDERED.test(kind)).map(lineOf);
-  const difference = firstDifference(expected, lines);
-  // A recovery that comes late or never shifts the later changes of that instance's check, and nothing else.
-  const [, recovered] = /^check\.passing (.+)/.exec(difference?.expected ?? '') ?? [];
-  const isOther = (line: string): boolean => !(line.startsWith('check.') && line.endsWith(` ${recovered}`));
-  const failureCountIn = (some: readonly string[]): number =>
-    some.filter((line) => line === `check.failing ${recovered}`).length;
-  const isRecoveryMissing =
-    recovered !== undefined &&
-    script.recoveredDuringFault.has(recovered) &&
-    failureCountIn(lines) <= failureCountIn(expected) &&
-    firstDifference(expected.filter(isOther), lines.filter(isOther)) === undefined;
-  if (difference !== undefined && !isRecoveryMissing) throw difference.violation([]);
+  requireSameLines(expected, lines);
 
   requireCount('Exactly once', 'server.stopped', stopCount, stopCount);
   requireCount('Exactly once', 'server.lost', crashCount, crashCount + pauseCount);
   requireCount('Gaps', 'timeline.gap', Math.min(1, blackoutCount), blackoutCount);
-  if (difference !== undefined) throw difference.violation(['recovery is missing']);
 }
 
-function firstDifference(expected: readonly string[], lines: readonly string[]) {
+function requireSameLines(expected: readonly string[], lines: readonly string[]): void {
   const at = [...expected, undefined].findIndex((line, index) => line !== lines[index]);
-  if (at < 0) return undefined;
+  if (at < 0) return;
   const invariant = isDeepStrictEqual(lines.toSorted(), expected.toSorted()) ? 'Order' : 'Exactly once';
   const what = `incident ${at + 1} is "${expected[at]}", but the timeline has "${lines[at]}"`;
-  return {
-    expected: expected[at],
-    violation: (circumstances: Circumstance[]) => new Violation(invariant, what, circumstances),
-  };
+  throw new Violation(invariant, what);
 }

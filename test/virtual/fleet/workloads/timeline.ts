@@ -35,12 +35,11 @@ class TimelineRun {
       if (dice.chance(0.4)) await (dice.chance(0.5) ? this.#changeLeader() : this.#crashAll());
     }
     await world.sleep(RECOVERY_MS);
-    const { expected, recoveredDuringFault } = this.#incidents;
+    const { expected } = this.#incidents;
     const views = await Promise.all([0, 1].map((platform) => readTimeline(servers, platform)));
     world.count('incidents', expected.length);
     checkTimelineOrder([...views, streamed.slice(0, views[0]!.length)], {
       expected,
-      recoveredDuringFault,
       ...this.#faults,
     });
   }

@@ -43,7 +43,6 @@ export type Circumstance =
   | 'expiry was paused'
   | 'wall clocks differ'
   | 'member under another name'
-  | 'recovery is missing'
   // Databases.
   | 'Corral was down'
   | 'disk hung'

@@ -1,6 +1,13 @@
 import type { Znode } from '@corral/client';
 import type { ServiceInstance } from '@corral/registry';
-import { hash32, healthRecordIn, type RegisteredInstance, subjectOf, withRecord } from '@corral/registry/internal';
+import {
+  hash32,
+  healthRecordIn,
+  healthWithoutCopies,
+  type RegisteredInstance,
+  subjectOf,
+  withRecord,
+} from '@corral/registry/internal';
 
 export interface Health {
   readonly health: ServiceInstance['health'];
@@ -44,7 +51,10 @@ export function instanceFactOf(instance: RegisteredInstance, { stat }: Znode): I
 }
 
 export function healthFactOf({ data }: Znode): HealthFact {
-  const { health, reason, subject } = healthRecordIn(data);
+  const record = healthRecordIn(data);
+  const { subject } = record;
+  // The instance's own reports are read from its znode. Their copies come later, and would repeat or hide a change.
+  const { health, reason } = healthWithoutCopies(record);
   return { health, reason, subject: subject === undefined ? undefined : hash32(subject) };
 }
 
