@@ -17,13 +17,13 @@ export const knownFailures: readonly KnownFailure[] = [
     name: 'may-stop-trusts-wall-clocks',
     invariants: ['NoFailedCall'],
     circumstances: ['no instance', 'host was being evacuated', 'another stop was approved', 'wall clocks differ'],
-    seed: 12,
+    seed: 172,
   },
   {
     name: 'dead-instance-stays-in-large-fleet',
     invariants: ['DeadInstance', 'RightService', 'Revocation'],
     circumstances: ['expiry was paused'],
-    seed: 0,
+    seed: 677,
   },
   {
     name: 'canary-not-affected-by-change',
@@ -44,7 +44,7 @@ export const knownFailures: readonly KnownFailure[] = [
     invariants: ['Completion'],
     circumstances: ['gate was asked early'],
     endsRun: true,
-    seed: 0,
+    seed: 768,
   },
   {
     name: 'same-name-hides-rejection',
@@ -57,7 +57,7 @@ export const knownFailures: readonly KnownFailure[] = [
     name: 'scale-out-widens-canary',
     invariants: ['StageSize', 'Victims'],
     circumstances: ['absent when the stage began'],
-    seed: 0,
+    seed: 615,
   },
   {
     name: 'silent-subscriber-blocks-releases',
