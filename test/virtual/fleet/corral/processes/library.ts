@@ -88,7 +88,17 @@ async function register(start: ConnectedStart, program: Program, api: Api): Prom
   answerProbes(start, () => program);
   if (habits.warmUpMs < Infinity && habits.warmUpMs > 0) await world.sleep(habits.warmUpMs);
   const service = serviceOf(application);
-  const request = { service, id: name, incarnation, host: hostNameOf(process), address, port, version, ttlMs, ...(world.plan.callers.length > 0 && { drain: { minMs: DRAIN_MS + habits.callMs } }) };
+  const request = {
+    service,
+    id: name,
+    incarnation,
+    host: hostNameOf(process),
+    address,
+    port,
+    version,
+    ttlMs,
+    ...(world.plan.callers.length > 0 && { drain: { minMs: DRAIN_MS + habits.callMs } }),
+  };
   while (!host.hasCrashed && process.leavingAtMs === Infinity) {
     try {
       const options = { onError: (): void => undefined };

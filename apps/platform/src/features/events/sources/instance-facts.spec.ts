@@ -1,9 +1,10 @@
+import type { Znode } from '@corral/client';
 import { describe, expect, it } from '@jest/globals';
 import { healthFactOf, healthOf } from './instance-facts.js';
 
-const recovered = { registration: 1, status: 'UP', own: { health: 'passing' } };
-const factOf = (record) => healthFactOf({ data: Buffer.from(JSON.stringify(record)) });
-const failing = (name) => ({ name, health: 'failing', reason: 'disk full' });
+const recovered = { registration: 1, status: 'UP', own: { health: 'passing' } } as const;
+const factOf = (record: object) => healthFactOf({ data: Buffer.from(JSON.stringify(record)) } as Znode);
+const failing = (name: string) => ({ name, health: 'failing', reason: 'disk full' });
 
 describe('the health of an instance in the timeline', () => {
   it('follows the instance, although the copy of its report in the health record is behind', () => {
