@@ -120,7 +120,7 @@ export class LeasedRegistration implements Registration {
         await this.#withLease({ signal }, async (own) => {
           const before = this.#view;
           const view = await request('put', `${INSTANCES}/{id}/heartbeat`, own);
-          // It tells of overrides and of what the checks have found. An update that ended meanwhile is newer.
+          // The platform's view has the overrides and check results. An update that ended meanwhile is newer.
           if (this.#view === before) this.#setView(view);
         });
         isFailing = false;

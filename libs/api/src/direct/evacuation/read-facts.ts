@@ -108,7 +108,7 @@ async function activesOf(
   };
 }
 
-/** Of the groups of which the instance is a worker. */
+/** Reads the workers of the shard groups in which the instance is a worker. */
 async function workersOfShards(
   client: Client,
   instance: string,

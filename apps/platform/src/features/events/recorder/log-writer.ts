@@ -48,7 +48,7 @@ export class LogWriter {
   /** `atMs` is 0 in a new log. */
   head: LogHead = { lastId: 0, throughZxid: 0, atMs: 0 };
   #headVersion = 0;
-  /** As `open` has found it, until `skipLostIds` has looked at it. */
+  /** The last write that `open` has found. It is kept until `skipLostIds` has checked it. */
   #lastWrite: LastWrite | undefined;
   #segments: StoredSegment[] = [];
   /** The data of the last segment, if it ends with the last event. */

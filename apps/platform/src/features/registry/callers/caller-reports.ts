@@ -51,7 +51,7 @@ export class CallerReports {
     this.#byService.set(service, (this.#byService.get(service) ?? new Map<string, StoredReport>()).set(key, report));
   }
 
-  /** Those of the tokens that hold least come first, because an answer to a survey may have no room for all. */
+  /** Returns the reports of the tokens that hold least first, because an answer to a survey may have no room for all. */
   of(service: string): StoredReport[] {
     const shareOf = ({ owner }: StoredReport): number => this.#byOwner.get(owner)!.weight;
     return [...(this.#byService.get(service)?.values() ?? [])].sort((a, b) => shareOf(a) - shareOf(b));

@@ -110,7 +110,7 @@ export async function replayedPosition(
     const activity = activityOf(Number(replayerPid));
     if (activity === undefined || activity !== replayer?.activity) replayer = { activity, sinceMs: performance.now() };
     if (!hasRestarted && performance.now() - replayer.sinceMs > PATIENCE_MS.frozen) {
-      // It may be the only standby with the last commit, and a frozen process would not take part in a graceful stop.
+      // This standby may be the only one with the last commit, and a frozen process would not take part in a graceful stop.
       hasRestarted = true;
       connections.close();
       await server.stop(false, signal);

@@ -3,7 +3,7 @@ import type { RedisCli } from './redis-cli.js';
 
 /** A Sentinel names its connections to every server that it watches. It would undo the agent's changes of role, or promote a replica by itself. */
 export async function sentinelFindings(cli: RedisCli, signal: AbortSignal): Promise<Finding[]> {
-  // Its subscription is enough to find it, and a server may have thousands of other clients.
+  // Only subscribers are listed, because a Sentinel always subscribes and a server may have thousands of other clients.
   const clients = await cli.lines(['CLIENT', 'LIST', 'TYPE', 'pubsub'], signal);
   const sentinels = clients.filter((line) => / name=sentinel-\w+-pubsub /.test(line));
   if (sentinels.length === 0) return [];
