@@ -52,8 +52,8 @@ export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
 }
 
 /**
- * Apache ZooKeeper and earlier releases do not report their host. A host may have more addresses than Corral knows, so such a member is also
- * doubtful at a foreign address, if the quorum would not survive its loss.
+ * Apache ZooKeeper and earlier releases do not report their host. A host may have more addresses and names than Corral knows, so such a
+ * member is also doubtful under a foreign address or name, if the quorum would not survive its loss.
  */
 function doubtfulMembers(
   { members }: Fleet,
@@ -62,10 +62,10 @@ function doubtfulMembers(
 ): Fleet['members'] {
   if (members.some((member) => isMemberAt(here, member))) return [];
   const { left, quorum } = quorumOf(members, leaving);
-  if (isAddressKnown && left.length > quorum) return [];
-  return left.filter(
-    ({ host, hosts }) => host === undefined && hosts.every((each) => isIP(each) !== 0 && !claimed.has(each)),
-  );
+  const isNeeded = left.length <= quorum;
+  const mayBeHere = (address: string): boolean =>
+    !claimed.has(address) && (isNeeded || (!isAddressKnown && isIP(address) !== 0));
+  return left.filter(({ host, hosts }) => host === undefined && hosts.every(mayBeHere));
 }
 
 /** The doubts that the operator has overridden, and what is worth a look without being a reason to refuse. */

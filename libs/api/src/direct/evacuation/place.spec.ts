@@ -100,6 +100,7 @@ describe('a process that names no host', () => {
   const doubted = (fleet: Fleet): string[] => doubtsOf(fleet, scopeFor('web-7', fleet)).flatMap(({ ids }) => ids);
   const [addressed, unaddressed] = [instance('127.0.0.7', 'web-7'), instance('127.0.0.1', 'web-7')];
   const members = [member(1), member(2), member(3)];
+  const aliased = (id: number): MemberRole => ({ ...member(id), hosts: [`zk-${id}.example.com`] });
 
   it.each<[string, Fleet, string[]]>([
     [
@@ -123,6 +124,16 @@ describe('a process that names no host', () => {
       'might be there if it is a member that the quorum needs',
       fleetOf([addressed], [member(1), member(2), member(3, undefined, 'unknown')]),
       ['1', '2'],
+    ],
+    [
+      'might be there if it is a member that the quorum needs, and is listed under an alias',
+      fleetOf([addressed], [aliased(1), aliased(2), { ...aliased(3), state: 'unknown' }]),
+      ['1', '2'],
+    ],
+    [
+      'is no doubt if it is listed under an alias, and can be spared',
+      fleetOf([unaddressed], [1, 2, 3].map(aliased)),
+      [],
     ],
   ])('%s', (_name, fleet, ids) => {
     expect(doubted(fleet)).toEqual(ids);
