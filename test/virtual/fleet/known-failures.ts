@@ -14,12 +14,6 @@ export interface KnownFailure {
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    name: 'may-stop-trusts-wall-clocks',
-    invariants: ['NoFailedCall'],
-    circumstances: ['no instance', 'host was being evacuated', 'another stop was approved', 'wall clocks differ'],
-    seed: 172,
-  },
-  {
     name: 'dead-instance-stays-in-large-fleet',
     invariants: ['DeadInstance', 'RightService', 'Revocation'],
     circumstances: ['expiry was paused'],

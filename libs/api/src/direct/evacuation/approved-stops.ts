@@ -3,8 +3,9 @@
  * read, so that of two decisions which have not seen each other, one fails and is made again.
  */
 import { type CallOptions, type Client, type MultiOperation, ops } from '@corral/client';
+import type { EnsembleClock } from './ensemble-clock.js';
 
-/** Holds who may stop until when, by instance, in milliseconds since 1970. */
+/** Holds who may stop until when, by instance, in milliseconds since 1970 by the ensemble's clock. */
 const PATH = '/corral/stops';
 
 export interface ApprovedStops {
@@ -14,10 +15,15 @@ export interface ApprovedStops {
 }
 
 /** Must be read before the facts that a decision rests on, and after a `sync`. */
-export async function readApprovedStops(client: Client, call: CallOptions): Promise<ApprovedStops> {
+export async function readApprovedStops(
+  client: Client,
+  clock: EnsembleClock,
+  call: CallOptions,
+): Promise<ApprovedStops> {
   const znode = await client.getOrUndefined(PATH, call);
-  const nowMs = client.lifetime.host.clock.wallClockMs();
-  const running = decode(znode?.data).filter(([, untilMs]) => untilMs > nowMs);
+  const all = decode(znode?.data);
+  if (all.length > 0) await clock.compare(call);
+  const running = all.filter(([, untilMs]) => untilMs > clock.nowMs());
   return { untilMs: new Map(running), version: znode?.stat.version ?? 0 };
 }
 

@@ -10,6 +10,7 @@ import type { Evacuation, EvacuationList } from '../../contract/hosts/responses.
 import { ProblemError } from '../../contract/problem.js';
 import type { DirectParts } from '../calls.js';
 import { doubtsOf, warningsOf } from './doubts.js';
+import { EnsembleClock } from './ensemble-clock.js';
 import { readFleet } from './fleet.js';
 import { hasHistory } from './host-history.js';
 import { Moves } from './moves.js';
@@ -25,13 +26,15 @@ const isBlocked = ({ steps }: Look): boolean => steps.some(({ state }) => state 
 export class Evacuations {
   readonly #client: Client;
   readonly #registry: Registry;
+  readonly #clock: EnsembleClock;
   readonly #records: EvacuationRecords;
   readonly #moves: Moves;
 
   constructor(parts: DirectParts, registry: Registry) {
     this.#client = parts.client;
     this.#registry = registry;
-    this.#records = new EvacuationRecords(parts.client, registry.layout);
+    this.#clock = new EnsembleClock(parts.client);
+    this.#records = new EvacuationRecords(parts.client, registry.layout, this.#clock);
     this.#moves = new Moves(parts, registry);
   }
 
@@ -54,6 +57,7 @@ export class Evacuations {
     if (recordOf(request.host, stored) === undefined) await this.#propose(request, author, stored, call);
     return this.#locked(request.host, call, async (held) => {
       await this.#finishUndo(request.host, held);
+      await this.#clock.compare(held);
       const { isAdmitted, look } = await compareAndSet(() => this.#admit(request, author, held));
       if (isAdmitted) return this.#judge(await this.#advance(look, held), held);
       await this.#recordRefusal(look, held);
@@ -130,7 +134,7 @@ export class Evacuations {
       throw new ProblemError('conflict', `${host} is already evacuated as ${other.host}; use that name`);
     const draining = [...seen.fleet.services.values()].flat().filter(({ status }) => status === 'DRAINING');
     const base: EvacuationRecord = known ?? {
-      ...{ host, author, names, minHealthy: 1, startedAtMs: this.#nowMs(), drainedWorkers: [] },
+      ...{ host, author, names, minHealthy: 1, startedAtMs: this.#clock.nowMs(), drainedWorkers: [] },
       phase: 'moving',
       keptInstances: draining.filter(new Place(names).has).map(({ id, service }) => `${service}/${id}`),
     };
@@ -157,7 +161,7 @@ export class Evacuations {
   }
 
   async #readFleet(call: Call): Promise<Pick<Look, 'atMs' | 'fleet'>> {
-    const atMs = this.#nowMs();
+    const atMs = this.#clock.nowMs();
     return { atMs, fleet: await readFleet(this.#client, this.#registry, call) };
   }
 
@@ -202,7 +206,7 @@ export class Evacuations {
         this.#moves.carryOut(record, step, call).catch((error: Error) => failures.set(keyOf(step), error)),
       ),
     );
-    if (mayDrain && record.drainedAtMs === undefined) await update({ drainedAtMs: this.#nowMs() });
+    if (mayDrain && record.drainedAtMs === undefined) await update({ drainedAtMs: this.#clock.nowMs() });
     const handover = due.find(({ kind }) => kind === 'ensemble');
     const isHandoverDenied = handover !== undefined && failures.get(keyOf(handover)) instanceof NoAuthError;
     if (handover !== undefined && isHandoverDenied !== (record.isHandoverDenied ?? false))
@@ -221,7 +225,7 @@ export class Evacuations {
     const { record, warnings } = look;
     const { author, host, phase, startedAtMs } = record;
     const { confirmedAtMs, steps } = await withConfirmations(
-      { client: this.#client, registry: this.#registry },
+      { clock: this.#clock, registry: this.#registry },
       look,
       call,
     );
@@ -237,7 +241,7 @@ export class Evacuations {
   async #judge(look: Look, call: Call): Promise<Evacuation> {
     const { evacuation, record } = await this.#confirmed(look, call);
     if (record.completedAtMs !== undefined) return evacuation;
-    if (evacuation.state === 'safe') await this.#records.complete(record, this.#nowMs(), call);
+    if (evacuation.state === 'safe') await this.#records.complete(record, this.#clock.nowMs(), call);
     else if (!isDeepStrictEqual(record.confirmedAtMs, look.record.confirmedAtMs ?? {}))
       await this.#records.update(record, call);
     return evacuation;
@@ -260,10 +264,6 @@ export class Evacuations {
       return work({ signal }).finally(release);
     };
     return new Mutex(this.#client, `${this.#registry.layout.stateRoot}/evacuation-locks/${host}`).run(run, call);
-  }
-
-  #nowMs(): number {
-    return Math.round(this.#client.lifetime.host.clock.wallClockMs());
   }
 }
 

@@ -37,6 +37,21 @@ it('of two instances, only one hears yes, however the questions overlap', async 
   expect(answers.flatMap(({ reasons }) => reasons)).toEqual(['last healthy instance of service pricing']);
 });
 
+it.each([
+  ['ahead', 1_200_000],
+  ['behind', -1_200_000],
+])('an approval lasts for its time, although the clock of the next caller is %s', async (_name, wallClockOffsetMs) => {
+  await register('a');
+  await register('b');
+  const other = ensemble.client({}, ensemble.host({ wallClockOffsetMs }));
+  await mayStop(client, 'a', { reserveMs: 5000 });
+  const during = await mayStop(other, 'b');
+  await ensemble.pass(5000);
+  const after = await mayStop(other, 'b');
+  await other.close();
+  expect([during.mayStop, after.mayStop]).toEqual([false, true]);
+});
+
 it('a question without a reservation changes nothing', async () => {
   await register('a');
   await register('b');

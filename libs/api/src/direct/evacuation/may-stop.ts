@@ -3,6 +3,7 @@ import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import type { StopAnswer } from '../../contract/hosts/responses.js';
 import { prepareApprovedStops, writeOfApprovedStops } from './approved-stops.js';
+import { EnsembleClock } from './ensemble-clock.js';
 import { readFacts } from './read-facts.js';
 import { reasonsToStay, type StopFacts } from './reasons-to-stay.js';
 import { EvacuationRecords } from './records.js';
@@ -22,8 +23,7 @@ export type StopGuard = (roles: StopFacts['roles']) => boolean;
 
 /**
  * Whether an instance may stop, and reserves the stop: of two callers that could only stop one after the other, the second hears no.
- * Evacuated hosts count as stopped. The instance has the same id in the registry, in failover groups and as a worker of shards. Clocks of
- * callers have to agree within a small part of `reserveMs`.
+ * Evacuated hosts count as stopped. The instance has the same id in the registry, in failover groups and as a worker of shards.
  */
 export function mayStop(client: Client, instance: string, options: MayStopOptions = {}): Promise<StopAnswer> {
   return guardedMayStop(client, instance, options, () => true);
@@ -37,7 +37,8 @@ export async function guardedMayStop(
   guard: StopGuard,
 ): Promise<StopAnswer> {
   const { registry = new Registry(client), reserveMs = RESERVE_MS_DEFAULT, ...call } = options;
-  const records = new EvacuationRecords(client, registry.layout);
+  const clock = new EnsembleClock(client);
+  const records = new EvacuationRecords(client, registry.layout, clock);
   const attempt = async (): Promise<StopAnswer> => {
     const stored = await records.read(call);
     const facts = await readFacts(client, registry, instance, departuresOf(stored), call);
@@ -45,8 +46,9 @@ export async function guardedMayStop(
     const reasons = reasonsToStay(instance, facts);
     const isKnown = facts.roles.length > 0;
     if (reasons.length > 0 || !isReserving) return { mayStop: reasons.length === 0, isKnown, reasons };
+    await clock.compare(call);
     const reservedUntilMs = Math.round(client.lifetime.host.clock.wallClockMs() + reserveMs);
-    const untilMs = new Map(stored.stops.untilMs).set(instance, reservedUntilMs);
+    const untilMs = new Map(stored.stops.untilMs).set(instance, clock.nowMs() + reserveMs);
     await prepareApprovedStops(client, call);
     await client.multi([writeOfApprovedStops({ ...stored.stops, untilMs })], call);
     return { mayStop: true, isKnown, reasons, reservedUntilMs };

@@ -3,6 +3,7 @@ import type { Registry } from '@corral/registry';
 import type { CallerUsage } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
 import { drainOutcome } from './drain-step.js';
+import type { EnsembleClock } from './ensemble-clock.js';
 import type { Fleet } from './fleet.js';
 import { dependsOnCallers } from './minimum.js';
 import { counted, type PlannedStep, planSteps, serviceStopOf } from './plan.js';
@@ -61,7 +62,7 @@ export async function checkedSteps(
 
 /** Asks the callers of each service whose instances are draining. `confirmedAtMs` is that of the record, with what has been found now. */
 export async function withConfirmations(
-  { client, registry }: Sources,
+  { clock, registry }: { readonly clock: EnsembleClock; readonly registry: Registry },
   { atMs, fleet, record, steps }: Look,
   call: Call,
 ): Promise<{ steps: PlannedStep[]; confirmedAtMs: Record<string, number> }> {
@@ -71,7 +72,7 @@ export async function withConfirmations(
     if (step.kind !== 'service' || step.state !== 'waiting' || drainedAtMs === undefined) return step;
     const report = await registry.surveys.confirmations(step.name, step.ids, call);
     // Nothing is stored once an evacuation has completed: a service that appears then has registered as drained.
-    const nowMs = completedAtMs === undefined ? Math.round(client.lifetime.host.clock.wallClockMs()) : drainedAtMs;
+    const nowMs = completedAtMs === undefined ? clock.nowMs() : drainedAtMs;
     const sinceMs = confirmedAtMs.get(step.name) ?? nowMs;
     if (report.waitingFor.length === 0 || forcedBy !== undefined) confirmedAtMs.set(step.name, sinceMs);
     else confirmedAtMs.delete(step.name);

@@ -6,10 +6,13 @@ import type { Layout } from '@corral/registry/internal';
 import type { EvacuatedHost } from '../../contract/hosts/responses.js';
 import { ProblemError } from '../../contract/problem.js';
 import { type ApprovedStops, prepareApprovedStops, readApprovedStops, writeOfApprovedStops } from './approved-stops.js';
+import type { EnsembleClock } from './ensemble-clock.js';
 
 export type Call = Pick<CallOptions, 'signal'>;
 
-/** The intent, and what an undo needs. Progress is observed anew each time, so any process can carry on. */
+/**
+ * The intent, and what an undo needs. Progress is observed anew each time, so any process can carry on. All times are by the ensemble's clock.
+ */
 export interface EvacuationRecord extends EvacuatedHost {
   /** All names and addresses of the host. */
   readonly names: readonly string[];
@@ -46,14 +49,16 @@ export class EvacuationRecords {
   constructor(
     private readonly client: Client,
     private readonly layout: Layout,
+    private readonly clock: EnsembleClock,
   ) {}
 
   async read(call: Call): Promise<StoredEvacuations> {
-    const { client, layout } = this;
+    const { client, clock, layout } = this;
     await client.sync(layout.evacuations, call);
     // An admission changes the version of the stops, so they are read first: no evacuation can then be missed unnoticed.
-    const stops = await readApprovedStops(client, call);
+    const stops = await readApprovedStops(client, clock, call);
     const list = await client.childrenWithStat(layout.evacuations, call).catch(undefinedIfMissing);
+    if (list !== undefined && list.children.length > 0) await clock.compare(call);
     const read = async (name: string): Promise<EvacuationRecord[]> => {
       const path = `${layout.evacuations}/${name}`;
       const znode = await client.getOrUndefined(path, call);
