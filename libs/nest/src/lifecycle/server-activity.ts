@@ -8,6 +8,9 @@ import { HttpConnections } from './http-connections.js';
 import { InProgress } from './in-progress.js';
 import { trackMessages } from './track-requests.js';
 
+/** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
+const CHECKED_PATHS_MAX = 16;
+
 /**
  * What the servers of the application are working on. Requests are counted at the servers, because a global interceptor would miss
  * middleware, guards and the microservices of a hybrid application.
@@ -19,16 +22,19 @@ export class ServerActivity {
   /** The requests of an `EventSource`. They do not end by themselves and their clients reconnect, so only a drain counts them. */
   readonly #eventSources = new InProgress();
   readonly #checks = new InProgress();
-  readonly #kubeletProbes = new InProgress();
+  /** The readiness probes of others, such as a kubelet or a load balancer. */
+  readonly #foreignProbes = new InProgress();
+  /** The paths that Corral's checks have asked for. */
+  readonly #checkedPaths = new Set<string | undefined>();
   readonly #connections: HttpConnections;
 
   constructor(@Inject(Client) client: Client) {
     this.#connections = new HttpConnections(client.lifetime.host.clock);
   }
 
-  /** Whether a health check of Corral is being answered now, and no probe of Kubernetes that could be mistaken for it. */
+  /** Whether a health check of Corral is being answered now, and no other probe that could be mistaken for it. */
   get isAnsweringCheck(): boolean {
-    return this.#checks.size > 0 && this.#kubeletProbes.size === 0;
+    return this.#checks.size > 0 && this.#foreignProbes.size === 0;
   }
 
   attachHttp(server: HttpServer): void {
@@ -55,9 +61,13 @@ export class ServerActivity {
     this.#connections.setDraining(isDraining);
   }
 
-  #begin({ headers }: IncomingMessage, response: ServerResponse): () => void {
-    if (headers['user-agent'] === CHECK_USER_AGENT) return this.#checks.begin();
-    if (headers['user-agent']?.startsWith('kube-probe/') === true) response.once('close', this.#kubeletProbes.begin());
+  #begin({ headers, url }: IncomingMessage, response: ServerResponse): () => void {
+    if (headers['user-agent'] === CHECK_USER_AGENT) {
+      if (this.#checkedPaths.size < CHECKED_PATHS_MAX) this.#checkedPaths.add(url);
+      return this.#checks.begin();
+    }
+    if (this.#checkedPaths.has(url) || headers['user-agent']?.startsWith('kube-probe/') === true)
+      response.once('close', this.#foreignProbes.begin());
     if (headers.accept === 'text/event-stream') return this.#eventSources.begin();
     return this.requests.begin(() => isEventStream(response));
   }

@@ -129,6 +129,30 @@ it('is not ready for Kubernetes while its own check waits for an answer', async 
   expect(statusCode).toBe(503);
 });
 
+it('is not ready for a load balancer that probes the path of its own check at the same time', async () => {
+  await start({ registerService: { name: 'pricing', check: { kind: 'http', path: '/slow-check', timeoutMs: 4000 } } });
+  const server = app.getHttpServer() as Server;
+  await once(server, 'request');
+  const answered = send('GET', '/slow-check', { 'user-agent': 'ELB-HealthChecker/2.0' }).catch(() => undefined);
+  await once(server, 'request');
+  const { status } = readiness();
+  agent.destroy();
+  await answered;
+  expect(status).toBe('down');
+});
+
+it('stays DOWN after its check has passed, if the application has set that status itself', async () => {
+  await start({ registerService: { name: 'pricing', check: { kind: 'http', path: '/ready' } } }, false);
+  const registrar = app.get(ServiceRegistrar);
+  const registration = await registrar.whenRegistered;
+  await registration.update({ status: 'DOWN' });
+  app.get(Pages).isWarm = true;
+  await until(() => registrar.notServingReason?.includes('health check') !== true);
+  expect(registrar.notServingReason).toBe('its process reports that it is not ready');
+  await registration.update({ status: 'UP' });
+  expect((await listed())?.status).toBe('UP');
+});
+
 it('is not ready while it is drained, and stays ready during an outage', async () => {
   await start();
   await app.get(ServiceRegistrar).whenRegistered;

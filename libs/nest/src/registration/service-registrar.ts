@@ -16,6 +16,7 @@ import { drainAndLeave } from './drain-and-leave.js';
 import { type Listener, portsOf } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';
 import { localAddressOf, StartupCheck } from './startup-check.js';
+import { withStatusListener } from './with-status-listener.js';
 
 /**
  * `none`: this application registers no service. `waiting`: the server does not listen yet. `registering`: the request is in flight, or
@@ -60,6 +61,8 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   readonly #left = new AbortController();
   #registration: Registration | undefined;
   #startupCheck: StartupCheck | undefined;
+  /** Whether the application has set a status. Corral then no longer sets `UP` when the check passes. */
+  #hasOwnStatus = false;
   /** Why the last attempt to register was rejected. */
   #refusal: string | undefined;
   /** Whether the first registration has waited so long that the ensemble counts as unreachable. */
@@ -186,10 +189,11 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     const check = (this.#startupCheck ??= this.#startCheck(instance, listening));
     if (check !== undefined) await check.firstResult;
     const isStarting = check?.failure !== undefined;
-    const registration = await this.#parts.registry.register(isStarting ? { ...instance, status: 'DOWN' } : instance, {
+    const made = await this.#parts.registry.register(isStarting ? { ...instance, status: 'DOWN' } : instance, {
       signal,
     });
-    if (isStarting) void check.passed.then(() => this.#offer(registration));
+    const registration = isStarting ? withStatusListener(made, () => (this.#hasOwnStatus = true)) : made;
+    if (isStarting) void check.passed.then(() => this.#offer(made));
     if (activity !== undefined) {
       const follow = (): void =>
         // The server keeps ending connections after the deregistration, because calls on them would meet the shutdown hooks.
@@ -223,10 +227,9 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   #offer(registration: Registration): void {
     const { log, timers } = this.#parts;
     const { signal } = this.#stop;
-    const { ownStatus, service } = registration.instance;
-    if (signal.aborted || ownStatus !== 'DOWN') return;
+    const { service } = registration.instance;
     const write = (): void => {
-      if (signal.aborted) return;
+      if (signal.aborted || this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING') return;
       registration.update({ status: 'UP' }, { signal }).then(
         () => log('info', 'own health check has passed; this instance is ready', { service }),
         (error: unknown) => {
