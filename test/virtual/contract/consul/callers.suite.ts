@@ -17,4 +17,20 @@ describe('callers that cannot confirm a drain', () => {
       { name: 'DNS clients', confirms: false },
     ]);
   });
+
+  it("keep the last instance with a tag that Consul's clients ask for", async () => {
+    const tagged = '/v1/registry/services/shop-Search';
+    const mayStop = async () =>
+      (await two.apis[0].send('POST', `${tagged}/instances/a/may-stop`, { reserveMs: 0 })).body;
+    await two.apis[0].send('POST', `${tagged}/instances`, {
+      id: 'a',
+      address: '127.0.0.1',
+      port: 80,
+      tags: ['Primary'],
+    });
+    await two.apis[0].send('POST', `${tagged}/instances`, { id: 'b', address: '127.0.0.2', port: 80 });
+    expect(await mayStop()).toMatchObject({ mayStop: true });
+    await new ConsulCaller(two, { platform: 1 }).get('health/service/shop-search?tag=primary');
+    expect(JSON.stringify(await mayStop())).toContain('for Consul clients (tag primary)');
+  });
 });

@@ -162,11 +162,12 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
 
   #usagesOf(service: string): CallerUsage[] {
     const { readUsages = [], streams = [] } = this.#services.get(service) ?? {};
+    const folded = this.#services.get(service.toLowerCase())?.readUsages ?? [];
     const nowMs = this.clock.nowMs();
     return [
       ...[...this.#proxies].flatMap((proxy) => proxy.usages(service)),
       ...[...streams].flatMap(({ name, selector }) => usageOf(name, selector)),
-      ...[...readUsages].flatMap(([, { untilMs, usage }]) => (untilMs > nowMs ? usage : [])),
+      ...[...new Map([...folded, ...readUsages])].flatMap(([, { untilMs, usage }]) => (untilMs > nowMs ? usage : [])),
     ];
   }
 

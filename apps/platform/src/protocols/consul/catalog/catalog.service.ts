@@ -40,12 +40,20 @@ export class CatalogService {
     const { caller, name, path } = call;
     if (name === '' && path.endsWith('/')) throw invalidField('the path', 'must end with a name');
     authorize(caller, 'reader', query.isOfService ? subjectNamed(caller, name) : anyGrant());
-    if (query.isOfService) this.callers.sawRead(name.toLowerCase(), 'poll', 'Consul clients', CALLER_MS);
+    if (query.isOfService) this.#countAsCaller(call);
     const loading = this.catalog.loading();
     if (loading !== undefined) await loading;
     await this.catalog.views.during(caller, this.#define(call, query), (view) =>
       this.queries.answer(call, { view, render }),
     );
+  }
+
+  /** Consul's names and tags ignore case, like those in DNS. */
+  #countAsCaller({ name, query }: ConsulCall): void {
+    const service = name.toLowerCase();
+    const tags = query.getAll('tag').map((tag) => tag.toLowerCase());
+    this.callers.sawRead(service, 'poll', 'Consul clients', CALLER_MS);
+    this.callers.sawFilter(service, 'Consul clients', { dns: { tags } }, CALLER_MS);
   }
 
   #define(call: ConsulCall, { isOfService, select }: CatalogQuery): ViewDefinition<Answer> {
