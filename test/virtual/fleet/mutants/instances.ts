@@ -1,10 +1,11 @@
 /** Each mutant takes one rule out of the product. */
+import { Client } from '@corral/client';
 import { TreeCache } from '@corral/recipes';
 import { GrantLeases } from '@corral/recipes/internal';
-import { InstanceChecks, Layout, LeaseKeeper } from '@corral/registry/internal';
+import { InstanceChecks, LeaseKeeper } from '@corral/registry/internal';
 import { type Mutant, replacing } from './mutant.js';
 
-let pathCount = 0;
+const AVAILABILITIES = '/corral/registry/availability';
 
 export const instanceMutants: readonly Mutant[] = [
   {
@@ -28,13 +29,14 @@ export const instanceMutants: readonly Mutant[] = [
   {
     name: 'a drain ends with its registration',
     violates: ['Drain'],
+    // The record of the drain is stored, but whoever registers the instance again finds none.
     apply: replacing(
-      Layout.prototype,
-      'availability',
-      (availability) =>
-        function (this: Layout, service, id) {
-          return availability.call(this, service, `${id}-${(pathCount += 1)}`);
-        },
+      Client.prototype,
+      'getOrUndefined',
+      (get) =>
+        async function (this: Client, path, call) {
+          return path.startsWith(`${AVAILABILITIES}/`) ? undefined : get.call(this, path, call);
+        } as Client['getOrUndefined'],
     ),
   },
   {

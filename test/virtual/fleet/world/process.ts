@@ -35,7 +35,7 @@ export interface Check {
   readonly rise: number;
 }
 
-/** The time to live of a check that a program reports, and the time between its reports. */
+/** The time to live of a check that a program reports, and the longest time between its reports. */
 export const REPORTED_CHECK = { ttlMs: 9000, everyMs: 3000 };
 
 /** How a program behaves, whatever Corral does. */

@@ -115,9 +115,11 @@ async function register(start: ConnectedStart, program: Program, api: Api): Prom
   return undefined;
 }
 
-/** A report that fails is not repeated, because the next one follows soon. */
-async function keepReporting({ host }: ConnectedStart, program: Program, registration: Registration): Promise<never> {
-  for (; ; await host.clock.sleep(REPORTED_CHECK.everyMs)) {
+/** A report that fails is not repeated, because the next one follows soon. Reports come between other work, and so at no fixed pace. */
+async function keepReporting(start: ConnectedStart, program: Program, registration: Registration): Promise<never> {
+  const { everyMs } = REPORTED_CHECK;
+  const dice = start.dice.fork();
+  for (; ; await start.host.clock.sleep(dice.between((2 * everyMs) / 3, everyMs))) {
     const health = program.readiness === 'ok' ? 'passing' : 'failing';
     registration.report(OWN_CHECK, { health }).catch(() => undefined);
   }
