@@ -9,6 +9,9 @@ export { CONFIRMATIONS_PER_INTERVAL } from './grant/session-guard.js';
 export { GrantLeases, REVOKED_GRACE_MS, type HolderData } from './leases/grant-leases.js';
 export { type GrantLease, LeaseEndedError, TooManyLeasesError } from './leases/lease.js';
 export { LocalCopy } from './local-copy.js';
+export { largeFleet } from './presence/large-fleet.js';
+export { type PlatformDescription, PlatformMembership } from './presence/platform-membership.js';
+export { Presence } from './presence/presence.js';
 export {
   defaultProcessName,
   newIncarnation,
@@ -25,6 +28,8 @@ export {
   PROCESS_REFERENCE_OPTIONS,
 } from './process/process-reference.js';
 export { Journal, type JournalAct, type JournalEntry } from './shared-value/journal.js';
+export { derived32, hash32, hash64, unitOf } from './text-hash.js';
+export { whileConnected } from './while-connected.js';
 export { appendEvent, eventWrite } from './events/append-event.js';
 export * from './events/event.js';
 export { EVENT_PATHS, prepareEvents } from './events/event-paths.js';

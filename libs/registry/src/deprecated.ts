@@ -65,7 +65,7 @@ export {
 export {
   /** @deprecated Not part of the documented API. */
   PlatformMembership,
-} from './platform/membership.js';
+} from '@corral/recipes/internal';
 export {
   /** @deprecated Not part of the documented API. */
   SELF_PRESERVATION_DEFAULTS as GUARD_DEFAULTS,

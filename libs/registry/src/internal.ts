@@ -29,7 +29,6 @@ export {
   isInMaintenance,
 } from './instance/consul-fields.js';
 export { healthRecordIn, healthWithoutCopies, subjectOf, withRecord } from './health/health-record.js';
-export { hash32 } from './hash.js';
 export { availabilityIn } from './instance/availability-record.js';
 export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
 export { decodeVanishedRecord } from './self-preservation/vanished-record.js';
@@ -41,9 +40,8 @@ export { takesWork } from './instance/instance.js';
 export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE } from './instance/named-ports.js';
 export { limits } from './instance/limits.js';
 export { type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
-export { largeFleet } from './lease/large-fleet.js';
 export { isLeasedInstance } from './lease/replacement.js';
-export type { RegistrationRef } from './lease/lease-table.js';
+export type { RegistrationRef } from './lease/listed-leases.js';
 export { HealthChecker } from './health/health-checker.js';
 export { networkProbes } from './health/network-probes.js';
 export { portOf, type Probe, type Probes, type ProbeTarget } from './health/probe.js';

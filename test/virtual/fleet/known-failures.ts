@@ -14,12 +14,6 @@ export interface KnownFailure {
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    name: 'dead-instance-stays-in-large-fleet',
-    invariants: ['DeadInstance', 'RightService', 'Revocation'],
-    circumstances: ['expiry was paused'],
-    seed: 677,
-  },
-  {
     name: 'canary-not-affected-by-change',
     invariants: ['Victims'],
     circumstances: ['no canary had the profile'],

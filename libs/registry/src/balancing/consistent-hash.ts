@@ -1,4 +1,4 @@
-import { derived32, hash32 } from '../hash.js';
+import { derived32, hash32 } from '@corral/recipes/internal';
 import { limits } from '../instance/limits.js';
 import type { Balancer, Candidate, PickRequest } from './balancer.js';
 import type { ConsistentHashStrategy } from './strategy.js';

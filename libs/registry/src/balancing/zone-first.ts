@@ -1,4 +1,4 @@
-import { unitOf } from '../hash.js';
+import { unitOf } from '@corral/recipes/internal';
 import type { Balancer, Candidate, PickRequest } from './balancer.js';
 
 /** How the candidates lie in zones, seen from one of them. */

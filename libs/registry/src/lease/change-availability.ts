@@ -10,7 +10,7 @@ import type { Registry } from '../registry.js';
 import { changedRecord, decodeLeaseRecord } from './lease-record.js';
 import { LeaseWrites } from './lease-writes.js';
 
-/** The instance, or the platform that keeps its lease, may write at the same time. */
+/** The instance, or a platform that changes its lease, may write at the same time. */
 const TRIES_MAX = 8;
 
 type InstanceKey = Pick<RegisteredInstance, 'id' | 'service'>;
@@ -88,7 +88,7 @@ async function write(
     // The record comes first, so that a registration that ends before the change returns with it.
     const statuses = await storeOverride(client, registry, record?.instance ?? instance, change);
     if (leaseId !== undefined && lease !== undefined && record !== undefined) {
-      // The keeper writes the instance from the record of its lease.
+      // A platform writes the instance from the record of its lease.
       const weighted = changedRecord(record, weight === undefined ? {} : { weight });
       const changed = { ...weighted, instance: withStatuses(weighted.instance, statuses ?? record.instance) };
       const drainGraceMs = changed.instance.status === 'UP' ? undefined : changed.drainGraceMs;

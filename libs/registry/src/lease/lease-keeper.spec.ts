@@ -1,5 +1,4 @@
 import { describe, expect, it } from '@jest/globals';
-import { OpCode } from '@corral/model';
 import { InstanceExistsError, InvalidInstanceError, LeaseNotFoundError } from '../errors.js';
 import { type Actor, RegistryStage } from '../registry-stage.fake.js';
 import { LeaseKeeper } from './lease-keeper.js';
@@ -49,7 +48,7 @@ describe('a lease', () => {
       expect(keeper.leases.renewHeld(spec)).toMatchObject({ leaseId, ttlMs: TTL_MS, instance: { id: 'a' } });
     }
     expect(await idsOf(stage, other)).toEqual(['a']);
-    expect(other.leases.renewHeld(spec)).toBeUndefined();
+    expect(other.leases.renewHeld(spec)).toMatchObject({ leaseId });
     expect(keeper.leases.renewHeld({ ...spec, leaseId: 'another' })).toBeUndefined();
     await stage.result(keeper.leases.revoke(leaseId));
     expect(keeper.leases.renewHeld(spec)).toBeUndefined();
@@ -86,10 +85,15 @@ describe('a lease', () => {
     const stage = new RegistryStage();
     const platform = await platformOn(stage);
     const { leaseId } = await stage.result(platform.leases.grant(spec, TTL_MS));
-    await stage.ensemble.pass(TTL_MS - 100);
-    stage.ensemble.timers.moveTo(stage.ensemble.timers.nowMs() + 400);
-    stage.ensemble.untilRequest(OpCode.multi);
-    await expect(stage.result(platform.leases.renew(leaseId))).rejects.toThrow(LeaseNotFoundError);
+    const multi = platform.client.multi.bind(platform.client);
+    let renewal: Promise<unknown> | undefined;
+    platform.client.multi = (...args) => {
+      const ending = multi(...args);
+      renewal ??= platform.leases.renew(leaseId).catch((error: unknown) => error);
+      return ending;
+    };
+    await stage.ensemble.pass(TTL_MS + 500);
+    expect(await renewal).toBeInstanceOf(LeaseNotFoundError);
     expect(await idsOf(stage, platform)).toEqual([]);
   });
 
@@ -108,7 +112,7 @@ describe('a lease', () => {
     expect(await idsOf(stage, heir)).toEqual(['a']);
   });
 
-  it('stays where it went when its first keeper comes back, until it is renewed there', async () => {
+  it('can be renewed at its first platform again when that has a new session', async () => {
     const stage = new RegistryStage();
     const [keeper, heir] = [await platformOn(stage), await platformOn(stage)];
     const { leaseId } = await stage.result(keeper.leases.grant(spec, TTL_MS));
@@ -121,8 +125,6 @@ describe('a lease', () => {
         await stage.ensemble.pass(3000);
         await stage.result(platform.leases.renew(leaseId));
       }
-      const { data } = await stage.result(heir.client.get(`/corral/registry/leases/${leaseId}`));
-      expect(JSON.parse(data.toString())).toMatchObject({ keeper: platform.registry.membership.id });
       expect(await idsOf(stage, heir)).toEqual(['a']);
     }
   });

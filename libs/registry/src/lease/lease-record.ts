@@ -1,6 +1,6 @@
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { whole } from '../check-value.js';
-import type { InstancePatch, ServiceInstance } from '../instance/instance.js';
+import type { InstancePatch } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { type Override, withOverride, withStatuses } from '../instance/override.js';
 import { newInstance, specOf } from '../registration/new-instance.js';
@@ -11,7 +11,7 @@ import { encodeInstance, instanceFrom, type RegisteredInstance, withHealth } fro
 export interface LeaseRecord {
   readonly instance: RegisteredInstance;
   readonly ttlMs: number;
-  /** The platform that ends the lease when it is not renewed. */
+  /** The platform that has granted or renewed the lease. Only release 263d0b71 and earlier ones read it; see `legacy/earlier-keepers.ts`. */
   readonly keeper: string;
   /** Set while the instance drains: so long after the record was seen to say so, the lease ends. */
   readonly drainGraceMs?: number | undefined;
@@ -19,7 +19,7 @@ export interface LeaseRecord {
   readonly owner?: string | undefined;
   /** Where the instance was whose registration this one replaced. */
   readonly replaced?: string | undefined;
-  /** Half of its time has passed without a renewal. The next one removes this. */
+  /** Release 263d0b71 sets this when half of the time has passed without a renewal. The next renewal removes it. */
   readonly isSilent?: true | undefined;
 }
 
@@ -49,17 +49,6 @@ export function changedRecord(
     instance: patch.status === undefined ? withStatuses(derived, instance) : derived,
     drainGraceMs: own.status === 'DRAINING' ? graceMs : undefined,
   };
-}
-
-/** The same record with another keeper, or an equal instance. A spread would give each record a hidden class of its own. */
-export function copyRecord(record: LeaseRecord, keeper: string, instance = record.instance): LeaseRecord {
-  const { ttlMs, drainGraceMs, owner, replaced, isSilent } = record;
-  return { instance, ttlMs, keeper, drainGraceMs, owner, replaced, isSilent };
-}
-
-export function withSilence(record: LeaseRecord, isSilent: boolean): LeaseRecord {
-  if (isSilent === (record.isSilent === true)) return record;
-  return Object.assign(copyRecord(record, record.keeper), { isSilent: isSilent || undefined });
 }
 
 /** `instanceJson`: what `encodeInstance` makes of the instance, if the caller has it. */
@@ -94,9 +83,7 @@ export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
 
 /** The lease as its holder sees it. */
 export function leaseOf(leaseId: string, { instance, ttlMs }: LeaseRecord): Lease {
-  // After `shareInstance` it usually needs no copy.
-  const listed = instance as ServiceInstance;
-  return { leaseId, ttlMs, instance: listed.health === 'unknown' ? listed : withHealth(instance, 'unknown') };
+  return { leaseId, ttlMs, instance: withHealth(instance, 'unknown') };
 }
 
 /** How long a lease may be. @throws InvalidInstanceError */

@@ -1,13 +1,15 @@
 import type { Client, Timers } from '@corral/client';
-import type { Logger } from '@corral/primitives';
+import { NO_SESSION, type Logger } from '@corral/primitives';
 import type { Registry } from '../registry.js';
-import { type KnownLease, newLease, recordRead, recordWritten, renewed } from './known-lease.js';
-import { decodeLeaseRecord, isLeaseId, withSilence } from './lease-record.js';
-import { isHeld, step } from './lease-state.js';
-import { LeaseTable } from './lease-table.js';
-import type { LeaseWrites, WriteOutcome } from './lease-writes.js';
+import { decodeLeaseRecord, isLeaseId, type LeaseRecord } from './lease-record.js';
+import type { LeaseWrites } from './lease-writes.js';
+import type { ListedLeases, RegistrationRef } from './listed-leases.js';
+import { leaseIdIn } from './replacement.js';
 
-/** What the keeping of leases works with. */
+/** Each further try requires another platform to have written the record in between. */
+export const TRIES_MAX = 8;
+
+/** What the keeping of leases depends on. */
 export interface LeaseParts {
   readonly client: Client;
   readonly registry: Registry;
@@ -16,139 +18,69 @@ export interface LeaseParts {
   readonly logger: Logger;
 }
 
-/** Keeps the known leases equal to their records. Every read and every write of a record passes here, so that versions stay in order. */
+/** A record with the version that the next write expects. */
+export interface StoredLease {
+  readonly record: LeaseRecord;
+  readonly version: number;
+}
+
+/** Reads the records of leases. A lease is its record and its instance, and if only one of the two is there, the other is restored from it. */
 export class LeaseRecords {
-  readonly leases = new LeaseTable();
-  readonly #parts: LeaseParts;
-  readonly #onRead: (leaseId: string) => void;
-  /** By lease: the writes that end the state `verifying`. */
-  readonly #verifications = new Map<string, Promise<void>>();
+  constructor(
+    private readonly parts: LeaseParts,
+    private readonly listed: ListedLeases,
+  ) {}
 
-  /** `onRead` is called after another platform's change was read. */
-  constructor(parts: LeaseParts, onRead: (leaseId: string) => void) {
-    this.#parts = parts;
-    this.#onRead = onRead;
-  }
-
-  /** A lease that is not known here. Events report its later changes, so only its absence needs a `sync`. */
-  async load(leaseId: string): Promise<KnownLease | undefined> {
+  /** The lease as the ensemble has it now; `undefined` if it has ended. */
+  async find(leaseId: string): Promise<StoredLease | undefined> {
     if (!isLeaseId(leaseId)) return undefined;
-    return (await this.read(leaseId)) ?? this.sync(leaseId);
+    const stored = await this.read(leaseId);
+    if (stored !== undefined && this.listed.get(leaseId) !== undefined) return stored;
+    // This platform's member may not have seen the grant yet.
+    if (stored === undefined) await this.parts.client.sync(this.parts.registry.layout.leases);
+    return this.repair(leaseId);
   }
 
-  /** The lease as the ensemble has it now. An id that cannot be a path is no lease. */
-  async sync(leaseId: string): Promise<KnownLease | undefined> {
-    if (!isLeaseId(leaseId)) return undefined;
-    const { client, registry } = this.#parts;
-    await client.sync(registry.layout.leases);
-    return this.read(leaseId);
-  }
-
-  async read(leaseId: string): Promise<KnownLease | undefined> {
-    const { client, logger, timers, writes } = this.#parts;
-    const znode = await client.getOrUndefined(writes.recordPath(leaseId));
-    const known = this.leases.get(leaseId);
-    if (znode === undefined) return void this.deleted(leaseId);
-    const { version } = znode.stat;
-    if (known !== undefined && known.version >= version) return known;
-    const record = decodeLeaseRecord(znode.data);
-    if (record === undefined) {
-      logger('warn', 'invalid lease record', { leaseId });
-      if (known === undefined || known.state === 'known') return undefined;
-      known.version = known.newestVersion = version;
-      void this.rewrite(known);
-      return known;
-    }
-    const lease = known ?? newLease(leaseId, record, version, timers.nowMs());
-    // The age of a new one's last write is unknown, so its next renewal is written.
-    if (known === undefined) lease.writtenAtMs = -Infinity;
-    else recordRead(known, record, version, timers.nowMs());
-    this.leases.set(leaseId, lease);
-    return lease;
-  }
-
-  /** An event says that the record was written. */
-  changed(leaseId: string): void {
-    const lease = this.leases.get(leaseId);
-    if (lease === undefined) return;
-    lease.newestVersion += 1;
-    this.#readIfNewer(lease);
-  }
-
-  /** The record is gone. If the lease is held, its instance shows whether it was ended. */
-  deleted(leaseId: string): void {
-    const lease = this.leases.get(leaseId);
-    if (lease === undefined || lease.writes > 0 || lease.state === 'verifying') return;
-    if (!isHeld(lease)) return this.leases.delete(leaseId);
-    step(lease, 'recordDeleted');
-    const verification = this.rewrite(lease).finally(() => this.#verifications.delete(leaseId));
-    this.#verifications.set(leaseId, verification);
-  }
-
-  /** Resolves when it is known whether a lease whose record was deleted has ended. */
-  verified(leaseId: string): Promise<void> | undefined {
-    return this.#verifications.get(leaseId);
-  }
-
-  /** Writes a record again, which repairs it, and which other platforms count as a renewal. */
-  rewrite(lease: KnownLease): Promise<void> {
-    return this.act(lease, () => this.touch(lease));
-  }
-
-  /** Stores a renewal. It must run inside `write` or `act`. */
-  async touch(lease: KnownLease): Promise<WriteOutcome> {
-    const { timers, writes } = this.#parts;
-    const record = withSilence(lease.record, false);
-    const outcome = await writes.touch(lease.leaseId, record, lease.version);
-    if (outcome !== 'done') return outcome;
-    if (lease.record.isSilent === true) renewed(lease, timers.nowMs());
-    recordWritten(lease, record, timers.nowMs());
-    return outcome;
+  /** The record, which is rebuilt if it was deleted or damaged while its instance is there. */
+  async read(leaseId: string, instance?: RegistrationRef): Promise<StoredLease | undefined> {
+    const { logger, registry, writes } = this.parts;
+    const stored = await this.#read(leaseId);
+    const { id, service } = instance ?? this.listed.get(leaseId) ?? {};
+    if (stored !== undefined || id === undefined || service === undefined) return stored;
+    if (await writes.rebuild(leaseId, service, id, registry.membership.id))
+      logger('warn', 'rebuilt missing or invalid lease record from its instance', { leaseId, service, id });
+    return this.#read(leaseId);
   }
 
   /**
-   * Writes the record, whose version is one higher if that went well. When the record is gone although its instance is there, it was deleted
-   * by hand: then it is put back, and the outcome is `changed`.
+   * Restores the instance of a lease that has a record. If a process with a session of its own has taken the id, the lease ends instead.
+   * @returns the lease, if it is still running
    */
-  async write(lease: KnownLease, write: () => Promise<WriteOutcome>): Promise<WriteOutcome> {
-    const { leaseId, version } = lease;
-    lease.writes += 1;
-    try {
-      const outcome = await write();
-      if (outcome === 'done') lease.version = Math.max(lease.version, version + 1);
-      if (outcome !== 'gone' || lease.state === 'known' || !(await this.#parts.writes.restore(leaseId, lease.record)))
-        return outcome;
-      lease.version = lease.newestVersion = 0;
-      return 'changed';
-    } finally {
-      lease.writes -= 1;
-      this.#readIfNewer(lease);
+  async repair(leaseId: string): Promise<StoredLease | undefined> {
+    const { client, registry, writes } = this.parts;
+    for (let tries = 1; ; tries += 1) {
+      const stored = await this.read(leaseId);
+      if (stored === undefined || tries > TRIES_MAX) return stored;
+      const { record, version } = stored;
+      const znode = await client.getOrUndefined(writes.instancePath(record));
+      const isThere = znode !== undefined && leaseIdIn(record, znode.data) === leaseId;
+      // Early releases wrote the instance as an ephemeral, which stays as long as the platform that keeps it.
+      if (isThere && (znode.stat.ephemeralOwner === NO_SESSION || registry.membership.earlier.includes(record.keeper)))
+        return stored;
+      const held = { ...record, keeper: registry.membership.id };
+      const outcome = await writes.hold(leaseId, held, version);
+      if (outcome === 'gone') return undefined;
+      if (outcome === 'done') return { record: held, version: version + 1 };
     }
   }
 
-  /** A write that no caller waits for, one at a time for each lease. After a failure the next sweep tries again. */
-  async act(lease: KnownLease, action: () => Promise<WriteOutcome>): Promise<void> {
-    if (lease.writes > 0) return;
-    const { leaseId } = lease;
-    try {
-      const outcome = await this.write(lease, action);
-      if (outcome === 'gone') this.leases.delete(leaseId);
-      else if (outcome === 'changed') await this.sync(leaseId);
-    } catch (error) {
-      this.#parts.logger('warn', 'failed to keep lease, will retry', { leaseId, cause: String(error) });
-    } finally {
-      step(lease, 'settled');
-      if (!isHeld(lease) && this.leases.get(leaseId) === lease) this.leases.dueAtMs = 0;
-    }
-  }
-
-  #readIfNewer(lease: KnownLease): void {
-    const { leaseId } = lease;
-    if (lease.writes > 0 || lease.newestVersion <= lease.version || this.leases.get(leaseId) !== lease) return;
-    this.read(leaseId).then(
-      () => this.#onRead(leaseId),
-      // The connection was lost: all are compared after the next.
-      () => undefined,
-    );
+  async #read(leaseId: string): Promise<StoredLease | undefined> {
+    if (!isLeaseId(leaseId)) return undefined;
+    const { client, logger, writes } = this.parts;
+    const znode = await client.getOrUndefined(writes.recordPath(leaseId));
+    if (znode === undefined) return undefined;
+    const record = decodeLeaseRecord(znode.data);
+    if (record === undefined) logger('warn', 'invalid lease record', { leaseId });
+    return record && { record, version: znode.stat.version };
   }
 }

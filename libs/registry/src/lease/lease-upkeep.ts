@@ -1,289 +1,167 @@
-import { type ConnectionState, isConnected } from '@corral/client';
-import { AllServices } from '../platform/all-services.js';
-import type { ServiceChange } from '../watch/history.js';
-import type { ServiceView } from '../watch/service-view.js';
-import { BacklogNotices } from './backlog-notices.js';
-import { EphemeralLeases } from './ephemeral-leases.js';
-import { ExpiryGrace } from './expiry-grace.js';
-import {
-  type KnownLease,
-  ownersRevoked,
-  platformsChanged,
-  refund,
-  refundOutage,
-  shareInstance,
-} from './known-lease.js';
-import { LeaseClaims } from './lease-claims.js';
-import { LeaseComparisons } from './lease-comparisons.js';
-import { dutyOf, isKeptElsewhere, type LeaseDuty } from './lease-duty.js';
-import { withSilence } from './lease-record.js';
+import { ClientClosedError } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
+import { NO_SESSION } from '@corral/primitives';
+import { Presence } from '@corral/recipes/internal';
+import { LeaseEndings } from './lease-endings.js';
 import { type LeaseParts, LeaseRecords } from './lease-records.js';
-import { isHeld, step } from './lease-state.js';
-import type { LeaseTable, RegistrationRef } from './lease-table.js';
+import { EarlierKeepers } from './legacy/earlier-keepers.js';
+import { ListedLeases } from './listed-leases.js';
 import { watchRecords } from './record-watch.js';
-import { SweepTimer } from './sweep-timer.js';
 import { WorkQueue } from './work-queue.js';
 
-/** All leases are compared with the list of instances at least this often. */
-const REVIEW_MS = 10_000;
-/** After a failure, waiting callers and the work on leases take turns of this length, because moving a fleet's leases takes a minute. */
-const TURN_MS = 1000;
-/** A sweep visits every lease, and while a fleet moves, one is always due. This pause keeps sweeps to a few percent of the time. */
-const SWEEP_PAUSE_MS_PER_LEASE = 0.04;
-/** The next heartbeat of a marked lease costs a write, so a fleet that is only late must not be marked at once. */
-const MARKS_PER_SWEEP_MAX = 100;
+const RETRY_MS = 1000;
 
 export interface UpkeepParts extends LeaseParts {
-  isAccepting(): boolean;
+  /** Whether requests are waiting for this process, unread. */
+  isBehind(): boolean;
   revokedOwners(): ReadonlySet<string>;
 }
 
-/**
- * Passes events and time to the leases, and does what `dutyOf` then asks for. Of leases that living platforms keep it knows only those that
- * were asked for here.
- */
+/** What a platform does for the leases of instances in the background, from its creation until `stop`. The membership must have been started. */
 export class LeaseUpkeep {
-  readonly leases: LeaseTable;
+  readonly listed: ListedLeases;
+  readonly presence: Presence;
   readonly records: LeaseRecords;
-  readonly claims: LeaseClaims;
-  readonly work: WorkQueue;
-  readonly notices: BacklogNotices;
-  readonly grace = new ExpiryGrace();
+  readonly earlierKeepers: EarlierKeepers;
+  readonly work = new WorkQueue();
   readonly #parts: UpkeepParts;
-  readonly #sweeps: SweepTimer;
-  readonly #stops: (() => void)[] = [];
-  readonly #ephemerals: EphemeralLeases;
-  #services: AllServices | undefined;
-  #comparisons: LeaseComparisons | undefined;
-  /** Whether the services that existed at the start have been read. */
+  readonly #endings: LeaseEndings;
+  readonly #stops: (() => void)[];
+  /** The repairs that are under way. */
+  readonly #repairs = new Set<Promise<void>>();
+  #earlierPlatforms: readonly string[];
   #isLoaded = false;
-  #sweptAtMs = -Infinity;
-  /** As of the last sweep. */
-  #revokedOwners: ReadonlySet<string>;
-  #disconnectedAtMs: number | undefined;
+  #isStopped = false;
 
   constructor(parts: UpkeepParts) {
-    this.#parts = parts;
-    this.#revokedOwners = parts.revokedOwners();
-    this.records = new LeaseRecords(parts, (leaseId) => this.#review(this.leases.get(leaseId)));
-    this.leases = this.records.leases;
-    this.notices = new BacklogNotices(parts.registry.membership);
-    this.claims = new LeaseClaims({
-      ...parts,
-      records: this.records,
-      viewOf: (service) => this.#services?.get(service),
-      onTakeover: () => this.#beginGrace(),
-    });
-    this.work = new WorkQueue(() => {
-      const nowMs = parts.timers.nowMs();
-      return this.grace.isActive(nowMs) && nowMs % (2 * TURN_MS) < TURN_MS && parts.isAccepting();
-    });
-    this.#ephemerals = new EphemeralLeases(parts.client, parts.registry.layout.leases, async () => {
-      await this.#services?.loaded;
-      return this.#services?.views ?? [];
-    });
-    this.#sweeps = new SweepTimer(parts.timers, (stallMs) => this.#sweep(stallMs));
-  }
-
-  get services(): AllServices | undefined {
-    return this.#services;
-  }
-
-  async start(): Promise<void> {
-    const { client, logger, registry, timers } = this.#parts;
-    await registry.membership.start();
-    this.#services = new AllServices(registry, logger, (view, change) => this.#instancesChanged(view, change));
-    void this.#services.loaded.then(() => this.#loaded());
-    const comparisons = (this.#comparisons = new LeaseComparisons({
-      ...this.#parts,
-      leases: this.leases,
-      work: this.work,
-      adopt: (leaseId) => this.#adopt(leaseId),
-      onMissing: (leaseId) => this.records.deleted(leaseId),
-      onCounted: () => this.#beginGrace(),
-      areMoving: () => !this.#isLoaded || this.grace.areMoving(timers.nowMs()),
-    }));
-    const listener = {
-      onChanged: (leaseId: string) => {
-        this.grace.recordWritten(timers.nowMs());
-        this.records.changed(leaseId);
+    const { client, logger, registry, timers } = (this.#parts = parts);
+    const { membership } = registry;
+    this.#earlierPlatforms = membership.earlier;
+    this.earlierKeepers = new EarlierKeepers(client, membership);
+    this.listed = new ListedLeases(registry, logger, {
+      onListed: ({ lease: { leaseId, ttlMs } }, isNew) => {
+        if (isNew) this.presence.notice(leaseId, ttlMs);
+        this.#endings.lookForDrain(leaseId);
       },
-      onDeleted: (leaseId: string) => this.records.deleted(leaseId),
-      onResync: () => comparisons.compare(true),
-    };
-    this.#stops.push(
-      registry.membership.onChange(() => this.#platformsChanged()),
-      registry.membership.onReport(() => void (this.notices.hasNew() && this.#beginGrace())),
-      client.onState((state) => this.#connectionChanged(state)),
-      watchRecords(client, registry.layout.leases, listener, this.#parts),
+      onUnlisted: (leaseId) => this.#track(this.#repair(leaseId)),
+    });
+    this.records = new LeaseRecords(parts, this.listed);
+    this.presence = new Presence(
+      { client, logger, membership, timers },
+      {
+        name: 'instances',
+        leases: () => this.#leases(),
+        isLoaded: () => this.#isLoaded,
+        isBehind: () => parts.isBehind(),
+        onAdopted: (leaseId) => this.#endings.suspect(leaseId),
+        onLost: (leaseId) => void this.#later(leaseId, () => this.#endings.endLost(leaseId)),
+        onTick: (nowMs) => this.#endings.tick(nowMs),
+      },
     );
-    this.#sweeps.start();
+    const { listed, presence, records } = this;
+    const later = (leaseId: string, task: () => Promise<unknown>): void => void this.#later(leaseId, task);
+    this.#endings = new LeaseEndings({ ...parts, later, listed, presence, records });
+    const listener = {
+      onChanged: (leaseId: string) => this.#recordWritten(leaseId),
+      onDeleted: (leaseId: string) => this.#recordDeleted(leaseId),
+      onResync: () => {
+        this.presence.askAllAgain();
+        this.earlierKeepers.outdateAll();
+      },
+    };
+    this.#stops = [
+      membership.onChange(() => this.#platformsChanged()),
+      watchRecords(client, registry.layout.leases, listener, parts),
+    ];
+    void listed.services.loaded.then(() => (this.#isLoaded = true));
+    this.#track(this.#repairAll());
   }
 
-  async stop(): Promise<void> {
-    this.#sweeps.stop();
-    this.#comparisons?.stop();
-    for (const stop of this.#stops.splice(0)) stop();
-    this.#services?.close();
-    this.#isLoaded = false;
-    this.leases.clear();
-    this.#ephemerals.platformsChanged();
-    await this.#parts.registry.membership.stop();
-  }
-
-  /** The running lease of an instance that was found missing, after the instance has been restored; `undefined` if there is none. */
-  async restore(instance: RegistrationRef): Promise<KnownLease | undefined> {
+  /** Resolves when every lease that is known to have lost its instance has it again. */
+  async repaired(): Promise<void> {
     await this.#parts.registry.membership.caughtUp();
-    for (const leaseId of await this.#ephemerals.of(instance)) {
-      const lease = await this.claims.restore(leaseId);
-      if (lease !== undefined) return lease;
-    }
-    return undefined;
+    // The search for such leases begins further repairs.
+    await Promise.all(this.#repairs);
+    await Promise.all(this.#repairs);
   }
 
-  /** Heartbeats find their leases only from now on, however long the reading took. */
-  #loaded(): void {
-    this.#isLoaded = true;
-    this.grace.moved(this.#parts.timers.nowMs());
-    this.#beginGrace();
+  stop(): void {
+    this.#isStopped = true;
+    for (const stop of this.#stops) stop();
+    this.presence.stop();
+    this.listed.services.close();
   }
 
-  #beginGrace(): void {
-    this.grace.begin(this.#parts.timers.nowMs(), Math.max(this.leases.size, this.#comparisons?.recordCount ?? 0));
+  *#leases(): Iterable<readonly [string, number]> {
+    for (const { lease } of this.listed.all()) yield [lease.leaseId, lease.ttlMs];
+  }
+
+  /** Every write of a record counts as a renewal, because platforms of earlier releases tell of a renewal in no other way. */
+  #recordWritten(leaseId: string): void {
+    this.presence.stored(leaseId);
+    this.earlierKeepers.outdate(leaseId);
+    this.#endings.lookForDrain(leaseId);
+  }
+
+  /** Usually the instance has gone in the same write. If it stays, someone has deleted the record by hand. */
+  #recordDeleted(leaseId: string): void {
+    const instance = this.listed.get(leaseId);
+    this.listed.ended(leaseId);
+    this.earlierKeepers.outdate(leaseId);
+    if (instance === undefined) return this.presence.forget(leaseId);
+    const verify = async (): Promise<void> => {
+      const listed = await this.#parts.registry.caughtUp(instance.service, instance.id);
+      if (listed?.lease?.leaseId !== leaseId || listed.preserved === true) return this.presence.forget(leaseId);
+      await this.#later(leaseId, () => this.records.read(leaseId, instance));
+      this.listed.relist(instance);
+    };
+    this.#track(verify());
   }
 
   #platformsChanged(): void {
-    const { registry, timers } = this.#parts;
-    this.#ephemerals.platformsChanged();
-    this.#beginGrace();
-    for (const [, lease] of this.leases) {
-      platformsChanged(lease, registry.membership.living, timers.nowMs());
-      this.#review(lease);
-    }
-    this.#comparisons?.compare(false);
+    const { earlier, isCurrent } = this.#parts.registry.membership;
+    if (!isCurrent) return;
+    const hasOneLeft = this.#earlierPlatforms.some((id) => !earlier.includes(id));
+    this.#earlierPlatforms = earlier;
+    if (earlier.length === 0) this.earlierKeepers.outdateAll();
+    if (hasOneLeft) this.#track(this.#repairAll());
   }
 
-  #connectionChanged(state: ConnectionState): void {
-    const { client, timers } = this.#parts;
-    if (state === 'lost') for (const [, lease] of this.leases) step(lease, 'lost');
-    const nowMs = timers.nowMs();
-    if (state !== 'connected' && state !== 'reconnected') return void (this.#disconnectedAtMs ??= nowMs);
-    // Renewals at other platforms need no allowance: they have raised the version that the end of a lease expects.
-    const outage = { knownMs: nowMs - (this.#disconnectedAtMs ?? nowMs), unnoticedMs: client.sessionTimeoutMs };
-    this.#disconnectedAtMs = undefined;
-    this.#beginGrace();
-    for (const [, lease] of this.leases) {
-      refundOutage(lease, outage, nowMs);
-      this.#review(lease);
-    }
-  }
-
-  /** An instance that was removed, or replaced by another session, is no longer held. */
-  #instancesChanged(view: ServiceView, change: ServiceChange | undefined): void {
-    if (change === undefined) return this.#comparisons?.serviceAppeared(view);
-    const { service } = view;
-    for (const instance of change.added) {
-      const held = this.leases.heldFor({ service, id: instance.id });
-      if (held !== undefined) shareInstance(held, instance);
-    }
-    for (const id of change.removed) this.#lost(this.leases.heldFor({ service, id }));
-    for (const { preserved, id, lease } of change.updated) {
-      const held = this.leases.heldFor({ service, id });
-      if (preserved === true || lease?.leaseId !== held?.leaseId) this.#lost(held);
-    }
-  }
-
-  #lost(held: KnownLease | undefined): void {
-    if (held === undefined) return;
-    step(held, 'lost');
-    // With a write under way, the next sweep reviews it.
-    this.leases.dueAtMs = 0;
-    this.#review(held);
-  }
-
-  /** Reads a record for a comparison. @returns whether it is readable */
-  async #adopt(leaseId: string): Promise<boolean> {
-    const known = this.leases.get(leaseId);
-    const wasHeld = known !== undefined && isHeld(known);
-    const lease = await this.records.read(leaseId);
-    if (lease === undefined) return false;
-    if (!isKeptElsewhere(lease, this.#parts.registry.membership)) this.#review(lease);
-    // It has moved unnoticed, so its new keeper does not know of the renewals that were confirmed here since.
-    else if (wasHeld) this.#later(lease, () => this.records.rewrite(lease));
-    // A renewal that has found the lease meanwhile is writing it.
-    else if (known === undefined && lease.writes === 0) this.leases.delete(leaseId);
-    return true;
-  }
-
-  #sweep(stallMs: number): void {
-    const { client, registry, timers } = this.#parts;
-    if (!isConnected(client.state)) return;
-    if (this.#isLoaded) this.#comparisons?.lookForOrphans(() => this.#services?.views ?? []);
-    const nowMs = timers.nowMs();
-    const revoked = this.#parts.revokedOwners();
-    const dueAtMs = Math.max(this.leases.dueAtMs, this.#sweptAtMs + this.leases.size * SWEEP_PAUSE_MS_PER_LEASE);
-    const isRoutine = stallMs === 0 && revoked === this.#revokedOwners;
-    if (isRoutine && nowMs < dueAtMs) return;
-    this.#sweptAtMs = nowMs;
-    this.#revokedOwners = revoked;
-    this.leases.dueAtMs = nowMs + REVIEW_MS;
-    let marksLeft = MARKS_PER_SWEEP_MAX;
-    for (const lease of this.leases.toReview(isRoutine ? nowMs : Infinity)) {
-      // Renewals may have arrived during a stall, so it does not count.
-      if (stallMs > 0) refund(lease, stallMs, nowMs);
-      ownersRevoked(lease, revoked, nowMs);
-      this.#checkListed(lease, nowMs);
-      if (lease.record.keeper === registry.membership.id) this.leases.mayEnd(lease);
-      const duty = this.#dutyOf(lease, nowMs);
-      if (duty === 'forget') this.leases.delete(lease.leaseId);
-      else if (duty === 'markSilent' ? (marksLeft -= 1) >= 0 : duty !== undefined) this.#doLater(lease);
-    }
-  }
-
-  /** An instance that is removed at once may cause no event, so it is looked for a while after it was written. */
-  #checkListed(lease: KnownLease, nowMs: number): void {
-    if (lease.state !== 'held' || nowMs - lease.writtenAtMs < REVIEW_MS) return;
-    const { service, id } = lease.record.instance;
-    const view = this.#services?.get(service);
-    if (view?.isRegistered(id) === true) step(lease, 'seenListed');
-    else if (view?.isReady === true && !view.isStale) step(lease, 'lost');
-  }
-
-  #dutyOf(lease: KnownLease, nowMs = this.#parts.timers.nowMs()): LeaseDuty | undefined {
-    return dutyOf(lease, this.#parts.registry.membership, this.grace, nowMs);
-  }
-
-  /** A claim does not wait for the next sweep. The duties that time brings do, because only a sweep knows of stalls and outages. */
-  #review(lease: KnownLease | undefined): void {
-    if (lease !== undefined && this.#dutyOf(lease) === 'claim') this.#later(lease, () => this.claims.claim(lease));
-  }
-
-  /** Renewals go first, so the duty is found again when its turn has come. */
-  #doLater(lease: KnownLease): void {
-    const { client, writes } = this.#parts;
-    this.#later(lease, async () => {
-      const duty = isConnected(client.state) ? this.#dutyOf(lease) : undefined;
-      if (duty === undefined || duty === 'forget') return;
-      if (duty === 'claim') return this.claims.claim(lease);
-      const { leaseId, version } = lease;
-      await this.records.act(lease, async () => {
-        // Before the write, so that no renewal is confirmed that the record would deny.
-        if (duty === 'markSilent')
-          return writes.touch(leaseId, (lease.record = withSilence(lease.record, true)), version);
-        step(lease, 'endBegun');
-        const outcome = await writes.end(leaseId, lease.record, version, duty !== 'expired', duty === 'revoked');
-        if (outcome === 'done') this.leases.delete(leaseId);
-        return outcome;
-      });
+  #repair(leaseId: string): Promise<void> {
+    return this.#later(leaseId, async () => {
+      if ((await this.records.repair(leaseId)) === undefined) this.presence.forget(leaseId);
     });
   }
 
-  #later(lease: KnownLease, task: () => Promise<void>): void {
-    if (lease.isQueued) return;
-    lease.isQueued = true;
-    void this.work.background(async () => {
-      lease.isQueued = false;
-      if (this.leases.get(lease.leaseId) === lease) await task();
+  /** Finds the records whose instance is missing, or is an ephemeral of an early release. It lists all records, so it runs rarely. */
+  async #repairAll(): Promise<void> {
+    const { client, registry } = this.#parts;
+    const { services } = this.listed;
+    await services.loaded;
+    const isWhole = (leaseId: string): boolean => {
+      const instance = this.listed.get(leaseId);
+      const stat = instance && services.get(instance.service)?.statOf(instance.id);
+      return instance !== undefined && (stat?.ephemeralOwner ?? NO_SESSION) === NO_SESSION;
+    };
+    await this.#later(undefined, async () => {
+      const leaseIds = await client.children(registry.layout.leases).catch(noneIfMissing);
+      for (const leaseId of leaseIds) if (!isWhole(leaseId)) this.#track(this.#repair(leaseId));
     });
+  }
+
+  #track(repair: Promise<void>): void {
+    this.#repairs.add(repair);
+    void repair.finally(() => this.#repairs.delete(repair));
+  }
+
+  /** Runs a task that no caller waits for. It resolves after the first attempt, and repeats a failed one in the background. */
+  async #later(leaseId: string | undefined, task: () => Promise<unknown>, hasFailed = false): Promise<void> {
+    try {
+      await this.work.background(async () => (this.#isStopped ? undefined : task()));
+    } catch (error) {
+      if (this.#isStopped || error instanceof ClientClosedError) return;
+      if (!hasFailed) this.#parts.logger('warn', 'failed to keep lease, will retry', { leaseId, cause: String(error) });
+      this.#parts.timers.setTimeout(() => void this.#later(leaseId, task, true), RETRY_MS);
+    }
   }
 }

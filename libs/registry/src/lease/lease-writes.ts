@@ -9,7 +9,6 @@ import {
   ops,
   type Znode,
 } from '@corral/client';
-import type { Stat } from '@corral/model';
 import { NO_SESSION } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
 import { InstanceExistsError } from '../errors.js';
@@ -29,7 +28,7 @@ const TRIES_MAX = 4;
  * The writes of leases. Each changes the record and the instance in one multi that expects a version of the record: of two platforms
  * that write at once, one fails and has changed nothing.
  *
- * The instance is a persistent znode, so that it outlives the session of its keeper. Earlier releases wrote it as an ephemeral; either
+ * The instance is a persistent znode, so that it outlives the session of every platform. Earlier releases wrote it as an ephemeral; either
  * kind of platform takes over from the other.
  */
 export class LeaseWrites {
@@ -114,24 +113,8 @@ export class LeaseWrites {
     throw error;
   }
 
-  /**
-   * Writes a record with a new keeper, in the usual case. `listed` is the stat of its instance, if the caller has it.
-   * `undefined`: nothing was written, because the instance is missing, foreign or ephemeral.
-   */
-  async claim(leaseId: string, record: LeaseRecord, version: number, listed?: Stat): Promise<WriteOutcome | undefined> {
-    const path = this.instancePath(record);
-    const znode = listed === undefined ? await this.#client.getOrUndefined(path) : undefined;
-    const stat = znode !== undefined && leaseIdIn(record, znode.data) === leaseId ? znode.stat : listed;
-    if (stat?.ephemeralOwner !== NO_SESSION) return undefined;
-    const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
-    const error = await this.#multi([said, ops.check(path, stat.version)], record);
-    return indexOf(error) === 1 ? undefined : outcomeOf(error);
-  }
-
-  /** This platform keeps the lease from now on, and the record says so: after a take-over, or with the same keeper in a new session. */
-  async hold(leaseId: string, record: LeaseRecord, version: number, listed?: Stat): Promise<WriteOutcome> {
-    const claimed = await this.claim(leaseId, record, version, listed);
-    if (claimed !== undefined) return claimed;
+  /** Writes the record, and the instance as a persistent znode if it is missing or ephemeral. */
+  async hold(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
     const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
     const error = await this.#multi([said, this.#create(record)], record);
     if (indexOf(error) !== 1 || !(error?.cause instanceof NodeExistsError)) return outcomeOf(error);
@@ -148,18 +131,6 @@ export class LeaseWrites {
     // The ephemeral of an earlier release would go with the session of its stopped keeper.
     const removed = ops.delete(this.instancePath(record));
     return outcomeOf(await this.#multi([said, removed, this.#create(record)], record));
-  }
-
-  /** Writes the record of a lease again, if its instance is there without it. @returns whether the lease has a record now */
-  async restore(leaseId: string, record: LeaseRecord): Promise<boolean> {
-    for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
-      const znode = await this.#client.getOrUndefined(this.instancePath(record));
-      if (znode === undefined || leaseIdIn(record, znode.data) !== leaseId) return false;
-      const written = ops.create(this.recordPath(leaseId), encodeLeaseRecord(record));
-      const error = await this.#multi([written, ops.check(this.instancePath(record), znode.stat.version)], record);
-      if (error === undefined || error.cause instanceof NodeExistsError) return true;
-    }
-    return false;
   }
 
   /** Gives an instance that has no readable record a new one. @returns whether it was written */
@@ -181,12 +152,12 @@ export class LeaseWrites {
   async change(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
     const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
     const error = await this.#multi([said, ops.set(this.instancePath(record), this.#json(record))], record);
-    // No platform holds the instance at the moment; the next keeper reads the changed record.
+    // The instance is missing at the moment, and will be restored from the changed record.
     if (indexOf(error) === 1) return outcomeOf(await this.#multi([said], record));
     return outcomeOf(error);
   }
 
-  /** Tells the keeper that the lease was renewed: any write of the record does. */
+  /** Stores a renewal. Any write of the record counts as one. */
   async touch(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
     return outcomeOf(
       await this.#multi([ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version)], record),

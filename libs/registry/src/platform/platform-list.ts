@@ -1,14 +1,8 @@
 import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
+import type { PlatformDescription } from '@corral/recipes/internal';
 import { objectIn } from '../instance/curator-json.js';
 import type { Layout } from '../layout.js';
-
-export interface PlatformDescription {
-  /** Its host name and HTTP port. */
-  readonly name: string;
-  /** Such as `0.2.0+1a2b3c4d`. */
-  readonly version: string;
-}
 
 /** Platforms of earlier releases have no description. */
 export interface ListedPlatform extends Partial<PlatformDescription> {

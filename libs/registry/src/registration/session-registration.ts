@@ -14,11 +14,10 @@ import {
 } from '@corral/client';
 import { callSignal, pause, unlessAborted, linkSignals } from '@corral/client/internal';
 import { type Logger, NO_SESSION } from '@corral/primitives';
-import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
+import { compareAndSet, isOvertaken, whileConnected } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { hasChecks, ttlCheckOf } from '../checks/check-results.js';
 import { OwnChecks } from '../checks/own-checks.js';
-import { whileConnected } from '../signals.js';
 import { RegistryClosedError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
 import {

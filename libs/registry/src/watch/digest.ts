@@ -1,4 +1,4 @@
-import { hash64 } from '../hash.js';
+import { hash64 } from '@corral/recipes/internal';
 
 /**
  * The digest of a set of instances: the sum of the hashes of its members, so that it is kept current by adding and subtracting, and does

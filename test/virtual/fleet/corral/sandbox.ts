@@ -1,19 +1,12 @@
 /** The few things that the product takes from its process instead of its host. A run replaces them, so that it stays in virtual time. */
 import { systemTimers } from '@corral/client';
-import { largeFleet, networkProbes } from '@corral/registry/internal';
+import { largeFleet } from '@corral/recipes/internal';
+import { networkProbes } from '@corral/registry/internal';
 import { simulatedHost } from '@corral/platform/testing';
 import type { Servers } from './servers.js';
 
-/** The thresholds of a registry in which each lease counts as a thousand. Limits of concurrency shrink as far as they can. */
-const SCALED_DOWN: typeof largeFleet = {
-  graceMsPerLease: largeFleet.graceMsPerLease * 1000,
-  takeoverDelayMsPerLease: largeFleet.takeoverDelayMsPerLease * 1000,
-  promptTakeoverMax: 4,
-  movingWritesMin: 2,
-  backlogMin: 1,
-  runningTasksMax: 1,
-  readsAtOnce: 2,
-};
+/** The limits of a large fleet, shrunk so far that a dozen leases reach them. */
+const SCALED_DOWN: typeof largeFleet = { absencesMax: 2, earlyAbsencesMax: 1, runningTasksMax: 1 };
 
 /** Returns how to restore the process. */
 export function enterSandbox({ logs, world }: Servers): () => void {

@@ -1,6 +1,5 @@
 /** Calls reach live, ready instances of the right service: the rules that every view must keep. */
 import { inSeconds, type Interval, isOpen } from '../world/interval.js';
-import type { Plan } from '../world/plan.js';
 import {
   type Check,
   describeProcess,
@@ -46,8 +45,6 @@ const TAKEOVER_MS = 12_000;
 /** A platform that has come back works fully after this time. */
 const PLATFORM_START_MS = 9000;
 const REVOCATION_MS = 30_000;
-/** A large fleet pauses expiry after a failure: for a dozen leases that count as thousands, up to five times 12 s. */
-export const EXPIRY_PAUSE_MS = 60_000;
 /** When three instances vanish within this time, self-preservation lists the first ones again until they are found dead. */
 const PRESERVATION_MS = 10_000;
 /** A supervisor may drain its instance for a release this long after the release, because the replicas restart in turn. */
@@ -61,7 +58,7 @@ type Objection = readonly [invariant: string, why: string, circumstances?: Circu
 type SeenFor = (sinceMs: number) => number;
 
 /** Yields every violation, so that a known failure of one instance hides none of another. */
-export function* violationsIn(truth: Truth, plan: Plan, sighting: Sighting): Iterable<Violation> {
+export function* violationsIn(truth: Truth, sighting: Sighting): Iterable<Violation> {
   const { application, entries, platform, view } = sighting;
   const where = platform === undefined ? `the ${view}` : `${view} of platform ${platform + 1}`;
   const violation = (process: Process | undefined, [invariant, what, circumstances = []]: Objection): Violation =>
@@ -98,7 +95,7 @@ export function* violationsIn(truth: Truth, plan: Plan, sighting: Sighting): Ite
         `says that ${describeProcess(latest)} passes, which has never answered a check`,
       ]);
     }
-    const objections = entry.isServing ? owners.map((each) => objectionTo(truth, plan, each, seenFor)) : [undefined];
+    const objections = entry.isServing ? owners.map((each) => objectionTo(truth, each, seenFor)) : [undefined];
     if (objections.includes(undefined)) continue;
     const [invariant, why, circumstances] = objections.at(-1)!;
     yield violation(latest, [invariant, `serves ${describeProcess(latest)}, ${why}`, circumstances]);
@@ -156,20 +153,10 @@ function mustServeFromMs(truth: Truth, process: Process, nowMs: number): number 
 }
 
 /** Why the process must get no calls by now. */
-function objectionTo(truth: Truth, plan: Plan, process: Process, seenFor: SeenFor): Objection | undefined {
+function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objection | undefined {
   const { application, fitness, life, revokedAtMs, ttlMs } = process;
-  const overdue = (byMs: number): Circumstance[] =>
-    circumstancesOf({
-      'expiry was paused': plan.actsLarge && truth.outages.length > 0 && byMs <= EXPIRY_PAUSE_MS && !isDirect(process),
-    });
   const revokedForMs = seenFor(lastTakeoverMs(truth, revokedAtMs));
-  if (revokedForMs > REVOCATION_MS) {
-    return [
-      'Revocation',
-      `whose token was revoked at ${inSeconds(revokedAtMs)}`,
-      overdue(revokedForMs - REVOCATION_MS),
-    ];
-  }
+  if (revokedForMs > REVOCATION_MS) return ['Revocation', `whose token was revoked at ${inSeconds(revokedAtMs)}`];
   // A drain ends with the program for which it was ordered, and a supervisor may start another.
   const programStartMs = isSupervised(process) ? (process.runs.at(-1)?.fromMs ?? 0) : 0;
   const drains = drainsOf(process).filter((each) => each.askedAtMs >= programStartMs || !process.drains.includes(each));
@@ -193,12 +180,8 @@ function objectionTo(truth: Truth, plan: Plan, process: Process, seenFor: SeenFo
   if (lateMs <= 0) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
   return heir.application === application
-    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`, overdue(lateMs)]
-    : [
-        'RightService',
-        `which ended at ${inSeconds(life.toMs)}, and whose address belongs to ${heir.name}`,
-        overdue(lateMs),
-      ];
+    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`]
+    : ['RightService', `which ended at ${inSeconds(life.toMs)}, and whose address belongs to ${heir.name}`];
 }
 
 function objectionToLive(truth: Truth, process: Process, seenFor: SeenFor): Objection | undefined {
@@ -223,7 +206,7 @@ function outagesOf({ outages, platformFaults: [first, second] }: Truth): Interva
   return [...outages.filter(({ of }) => of === 'members'), ...together.filter(({ fromMs, toMs }) => fromMs < toMs)];
 }
 
-/** Renewals are not stored, so a platform that takes a lease over must again allow for one with a rotated token. */
+/** Renewals are not stored, so after the loss of a platform the others must again allow for one with a rotated token. */
 function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
   return lastOfChain([...outagesOf(truth), ...takeoversOf(truth)], revokedAtMs, REVOCATION_MS);
 }

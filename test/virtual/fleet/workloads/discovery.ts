@@ -3,7 +3,7 @@ import { LockContenders } from '../corral/lock-contenders.js';
 import { cutOff, sicken } from '../faults/process-faults.js';
 import { PLATFORM_FAULTS } from '../faults/server-faults.js';
 import { type Fault, OneAtATime } from '../faults/storm.js';
-import { EXPIRY_PAUSE_MS, VIEWS } from '../judges/views.js';
+import { VIEWS } from '../judges/views.js';
 import { drainInstance } from '../operator/drains.js';
 import type { Dice } from '../world/dice.js';
 import { LEAKED, QUICK_CHECK, TEAM } from '../world/plan.js';
@@ -33,9 +33,7 @@ export async function playDiscovery(fleet: Fleet): Promise<void> {
   }
   await Promise.all(running);
   world.log('the faults have stopped');
-  await world.sleep(
-    2 * Math.max(...replicas.map(({ ttlMs }) => ttlMs)) + CALM_MS + (world.plan.actsLarge ? EXPIRY_PAUSE_MS : 0),
-  );
+  await world.sleep(2 * Math.max(...replicas.map(({ ttlMs }) => ttlMs)) + CALM_MS);
   await fleet.close();
 }
 

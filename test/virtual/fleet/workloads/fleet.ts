@@ -103,7 +103,7 @@ export class Fleet {
         this.#answeredAtMs.set(name, world.nowMs);
         world.count('sightings');
         const sighting = { application, entries, fromMs, platform, toMs: world.nowMs, view };
-        for (const violation of violationsIn(world.truth, world.plan, sighting)) world.onViolation(violation);
+        for (const violation of violationsIn(world.truth, sighting)) world.onViolation(violation);
       }
     };
     this.#answeredAtMs.set(name, -Infinity);

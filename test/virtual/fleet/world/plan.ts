@@ -75,7 +75,7 @@ export interface Surroundings {
   readonly faultIntervalMs: number;
   /** Whether each process has an address of its own, as a pod has. Otherwise it has a port on the machine's address. */
   readonly hasPodAddresses: boolean;
-  /** Whether each lease counts as a thousand, so that Corral's rules for large fleets apply. */
+  /** Whether Corral's limits are scaled down, so that a dozen leases reach them. */
   readonly actsLarge: boolean;
 }
 

@@ -40,7 +40,6 @@ export type Circumstance =
   | 'died during the wait'
   | 'shared name'
   // The servers.
-  | 'expiry was paused'
   | 'wall clocks differ'
   | 'member under another name'
   // Databases.

@@ -36,16 +36,20 @@ export class InstanceLeases {
 
   /** Keeps an instance alive for another while. @throws ProblemError when it is gone, or has no such lease */
   heartbeat(registration: RegistrationRef): Lease | Promise<Lease> {
-    const renewed = this.leases.renewHeld(registration) ?? this.leases.renewBehind(registration);
-    return renewed ?? this.#withLease(registration, (leaseId) => this.leases.renew(leaseId));
+    return this.leases.renewHeld(registration) ?? this.#renew(registration);
+  }
+
+  /** A platform that has just started, or has a new session, needs no request either once it knows the service. */
+  async #renew(registration: RegistrationRef): Promise<Lease> {
+    if (!this.isConnected) await this.ensemble.connected();
+    await this.ensemble.within(this.leases.loaded(registration.service));
+    return this.leases.renewHeld(registration) ?? this.#withLease(registration, (id) => this.leases.renew(id));
   }
 
   /** Keeps many instances alive for another while. Heartbeats for instances that are gone fail no others. */
   async heartbeats(registrations: readonly RegistrationRef[]): Promise<HeartbeatsReport> {
-    const others = this.leases
-      .renewAllHeld(registrations)
-      .filter((each) => this.leases.renewBehind(each) === undefined);
-    // One deadline for all: after the loss of a platform, every heartbeat of every batch comes here.
+    const others = this.leases.renewAllHeld(registrations);
+    // One deadline for all: while this platform starts, every heartbeat of every batch comes here.
     const gone = others.length === 0 ? [] : await this.ensemble.within(this.#renewAll(others));
     return { renewed: registrations.length - gone.length, gone };
   }
@@ -54,7 +58,7 @@ export class InstanceLeases {
   async #renewAll(registrations: readonly RegistrationRef[]): Promise<GoneInstance[]> {
     const deadline = this.ensemble.deadline();
     await this.leases.loaded();
-    // The caller has tried another platform by now. Renewing at both would move each lease back and forth.
+    // The caller has tried another platform by now. Renewing here as well would only add to the load.
     deadline.throwIfAborted();
     const gone: GoneInstance[] = [];
     const lookUp = async (registration: RegistrationRef): Promise<void> => {

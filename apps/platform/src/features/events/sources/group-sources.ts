@@ -1,7 +1,7 @@
 import type { Transition } from '@corral/failover';
 import { decodeRecord } from '@corral/primitives';
 import { decodeOrder, decodeRoster } from '@corral/sharding/internal';
-import { hash32 } from '@corral/registry/internal';
+import { hash32 } from '@corral/recipes/internal';
 import { intact, type Source } from './source.js';
 
 /** So many transitions of one group are caught up on after a gap. */

@@ -1,7 +1,7 @@
 import type { Znode } from '@corral/client';
+import { hash32 } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import {
-  hash32,
   healthRecordIn,
   healthWithoutCopies,
   type RegisteredInstance,

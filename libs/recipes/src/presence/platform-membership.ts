@@ -1,11 +1,24 @@
-import { type Client, NodeExistsError, NoNodeError } from '@corral/client';
+import { type Client, NodeExistsError, NoNodeError, type Znode } from '@corral/client';
 import { nodeName } from '@corral/model';
 import type { Logger } from '@corral/primitives';
-import { TreeCache } from '@corral/recipes';
-import { hash32 } from '../hash.js';
-import type { Layout } from '../layout.js';
-import { whileConnected } from '../signals.js';
-import type { PlatformDescription } from './platform-list.js';
+import { hash32 } from '../text-hash.js';
+import { TreeCache } from '../tree-cache/tree-cache.js';
+import { whileConnected } from '../while-connected.js';
+
+/** Platforms of release 263d0b71 and earlier lack this mark. They know no roll calls, and each keeps the leases that name it. */
+const MARK = { knowsRollCalls: true };
+
+export interface PlatformDescription {
+  /** Its host name and HTTP port. */
+  readonly name: string;
+  /** Such as `0.2.0+1a2b3c4d`. */
+  readonly version: string;
+}
+
+interface Layout {
+  /** The znode whose children are the platforms. */
+  readonly platforms: string;
+}
 
 /**
  * Which platforms are alive. Each has an ephemeral, and work is divided among them by rendezvous hashing. The leases, checks and probes of
@@ -25,6 +38,9 @@ export class PlatformMembership {
   #cache: TreeCache | undefined;
   /** Asked for once for each lease and check, so it is sorted once for each change. */
   #living: readonly string[] | undefined;
+  #earlier: readonly string[] | undefined;
+  /** A report can have thousands of leases, and several features read it. */
+  readonly #parsed = new WeakMap<Znode, unknown>();
   readonly #path: string;
   #stopListening = (): void => undefined;
 
@@ -39,6 +55,13 @@ export class PlatformMembership {
   /** The ids of the platforms that are alive, sorted. */
   get living(): readonly string[] {
     return (this.#living ??= this.#cache?.children(this.#layout.platforms) ?? []);
+  }
+
+  /** @internal The ids of the living platforms that run a release without roll calls. */
+  get earlier(): readonly string[] {
+    const isEarlier = (id: string): boolean =>
+      id !== this.id && (this.reportOf(id) as Partial<typeof MARK> | undefined)?.knowsRollCalls !== true;
+    return (this.#earlier ??= this.living.filter(isEarlier));
   }
 
   /** Whether the list of platforms is current and has this one: only then may it take over the work of others. */
@@ -88,7 +111,7 @@ export class PlatformMembership {
     this.#stopListening();
     this.#cache?.close();
     this.#cache = undefined;
-    this.#living = undefined;
+    this.#living = this.#earlier = undefined;
     const removed = this.#client.delete(this.#path).catch((error: unknown) => {
       this.#logger('debug', 'failed to delete platform; it is removed with its session', { cause: String(error) });
     });
@@ -103,7 +126,7 @@ export class PlatformMembership {
   /** Publishes a few JSON fields to the other platforms, beside those that it has reported before. */
   async report(value: object): Promise<void> {
     this.#report = { ...this.#report, ...value };
-    await this.#client.set(this.#path, JSON.stringify({ ...this.description, ...this.#report }));
+    await this.#client.set(this.#path, this.#entry());
   }
 
   /** Calls the listener when a platform's report changes; the function that comes back removes it. */
@@ -114,8 +137,11 @@ export class PlatformMembership {
 
   /** What a platform last reported; `undefined` if nothing readable. */
   reportOf(id: string): unknown {
+    const znode = this.#cache?.get(`${this.#layout.platforms}/${id}`);
+    if (znode === undefined) return undefined;
     try {
-      return JSON.parse(String(this.#cache?.get(`${this.#layout.platforms}/${id}`)?.data));
+      if (!this.#parsed.has(znode)) this.#parsed.set(znode, JSON.parse(String(znode.data)));
+      return this.#parsed.get(znode);
     } catch {
       return undefined;
     }
@@ -129,8 +155,12 @@ export class PlatformMembership {
     };
   }
 
+  #entry(): string {
+    return JSON.stringify({ ...MARK, ...this.description, ...this.#report });
+  }
+
   #tell(): void {
-    this.#living = undefined;
+    this.#living = this.#earlier = undefined;
     for (const listener of [...this.#listeners]) listener();
   }
 
@@ -138,7 +168,7 @@ export class PlatformMembership {
     try {
       for (;;) {
         try {
-          await this.#client.create(this.#path, JSON.stringify(this.description ?? {}), { mode: 'ephemeral' });
+          await this.#client.create(this.#path, this.#entry(), { mode: 'ephemeral' });
           break;
         } catch (error) {
           if (error instanceof NodeExistsError) break;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { hash32, hash64 } from './hash.js';
+import { hash32, hash64 } from './text-hash.js';
 
 describe('the hash of 64 bits', () => {
   it.each(['', 'instance-1', '{"zone":"élevé 😀"}'])('of %j has the halves that revisions are made of', (text) => {

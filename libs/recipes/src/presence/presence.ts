@@ -1,0 +1,247 @@
+import { type Client, type ConnectionState, isConnected, type Timers } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import { LeaseClock } from './lease-clock.js';
+import type { PlatformMembership } from './platform-membership.js';
+import { type RollCallReport, rollCallReportIn } from './roll-call-report.js';
+import { RollCalls } from './roll-calls.js';
+import { WorkingTime } from './working-time.js';
+
+/** How often the leases are checked. A lease ends up to this much late. */
+const TICK_MS = 250;
+/** A platform that is behind with its requests neither asks nor answers for at most this long, because renewals may be among them. */
+const BEHIND_MS_MAX = 60_000;
+
+/** A kind of leases, and what the end of one means. */
+export interface PresenceRole {
+  /** The field of a platform's report that has the roll calls about these leases. */
+  readonly name: string;
+  /** All leases that exist, whichever platform has granted them. */
+  leases(): Iterable<readonly [leaseId: string, ttlMs: number]>;
+  /** Whether `leases` is complete. Until then no time passes, because renewals wait for it. */
+  isLoaded(): boolean;
+  /** Whether requests are waiting for this process, unread. */
+  isBehind(): boolean;
+  /** This platform has begun to time a lease that it has not heard of itself. */
+  onAdopted(leaseId: string): void;
+  /** The time of a lease is over. The role ends it if `isLost` still holds, and then calls `forget`; after a failure, it calls `askAgain`. */
+  onLost(leaseId: string): void;
+  /** Is called several times a second while this platform works, with its working time. */
+  onTick(nowMs: number): void;
+}
+
+export interface PresenceDependencies {
+  readonly client: Client;
+  readonly membership: PlatformMembership;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/**
+ * Tells which processes without a session are present, together with the other platforms. `lease-clock.ts` has the rules.
+ *
+ * Every lease is timed by at least one platform: by those that have heard its process, and by the one that it falls to whenever
+ * a lease appears or a platform leaves. A platform stops timing a lease only when another one has vouched for it.
+ */
+export class Presence {
+  readonly #dependencies: PresenceDependencies;
+  readonly #role: PresenceRole;
+  readonly #clock = new LeaseClock();
+  readonly #time = new WorkingTime();
+  readonly #rollCalls: RollCalls;
+  readonly #stops: (() => void)[] = [];
+  /** The reports of the other platforms that take part. */
+  #others = new Map<string, RollCallReport>();
+  /** The platforms among which leases are divided: the others that take part, and this one. */
+  #participants: readonly string[];
+  /** The platforms that may confirm renewals: the others that take part, and those of releases without roll calls. */
+  #witnesses: ReadonlySet<string> = new Set();
+  /** Whether the others can see that this platform takes part. */
+  #hasJoined = false;
+  #onJoined: (() => void)[] = [];
+  #behindSinceMs: number | undefined;
+  #isStopped = false;
+  #timer: unknown;
+
+  /** Joins the roll calls. The membership must have been started. */
+  constructor(dependencies: PresenceDependencies, role: PresenceRole) {
+    const { client, membership } = (this.#dependencies = dependencies);
+    this.#role = role;
+    this.#participants = [membership.id];
+    this.#rollCalls = new RollCalls(membership.id, this.#clock);
+    this.#stops.push(
+      membership.onChange(() => this.#follow()),
+      membership.onReport(() => this.#follow()),
+      client.onState((state) => this.#connectionChanged(state)),
+    );
+    this.#publish(this.#rollCalls.report);
+    this.#tickLater();
+  }
+
+  /** The working time of this platform. */
+  get nowMs(): number {
+    return this.#time.at(this.#dependencies.timers.nowMs());
+  }
+
+  /** Whether a renewal may be confirmed from memory. Otherwise it must be stored, after which `stored` is called. */
+  mayConfirm(leaseId: string): boolean {
+    return this.#hasJoined && !this.#rollCalls.isDoubted(leaseId);
+  }
+
+  /** Resolves when the other platforms would ask this one before they end a lease, or when it has stopped. */
+  joined(): Promise<void> {
+    if (this.#hasJoined || this.#isStopped) return Promise.resolve();
+    return new Promise((resolve) => this.#onJoined.push(resolve));
+  }
+
+  /** The process has given a sign of life at this platform. */
+  hear(leaseId: string, ttlMs: number): void {
+    this.#clock.hear(leaseId, ttlMs, this.nowMs);
+  }
+
+  /** Some platform has stored a sign of life. An attempt to end the lease fails on that write. */
+  stored(leaseId: string): void {
+    this.#clock.sawRenewal(leaseId, this.nowMs);
+    this.#rollCalls.endDoubt(leaseId);
+  }
+
+  /** A lease has appeared. The platform that has granted it may be gone already. */
+  notice(leaseId: string, ttlMs: number, fromMs = this.nowMs): void {
+    const { membership } = this.#dependencies;
+    if (membership.ownerOf(leaseId, this.#participants) !== membership.id) return;
+    if (this.#clock.adopt(leaseId, ttlMs, fromMs)) this.#role.onAdopted(leaseId);
+  }
+
+  /** The lease has ended, or this platform is not the one to end it. */
+  forget(leaseId: string): void {
+    this.#clock.forget(leaseId);
+    this.#rollCalls.endDoubt(leaseId);
+  }
+
+  /** The ids of the leases that this platform times. */
+  timed(): Iterable<string> {
+    return this.#clock.ids();
+  }
+
+  /** The working time of the last sign of life at this platform. */
+  heardAtMs(leaseId: string): number | undefined {
+    return this.#clock.heardAtMs(leaseId);
+  }
+
+  /** Lets a lease end before its time, unless another platform vouches for it. */
+  cutShort(leaseId: string): void {
+    this.#clock.cutShort(leaseId, this.nowMs);
+  }
+
+  isLost(leaseId: string): boolean {
+    return this.#clock.isLost(leaseId);
+  }
+
+  askAgain(leaseId: string): void {
+    this.#clock.askAgain(leaseId);
+  }
+
+  /** Earlier answers no longer suffice, because a platform has joined, or because `stored` may have been missed. */
+  askAllAgain(): void {
+    this.#clock.askAllAgain();
+    this.#rollCalls.withdraw();
+  }
+
+  /** The other platforms then give every lease its time anew. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#hasJoined = false;
+    this.#dependencies.timers.clearTimeout(this.#timer);
+    for (const stop of this.#stops.splice(0)) stop();
+    for (const resolve of this.#onJoined.splice(0)) resolve();
+    this.#publish(undefined);
+  }
+
+  get #isWorking(): boolean {
+    return isConnected(this.#dependencies.client.state) && this.#role.isLoaded();
+  }
+
+  #tickLater(): void {
+    const { timers } = this.#dependencies;
+    this.#timer = timers.setTimeout(() => {
+      this.#tickLater();
+      this.#time.tick(timers.nowMs(), this.#isWorking);
+      if (!this.#exchange()) return;
+      this.#rollCalls.ask(this.#others.size === 0, this.nowMs);
+      this.#publishNews();
+      for (const leaseId of this.#clock.takeLost(this.nowMs)) this.#role.onLost(leaseId);
+      this.#role.onTick(this.nowMs);
+    }, TICK_MS);
+  }
+
+  /** @returns whether this platform can judge leases now */
+  #exchange(): boolean {
+    const { membership, timers } = this.#dependencies;
+    if (!this.#hasJoined || !membership.isCurrent || !this.#isWorking) return false;
+    this.#behindSinceMs = this.#role.isBehind() ? (this.#behindSinceMs ?? timers.nowMs()) : undefined;
+    if (this.#behindSinceMs !== undefined && timers.nowMs() < this.#behindSinceMs + BEHIND_MS_MAX) return false;
+    this.#rollCalls.exchange(this.#others, this.nowMs);
+    return true;
+  }
+
+  /** Takes in who has come or gone, and what the others have published. */
+  #follow(): void {
+    const { membership } = this.#dependencies;
+    if (!membership.isCurrent) return;
+    const reportOf = (id: string): RollCallReport | undefined =>
+      rollCallReportIn((membership.reportOf(id) as Record<string, unknown> | undefined)?.[this.#role.name]);
+    const before = this.#others;
+    this.#others = new Map();
+    for (const id of membership.living) {
+      const report = id === membership.id ? undefined : reportOf(id);
+      if (report !== undefined) this.#others.set(id, report);
+    }
+    this.#participants = [membership.id, ...this.#others.keys()];
+    const witnesses = new Set([...this.#others.keys(), ...membership.earlier]);
+    const gone = [...this.#witnesses].filter((id) => !witnesses.has(id));
+    this.#witnesses = witnesses;
+    if (gone.length > 0) this.#platformsLeft(gone);
+    // A new platform has not been asked, and confirms any renewal from memory.
+    if ([...this.#others.keys()].some((id) => !before.has(id))) this.askAllAgain();
+    if (!this.#hasJoined && reportOf(membership.id) !== undefined) {
+      this.#hasJoined = true;
+      for (const resolve of this.#onJoined.splice(0)) resolve();
+    }
+    if (this.#exchange()) this.#publishNews();
+  }
+
+  #platformsLeft(ids: readonly string[]): void {
+    const { nowMs } = this;
+    const doubted = new Map(ids.flatMap((id) => [...this.#rollCalls.platformLeft(id)]));
+    this.#clock.platformLeft(nowMs);
+    // A platform stores every renewal of a lease that it has asked about, so the time of such a lease need not start again.
+    const knownForMs = 2 * this.#dependencies.client.sessionTimeoutMs;
+    for (const [leaseId, ttlMs] of this.#role.leases()) {
+      const lastLifeMs = doubted.get(leaseId) ?? -Infinity;
+      this.notice(leaseId, ttlMs, nowMs - lastLifeMs <= ttlMs + knownForMs ? lastLifeMs : nowMs);
+    }
+  }
+
+  #connectionChanged(state: ConnectionState): void {
+    const { client, timers } = this.#dependencies;
+    this.#time.tick(timers.nowMs(), this.#isWorking);
+    if (state === 'lost') this.#hasJoined = false;
+    if (!isConnected(state)) return;
+    this.#clock.reconnected(this.nowMs, client.sessionTimeoutMs);
+    this.#rollCalls.withdraw();
+    // A platform may have come, taken leases over and left again meanwhile.
+    for (const [leaseId, ttlMs] of this.#role.leases()) this.notice(leaseId, ttlMs);
+  }
+
+  #publishNews(): void {
+    const report = this.#rollCalls.takeReport();
+    if (report !== undefined) this.#publish(report);
+  }
+
+  /** The membership writes the last report again with each connection, so a failed write needs no retry here. */
+  #publish(report: RollCallReport | undefined): void {
+    const { logger, membership } = this.#dependencies;
+    membership.report({ [this.#role.name]: report }).catch((error: unknown) => {
+      logger('debug', 'failed to publish a roll call', { cause: String(error) });
+    });
+  }
+}

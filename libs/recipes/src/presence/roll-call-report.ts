@@ -1,0 +1,47 @@
+/** What a platform publishes about roll calls, in its entry in the list of platforms. Pure. */
+import type { Absence } from './lease-clock.js';
+
+export interface Question {
+  /** Each question of a platform has a higher number than its last one. */
+  readonly number: number;
+  readonly absences: readonly Absence[];
+}
+
+export interface Answer {
+  /** The number of the question. */
+  readonly number: number;
+  /** In Base64, one bit for each lease of the question. It is set if the platform has heard that process later. */
+  readonly heard: string;
+}
+
+export interface RollCallReport {
+  readonly question?: Question | undefined;
+  /** The last answer to each other platform, by its id. */
+  readonly answers: Readonly<Record<string, Answer | undefined>>;
+}
+
+export function answerTo({ absences, number }: Question, isHeard: (absence: Absence) => boolean): Answer {
+  const bits = Buffer.alloc(Math.ceil(absences.length / 8));
+  absences.forEach((absence, index) => {
+    if (isHeard(absence)) bits[index >> 3]! |= 1 << (index & 7);
+  });
+  return { number, heard: bits.toString('base64') };
+}
+
+/** The ids of the leases that an answer vouches for. */
+export function heardIn({ absences }: Question, { heard }: Answer): string[] {
+  const bits = Buffer.from(heard, 'base64');
+  return absences.filter((_, index) => ((bits[index >> 3] ?? 0) >> (index & 7)) & 1).map(([leaseId]) => leaseId);
+}
+
+/** `undefined` if the platform takes no part in these roll calls, or if someone has damaged its entry. */
+export function rollCallReportIn(value: unknown): RollCallReport | undefined {
+  const { answers, question } = Object(value) as Partial<RollCallReport>;
+  if (typeof answers !== 'object' || answers === null) return undefined;
+  const isAbsence = (each: unknown): boolean =>
+    Array.isArray(each) && typeof each[0] === 'string' && typeof each[1] === 'number';
+  const isQuestion =
+    question === undefined || (Array.isArray(question?.absences) && question.absences.every(isAbsence));
+  const areAnswers = Object.values(answers).every((answer) => typeof answer?.heard === 'string');
+  return isQuestion && areAnswers ? { question, answers } : undefined;
+}

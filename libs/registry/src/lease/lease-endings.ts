@@ -1,0 +1,111 @@
+import { type Presence, REVOKED_GRACE_MS } from '@corral/recipes/internal';
+import type { LeaseParts, LeaseRecords } from './lease-records.js';
+import type { ListedLeases } from './listed-leases.js';
+
+export interface EndingParts extends LeaseParts {
+  readonly presence: Presence;
+  readonly listed: ListedLeases;
+  readonly records: LeaseRecords;
+  /** The owners whose tokens are revoked. It is the same set until they change. */
+  revokedOwners(): ReadonlySet<string>;
+  /** Runs a task that no caller waits for, and repeats it until it succeeds. */
+  later(leaseId: string, task: () => Promise<unknown>): void;
+}
+
+interface Drain {
+  readonly graceMs: number;
+  /** In working time. It is infinite while the end is being written. */
+  endsAtMs: number;
+}
+
+/** The three ways in which a lease ends without a goodbye: its process is lost, the grace of its drain is over, or its token was revoked. */
+export class LeaseEndings {
+  readonly #parts: EndingParts;
+  /** By lease. Every platform times every drain, from when it has first seen it. */
+  readonly #drains = new Map<string, Drain>();
+  #revoked: { readonly owners: ReadonlySet<string>; readonly sinceMs: number };
+  /** By lease, oldest first: since when it may belong to a revoked token without this platform having heard another token renew it. */
+  readonly #suspects = new Map<string, number>();
+
+  constructor(parts: EndingParts) {
+    this.#parts = parts;
+    this.#revoked = { owners: parts.revokedOwners(), sinceMs: -1 };
+  }
+
+  /** Only a lost process may still be alive, so only its instance is kept by self-preservation. */
+  async endLost(leaseId: string): Promise<void> {
+    const { listed, presence, records, registry, writes } = this.#parts;
+    if (!presence.isLost(leaseId)) return;
+    const stored = await (listed.get(leaseId) === undefined ? records.repair(leaseId) : records.read(leaseId));
+    // Events come before replies, so a renewal that was stored before this version has been seen.
+    if (!presence.isLost(leaseId)) return;
+    // A platform of an earlier release hears renewals that it does not tell, and ends the leases that it keeps by itself.
+    if (stored === undefined || registry.membership.earlier.includes(stored.record.keeper))
+      return presence.forget(leaseId);
+    const isRevoked = this.#isRevoked(leaseId, stored.record.owner);
+    const outcome = await writes.end(leaseId, stored.record, stored.version, isRevoked, isRevoked);
+    if (outcome === 'changed') presence.askAgain(leaseId);
+    else presence.forget(leaseId);
+  }
+
+  /** Only the record says whether a drain ends the lease, so it is read for an instance that is not `UP`. */
+  lookForDrain(leaseId: string): void {
+    const { later, listed, presence, records } = this.#parts;
+    if ((listed.get(leaseId)?.status ?? 'UP') === 'UP') return void this.#drains.delete(leaseId);
+    later(leaseId, async () => {
+      const graceMs = (await records.read(leaseId))?.record.drainGraceMs;
+      if (graceMs === undefined) this.#drains.delete(leaseId);
+      else if (graceMs !== this.#drains.get(leaseId)?.graceMs)
+        this.#drains.set(leaseId, { graceMs, endsAtMs: presence.nowMs + graceMs });
+    });
+  }
+
+  /** The lease of a revoked token ends early, unless a process whose token was rotated renews it with the new one. */
+  suspect(leaseId: string): void {
+    if (this.#revoked.owners.size === 0) return;
+    this.#suspects.delete(leaseId);
+    this.#suspects.set(leaseId, this.#parts.presence.nowMs);
+  }
+
+  tick(nowMs: number): void {
+    const { later, presence } = this.#parts;
+    for (const [leaseId, drain] of this.#drains) {
+      if (nowMs < drain.endsAtMs) continue;
+      drain.endsAtMs = Infinity;
+      later(leaseId, () => this.#endDrained(leaseId, drain));
+    }
+    const owners = this.#parts.revokedOwners();
+    if (owners !== this.#revoked.owners) {
+      this.#revoked = { owners, sinceMs: nowMs };
+      this.#suspects.clear();
+      for (const leaseId of presence.timed()) this.suspect(leaseId);
+    }
+    for (const [leaseId, sinceMs] of this.#suspects) {
+      if (nowMs < sinceMs + REVOKED_GRACE_MS) break;
+      this.#suspects.delete(leaseId);
+      if (!this.#isRenewedSinceRevocation(leaseId)) later(leaseId, () => this.#cutShortIfRevoked(leaseId));
+    }
+  }
+
+  async #endDrained(leaseId: string, drain: Drain): Promise<void> {
+    const { records, writes } = this.#parts;
+    const stored = await records.find(leaseId);
+    if (this.#drains.get(leaseId) !== drain) return;
+    const isOver = stored?.record.drainGraceMs === drain.graceMs;
+    if (isOver && (await writes.end(leaseId, stored.record, stored.version, true)) === 'changed') drain.endsAtMs = 0;
+    else this.#drains.delete(leaseId);
+  }
+
+  async #cutShortIfRevoked(leaseId: string): Promise<void> {
+    const { presence, records } = this.#parts;
+    if (this.#isRevoked(leaseId, (await records.read(leaseId))?.record.owner)) presence.cutShort(leaseId);
+  }
+
+  #isRevoked(leaseId: string, owner: string | undefined): boolean {
+    return owner !== undefined && this.#revoked.owners.has(owner) && !this.#isRenewedSinceRevocation(leaseId);
+  }
+
+  #isRenewedSinceRevocation(leaseId: string): boolean {
+    return (this.#parts.presence.heardAtMs(leaseId) ?? -Infinity) > this.#revoked.sinceMs;
+  }
+}

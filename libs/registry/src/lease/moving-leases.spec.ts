@@ -1,0 +1,242 @@
+import { describe, expect, it, jest } from '@jest/globals';
+import { OpCode } from '@corral/model';
+import { RegistryStage } from '../registry-stage.fake.js';
+import { kill, LEASES, listAsEarlierPlatform, type Platform, platformOn } from './platforms.fake.js';
+
+const TTL_MS = 12_000;
+const BEAT_MS = TTL_MS / 3;
+
+/** A stage that counts the requests of all clients, apart from their pings. */
+class CountingStage extends RegistryStage {
+  readonly requests: OpCode[];
+
+  constructor() {
+    const requests: OpCode[] = [];
+    super({ memberCount: 1, onRequest: (type) => void (type === OpCode.ping || requests.push(type)) });
+    this.requests = requests;
+  }
+
+  async grant({ leases }: Platform, count: number, ttlMs = TTL_MS, owner?: string): Promise<string[]> {
+    const one = (index: number) =>
+      leases.grant({ service: `web-${index % 2}`, id: `i${index}`, address: '127.0.0.1', port: 80 }, ttlMs, { owner });
+    const granted = await this.result(Promise.all(Array.from({ length: count }, (_, index) => one(index))));
+    return granted.map(({ leaseId }) => leaseId);
+  }
+
+  /** Renews the leases so many times, at the platform that `at` chooses for each round. */
+  async beat(leaseIds: readonly string[], count: number, at: (round: number) => Platform, everyMs = BEAT_MS) {
+    for (let round = 0; round < count; round += 1) {
+      await this.ensemble.pass(everyMs);
+      await this.result(Promise.all(leaseIds.map((leaseId) => at(round).leases.renew(leaseId))));
+    }
+  }
+
+  async running({ client }: Platform): Promise<number> {
+    return (await this.result(client.children(LEASES))).length;
+  }
+}
+
+describe('clients that move to another platform', () => {
+  it.each(['dies', 'stops', 'stays'])(
+    'cost less than a twentieth of a request each if their first one %s',
+    async (how) => {
+      const stage = new CountingStage();
+      const [first, second, third] = [await platformOn(stage), await platformOn(stage), await platformOn(stage)];
+      const leaseIds = await stage.grant(first, 600);
+      await stage.beat(leaseIds, 4, () => first);
+      stage.requests.length = 0;
+      if (how === 'dies') kill(stage, first);
+      if (how === 'stops') await stage.result(first.leases.stop());
+      await stage.beat(leaseIds, 6, () => second);
+      expect(stage.requests.length).toBeLessThanOrEqual(how === 'stays' ? 60 : 30);
+      expect(await stage.running(third)).toBe(600);
+      await stage.ensemble.pass(TTL_MS + 1000);
+      expect(await stage.running(third)).toBe(0);
+    },
+  );
+
+  it('cost nothing once they have settled', async () => {
+    const stage = new CountingStage();
+    const [first, second] = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await stage.grant(first, 10);
+    await stage.beat(leaseIds, 5, () => second);
+    stage.requests.length = 0;
+    await stage.beat(leaseIds, 9, () => second);
+    expect(stage.requests).toEqual([]);
+  });
+
+  it.each([BEAT_MS, TTL_MS - 500])('keep their lease if they alternate every %i ms', async (everyMs) => {
+    const stage = new CountingStage();
+    const platforms = [await platformOn(stage), await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await stage.grant(platforms[0]!, 10);
+    await stage.beat(leaseIds, 12, (round) => platforms[(round % 5) % 3]!, everyMs);
+    expect(await stage.running(platforms[0]!)).toBe(10);
+  });
+
+  it('keep a lease that was in doubt, at the cost of one write', async () => {
+    const stage = new CountingStage();
+    const [first, second] = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await stage.grant(first, 1);
+    await stage.beat(leaseIds, 4, () => first);
+    await stage.beat(leaseIds, 1, () => second, TTL_MS - 500);
+    await stage.beat(leaseIds, 6, () => second);
+    expect((await stage.result(first.client.get(`${LEASES}/${leaseIds[0]}`))).stat.version).toBe(1);
+  });
+
+  it('keep their lease at a platform that has joined after the roll call', async () => {
+    const stage = new CountingStage();
+    const [first] = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await stage.grant(first, 8);
+    await stage.beat(leaseIds, 4, () => first);
+    await stage.ensemble.pass(TTL_MS - 2000);
+    const late = await platformOn(stage);
+    await stage.beat(leaseIds, 6, () => late, 1000);
+    expect(await stage.running(first)).toBe(8);
+  });
+
+  it('keep their lease while their heartbeats wait at a platform that is behind', async () => {
+    const stage = new CountingStage();
+    let isBehind = false;
+    const [first, second] = [await platformOn(stage), await platformOn(stage, { isAccepting: () => isBehind })];
+    await stage.grant(first, 8);
+    isBehind = true;
+    await stage.ensemble.pass(50_000);
+    expect(await stage.running(first)).toBe(8);
+    await stage.ensemble.pass(25_000);
+    expect(await stage.running(second)).toBe(0);
+  });
+});
+
+describe('a dead instance', () => {
+  it.each([0, 2, 4, 6, 8, 10])('leaves within twice its TTL if a platform vanishes %i s after it', async (seconds) => {
+    for (const victim of [0, 1]) {
+      const stage = new CountingStage();
+      const platforms = [await platformOn(stage), await platformOn(stage)];
+      await stage.beat(await stage.grant(platforms[0]!, 8), 4, () => platforms[0]!);
+      await stage.ensemble.pass(seconds * 1000);
+      stage.ensemble.cut(platforms[victim]!.client);
+      await stage.ensemble.pass(2 * TTL_MS - seconds * 1000);
+      expect(await stage.running(platforms[1 - victim]!)).toBe(0);
+    }
+  });
+
+  it('leaves although a platform keeps crashing', async () => {
+    const stage = new CountingStage();
+    const steady = await platformOn(stage);
+    await stage.grant(steady, 8);
+    for (let count = 0; count < 6; count += 1) {
+      const crashing = await platformOn(stage);
+      await stage.ensemble.pass(1000);
+      stage.ensemble.cut(crashing.client);
+      await stage.ensemble.pass(5000);
+    }
+    expect(await stage.running(steady)).toBe(0);
+  });
+
+  it('is ended with a few hundred others at a time', async () => {
+    const stage = new CountingStage();
+    const platform = await platformOn(stage);
+    await stage.grant(platform, 600);
+    const multi = platform.client.multi.bind(platform.client);
+    let [underWay, peak] = [0, 0];
+    jest.spyOn(platform.client, 'multi').mockImplementation((...args) => {
+      peak = Math.max(peak, (underWay += 1));
+      return multi(...args).finally(() => (underWay -= 1));
+    });
+    await stage.ensemble.pass(TTL_MS + 1000);
+    expect([await stage.running(platform), peak]).toEqual([0, 256]);
+  });
+});
+
+describe('the lease of a revoked token', () => {
+  const HOUR_MS = 3_600_000;
+
+  it.each([
+    ['ends early', false],
+    ['stays if another token renews it at another platform', true],
+  ])('%s', async (_name, isRenewed) => {
+    const stage = new CountingStage();
+    const revocations = { names: new Set<string>() };
+    const [first, second] = [await platformOn(stage, { revocations }), await platformOn(stage, { revocations })];
+    const leaseIds = await stage.grant(first, 8, HOUR_MS, 'leaked');
+    await stage.ensemble.pass(1000);
+    revocations.names = new Set(['leaked']);
+    await stage.beat(isRenewed ? leaseIds : [], 1, () => second, 20_000);
+    expect(await stage.running(first)).toBe(8);
+    await stage.ensemble.pass(7000);
+    expect(await stage.running(first)).toBe(isRenewed ? 8 : 0);
+  });
+});
+
+describe('beside a platform of release 263d0b71', () => {
+  async function keptByEarlierPlatform(ttlMs: number) {
+    const stage = new CountingStage();
+    const [platform, earlier] = [await platformOn(stage), await stage.actor()];
+    const leaseIds = await stage.grant(platform, 1, ttlMs);
+    await listAsEarlierPlatform(stage, earlier.client);
+    const path = `${LEASES}/${leaseIds[0]}`;
+    const read = async () => {
+      const { data, stat } = await stage.result(platform.client.get(path));
+      return { ...(JSON.parse(String(data)) as { keeper: string }), writes: stat.version - 1 };
+    };
+    await stage.result(earlier.client.set(path, JSON.stringify({ ...(await read()), keeper: 'earlier' })));
+    return { earlier, leaseIds, platform, read, stage };
+  }
+
+  it('a lease that it keeps is left to it, and gets its full time when it dies', async () => {
+    const { earlier, platform, stage } = await keptByEarlierPlatform(TTL_MS);
+    await stage.ensemble.pass(3 * TTL_MS);
+    kill(stage, earlier);
+    await stage.ensemble.pass(TTL_MS - 500);
+    expect(await stage.running(platform)).toBe(1);
+    await stage.ensemble.pass(1500);
+    expect(await stage.running(platform)).toBe(0);
+  });
+
+  it('a renewal takes the lease from it with one write', async () => {
+    const { leaseIds, platform, read, stage } = await keptByEarlierPlatform(TTL_MS);
+    await stage.beat(leaseIds, 6, () => platform);
+    expect(await read()).toMatchObject({ keeper: platform.registry.membership.id, writes: 1 });
+  });
+
+  it('every renewal is written if the lease is shorter than a session', async () => {
+    const { leaseIds, platform, read, stage } = await keptByEarlierPlatform(3000);
+    await stage.beat(leaseIds, 6, () => platform, 1000);
+    expect(await read()).toMatchObject({ keeper: 'earlier', writes: 6 });
+  });
+});
+
+describe('a platform', () => {
+  it('stays stopped although renewals were waiting', async () => {
+    const stage = new CountingStage();
+    const [first, second] = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await stage.grant(first, 300);
+    await listAsEarlierPlatform(stage, first.client);
+    const renewals = Promise.allSettled(leaseIds.map((leaseId) => second.leases.renew(leaseId)));
+    await stage.result(second.leases.stop());
+    await stage.result(renewals);
+    await stage.ensemble.pass(1000);
+    expect(first.registry.membership.living).not.toContain(second.registry.membership.id);
+  });
+
+  it('does not list all leases when a service appears', async () => {
+    const stage = new CountingStage();
+    const platform = await platformOn(stage);
+    await stage.ensemble.pass(1000);
+    const children = jest.spyOn(platform.client, 'children');
+    await stage.grant(platform, 3);
+    await stage.ensemble.pass(1000);
+    expect(children.mock.calls.filter(([path]) => path === LEASES)).toEqual([]);
+  });
+
+  it('deregisters an instance in one write', async () => {
+    const stage = new CountingStage();
+    const platform = await platformOn(stage);
+    const leaseIds = await stage.grant(platform, 3);
+    await stage.result(platform.leases.revoke(leaseIds[0]!));
+    const lastZxid = async (): Promise<number> => (await stage.result(platform.client.get(LEASES))).stat.pzxid;
+    const before = await lastZxid();
+    await stage.result(platform.leases.revoke(leaseIds[2]!));
+    expect(await lastZxid()).toBe(before + 1);
+  });
+});

@@ -1,0 +1,27 @@
+import type { Client } from '@corral/client';
+import type { Actor, RegistryStage } from '../registry-stage.fake.js';
+import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
+
+export const LEASES = '/corral/registry/leases';
+
+export interface Platform extends Actor {
+  readonly leases: LeaseKeeper;
+}
+
+export async function platformOn(stage: RegistryStage, options: LeaseKeeperOptions = {}): Promise<Platform> {
+  const actor = await stage.actor();
+  const leases = new LeaseKeeper(actor.client, actor.registry, { timers: stage.ensemble.timers, ...options });
+  await stage.result(leases.loaded());
+  return { ...actor, leases };
+}
+
+export function kill({ ensemble }: RegistryStage, { client }: Actor): void {
+  ensemble.cut(client);
+  ensemble.expire(client);
+}
+
+/** Lists a client as a platform of release 263d0b71, under the id `earlier`. */
+export async function listAsEarlierPlatform(stage: RegistryStage, client: Client): Promise<void> {
+  await stage.result(client.create('/corral/registry/platforms/earlier', '{}', { mode: 'ephemeral' }));
+  await stage.ensemble.settle();
+}
