@@ -130,13 +130,13 @@ describe('a lease', () => {
     await stage.done(processes[1]!.leases.renew(lease));
   });
 
-  it('has its full time again when its end falls into a stall of the processes', async () => {
+  it('does not lose the time for which the processes were stalled', async () => {
     await acquired();
     const next = await waits();
-    await stage.ensemble.pass(TTL_MS + 900);
-    // A longer stall would break the connections, which restarts every lease anyway.
-    stage.ensemble.stall(1_200);
     await stage.ensemble.pass(TTL_MS);
+    // A longer stall would break the connections, which stops the time anyway.
+    stage.ensemble.stall(1_200);
+    await stage.ensemble.pass(250);
     expect(next).toEqual({});
     await stage.ensemble.pass(LATE_MS_MAX);
     expect(next.value?.isHeld).toBe(true);

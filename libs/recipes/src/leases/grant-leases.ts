@@ -4,6 +4,8 @@ import { nodeName } from '@corral/model';
 import { newerRecordError, type Logger, silentLogger } from '@corral/primitives';
 import type { Grant } from '../grant/grant.js';
 import { HeldGrant } from '../grant/held-grant.js';
+import { LeaseClock } from '../presence/lease-clock.js';
+import { WorkingTime } from '../presence/working-time.js';
 import type { TreeChange } from '../tree-cache/cached-tree.js';
 import { TreeCache } from '../tree-cache/tree-cache.js';
 import {
@@ -18,9 +20,6 @@ import { LeaseWrites, ORPHANED_MS } from './lease-writes.js';
 
 /** A lease is kept so much longer than its holder was told, for the time that the reply takes to the holder. */
 const REPLY_MS_MAX = 1_000;
-/** A timer that is so late shows that this process was stopped. Renewals may have waited for it. */
-const STALL_MS = 1_000;
-const POSTPONED_MS_MAX = 60_000;
 
 /** A revoked owner's lease lasts so long, in which a holder whose token was rotated renews it with the new one. */
 export const REVOKED_GRACE_MS = 25_000;
@@ -58,10 +57,6 @@ interface KnownLease {
   touchedAtMs: number;
   /** What it has written there, if that was more than the `id`. */
   holder?: HolderData | undefined;
-  deadline: unknown;
-  /** Its remaining time when it was last counted, and since when that runs. It stands still during an outage. */
-  leftMs: number;
-  runningSinceMs: number | undefined;
 }
 
 /**
@@ -75,7 +70,9 @@ export class GrantLeases {
   readonly #client: Client;
   readonly #root: string;
   readonly #logger: Logger;
-  readonly #isBehind: () => boolean;
+  readonly #clock = new LeaseClock();
+  /** It ticks only while there are leases, so that an idle process has no timer. */
+  readonly #time: WorkingTime;
   readonly #writes: LeaseWrites;
   readonly #known = new Map<string, KnownLease>();
   #expiredCount = 0;
@@ -92,7 +89,8 @@ export class GrantLeases {
     this.#client = client;
     this.#root = root;
     this.#logger = logger;
-    this.#isBehind = isBehind;
+    const isWorking = (): boolean => this.#cache?.state === 'current';
+    this.#time = new WorkingTime({ timers: this.#timers, isWorking, isBehind, onTick: () => this.#endLost() });
     this.#writes = new LeaseWrites(client, root);
   }
 
@@ -110,11 +108,12 @@ export class GrantLeases {
   start(): void {
     if (this.#cache !== undefined) return;
     this.#cache = new TreeCache(this.#client, this.#root, { maxDepth: 1, keepsData: false, logger: this.#logger });
+    if (this.#known.size > 0) this.#time.start();
     this.#cache.onChange((change) => {
       this.#changed(change);
     });
     this.#cache.onState(() => {
-      this.#pauseOrResumeAll();
+      this.#cacheChanged();
     });
   }
 
@@ -123,8 +122,7 @@ export class GrantLeases {
     this.#cache?.close();
     this.#cache = undefined;
     this.#timers.clearTimeout(this.#revocationTimer);
-    for (const { deadline } of this.#known.values()) this.#timers.clearTimeout(deadline);
-    this.#known.clear();
+    for (const leaseId of this.#known.keys()) this.#forget(leaseId);
   }
 
   /** Has a lease hold what the grant holds. The grant ends in any case. @throws GrantLostError, TooManyLeasesError */
@@ -205,16 +203,12 @@ export class GrantLeases {
     const revoked = [...this.#known].filter(([, { record }]) => record.owner !== undefined && owners.has(record.owner));
     const outcomes = await Promise.allSettled(
       revoked.map(async ([leaseId, lease]) => {
-        await this.#writes.revoke(leaseId, lease.record, lease.version, Math.ceil(this.#leftMs(lease)));
+        const leftMs = Math.max(REPLY_MS_MAX, this.#clock.leftMs(leaseId, this.#time.nowMs));
+        await this.#writes.revoke(leaseId, lease.record, lease.version, Math.ceil(leftMs));
         this.#logger('info', 'ended lease of a revoked token', { path: lease.record.fence.path });
       }),
     );
     return outcomes.every(({ status }) => status === 'fulfilled');
-  }
-
-  #leftMs({ leftMs, runningSinceMs }: KnownLease): number {
-    const passedMs = runningSinceMs === undefined ? 0 : this.#timers.nowMs() - runningSinceMs;
-    return Math.max(REPLY_MS_MAX, leftMs - passedMs);
   }
 
   get #timers(): Client['lifetime']['timers'] {
@@ -242,30 +236,26 @@ export class GrantLeases {
   #learn(leaseId: string, record: LeaseRecord, version: number, isOwn: boolean): KnownLease {
     let known = this.#known.get(leaseId);
     if (known === undefined) {
-      known = {
-        record,
-        version: -1,
-        isOwn,
-        touchedAtMs: -Infinity,
-        deadline: undefined,
-        leftMs: 0,
-        runningSinceMs: undefined,
-      };
+      known = { record, version: -1, isOwn, touchedAtMs: -Infinity };
       this.#known.set(leaseId, known);
     }
     known.isOwn ||= isOwn;
     if (version > known.version) {
       known.version = version;
       known.record = record;
-      this.#restart(leaseId, known);
+      // A renewal may have changed the time to live.
+      this.#clock.forget(leaseId);
+      this.#clock.adopt(leaseId, record.ttlMs + REPLY_MS_MAX, this.#time.nowMs);
+      if (this.#cache !== undefined) this.#time.start();
     }
     return known;
   }
 
   #forget(leaseId: string): KnownLease | undefined {
     const lease = this.#known.get(leaseId);
-    this.#timers.clearTimeout(lease?.deadline);
     this.#known.delete(leaseId);
+    this.#clock.forget(leaseId);
+    if (this.#known.size === 0) this.#time.stop();
     return lease;
   }
 
@@ -285,31 +275,21 @@ export class GrantLeases {
     );
   }
 
-  /** While the ensemble is away, no lease can be renewed, and none ends. Afterwards each has what it had left, so that elections do not keep it forever. */
-  #pauseOrResumeAll(): void {
-    const isCurrent = this.#cache?.state === 'current';
-    for (const [leaseId, lease] of this.#known) {
-      if (isCurrent && this.#cache?.get(this.#writes.recordPath(leaseId)) === undefined) this.#forget(leaseId);
-      else this.#restart(leaseId, lease, this.#leftMs(lease));
+  /** While the ensemble is unreachable, no lease can be renewed, and none ends. Afterwards each has the time that it had left. */
+  #cacheChanged(): void {
+    this.#time.update();
+    if (this.#cache?.state !== 'current') return;
+    for (const leaseId of this.#known.keys()) {
+      if (this.#cache.get(this.#writes.recordPath(leaseId)) === undefined) this.#forget(leaseId);
     }
   }
 
-  #restart(leaseId: string, lease: KnownLease, delayMs = lease.record.ttlMs + REPLY_MS_MAX): void {
-    const timers = this.#timers;
-    timers.clearTimeout(lease.deadline);
-    lease.leftMs = delayMs;
-    lease.runningSinceMs = this.#cache?.state === 'current' ? timers.nowMs() : undefined;
-    if (lease.runningSinceMs === undefined) return;
-    const dueAtMs = timers.nowMs() + delayMs;
-    lease.deadline = timers.setTimeout(() => {
-      if (timers.nowMs() > dueAtMs + STALL_MS) this.#restart(leaseId, lease);
-      else this.#endUnlessBehind(leaseId, lease, dueAtMs + POSTPONED_MS_MAX);
-    }, delayMs);
-  }
-
-  #endUnlessBehind(leaseId: string, lease: KnownLease, latestMs: number): void {
-    if (!this.#isBehind() || this.#timers.nowMs() >= latestMs) void this.#end(leaseId, lease);
-    else lease.deadline = this.#timers.setTimeout(() => this.#endUnlessBehind(leaseId, lease, latestMs), STALL_MS);
+  /** Every renewal of these leases is stored, so no other process needs to be asked. */
+  #endLost(): void {
+    const { isRunning, nowMs, patienceMs } = this.#time;
+    if (!isRunning) return;
+    this.#clock.settleAlone(nowMs, patienceMs);
+    for (const leaseId of this.#clock.takeLost(nowMs, patienceMs)) void this.#end(leaseId, this.#known.get(leaseId)!);
   }
 
   async #end(leaseId: string, lease: KnownLease): Promise<void> {
@@ -322,7 +302,7 @@ export class GrantLeases {
       // It was renewed: the cache will tell.
       if (error instanceof BadVersionError) return;
       this.#logger('warn', 'failed to end lease, will retry', { path, cause: String(error) });
-      if (this.#known.get(leaseId) === lease) this.#restart(leaseId, lease);
+      this.#clock.sawRenewal(leaseId, this.#time.nowMs);
     }
   }
 }

@@ -85,6 +85,12 @@ export class LeaseClock {
     if (lease !== undefined) lease.fromMs = Math.min(lease.fromMs, nowMs - lease.ttlMs);
   }
 
+  /** The time that a lease has left, which is negative once it is over. */
+  leftMs(leaseId: string, nowMs: number): number {
+    const lease = this.#leases.get(leaseId);
+    return lease === undefined ? 0 : lease.fromMs + lease.ttlMs - nowMs;
+  }
+
   heardAtMs(leaseId: string): number | undefined {
     return this.#leases.get(leaseId)?.heardAtMs;
   }
@@ -99,16 +105,16 @@ export class LeaseClock {
    * Begins a roll call. A lease is named from half of its time on, so that it need not start again if a platform dies in the second half.
    * @returns the leases to ask about
    */
-  ask(nowMs: number, limits: RollCallLimits): Absence[] {
+  ask(nowMs: number, patienceMs: number, limits: RollCallLimits): Absence[] {
     const absences: Absence[] = [];
     let earlyLeft = limits.earlyAbsencesMax;
     for (const [leaseId, lease] of this.#leases) {
       const { fromMs, longestGapMs = Infinity, stage, ttlMs } = lease;
-      const silenceMs = nowMs - fromMs;
+      const silenceMs = nowMs - patienceMs - fromMs;
       if (stage !== 'running' || silenceMs < ttlMs / 2) continue;
       if (silenceMs < ttlMs && (silenceMs < GAPS_BEFORE_ASKING * longestGapMs || (earlyLeft -= 1) < 0)) continue;
       lease.stage = 'asked';
-      if (absences.push([leaseId, Math.round(silenceMs)]) === limits.absencesMax) break;
+      if (absences.push([leaseId, Math.round(nowMs - fromMs)]) === limits.absencesMax) break;
     }
     return absences;
   }
@@ -128,11 +134,18 @@ export class LeaseClock {
     }
   }
 
+  /** Replaces a roll call where no other platform can have a later sign of life: this one is alone, or every renewal is stored. */
+  settleAlone(nowMs: number, patienceMs: number): Absence[] {
+    const absences = this.ask(nowMs, patienceMs, { absencesMax: Infinity, earlyAbsencesMax: 0 });
+    this.settle(absences, 0);
+    return absences;
+  }
+
   /** The leases whose time has run out since the last call. */
-  takeLost(nowMs: number): string[] {
+  takeLost(nowMs: number, patienceMs: number): string[] {
     const lost: string[] = [];
     for (const [leaseId, lease] of this.#leases) {
-      if (lease.stage !== 'silent' || nowMs - lease.fromMs < lease.ttlMs) continue;
+      if (lease.stage !== 'silent' || nowMs - lease.fromMs < lease.ttlMs + patienceMs) continue;
       lease.stage = 'lost';
       lost.push(leaseId);
     }

@@ -6,11 +6,6 @@ import { type RollCallReport, rollCallReportIn } from './roll-call-report.js';
 import { RollCalls } from './roll-calls.js';
 import { WorkingTime } from './working-time.js';
 
-/** How often the leases are checked. A lease ends up to this much late. */
-const TICK_MS = 250;
-/** A platform that is behind with its requests neither asks nor answers for at most this long, because renewals may be among them. */
-const BEHIND_MS_MAX = 60_000;
-
 /** A kind of leases, and what the end of one means. */
 export interface PresenceRole {
   /** The field of a platform's report that has the roll calls about these leases. */
@@ -46,7 +41,7 @@ export class Presence {
   readonly #dependencies: PresenceDependencies;
   readonly #role: PresenceRole;
   readonly #clock = new LeaseClock();
-  readonly #time = new WorkingTime();
+  readonly #time: WorkingTime;
   readonly #rollCalls: RollCalls;
   readonly #stops: (() => void)[] = [];
   /** The reports of the other platforms that take part. */
@@ -58,28 +53,32 @@ export class Presence {
   /** Whether the others can see that this platform takes part. */
   #hasJoined = false;
   #onJoined: (() => void)[] = [];
-  #behindSinceMs: number | undefined;
   #isStopped = false;
-  #timer: unknown;
 
   /** Joins the roll calls. The membership must have been started. */
   constructor(dependencies: PresenceDependencies, role: PresenceRole) {
-    const { client, membership } = (this.#dependencies = dependencies);
+    const { client, membership, timers } = (this.#dependencies = dependencies);
     this.#role = role;
     this.#participants = [membership.id];
     this.#rollCalls = new RollCalls(membership.id, this.#clock);
+    this.#time = new WorkingTime({
+      timers,
+      isWorking: () => isConnected(client.state) && role.isLoaded(),
+      isBehind: () => role.isBehind(),
+      onTick: () => this.#tick(),
+    });
     this.#stops.push(
       membership.onChange(() => this.#follow()),
       membership.onReport(() => this.#follow()),
       client.onState((state) => this.#connectionChanged(state)),
     );
     this.#publish(this.#rollCalls.report);
-    this.#tickLater();
+    this.#time.start();
   }
 
   /** The working time of this platform. */
   get nowMs(): number {
-    return this.#time.at(this.#dependencies.timers.nowMs());
+    return this.#time.nowMs;
   }
 
   /** Whether a renewal may be confirmed from memory. Otherwise it must be stored, after which `stored` is called. */
@@ -150,36 +149,25 @@ export class Presence {
   stop(): void {
     this.#isStopped = true;
     this.#hasJoined = false;
-    this.#dependencies.timers.clearTimeout(this.#timer);
+    this.#time.stop();
     for (const stop of this.#stops.splice(0)) stop();
     for (const resolve of this.#onJoined.splice(0)) resolve();
     this.#publish(undefined);
   }
 
-  get #isWorking(): boolean {
-    return isConnected(this.#dependencies.client.state) && this.#role.isLoaded();
-  }
-
-  #tickLater(): void {
-    const { timers } = this.#dependencies;
-    this.#timer = timers.setTimeout(() => {
-      this.#tickLater();
-      this.#time.tick(timers.nowMs(), this.#isWorking);
-      if (!this.#exchange()) return;
-      this.#rollCalls.ask(this.#others.size === 0, this.nowMs);
-      this.#publishNews();
-      for (const leaseId of this.#clock.takeLost(this.nowMs)) this.#role.onLost(leaseId);
-      this.#role.onTick(this.nowMs);
-    }, TICK_MS);
+  #tick(): void {
+    if (!this.#exchange()) return;
+    const { nowMs, patienceMs } = this.#time;
+    this.#rollCalls.ask(this.#others.size === 0, nowMs, patienceMs);
+    this.#publishNews();
+    for (const leaseId of this.#clock.takeLost(nowMs, patienceMs)) this.#role.onLost(leaseId);
+    this.#role.onTick(nowMs);
   }
 
   /** @returns whether this platform can judge leases now */
   #exchange(): boolean {
-    const { membership, timers } = this.#dependencies;
-    if (!this.#hasJoined || !membership.isCurrent || !this.#isWorking) return false;
-    this.#behindSinceMs = this.#role.isBehind() ? (this.#behindSinceMs ?? timers.nowMs()) : undefined;
-    if (this.#behindSinceMs !== undefined && timers.nowMs() < this.#behindSinceMs + BEHIND_MS_MAX) return false;
-    this.#rollCalls.exchange(this.#others, this.nowMs);
+    if (!this.#hasJoined || !this.#dependencies.membership.isCurrent || !this.#time.isRunning) return false;
+    this.#rollCalls.exchange(this.#others, this.nowMs, this.#time.patienceMs);
     return true;
   }
 
@@ -222,11 +210,10 @@ export class Presence {
   }
 
   #connectionChanged(state: ConnectionState): void {
-    const { client, timers } = this.#dependencies;
-    this.#time.tick(timers.nowMs(), this.#isWorking);
+    this.#time.update();
     if (state === 'lost') this.#hasJoined = false;
     if (!isConnected(state)) return;
-    this.#clock.reconnected(this.nowMs, client.sessionTimeoutMs);
+    this.#clock.reconnected(this.nowMs, this.#dependencies.client.sessionTimeoutMs);
     this.#rollCalls.withdraw();
     // A platform may have come, taken leases over and left again meanwhile.
     for (const [leaseId, ttlMs] of this.#role.leases()) this.notice(leaseId, ttlMs);

@@ -1,10 +1,7 @@
 /** One platform's part in the roll calls of all platforms. Pure: it gets their reports, and says what to publish. */
 import { largeFleet } from './large-fleet.js';
-import type { LeaseClock, RollCallLimits } from './lease-clock.js';
+import type { LeaseClock } from './lease-clock.js';
 import { type Answer, answerTo, heardIn, type Question, type RollCallReport } from './roll-call-report.js';
-
-/** With nobody to ask, a question has no size, and an early one has no use. */
-const LIMITS_WHEN_ALONE: RollCallLimits = { absencesMax: Infinity, earlyAbsencesMax: 0 };
 
 /** The last question of a platform, and the leases that it may be about to end. */
 interface Asker {
@@ -21,6 +18,8 @@ export class RollCalls {
   /** By platform, including this one. */
   readonly #askers = new Map<string, Asker>();
   readonly #answers = new Map<string, Answer>();
+  /** By platform: since when it has been waiting for an answer of this one. */
+  readonly #waitingSinceMs = new Map<string, number>();
   /** The own question that is still open. */
   #open: { readonly question: Question; readonly askedAtMs: number } | undefined;
   #questionCount = 0;
@@ -59,6 +58,7 @@ export class RollCalls {
     const doubted = this.#askers.get(id)?.doubted;
     this.#askers.delete(id);
     this.#answers.delete(id);
+    this.#waitingSinceMs.delete(id);
     return doubted ?? new Map();
   }
 
@@ -69,9 +69,12 @@ export class RollCalls {
   }
 
   /** Answers new questions, and takes in new answers. `others` are the reports of all other platforms that take part. */
-  exchange(others: ReadonlyMap<string, RollCallReport>, nowMs: number): void {
+  exchange(others: ReadonlyMap<string, RollCallReport>, nowMs: number, patienceMs: number): void {
     for (const [id, { question }] of others) {
       if (question === undefined || question.number === this.#answers.get(id)?.number) continue;
+      if (!this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, nowMs);
+      if (nowMs < this.#waitingSinceMs.get(id)! + patienceMs) continue;
+      this.#waitingSinceMs.delete(id);
       const answer = answerTo(question, (absence) => this.#clock.vouchesFor(absence, nowMs));
       this.#answers.set(id, answer);
       this.#hasNews = true;
@@ -89,13 +92,15 @@ export class RollCalls {
   }
 
   /** Begins the next roll call if one is due. A platform that is alone asks nobody, and publishes nothing. */
-  ask(isAlone: boolean, nowMs: number): void {
+  ask(isAlone: boolean, nowMs: number, patienceMs: number): void {
     if (this.#open !== undefined) return;
-    const absences = this.#clock.ask(nowMs, isAlone ? LIMITS_WHEN_ALONE : largeFleet);
+    const absences = isAlone
+      ? this.#clock.settleAlone(nowMs, patienceMs)
+      : this.#clock.ask(nowMs, patienceMs, largeFleet);
     if (absences.length === 0) return;
     const question = { number: (this.#questionCount += 1), absences };
     this.#note(this.#id, question, nowMs);
-    if (isAlone) return this.#clock.settle(absences, 0);
+    if (isAlone) return;
     this.#open = { question, askedAtMs: nowMs };
     this.#hasNews = true;
   }

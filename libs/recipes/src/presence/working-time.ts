@@ -1,19 +1,67 @@
+import type { Timers } from '@corral/client';
+
+/** How often leases are checked. A lease ends up to this much late. */
+const TICK_MS = 250;
 /** A tick that is later than this shows that the process was stopped. Renewals may have waited for it, so that time does not count. */
-const STEP_MS_MAX = 500;
+const STEP_MS_MAX = 2 * TICK_MS;
+/** A platform that is behind with its requests waits this much longer before it judges a lease, because renewals may be among them. */
+const PATIENCE_MS_WHILE_BEHIND = 60_000;
 
-/** The time in which a platform could hear renewals. It stands still during outages and stalls, so that no lease pays for those. Pure. */
+export interface WorkingTimeOptions {
+  readonly timers: Timers;
+  /** Whether renewals can be received and stored. */
+  isWorking(): boolean;
+  /** Whether requests are waiting for this process, unread. */
+  isBehind(): boolean;
+  onTick(): void;
+}
+
+/** The time in which a platform could hear renewals. It stands still during outages and stalls, so that no lease pays for those. */
 export class WorkingTime {
+  readonly #options: WorkingTimeOptions;
   #workedMs = 0;
-  /** The monotonic time of the last tick; `undefined` while the time stands still. */
-  #tickedAtMs: number | undefined;
+  /** The monotonic time up to which `#workedMs` counts; `undefined` while the time stands still. */
+  #countedAtMs: number | undefined;
+  #timer: unknown;
 
-  at(monotonicMs: number): number {
-    return this.#workedMs + Math.min(monotonicMs - (this.#tickedAtMs ?? monotonicMs), STEP_MS_MAX);
+  constructor(options: WorkingTimeOptions) {
+    this.#options = options;
   }
 
-  /** Must be called several times a second, and whenever `isWorking` changes. */
-  tick(monotonicMs: number, isWorking: boolean): void {
-    this.#workedMs = this.at(monotonicMs);
-    this.#tickedAtMs = isWorking ? monotonicMs : undefined;
+  get nowMs(): number {
+    const monotonicMs = this.#options.timers.nowMs();
+    return this.#workedMs + Math.min(monotonicMs - (this.#countedAtMs ?? monotonicMs), STEP_MS_MAX);
+  }
+
+  /** How long a judgement must be overdue before it is made. */
+  get patienceMs(): number {
+    return this.#options.isBehind() ? PATIENCE_MS_WHILE_BEHIND : 0;
+  }
+
+  get isRunning(): boolean {
+    return this.#timer !== undefined && this.#options.isWorking();
+  }
+
+  /** Starting again is no error. */
+  start(): void {
+    if (this.#timer !== undefined) return;
+    this.#timer = this.#options.timers.setTimeout(() => {
+      this.#timer = undefined;
+      this.start();
+      this.#options.onTick();
+    }, TICK_MS);
+    this.update();
+  }
+
+  stop(): void {
+    this.#options.timers.clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.update();
+  }
+
+  /** Must be called when the answer of `isWorking` changes. */
+  update(): void {
+    this.#workedMs = this.nowMs;
+    this.#countedAtMs = this.isRunning ? this.#options.timers.nowMs() : undefined;
   }
 }
