@@ -1,6 +1,6 @@
-import { ErrorCode, OpCode, Perms } from '@corral/model';
+import { childPath, ErrorCode, OpCode, Perms } from '@corral/model';
 import type { RecordReader, RecordWriter } from '@corral/wire';
-import { readMultiReadRequest, writeMultiEnd, writeMultiHeader } from '@corral/wire';
+import { asksForChildrenStats, readMultiReadRequest, writeMultiEnd, writeMultiHeader } from '@corral/wire';
 import {
   type DeliverEvent,
   hasOpenAcl,
@@ -64,7 +64,10 @@ export const answerExists: ReadHandler = (context, connection, reader, writer) =
   return ErrorCode.ok;
 };
 
-/** getChildren, and getChildren2, which adds the stat. */
+/** More stats than this would hold up the member's other clients. The client then reads the children themselves, a few at a time. */
+const CHILDREN_STATS_MAX = 20_000;
+
+/** getChildren, and getChildren2, which adds the stat, and those of the children for a client that asks for them. */
 const childrenAnswer =
   (withStat: boolean): ReadHandler =>
   (context, connection, reader, writer) => {
@@ -75,8 +78,17 @@ const childrenAnswer =
     if (record === undefined) return ErrorCode.noNode;
     if (isForbidden(context, connection, record, Perms.read)) return ErrorCode.noAuth;
     if (watch) context.tree.childWatches.add(path, connection, WatchMode.oneShot);
-    writer.writeStrings(context.tree.childNames(path));
-    if (withStat) writeStatOf(writer, record);
+    const names = context.tree.childNames(path);
+    writer.writeStrings(names);
+    if (!withStat) return ErrorCode.ok;
+    writeStatOf(writer, record);
+    if (!asksForChildrenStats(reader) || names.length > CHILDREN_STATS_MAX) return ErrorCode.ok;
+    for (const name of names) {
+      const child = context.tree.get(childPath(path, name));
+      const isShown = child !== undefined && !isForbidden(context, connection, child, Perms.read);
+      writer.writeBool(isShown);
+      if (isShown) writeStatOf(writer, child);
+    }
     return ErrorCode.ok;
   };
 

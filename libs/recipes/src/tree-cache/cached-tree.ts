@@ -1,6 +1,6 @@
 import type { Znode } from '@corral/client';
 import { unpooled } from '@corral/client/internal';
-import { nodeName, parentPath } from '@corral/model';
+import { nodeName, parentPath, type Stat } from '@corral/model';
 
 /** What happened to one znode of a cached tree. */
 export type TreeChange =
@@ -28,6 +28,13 @@ export class CachedTree {
 
   get(path: string): Znode | undefined {
     return this.#nodes.get(path);
+  }
+
+  /** Whether a znode with this stat has no children, and is kept exactly as it is. The time tells it from one of a rebuilt ensemble. */
+  isUnchangedLeaf(path: string, stat: Stat | undefined): boolean {
+    const kept = this.#nodes.get(path)?.stat;
+    if (kept === undefined || stat?.numChildren !== 0 || this.names(path).size > 0) return false;
+    return (['mzxid', 'mtimeMs', 'aversion', 'cversion'] as const).every((field) => kept[field] === stat[field]);
   }
 
   /** The names of the children that are known, in no order. */

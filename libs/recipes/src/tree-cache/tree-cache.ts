@@ -11,10 +11,11 @@ import {
   type Watcher,
   type Znode,
 } from '@corral/client';
-import { checkClient, checkOptionNames, withinTimeout } from '@corral/client/internal';
-import { childPath, isSameOrBelow } from '@corral/model';
+import { checkClient, checkOptionNames, readChildrenStats, withinTimeout } from '@corral/client/internal';
+import { childPath, isSameOrBelow, type Stat } from '@corral/model';
 import { type Logger, type Zxid, ZXID_ZERO } from '@corral/primitives';
 import { AccessChecks } from './access-checks.js';
+import { BatchedReads } from './batched-reads.js';
 import { CachedTree, depthBelow, type TreeChange } from './cached-tree.js';
 import { ReadBudget } from './read-budget.js';
 import { ReadQueue } from './read-queue.js';
@@ -26,7 +27,7 @@ export type TreeCacheState = 'filling' | 'current' | 'stale' | 'closed';
 
 /**
  * A copy of a subtree, kept current by one recursive watch; by one-shot watches on every znode, from servers before 3.6. While no server
- * is reachable it keeps what it knows, and says that it is stale; afterwards it reads everything again and reports what has changed.
+ * is reachable it keeps what it knows, and says that it is stale; afterwards it compares all znodes again, and reports what has changed.
  *
  * Of a znode's stat, what counts its children is as old as the last reading of its data; `children` is always current.
  *
@@ -51,6 +52,7 @@ export class TreeCache {
   readonly #maxDepth: number;
   readonly #logger: Logger;
   readonly #tree: CachedTree;
+  readonly #batches: BatchedReads;
   readonly #listeners = new Set<(change: TreeChange) => void>();
   readonly #stateListeners = new Set<(state: TreeCacheState) => void>();
   readonly #end = new AbortController();
@@ -72,6 +74,7 @@ export class TreeCache {
     const { keepsData, logger = () => undefined, maxDepth = Infinity } = checkOptionNames(options, TREE_CACHE_OPTIONS);
     const events = checkClient(client).watchEvents(root, { recursive: true, signal: this.#end.signal });
     this.#client = client;
+    this.#batches = new BatchedReads(client);
     this.#reads = this.#newReads();
     this.root = root;
     this.#maxDepth = maxDepth;
@@ -283,7 +286,7 @@ export class TreeCache {
     const list = this.#deep.has(path) ? await this.#readChildren(path, node) : undefined;
     return () => {
       this.#put(path, node);
-      if (list !== undefined) this.#compareChildren(path, new Set(list));
+      if (list !== undefined) this.#compareChildren(path, list);
     };
   }
 
@@ -297,7 +300,8 @@ export class TreeCache {
   }
 
   async #readData(path: string): Promise<Znode | undefined> {
-    if (!this.#isOneShot) return this.#client.getOrUndefined(path);
+    if (!this.#isOneShot)
+      return this.#state === 'current' ? this.#client.getOrUndefined(path) : this.#batches.get(path);
     for (;;) {
       const found = await this.#client.existsWithWatch(path, this.#watcher);
       if (found === undefined) return undefined;
@@ -307,9 +311,15 @@ export class TreeCache {
     }
   }
 
-  async #readChildren(path: string, { stat }: Znode): Promise<readonly string[]> {
-    if (this.#isOneShot) return (await this.#client.childrenWithWatch(path, this.#watcher)).children;
-    return stat.numChildren === 0 ? [] : this.#client.children(path);
+  /** The names of the children. If some are kept from before, each comes with its stat where the server can send that. */
+  async #readChildren(path: string, { stat }: Znode): Promise<Map<string, Stat | undefined>> {
+    const withoutStats = (names: readonly string[]): Map<string, undefined> =>
+      new Map(names.map((name) => [name, undefined]));
+    if (this.#isOneShot) return withoutStats((await this.#client.childrenWithWatch(path, this.#watcher)).children);
+    if (stat.numChildren === 0) return new Map();
+    if (this.#tree.names(path).size === 0) return withoutStats(await this.#client.children(path));
+    const { children, stats } = await readChildrenStats(this.#client, path);
+    return new Map(children.map((name, index) => [name, stats[index]]));
   }
 
   readonly #watcher: Watcher = ({ path, type, zxid }) => {
@@ -318,15 +328,17 @@ export class TreeCache {
     if (type === 'deleted' && path === this.root) this.#reads.ask(path);
   };
 
-  /** Children that are not in the list are gone; those that are have to be read. Those that are watched by themselves only once. */
-  #compareChildren(path: string, list: ReadonlySet<string>): void {
+  /** Children that are not in the list are gone; the others are read unless they are known to be unchanged. */
+  #compareChildren(path: string, list: ReadonlyMap<string, Stat | undefined>): void {
     if (!this.#isOneShot) this.#deep.delete(path);
     for (const name of [...this.#tree.names(path)]) {
       if (!list.has(name)) this.#emit(this.#tree.remove(childPath(path, name)));
     }
-    for (const name of list) {
+    for (const [name, stat] of list) {
       const child = childPath(path, name);
-      if (!this.#isOneShot || this.#tree.get(child) === undefined) this.#readDeep(child);
+      // A znode that is watched by itself tells of its own changes.
+      const isKnown = this.#isOneShot ? this.#tree.get(child) !== undefined : this.#tree.isUnchangedLeaf(child, stat);
+      if (!isKnown) this.#readDeep(child);
     }
   }
 

@@ -46,3 +46,4 @@ export * from './path-request.js';
 export * from './path-watch-request.js';
 export * from './stat-response.js';
 export * from './survey.js';
+export * from './children-stats.js';
