@@ -131,13 +131,13 @@ describe('the registry under faults', () => {
       expect(await shown('id')).toEqual([]);
     });
 
-    it('gets only half of its time from the platform that takes it over', async () => {
+    it('ends on time although its platform stops shortly before', async () => {
       await die();
       await two.stage.sleep(TTL_MS - 2000);
       await two.stage.wait(two.platforms[0].stop());
-      await two.stage.sleep(TTL_MS / 2 - 2000);
+      await two.stage.sleep(1000);
       expect(await shown('id')).toEqual(['a']);
-      await two.stage.sleep(3000);
+      await two.stage.sleep(2000);
       expect(await shown('id')).toEqual([]);
     });
 

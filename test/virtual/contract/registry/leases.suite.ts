@@ -65,8 +65,8 @@ describe('the lease of an instance', () => {
 
   it('is renewed without a write', async () => {
     await register(two.apis[0]);
-    // Until the timeline has the registration.
-    await two.stage.sleep(2000);
+    // The other platform may ask once who hears the new instance.
+    await keepAlive(two.apis[0], 2 * TTL_MS);
     const before = await two.stage.everythingAtRest();
     await keepAlive(two.apis[0], 2 * TTL_MS);
     expect(await two.stage.everything('/')).toEqual(before);

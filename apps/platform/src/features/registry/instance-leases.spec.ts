@@ -65,6 +65,7 @@ describe('a heartbeat', () => {
     const batch = [{ service: 'web', id: 'a' }];
     while (service.leases.listedLeaseId(batch[0]!) === undefined) await new Promise((resolve) => setImmediate(resolve));
     const renew = jest.spyOn(service.leases, 'renew');
+    jest.spyOn(service.leases, 'renewAllHeld').mockReturnValueOnce(batch);
     const deadline = new AbortController();
     jest.spyOn(Ensemble.prototype, 'deadline').mockReturnValueOnce(deadline.signal);
     jest.spyOn(service.leases, 'loaded').mockImplementationOnce(async () => deadline.abort(new Error('too late')));
