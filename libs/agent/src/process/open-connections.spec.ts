@@ -15,12 +15,18 @@ it('counts the open sockets of a listener, and not those of another address or p
       row('1B00007F:1F90', '00000000:0000', '0A'),
       row('1B00007F:1F90', '0900007F:C000', '01'),
       row(`${mapped}1B00007F:1F90`, `${mapped}0A00007F:C000`, '01'),
+      // This client has ended its side, and waits for the answer.
+      row('1B00007F:1F90', '0E00007F:C004', '08'),
       row('1B00007F:1F90', '0B00007F:C001', '06'),
       row('1C00007F:1F90', '0C00007F:C002', '01'),
       row('1B00007F:1F91', '0D00007F:C003', '01'),
     ].join('\n'),
   );
-  expect(connectionsOf(sockets.slice(0, 1), sockets).map(({ peer }) => peer)).toEqual(['127.0.0.9', '127.0.0.10']);
+  expect(connectionsOf(sockets.slice(0, 1), sockets).map(({ peer }) => peer)).toEqual([
+    '127.0.0.9',
+    '127.0.0.10',
+    '127.0.0.14',
+  ]);
 });
 
 (process.platform === 'linux' ? describe : describe.skip)('on Linux', () => {

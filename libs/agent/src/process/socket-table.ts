@@ -12,11 +12,16 @@ export interface SocketEntry {
   readonly inode: string;
 }
 
-/** The kernel's states ESTABLISHED, SYN_RECV, FIN_WAIT1 (the peer has not received everything yet) and LISTEN. */
+/**
+ * The kernel's states ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and LISTEN. In CLOSE_WAIT, the peer has ended its side and may
+ * be waiting for the answer. In FIN_WAIT1 and LAST_ACK, it has not received everything yet.
+ */
 const STATES: Readonly<Record<string, SocketEntry['state']>> = {
   '01': 'open',
   '03': 'open',
   '04': 'open',
+  '08': 'open',
+  '09': 'open',
   '0A': 'listening',
 };
 const ANY_ADDRESS: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
