@@ -18,6 +18,19 @@ describe('callers that cannot confirm a drain', () => {
     ]);
   });
 
+  it('raise the alert if they look up a service that has no instance any more', async () => {
+    const metrics = async () =>
+      (
+        await two.stage.cluster.fetch(`${two.platforms[1].url}/metrics`, { headers: { authorization: 'Bearer admin' } })
+      ).text();
+    const unserved = async () =>
+      Number(/^corral_platform_services_unserved (\d+)$/m.exec(await two.stage.wait(metrics()))?.[1]);
+    const before = await unserved();
+    await askDns(two.platforms[1], 'shop-gone.service.corral', 'A');
+    await two.stage.sleep(100);
+    expect(await unserved()).toBe(before + 1);
+  });
+
   it("keep the last instance with a tag that Consul's clients ask for", async () => {
     const tagged = '/v1/registry/services/shop-Search';
     const mayStop = async () =>

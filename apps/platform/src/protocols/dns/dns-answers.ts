@@ -140,7 +140,11 @@ export class DnsAnswers {
       if (isConsulParent(labels, datacenter)) return { answers: [] };
     }
     const subject = subjectOf(labels, (lowerCaseName) => this.#serviceNames?.get(lowerCaseName));
-    return (await this.#records(subject, type, options)) ?? this.#parent(labels);
+    const records = (await this.#records(subject, type, options)) ?? (await this.#parent(labels));
+    // A service without instances no longer exists, but the alert about its callers must go on.
+    if (records === undefined && subject.kind === 'unknown' && labels.at(-1) === 'service')
+      this.#sources.callers.sawLookupOfMissing(labels.at(-2)!);
+    return records;
   }
 
   /** `undefined`: there is no such name. */
@@ -187,6 +191,7 @@ export class DnsAnswers {
       const instances = chooseInstances(state?.instances.values() ?? [], subject, this.#random, registry.region);
       // A client can ask for any filter, so only one that has found something is remembered.
       if (state?.instances.size) this.#sawRead(subject.service, instances.length > 0 ? subject : undefined);
+      else this.#sources.callers.sawLookupOfMissing(subject.service);
       if (type === 'SRV') return serviceRecords(instances, subject.portName, options);
       if (subject.portName !== undefined) return { answers: [] };
       const addresses = instances.map(({ address }) => address);

@@ -112,6 +112,12 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     else known.untilMs = Math.max(known.untilMs, untilMs);
   }
 
+  /** A DNS client has asked for a service without instances. Anyone can ask for any name, which must leave room for the real services. */
+  sawLookupOfMissing(service: string): void {
+    if (this.#services.size < SERVICES_MAX / 2 || this.#services.has(service))
+      this.sawRead(service, 'dns', 'DNS clients');
+  }
+
   /** A client that `sawRead` has listed has read only a part of the instances. */
   sawFilter(service: string, name: string, selector: InstanceSelector, forMs = READ_MS): void {
     const [usage] = usageOf(name, selector);
