@@ -3,8 +3,11 @@ import type { Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
 import type { HostClock } from '@corral/client/internal';
 
-/** Callers that follow the registry have moved on by then, so closing the connection rarely crosses a new request. */
-const IDLE_MS = 2000;
+/**
+ * A request that crosses the close of its connection fails. Node.js closes idle connections after this time by default, so most clients
+ * stop using them earlier.
+ */
+const IDLE_MS = 6000;
 const SWEEP_MS = 250;
 
 interface Connection {
@@ -38,8 +41,6 @@ export class HttpConnections {
   }
 
   attach(server: HttpServer): void {
-    // An HTTP/2 server has sessions instead, which only its clients end.
-    if ('updateSettings' in server) return;
     server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => {
       this.#open.set(socket, { responses: new Set(), idle: undefined });
       socket.once('close', () => this.#open.delete(socket));

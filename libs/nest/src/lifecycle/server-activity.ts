@@ -3,11 +3,13 @@ import type { InstanceActivity } from '@corral/registry';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
 import { Client } from '@corral/client';
 import { Inject, Injectable } from '@nestjs/common';
-import type { Server } from '@nestjs/microservices';
+import { type Server, Transport } from '@nestjs/microservices';
 import { HttpConnections } from './http-connections.js';
 import { InProgress } from './in-progress.js';
 import { trackMessages } from './track-requests.js';
 
+/** The callers of the other transports connect to a broker, not to the instance. */
+const LISTENING_TRANSPORTS: readonly unknown[] = [Transport.TCP, Transport.GRPC];
 /** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
 const CHECKED_PATHS_MAX = 16;
 
@@ -27,6 +29,7 @@ export class ServerActivity {
   /** The paths that Corral's checks have asked for. */
   readonly #checkedPaths = new Set<string | undefined>();
   readonly #connections: HttpConnections;
+  #hasUncountedConnections = false;
 
   constructor(@Inject(Client) client: Client) {
     this.#connections = new HttpConnections(client.lifetime.host.clock);
@@ -38,12 +41,15 @@ export class ServerActivity {
   }
 
   attachHttp(server: HttpServer): void {
-    this.#connections.attach(server);
+    // An HTTP/2 server has sessions instead, which only its clients end.
+    if ('updateSettings' in server) this.#hasUncountedConnections = true;
+    else this.#connections.attach(server);
     server.prependListener('request', (request, response) => response.once('close', this.#begin(request, response)));
   }
 
   /** Must be called before the handlers are added. */
   attachTransport(server: Server): void {
+    if (LISTENING_TRANSPORTS.includes(server.transportId)) this.#hasUncountedConnections = true;
     trackMessages(server, this.requests);
   }
 
@@ -52,6 +58,7 @@ export class ServerActivity {
     return {
       calls: this.requests.size + this.#eventSources.size + upgraded.length,
       connections: plain.length + upgraded.length,
+      hasUncountedConnections: this.#hasUncountedConnections,
       peers: [...upgraded, ...plain].flatMap(({ remoteAddress }) => remoteAddress?.replace(/^::ffff:/, '') ?? []),
     };
   }

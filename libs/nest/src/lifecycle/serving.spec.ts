@@ -7,6 +7,7 @@ import { Registry } from '@corral/registry';
 import { changeAvailability } from '@corral/registry/internal';
 import { Controller, Get, type INestApplication, Module, Post, ServiceUnavailableException, Sse } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { Transport } from '@nestjs/microservices';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request, type Server } from 'node:http';
@@ -76,11 +77,11 @@ afterEach(async () => {
   ensemble.stopAutomatic();
 });
 
-async function start(uses: CorralUses = {}, isWarm = true): Promise<void> {
+async function start(uses: CorralUses = {}, isWarm = true, adapter = new FastifyAdapter()): Promise<void> {
   const registerService = { name: 'pricing', id: 'a', drainGraceMs: 0, leaveTimeoutMs: 100, ...uses.registerService };
   @Module({ imports: [CorralModule.forRoot({ client, ...uses, registerService })], controllers: [Pages] })
   class Root {}
-  app = await NestFactory.create(Root, new FastifyAdapter(), { logger: false, abortOnError: false });
+  app = await NestFactory.create(Root, adapter, { logger: false, abortOnError: false });
   app.get(Pages).isWarm = isWarm;
   await app.listen(0, '127.0.0.1');
 }
@@ -199,6 +200,19 @@ it('reports calls and WebSockets while it is drained, and ends connections betwe
   await until(async () => (await listed())?.drain?.activity === 'idle');
   expect((await listed())?.status).toBe('DRAINING');
 }, 20_000);
+
+it.each(['HTTP/2', 'a TCP microservice'])(
+  'does not claim to be idle with %s, whose connections it cannot count',
+  async (server) => {
+    await start({}, true, new FastifyAdapter(server === 'HTTP/2' ? ({ http2: true } as never) : undefined));
+    if (server !== 'HTTP/2') app.connectMicroservice({ transport: Transport.TCP, options: { port: 0 } });
+    await app.get(ServiceRegistrar).whenRegistered;
+    await setStatus('DRAINING');
+    await until(async () => (await listed())?.drain?.activity !== 'unknown');
+    expect((await listed())?.drain?.activity).toBeUndefined();
+  },
+  20_000,
+);
 
 it('runs the hook that ends an endless stream without waiting for shutdownTimeoutMs', async () => {
   await start({ shutdownStreamTimeoutMs: 50, shutdownTimeoutMs: 600_000 });

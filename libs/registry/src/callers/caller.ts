@@ -72,6 +72,8 @@ export interface InstanceActivity {
   readonly calls?: number | undefined;
   /** The open connections of its callers. */
   readonly connections: number;
+  /** Set if `connections` lacks those of some server. An evacuation then cannot rule out that a TCP proxy still uses the instance. */
+  readonly hasUncountedConnections?: boolean | undefined;
   /** The addresses of those callers, so that a drain can name who keeps it from finishing. */
   readonly peers?: readonly string[] | undefined;
 }

@@ -59,13 +59,14 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
     await pause(timers, reported === undefined ? RETRY_MS : SAMPLE_MS, signal);
     const isUp = registration.instance.status === 'UP';
     const found: InstanceDrain = isUp ? { activity: 'unknown' } : drainOf(activity());
-    idleCount = found.activity === 'idle' ? idleCount + 1 : 0;
+    const isQuiet = (found.activity ?? 'idle') === 'idle';
+    idleCount = isQuiet ? idleCount + 1 : 0;
     reportAge += 1;
     const isNews =
       reported === undefined ||
       found.activity !== reported.activity ||
       (found.detail !== reported.detail && reportAge >= DETAIL_SAMPLES_MIN);
-    if (isNews && (found.activity !== 'idle' || idleCount >= IDLE_SAMPLES_MIN)) {
+    if (isNews && (!isQuiet || idleCount >= IDLE_SAMPLES_MIN)) {
       const drain: InstanceDrain = { ...(minMs !== undefined && { minMs }), ...found };
       reportAge = 0;
       reported = await registration.update({ drain }, { signal }).then(
@@ -80,5 +81,6 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
 function drainOf(activity: InstanceActivity | undefined): InstanceDrain {
   if (activity === undefined) return {};
   const detail = describeActivity(activity, true)?.slice(0, limits.reasonLengthMax);
-  return detail === undefined ? { activity: 'idle' } : { activity: 'busy', detail };
+  if (detail !== undefined) return { activity: 'busy', detail };
+  return activity.hasUncountedConnections === true ? {} : { activity: 'idle' };
 }
