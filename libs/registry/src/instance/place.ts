@@ -12,12 +12,21 @@ export interface Located {
 /** One or more hosts, by their names and addresses. */
 export class Place {
   readonly #names: ReadonlySet<string>;
+  readonly #unsharedAddresses: ReadonlySet<string | undefined>;
 
-  constructor(names: Iterable<string>) {
+  /**
+   * `unsharedAddresses` are among the names, but may be those of pods, which pass to other hosts. They do not place a process that names
+   * another host.
+   */
+  constructor(names: Iterable<string>, unsharedAddresses: Iterable<string> = []) {
     this.#names = new Set(names);
+    this.#unsharedAddresses = new Set(unsharedAddresses);
   }
 
-  readonly has = ({ address, host }: Located): boolean => this.isNamed(host) || this.isNamed(hostIn(address));
+  readonly has = ({ address, host }: Located): boolean => {
+    const at = hostIn(address);
+    return this.isNamed(host) || (this.isNamed(at) && (host === undefined || !this.#unsharedAddresses.has(at)));
+  };
 
   /** `web-7` also stands for `web-7.example.com`. */
   readonly isNamed = (name: string | undefined): boolean =>

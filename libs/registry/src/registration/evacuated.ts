@@ -6,8 +6,9 @@ import type { Layout } from '../layout.js';
 
 /** The host whose instances the record of an evacuation keeps DRAINING; `undefined` in its other phases. */
 export function drainedPlaceIn(data: Buffer | undefined): Place | undefined {
-  const { names, phase } = (data && objectIn(data)) ?? {};
-  return phase === 'draining' && Array.isArray(names) ? new Place(names.map(String)) : undefined;
+  const { names, phase, unsharedAddresses } = (data && objectIn(data)) ?? {};
+  if (phase !== 'draining' || !Array.isArray(names)) return undefined;
+  return new Place(names.map(String), Array.isArray(unsharedAddresses) ? unsharedAddresses.map(String) : []);
 }
 
 /** Whether an evacuation drains the instance, by the name of its host or by its address. */

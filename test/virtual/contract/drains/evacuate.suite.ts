@@ -191,6 +191,7 @@ export function evacuateSuite(stage: CliStage): void {
       expect(await evacuate('a')).toEqual(saying(1, `foreign names no host, and might be on ${scene.host('a')}`));
       expect(await scene.statuses()).toBe('a UP, b UP, foreign UP');
       expect(await evacuate('a', '--force')).toEqual(saying(0, 'forced although'));
+      expect(await evacuate('a', '--timeout 2s')).toEqual(saying(1, 'foreign names no host'));
       await stage.result(unplaced.leave());
       await stage.pass(2000);
       expect(await stage.run(via, `timeline --host ${scene.host('a')} --kind operator`)).toEqual(

@@ -1,8 +1,9 @@
 /** What may be on a host although no step of its evacuation moves it. Pure. */
+import { isServing, type ServiceInstance } from '@corral/registry';
 import { hostIn, LOCAL_NAMES } from '@corral/registry/internal';
 import { isIP } from 'node:net';
 import type { Fleet } from './fleet.js';
-import { claimedAddresses, hasKnownAddress } from './place.js';
+import { claimedAddresses, hasKnownAddress, reportedHosts } from './place.js';
 import { idsOf, isMemberAt, type PlannedStep, quorumOf } from './plan.js';
 import type { Scope } from './scope.js';
 
@@ -17,6 +18,15 @@ export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
     if (role.host !== undefined || here.has(role)) return false;
     const address = hostIn(role.address);
     return address === undefined || LOCAL_NAMES.has(address) || (!isAddressKnown && !claimed.has(address));
+  };
+  const otherHosts = reportedHosts(fleet);
+  /** Any DNS name can be an alias of the host. That is worth a refusal only if the service has nothing to serve from anywhere else. */
+  const mayBeAnAlias = (instance: ServiceInstance, all: readonly ServiceInstance[]): boolean => {
+    const { address, host, serviceType } = instance;
+    // An operator registers a static instance for something outside of the fleet.
+    if (host !== undefined || serviceType === 'PERMANENT' || isIP(address) !== 0 || here.has(instance)) return false;
+    if (claimed.has(address) || otherHosts.isNamed(address)) return false;
+    return all.every((each) => each.address === address || !isServing(each) || scope.isLeaving(each));
   };
   const doubt = (
     kind: PlannedStep['kind'],
@@ -44,7 +54,7 @@ export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
       doubt(
         'service',
         name,
-        instances.filter((each) => each.status === 'UP' && mayBeHere(each)),
+        instances.filter((each) => each.status === 'UP' && (mayBeHere(each) || mayBeAnAlias(each, instances))),
       ),
     ),
     ...doubt('ensemble', 'members', doubtfulMembers(fleet, scope, { claimed, isAddressKnown })),

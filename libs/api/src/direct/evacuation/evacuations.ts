@@ -3,7 +3,6 @@ import { linkSignals } from '@corral/client/internal';
 import { type Grant, Mutex } from '@corral/recipes';
 import { appendEvent, compareAndSet } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
-import { Place } from '@corral/registry/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { EvacuateDto, HostRef } from '../../contract/hosts/hosts.js';
 import type { Evacuation, EvacuationList } from '../../contract/hosts/responses.js';
@@ -15,10 +14,10 @@ import { readFleet } from './fleet.js';
 import { hasHistory } from './host-history.js';
 import { Moves } from './moves.js';
 import { checkedSteps, type Look, withConfirmations } from './observe.js';
-import { namesOf } from './place.js';
+import { learnNames } from './place.js';
 import type { PlannedStep } from './plan.js';
 import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
-import { scopeOf } from './scope.js';
+import { placeOf, scopeOf } from './scope.js';
 
 const isBlocked = ({ steps }: Look): boolean => steps.some(({ state }) => state === 'blocked');
 
@@ -77,7 +76,7 @@ export class Evacuations {
       if (await this.#finishUndo(host, held)) return;
       const stored = recordOf(host, await this.#records.read(held));
       const found = await this.#look(host, held);
-      if (!isDeepStrictEqual(found.record.names, stored?.names)) await this.#records.update(found.record, held);
+      if (JSON.stringify(found.record) !== JSON.stringify(stored)) await this.#records.update(found.record, held);
       const look = await this.#advance(withoutDeniedHandover(found), held);
       if (look.record.completedAtMs === undefined) await this.#judge(look, held);
     });
@@ -127,19 +126,24 @@ export class Evacuations {
     const seen = await this.#readFleet(call);
     const known = recordOf(host, stored);
     const givenNames = [...new Set([...(known?.givenNames ?? []), ...addresses])];
-    const names = namesOf([host, ...givenNames], known?.names ?? [], seen.fleet);
+    const learned = learnNames([host, ...givenNames], known, seen.fleet);
+    const { names } = learned;
     const isSame = known !== undefined && addresses.every((each) => known.names.includes(each));
-    const other = stored.records.find((each) => each !== known && each.names.some((name) => names.includes(name)));
+    const isHostOf = (each: EvacuationRecord): boolean =>
+      each.names.some(
+        (name) => names.includes(name) && (name === host || each.unsharedAddresses?.includes(name) !== true),
+      );
+    const other = stored.records.find((each) => each !== known && isHostOf(each));
     if (other !== undefined && !isSame)
       throw new ProblemError('conflict', `${host} is already evacuated as ${other.host}; use that name`);
     const draining = [...seen.fleet.services.values()].flat().filter(({ status }) => status === 'DRAINING');
     const base: EvacuationRecord = known ?? {
       ...{ host, author, names, minHealthy: 1, startedAtMs: this.#clock.nowMs(), drainedWorkers: [] },
       phase: 'moving',
-      keptInstances: draining.filter(new Place(names).has).map(({ id, service }) => `${service}/${id}`),
+      keptInstances: draining.filter(placeOf(learned).has).map(({ id, service }) => `${service}/${id}`),
     };
-    const forcedBy = base.forcedBy ?? (force ? author : undefined);
-    const record = { ...base, names, givenNames, minHealthy: minHealthy ?? base.minHealthy, forcedBy };
+    const forcedBy = force ? (base.forcedBy ?? author) : undefined;
+    const record = { ...base, ...learned, givenNames, minHealthy: minHealthy ?? base.minHealthy, forcedBy };
     const look = await this.#lookAt(record, stored, seen, call);
     const isKnown = known !== undefined || force || look.steps.some(({ isDoubt }) => isDoubt !== true);
     if (isKnown || (await hasHistory(this.#client, host, call))) return look;
@@ -156,8 +160,8 @@ export class Evacuations {
     const record = recordOf(host, stored);
     if (record === undefined) throw notEvacuated(host);
     const seen = await this.#readFleet(call);
-    const names = namesOf([host, ...(record.givenNames ?? [])], record.names, seen.fleet);
-    return this.#lookAt({ ...record, names }, stored, seen, call);
+    const learned = learnNames([host, ...(record.givenNames ?? [])], record, seen.fleet);
+    return this.#lookAt({ ...record, ...learned }, stored, seen, call);
   }
 
   async #readFleet(call: Call): Promise<Pick<Look, 'atMs' | 'fleet'>> {

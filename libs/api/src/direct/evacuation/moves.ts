@@ -1,13 +1,14 @@
 import { transferLeadership, unlessAborted } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import type { Registry, ServiceInstance } from '@corral/registry';
-import { applyEvacuations, Place } from '@corral/registry/internal';
+import { applyEvacuations } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
 import { SWITCHOVER_MS_DEFAULT } from '../../contract/failover/failover.js';
 import type { DirectParts } from '../calls.js';
 import type { Fleet } from './fleet.js';
 import type { PlannedStep } from './plan.js';
 import type { Call, EvacuationRecord } from './records.js';
+import { placeOf } from './scope.js';
 
 /** The changes that an evacuation makes in the modules. Each is idempotent. */
 export class Moves {
@@ -52,11 +53,11 @@ export class Moves {
   }
 
   async revert(record: EvacuationRecord, fleet: Fleet, call: Call): Promise<void> {
-    const { author, drainedWorkers, host, keptInstances, names } = record;
+    const { author, drainedWorkers, host, keptInstances } = record;
     const { client } = this.parts;
     const drained = [...fleet.services.values()]
       .flat()
-      .filter(new Place(names).has)
+      .filter(placeOf(record).has)
       .filter(({ status }) => status === 'DRAINING');
     const restore = (instance: ServiceInstance): Promise<void> => {
       const endsLegacyDrain = !keptInstances.includes(`${instance.service}/${instance.id}`);

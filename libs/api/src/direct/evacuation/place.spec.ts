@@ -3,10 +3,10 @@ import { describe, expect, it } from '@jest/globals';
 import type { ServiceInstance } from '@corral/registry';
 import { doubtsOf } from './doubts.js';
 import type { Fleet } from './fleet.js';
-import { namesOf } from './place.js';
+import { learnNames, namesOf } from './place.js';
 import { planSteps } from './plan.js';
 import type { EvacuationRecord } from './records.js';
-import { type Scope, scopeOf } from './scope.js';
+import { placeOf, type Scope, scopeOf } from './scope.js';
 
 function instance(address: string, host?: string, hostAddresses?: string[]): ServiceInstance {
   const facts = { status: 'UP', health: 'unknown', weight: 1, metadata: {}, registeredAtMs: 0 } as const;
@@ -84,6 +84,27 @@ describe('a host', () => {
     expect(names('web-7', ...both)).toEqual(['127.0.0.7', '127.0.2.7', 'web-7']);
   });
 
+  it('has a member on its second address that calls the machine by another name', () => {
+    const addresses = ['127.0.0.7', '127.0.1.2'];
+    const fleet = fleetOf(
+      [instance('127.0.0.7', 'web-7', addresses)],
+      [{ ...member(2), host: { name: 'zk', addresses } }],
+    );
+    expect(planSteps(fleet, scopeFor('web-7', fleet), new Map())).toContainEqual(
+      expect.objectContaining({ kind: 'ensemble', ids: ['2'] }),
+    );
+  });
+
+  it.each([
+    ['loses the address of a pod to a pod of another host', [], [false, true]],
+    ['keeps an address that its containers have shared', [instance('127.0.1.5', '3f9c')], [true, true]],
+  ])('%s', (_name, containers, expected) => {
+    const first = learnNames(['node-1'], undefined, fleetOf([instance('127.0.1.5', 'node-1'), ...containers]));
+    const heirs = [instance('127.0.1.5', 'node-3'), instance('127.0.1.5')];
+    expect(heirs.map(placeOf(first).has)).toEqual(expected);
+    expect(heirs.map(placeOf(learnNames(['node-1'], first, fleetOf(heirs))).has)).toEqual(expected);
+  });
+
   it('is not joined with another by a local address', () => {
     expect(names('web-7', instance('127.0.0.1', 'web-7'), instance('127.0.0.1', 'web-8'))).toEqual(['web-7']);
   });
@@ -116,6 +137,22 @@ describe('a process that names no host', () => {
     [
       'is elsewhere if another host has its address',
       fleetOf([unaddressed, instance('127.0.0.8'), instance('127.0.0.8', 'web-8')]),
+      [],
+    ],
+    [
+      'might be there if all of its service is behind one unknown DNS name',
+      {
+        ...fleetOf([]),
+        services: new Map([
+          ['web', [addressed]],
+          ['billing', [instance('billing.example.com')]],
+        ]),
+      },
+      ['x@billing.example.com'],
+    ],
+    [
+      'is no doubt under a DNS name if its service has another instance',
+      fleetOf([addressed, instance('a.example.com'), instance('b.example.com')]),
       [],
     ],
     ['might be there if it has a local address', fleetOf([addressed, instance('localhost')]), ['x@localhost']],

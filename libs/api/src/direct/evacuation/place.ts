@@ -34,6 +34,16 @@ function reportsIn({ failoverGroups, members, platforms, services }: Fleet): Hos
   ];
 }
 
+/** The host names under which processes are reached at each address. */
+function usersByAddress(reports: readonly HostReport[]): Map<string, Set<string>> {
+  const users = new Map<string, Set<string>>();
+  for (const { addresses, name } of reports) {
+    if (name === undefined) continue;
+    for (const address of addresses) users.set(address, (users.get(address) ?? new Set()).add(name));
+  }
+  return users;
+}
+
 /**
  * All names and addresses of the host that an operator has called `given`, including those that are `known` from earlier looks.
  * Nothing is concluded from a known name, because a pod's address or a container may have passed to another host since.
@@ -45,14 +55,17 @@ export function namesOf(given: readonly string[], known: readonly string[], flee
   const reports = reportsIn(fleet);
   const owners = new Map<string, Set<string | undefined>>();
   const addressesByName = new Map<string, Set<string>>();
+  const usersOf = usersByAddress(reports);
   for (const { addresses, interfaces, name } of reports) {
     for (const address of interfaces) owners.set(address, (owners.get(address) ?? new Set()).add(name));
     if (name === undefined) continue;
     for (const address of addresses) addressesByName.set(name, (addressesByName.get(name) ?? new Set()).add(address));
   }
+  // Several names can report the interfaces of one machine. An address at which only one of them is reached exists only once.
+  const isUnique = (address: string): boolean => owners.get(address)!.size === 1 || usersOf.get(address)?.size === 1;
   const ownAddressesOf = ({ addresses, interfaces }: HostReport): string[] => [
     ...addresses,
-    ...interfaces.filter((address) => owners.get(address)!.size === 1),
+    ...interfaces.filter(isUnique),
   ];
   const asked = new Place(given);
   const named = new Set(
@@ -66,6 +79,35 @@ export function namesOf(given: readonly string[], known: readonly string[], flee
   return [...new Set([...given, ...known, ...names, ...containers.map(([name]) => name)])].filter(
     (name) => given.includes(name) || !LOCAL_NAMES.has(name),
   );
+}
+
+/** What an evacuation has learned about its host. */
+export interface KnownNames {
+  readonly names: readonly string[];
+  readonly unsharedAddresses?: readonly string[] | undefined;
+}
+
+/**
+ * `namesOf`, with the addresses that have only been used under one name of the host. Those may belong to pods. An address that several names
+ * share is the machine's, and further containers on it are the host's too.
+ */
+export function learnNames(given: readonly string[], known: KnownNames | undefined, fleet: Fleet): KnownNames {
+  const names = namesOf(given, known?.names ?? [], fleet);
+  const { isNamed } = new Place(names);
+  const usersOf = usersByAddress(reportsIn(fleet));
+  const isUnshared = (address: string): boolean => {
+    const users = [...(usersOf.get(address) ?? [])];
+    if (given.includes(address) || (users.length > 1 && users.some(isNamed))) return false;
+    return known?.names.includes(address) === true
+      ? known.unsharedAddresses?.includes(address) === true
+      : users.some(isNamed);
+  };
+  return { names, unsharedAddresses: names.filter(isUnshared) };
+}
+
+/** The names that processes give their hosts. */
+export function reportedHosts(fleet: Fleet): Place {
+  return new Place(reportsIn(fleet).flatMap(({ name }) => name ?? []));
 }
 
 /** Whether any process has reported an address of the host. If none has, an address says nothing about whether it is there. */

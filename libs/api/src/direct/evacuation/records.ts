@@ -18,6 +18,8 @@ export interface EvacuationRecord extends EvacuatedHost {
   readonly names: readonly string[];
   /** The names that an operator has added to `host`. Unlike the other `names`, they cannot have passed to another host. */
   readonly givenNames?: readonly string[] | undefined;
+  /** The addresses among `names` that processes have used under one host name only; see `Place`. */
+  readonly unsharedAddresses?: readonly string[] | undefined;
   readonly minHealthy: number;
   /** In `draining`, instances of the host register as DRAINING. */
   readonly phase: 'moving' | 'draining' | 'undoing';
@@ -25,7 +27,7 @@ export interface EvacuationRecord extends EvacuatedHost {
   readonly drainedAtMs?: number | undefined;
   /** By service: when all callers that can confirm had first done so, since `drainedAtMs`. */
   readonly confirmedAtMs?: Readonly<Record<string, number>> | undefined;
-  /** Who has accepted, with `force`, that Corral cannot tell whether the host is safe. */
+  /** Who has accepted, with `force`, that Corral cannot tell whether the host is safe. A later command without it ends that. */
   readonly forcedBy?: string | undefined;
   /** The last attempt to hand over the leadership lacked the permission. */
   readonly isHandoverDenied?: boolean;

@@ -19,13 +19,21 @@ export interface Scope extends Departures {
   readonly here: Place;
 }
 
+/** The hosts of these evacuations. */
+export function placeOf(...records: readonly Pick<EvacuationRecord, 'names' | 'unsharedAddresses'>[]): Place {
+  return new Place(
+    records.flatMap(({ names }) => names),
+    records.flatMap(({ unsharedAddresses = [] }) => unsharedAddresses),
+  );
+}
+
 export function departuresOf({ records, stops }: Pick<StoredEvacuations, 'records' | 'stops'>): Departures {
-  const leaving = new Place(records.flatMap(({ names }) => names));
+  const leaving = placeOf(...records);
   const approved = new Set(stops.untilMs.keys());
   return {
     leaving,
     approved,
-    all: records.map(({ minHealthy, names }) => ({ minHealthy, place: new Place(names) })),
+    all: records.map((record) => ({ minHealthy: record.minHealthy, place: placeOf(record) })),
     isLeaving: (role) => leaving.has(role) || approved.has(role.id),
   };
 }
@@ -35,7 +43,7 @@ export function scopeOf(
   { records, stops }: Pick<StoredEvacuations, 'records' | 'stops'>,
 ): Scope {
   const others = records.filter(({ host }) => host !== own.host);
-  return { ...departuresOf({ records: [own, ...others], stops }), own, here: new Place(own.names) };
+  return { ...departuresOf({ records: [own, ...others], stops }), own, here: placeOf(own) };
 }
 
 /** The highest minimum that an evacuation of one of the service's hosts was started with; 0 if none is evacuated. */
