@@ -78,7 +78,8 @@ function votersOf(
       const candidate = standbys.find((each) => each.id === id);
       if (candidate === undefined) return { candidate, absence: `${id} is absent` };
       if (candidate.replication?.role === 'standby') return { candidate, absence: undefined };
-      return { candidate, absence: `${id}: ${candidate.problem ?? 'it is not replicating from the active'}` };
+      const cause = candidate.replication?.storageProblem ?? candidate.problem;
+      return { candidate, absence: `${id}: ${cause ?? 'it is not replicating from the active'}` };
     });
 }
 
@@ -119,7 +120,7 @@ function explainObstacle(obstacle: string, voters: ReturnType<typeof votersOf>):
   const causes = voters.flatMap(({ absence, candidate }) => {
     if (candidate === undefined || absence !== undefined) return absence ?? [];
     const { id, problem, replication } = candidate;
-    const reason = replication?.neverPromote === true ? 'it is never promoted' : (problem ?? replication?.stall);
+    const reason = replication?.neverPromote === true ? 'it is never promoted' : (problem ?? replication?.stall ?? replication?.storageProblem);
     return reason === undefined ? [] : `${id}: ${reason}`;
   });
   if (causes.length === 0) return `a failover would wait: ${obstacle}`;

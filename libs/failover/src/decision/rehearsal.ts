@@ -10,9 +10,9 @@ const PERMISSIVE: FailoverPolicy = {
   flapping: { failoversMax: Infinity, windowMs: 0, quarantineMs: 0, quarantineMsMax: 0 },
 };
 
-/** Whether a standby's database would detach and report its position. */
+/** Whether a standby's database would detach and report its position. It has to write to its disk for that, and for whatever follows. */
 export function wouldAnswer(report: ReplicaReport | undefined): boolean {
-  return (report?.role === 'standby' || report?.isCutOff === true) && report.stall === undefined;
+  return (report?.role === 'standby' || report?.isCutOff === true) && (report.stall ?? report.storageProblem) === undefined;
 }
 
 /**

@@ -117,6 +117,7 @@ function publicPartOf(report: CandidateReport): Candidate {
     mark: _mark,
     received: _received,
     stall: _stall,
+    storageProblem: _storageProblem,
     watched: _watched,
     ...state
   } = replication;

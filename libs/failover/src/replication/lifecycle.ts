@@ -56,6 +56,11 @@ export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
   readonly position?: Position;
   /** Whether a standby receives data from the active. Default: true. */
   readonly isStreaming?: boolean;
+  /**
+   * On a standby: why it could not store what it receives, such as a full disk. Such a standby looks as if it were cut off from its primary, so without
+   * this field a healthy primary would step down in its favour.
+   */
+  readonly storageProblem?: string;
   /** Without it, a database that answers inspections counts as making progress. */
   readonly waiting?: Waiting;
   /**

@@ -56,6 +56,9 @@ it('keeps the primary if its standbys return to the ensemble a moment before the
 it.each<[string, Fault]>([
   ['its disk is only slow', (stage) => (stage.node('a').isDiskSlow = true)],
   ["the standbys' disks hang", (stage) => (stage.node('b').isDiskHung = stage.node('c').isDiskHung = true)],
+  ["the standbys' disks are full", (stage) => (stage.node('b').isDiskFull = stage.node('c').isDiskFull = true)],
+  ["its disk hangs and a standby's disk is full", (stage) => [hangDisk(stage), (stage.node('c').isDiskFull = true)]],
+  ["it is cut off and a standby's disk is full", (stage) => [cutLinks(stage), (stage.node('c').isDiskFull = true)]],
   ["the standbys' databases are down", (stage) => (stage.node('b').isUp = stage.node('c').isUp = false)],
   ["the standbys' hosts are dead", (stage) => ['b', 'c'].forEach((id) => stage.killHost(id))],
   ['its disk hangs and one standby is dead', (stage) => [hangDisk(stage), stage.killHost('c')]],
@@ -69,6 +72,17 @@ it.each<[string, Fault]>([
   await stage.pass(15_000);
   expect([stage.primaries, stage.node('a').demotions]).toEqual([['a'], 0]);
   expect((await stage.status()).readiness?.commitsBlocked === undefined).toBe(name.includes('slow'));
+});
+
+it("names the standbys' full disks as the reason why commits wait, and commits again once one has room", async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  stage.node('b').isDiskFull = stage.node('c').isDiskFull = true;
+  await stage.pass(4 * SESSION_TIMEOUT_MS);
+  expect((await stage.status()).readiness?.commitsBlocked).toContain('b: its disk is full; c: its disk is full');
+  const count = stage.acknowledged.length;
+  stage.node('b').isDiskFull = false;
+  await stage.pass(SESSION_TIMEOUT_MS);
+  expect([stage.primaries, stage.acknowledged.length > count]).toEqual([['a'], true]);
 });
 
 it('is not ready while a replay is stuck, and does not wait for that standby if another has all it received', async () => {

@@ -43,6 +43,8 @@ export class FakeNode {
   answerMs = 10;
   /** It answers inspections, but writes nothing. */
   isDiskHung = false;
+  /** It answers inspections, but as a standby it loses its connection whenever it receives a write. */
+  isDiskFull = false;
   /** Its writes take effect only at every tenth tick. */
   isDiskSlow = false;
   /** While set, it receives and acknowledges writes, but has replayed only this many, and `detach` does not end. */
@@ -57,7 +59,7 @@ export class FakeNode {
 
   constructor(
     readonly id: string,
-    readonly options: Partial<CandidateOptions>,
+    public options: Partial<CandidateOptions>,
   ) {}
 }
 
@@ -112,12 +114,17 @@ export class ReplicaStage {
     stage.#operator = await stage.ensemble.connect({ sessionTimeoutMs: 60_000 });
     stage.failover = new Failover(stage.#operator);
     for (const [id, own] of Object.entries(nodes)) {
-      stage.nodes.set(id, new FakeNode(id, own));
-      stage.launch(id);
+      stage.add(id, own);
       await stage.pass(200);
     }
     await stage.pass(1500);
     return stage;
+  }
+
+  /** Starts an empty database and its candidate. */
+  add(id: string, options: Partial<CandidateOptions> = {}): void {
+    this.nodes.set(id, new FakeNode(id, options));
+    this.launch(id);
   }
 
   node(id: string): FakeNode {
@@ -223,7 +230,7 @@ export class ReplicaStage {
   }
 
   #followersOf(primary: FakeNode): FakeNode[] {
-    const isLinked = (node: FakeNode): boolean => node.isUp && !node.isIsolated;
+    const isLinked = (node: FakeNode): boolean => node.isUp && !node.isIsolated && !node.isDiskFull;
     return [...this.nodes.values()].filter(
       (node) => node.upstream === `${primary.id} ${primary.timeline}` && isLinked(node) && isLinked(primary),
     );
@@ -319,6 +326,7 @@ export class ReplicaStage {
         return {
           position: node.timeline === 0 ? undefined : position(),
           isStreaming: isStreaming(),
+          storageProblem: node.isDiskFull ? 'its disk is full' : undefined,
           waiting: {
             storage: node.isDiskHung || node.isDiskSlow ? position().offset : undefined,
             standbys: node.isPrimary && node.committed < node.log.length ? BigInt(node.committed) : undefined,

@@ -45,8 +45,10 @@ export interface ReplicaReport extends ReplicaState {
   readonly mark?: TimelineMark;
   /** Why its database makes no progress, although it answers. On a primary, this means that commits are blocked. */
   readonly stall?: string;
-  /** It receives nothing from the active, but its own database answers, so it would take part in a failover. */
+  /** It receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
+  /** Why this standby could not store more data. No primary steps down for it, because it could neither commit nor acknowledge. */
+  readonly storageProblem?: string;
   /** It accepts nothing more from the active with this token, and has acknowledged nothing beyond this position. Its replay may still be running. */
   readonly received?: { readonly token: number; readonly position: ReportedPosition };
   /** Set while it only watches its database, in maintenance mode. */

@@ -248,7 +248,7 @@ export class Standby {
     const context = this.#context;
     const answers = (): Promise<boolean> =>
       context.inspect('standby', signal).then(
-        () => true,
+        ({ storageProblem }) => storageProblem === undefined,
         () => false,
       );
     const isCutOff = this.#hasFailedToFollow && this.#streamed !== undefined && (await answers());
@@ -417,7 +417,7 @@ export class Standby {
     let maintainedAtMs = context.nowMs - REPORT_INTERVAL_MS;
     const stalls = new Stalls();
     for (let streamedAtMs = context.nowMs; context.nowMs - streamedAtMs < REJOIN_AFTER_MS;) {
-      const { isStreaming = true, position, waiting } = await context.inspect('standby', signal);
+      const { isStreaming = true, position, storageProblem, waiting } = await context.inspect('standby', signal);
       const { nowMs } = context;
       stalls.note(waiting, nowMs);
       const stall = whyStalled(stalls, context.inspectTimeoutMs);
@@ -426,7 +426,8 @@ export class Standby {
       if (isStreaming) streamedAtMs = nowMs;
       if (isStreaming && last?.isStreaming !== true) context.log('info', 'following the active', { active: source.id });
       const role = isStreaming ? 'standby' : 'joining';
-      this.#isCutOff = !isStreaming && joined !== undefined && this.#streamed?.timeline === joined;
+      const hasStreamed = joined !== undefined && this.#streamed?.timeline === joined;
+      this.#isCutOff = !isStreaming && hasStreamed && storageProblem === undefined;
       const report = (): void =>
         context.report({
           role,
@@ -434,6 +435,7 @@ export class Standby {
           position: position && reported(position),
           condition: this.#condition,
           stall,
+          storageProblem,
           isCutOff: this.#isCutOff || undefined,
         });
       // A switchover waits for this report.

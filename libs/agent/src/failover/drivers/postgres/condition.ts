@@ -14,7 +14,7 @@ import {
 import { parseLsn } from './wal.js';
 
 /** A promotion writes a new segment and a checkpoint. */
-const FREE_SEGMENTS_MIN = 4;
+export const FREE_SEGMENTS_MIN = 4;
 
 const mebibytes = (bytes: number): string => `${Math.floor(bytes / 2 ** 20)} MiB`;
 

@@ -17,6 +17,8 @@ import { enforce, type Finding } from '../../findings.js';
 import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
+import { whyCannotStore } from '../../tools/storage.js';
+import { FREE_SEGMENTS_MIN } from './condition.js';
 import { Configurator } from './configurator.js';
 import { exhaustArchive, needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
 import { examine } from './examine.js';
@@ -347,7 +349,7 @@ export class PostgresDriver implements Driver {
   }
 
   async #look(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection> {
-    const { configurator, connections } = this.#parts;
+    const { configurator, connections, data } = this.#parts;
     const { intent } = configurator;
     const progress = JSON.parse(await connections.ask(PROGRESS_QUERY, signal)) as Progress;
     const { isStandby, lsn, synchronousNames, timeline } = progress;
@@ -357,8 +359,12 @@ export class PostgresDriver implements Driver {
       intent?.standbys === configurator.intent?.standbys && configurator.guardCommits(synchronousNames);
     if (isUnprotected) this.#supervisor?.noteUnprotected();
     const replies = progress.senders.map(({ name, replyTime }): [string, string] => [name, replyTime ?? '']);
-    if (timeline === null) return { isStreaming: false };
+    const storageProblem = isStandby
+      ? whyCannotStore([data.path('pg_wal'), data.path()], FREE_SEGMENTS_MIN * progress.segmentBytes)
+      : undefined;
+    if (timeline === null) return { isStreaming: false, storageProblem };
     return {
+      storageProblem,
       position: { timeline: Number.parseInt(timeline, 16), offset: parseLsn(lsn) },
       waiting: this.#waits.waitingIn(progress, intent?.standbys?.synchronousCount ?? 0),
       standbyReplies:

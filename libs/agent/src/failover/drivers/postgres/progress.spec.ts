@@ -6,6 +6,7 @@ const IDLE: Progress = {
   lsn: '0/5000',
   timeline: '1',
   synchronousNames: '',
+  segmentBytes: 2 ** 24,
   receivedLsn: null,
   isWritingWal: false,
   fileUsers: [],

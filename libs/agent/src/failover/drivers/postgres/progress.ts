@@ -14,6 +14,7 @@ export interface Progress {
   /** In hexadecimal. A standby that does not stream has none. */
   readonly timeline: string | null;
   readonly synchronousNames: string;
+  readonly segmentBytes: number;
   /** On a standby: the end of the WAL that it has received and flushed. */
   readonly receivedLsn: string | null;
   readonly isWritingWal: boolean;
@@ -35,6 +36,7 @@ export const PROGRESS_QUERY = `
     'timeline', case when pg_is_in_recovery() then (select to_hex(received_tli) from pg_stat_wal_receiver where status = 'streaming')
       else substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) end,
     'synchronousNames', current_setting('synchronous_standby_names'),
+    'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
     'receivedLsn', pg_last_wal_receive_lsn(),
     'isWritingWal', exists (select from activity where event in ('walwrite', 'walsync')
       or (event in ('walinitwrite', 'walinitsync') and backend_type <> 'checkpointer')),

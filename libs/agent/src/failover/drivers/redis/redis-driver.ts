@@ -189,7 +189,11 @@ export class RedisDriver implements Driver {
     }
     const holdings = holdingsOf(lineage, info);
     const position = typeof holdings === 'string' || holdings.isStray === true ? undefined : holdings;
-    return { position, isStreaming: info.isLinkUp && position?.timeline === lineage?.next?.timeline };
+    return {
+      position,
+      isStreaming: info.isLinkUp && position?.timeline === lineage?.next?.timeline,
+      storageProblem: info.isPrimary ? undefined : await server.whyCannotStore(info, signal),
+    };
   }
 
   setStandbys({ acknowledging }: Standbys, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,6 @@
 import { withDeadline } from '@corral/client/internal';
 import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
+import { whyCannotStore } from '../../tools/storage.js';
 import { NOWHERE, type RedisInfo } from './info.js';
 import { LineageFile } from './lineage-file.js';
 import { type Lineage, observed } from './lineage.js';
@@ -47,6 +48,13 @@ export class RedisServer {
     const info = await this.observe(signal);
     if (info.runId !== this.#seen?.runId) throw new Error('Redis has restarted');
     return info;
+  }
+
+  /** A replica that has lost its link may need a new copy, which it first writes to its disk. The copy is no larger than the data in memory. */
+  async whyCannotStore(info: RedisInfo, signal: AbortSignal): Promise<string | undefined> {
+    if (info.isAofOn && info.hasAofFailed) return 'Redis cannot write its append-only file';
+    if (info.isLinkUp || this.#upstream === NOWHERE) return undefined;
+    return whyCannotStore([(await this.cli.settings(['dir'], signal)).dir], info.usedBytes);
   }
 
   /** Starts the server if it is down and the agent may. Resolves with whether it did. */
