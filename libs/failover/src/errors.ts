@@ -45,7 +45,7 @@ export class DataLossError extends SwitchoverRejectedError {
   ) {
     super(
       group,
-      `promoting ${id} may lose data: ${risk}; to promote it anyway, make sure that the old primary has stopped, and then set acceptDataLoss or add --accept-data-loss`,
+      `promoting ${id} may lose data: ${risk}; to promote it anyway, set acceptDataLoss or add --accept-data-loss`,
     );
   }
 }

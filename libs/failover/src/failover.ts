@@ -203,16 +203,25 @@ export class Failover {
   }
 
   /**
-   * Confirms that the last active is fenced, after its hook has failed or its record was damaged.
-   * @throws SwitchoverRejectedError if it holds its grant
+   * Confirms that the last active is fenced, after its hook has failed or its record was damaged. After a forced failover, it confirms that the former
+   * primary is stopped, so that the commits of the new one no longer wait for it.
+   * @throws SwitchoverRejectedError if an active holds its grant and waits for no former primary
    */
   confirmFenced(group: string, call: CallOptions = {}): Promise<void> {
     return this.#within(`confirm in failover group ${group}`, group, call, async (view, signal) => {
       for (let isWritten = false; !isWritten; await view.refresh({ signal })) {
         const { record } = view.state;
         const active = activeIn(view.state);
-        if (active !== undefined) throw new SwitchoverRejectedError(group, `${active.id} holds its grant`);
-        isWritten = await view.writeRecord(record === 'damaged' ? NEW_GROUP : ended(record, 'fenced'), { signal });
+        const known = record === 'damaged' ? NEW_GROUP : record;
+        const { replication } = known;
+        if (active === undefined) isWritten = await view.writeRecord(ended(known, 'fenced'), { signal });
+        else if (replication?.rival === undefined)
+          throw new SwitchoverRejectedError(group, `${active.id} holds its grant`);
+        else
+          isWritten = await view.writeRecord(
+            { ...known, replication: { ...replication, rival: undefined } },
+            { signal },
+          );
       }
     });
   }

@@ -1,6 +1,7 @@
 /** Checks what an operator has made of the databases in maintenance mode, and decides how the group goes on. */
 import { comparePositions, furthest, type ReportedPosition } from '../replication/position.js';
 import { knowing, NO_REPLICATION, type ReplicationRecord } from '../replication/replica-state.js';
+import { rivalOfSuccessor } from '../replication/rival.js';
 import type { CandidateReport, GroupRecord, GroupState } from './group-state.js';
 import { activated } from './transitions.js';
 
@@ -145,7 +146,13 @@ function obstaclesTo(
 }
 
 /** The record that reserves the group for the primary of a plan. */
-export function handedBack(record: GroupRecord, primary: CandidateReport, askedBy: string, nowMs: number): GroupRecord {
+export function handedBack(
+  { candidates }: GroupState,
+  record: GroupRecord,
+  primary: CandidateReport,
+  askedBy: string,
+  nowMs: number,
+): GroupRecord {
   const { lastActive, replication: recorded } = record;
   const { position, watched } = primary.replication ?? {};
   // A group without a record adopts its running primary when it is founded.
@@ -154,6 +161,12 @@ export function handedBack(record: GroupRecord, primary: CandidateReport, askedB
   const isNewSystem = isOtherSystem(primary, recorded);
   const isContinued = !isNewSystem && timeline === recorded.timeline;
   const timelineMax = Math.max(timeline, isNewSystem ? 0 : recorded.timelineMax);
+  // A database that streams on another timeline, or that nobody has seen, may belong to a primary that nobody has seen either.
+  const departed = candidates.filter(
+    (each) =>
+      (stateOf(each) ?? 'unknown') !== 'unknown' &&
+      (each.replication?.role !== 'standby' || each.replication.position?.timeline === timeline),
+  );
   const replication: ReplicationRecord = {
     ...knowing(recorded, [primary.id]),
     timeline,
@@ -162,6 +175,11 @@ export function handedBack(record: GroupRecord, primary: CandidateReport, askedB
     history: watched?.history,
     begun: isContinued ? recorded.begun : recorded.begun?.filter((mark) => !isNewSystem && mark.timeline < timeline),
     demoted: undefined,
+    rival: rivalOfSuccessor(
+      record,
+      departed.map(({ id }) => id),
+      false,
+    ),
     floor: position,
     reservation: { position, timelineMax },
   };

@@ -1,4 +1,5 @@
 import { NO_REPLICATION, type ReplicationRecord } from '../replication/replica-state.js';
+import { whyCommitsAreHeld } from '../replication/rival.js';
 import { maintenanceReason } from './decide.js';
 import { whyNotReady } from './eligibility.js';
 import { activeIn, type Candidate, type CandidateReport, type GroupRecord, type GroupState } from './group-state.js';
@@ -34,9 +35,12 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
   const standbys = candidates.filter((candidate) => candidate !== active);
   const successor = standbys.find((each) => (each.problem ?? whyNotReady(each, group, record)) === undefined);
   const { notSynchronous, unready } = active.replication?.condition ?? {};
+  const rival = record.replication?.rival;
+  const held = rival && whyCommitsAreHeld(rival);
   const commitsBlocked =
-    (record.replication && whyBlocked(active, standbys, record.replication)) ?? active.replication?.stall;
+    held ?? (record.replication && whyBlocked(active, standbys, record.replication)) ?? active.replication?.stall;
   const obstacles = [
+    held,
     paused && `automatic failover was paused by ${paused.askedBy}`,
     unready && `${active.id}: ${unready}`,
     notSynchronous && `a failover could lose writes: ${notSynchronous}`,
@@ -120,7 +124,10 @@ function explainObstacle(obstacle: string, voters: ReturnType<typeof votersOf>):
   const causes = voters.flatMap(({ absence, candidate }) => {
     if (candidate === undefined || absence !== undefined) return absence ?? [];
     const { id, problem, replication } = candidate;
-    const reason = replication?.neverPromote === true ? 'it is never promoted' : (problem ?? replication?.stall ?? replication?.storageProblem);
+    const reason =
+      replication?.neverPromote === true
+        ? 'it is never promoted'
+        : (problem ?? replication?.stall ?? replication?.storageProblem);
     return reason === undefined ? [] : `${id}: ${reason}`;
   });
   if (causes.length === 0) return `a failover would wait: ${obstacle}`;

@@ -69,7 +69,7 @@ export async function endMaintenance(
       );
     const primary = state.candidates.find(({ id }) => id === plan.primary);
     // The reservation comes first: a candidate that saw the end of the maintenance without it would demote the primary.
-    const next = primary && handedBack(record, primary, askedBy, client.lifetime.host.clock.wallClockMs());
+    const next = primary && handedBack(state, record, primary, askedBy, client.lifetime.host.clock.wallClockMs());
     if (next !== undefined && next !== record && !(await view.writeRecord(next, { signal }))) continue;
     await client.delete(layout.maintenance, { signal }).catch(undefinedIfMissing);
     if (primary !== undefined) await view.until((now) => activeIn(now) !== undefined, signal);

@@ -11,7 +11,7 @@ import type {
   SwitchRequest,
 } from '../decision/group-state.js';
 import { isPosition } from '../replication/position.js';
-import type { ReplicationRecord, Reservation } from '../replication/replica-state.js';
+import type { ReplicationRecord, Reservation, Rival } from '../replication/replica-state.js';
 
 /** What a candidate says about itself. */
 export type CandidateData = Omit<CandidateReport, 'id' | 'changedAtMs' | 'lag' | 'ineligible'> &
@@ -45,6 +45,7 @@ function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefi
     demoted,
     floor,
     reservation,
+    rival,
     history = [],
     known = [],
     members,
@@ -62,6 +63,7 @@ function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefi
     Array.isArray(members) &&
     members.every((member: { id?: unknown } | null) => typeof member?.id === 'string') &&
     [demoted?.position, floor].every(isPositionOrAbsent) &&
+    (rival === undefined || Array.isArray((rival as Partial<Rival> | null)?.standbys)) &&
     (reservation === undefined || isPosition((reservation as Partial<Reservation> | null)?.position))
   );
 }

@@ -30,7 +30,9 @@ export class CommitWatch {
 
   /** Records one inspection of the primary, beside its latest condition. */
   note({ waiting }: Inspection, condition: Condition | undefined): void {
-    const standbys = waiting?.standbys ?? this.#offsetWhileTooFew(condition);
+    // Commits that are held for a rival do not wait because of any fault of this primary or its standbys.
+    const isHeld = this.#context.recorded?.rival !== undefined;
+    const standbys = isHeld ? undefined : (waiting?.standbys ?? this.#offsetWhileTooFew(condition));
     this.#stalls.note({ ...waiting, standbys }, this.#context.nowMs);
     this.#standbysSeenAtMs = this.#seesStandbys ? (this.#standbysSeenAtMs ?? this.#context.nowMs) : undefined;
   }

@@ -1,4 +1,5 @@
 import type { Fence } from '@corral/client';
+import type { GroupRecord } from '../decision/group-state.js';
 import { LonePrimary } from './lone-primary.js';
 import {
   haveReached,
@@ -12,7 +13,8 @@ import {
 } from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
-import { knowing, type Membership } from './replica-state.js';
+import { knowing, type Membership, type ReplicationRecord, type Rival } from './replica-state.js';
+import { COMMITS_HELD, rivalWithout, whyCommitsAreHeld } from './rival.js';
 
 /**
  * Admits and drops the standbys of a primary. A standby is recorded before the database may count it. It leaves the record only after the database has
@@ -25,6 +27,8 @@ export class MemberKeeper {
   #applied: { readonly membership: Membership; barrier?: ReportedPosition } | undefined;
   #possible: Membership;
   #alone: LonePrimary | undefined;
+  /** Whether the database was told to hold its commits. A rival is recorded before the promotion, so this happens at most once. */
+  #isHolding = false;
   /** Below the configured count only on an adopted primary, whose commits must not wait for standbys that have not joined yet. It never falls. */
   #synchronousCount: number;
 
@@ -48,6 +52,8 @@ export class MemberKeeper {
     if (view.isStale || record === 'damaged' || record.lastActive?.token !== fence.token) return;
     const recorded = record.replication;
     if (recorded === undefined) return;
+    if (recorded.rival !== undefined)
+      return this.#awaitEndOf(recorded.rival, { ...record, replication: recorded }, fence, signal);
     const write = async (membership: Membership): Promise<void> => {
       this.#possible = widened(this.#possible, membership);
       const replication = knowing(
@@ -99,6 +105,32 @@ export class MemberKeeper {
     if (standbys.synchronousCount > 0 && (barrier === undefined || !haveReached(standbys, candidates, barrier))) return;
     await write(wanted);
     context.log('info', 'changed the standbys', { standbys: standbys.acknowledging.join(',') });
+  }
+
+  /** Holds the commits, and changes no member, until the rival or enough of its standbys replicate from this primary. */
+  async #awaitEndOf(
+    rival: Rival,
+    record: GroupRecord & { readonly replication: ReplicationRecord },
+    fence: Fence,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const context = this.#context;
+    const { lifecycle, view } = context;
+    const followers = view.state.candidates.filter(
+      ({ replication }) => replication?.role === 'standby' && replication.joined === this.#primary.timeline,
+    );
+    if (!this.#isHolding) {
+      context.log('warn', 'holding commits', { reason: whyCommitsAreHeld(rival) });
+      await lifecycle.setStandbys?.(COMMITS_HELD, signal);
+      this.#isHolding = true;
+    }
+    const remaining = rivalWithout(
+      rival,
+      followers.map(({ id }) => id),
+    );
+    if (remaining?.standbys.length === rival.standbys.length) return;
+    await view.writeRecord({ ...record, replication: { ...record.replication, rival: remaining } }, { fence, signal });
+    await view.refresh({ signal });
   }
 
   #gone({ members }: Membership): Set<string> {

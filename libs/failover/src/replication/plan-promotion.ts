@@ -3,6 +3,7 @@ import type { GroupRecord, GroupState } from '../decision/group-state.js';
 import { withBegun } from './history.js';
 import { comparePositions } from './position.js';
 import { knowing, NO_REPLICATION, type ReplicaReport } from './replica-state.js';
+import { rivalAtPromotion } from './rival.js';
 import type { PromotionPlan } from './tenure.js';
 
 export interface Successor {
@@ -36,8 +37,9 @@ export function planPromotion(successor: Successor, group: GroupState, record: G
   const isNew = !isResumed || answer.mark?.timeline !== timeline || answer.mark.id === '';
   const marks = [...others, ...(answer.mark ? [answer.mark] : []), ...(isNew ? [{ timeline, id: promotionId }] : [])];
   const timelineMax = Math.max(recorded.timelineMax, timeline);
+  const rival = rivalAtPromotion(id, group.candidates, record);
   return {
-    recorded: withBegun(knowing({ ...recorded, timelineMax }, [id]), marks),
+    recorded: withBegun(knowing({ ...recorded, timelineMax, rival }, [id]), marks),
     timeline,
     isAdoption,
     isResumed: isResumed || undefined,

@@ -85,6 +85,15 @@ export interface Reservation {
   readonly durationMs?: number;
 }
 
+/** A former primary that may still be committing, because a failover was forced before enough of its standbys had detached. */
+export interface Rival {
+  readonly id: string;
+  /** Its standbys that are not known to have left it. */
+  readonly standbys: readonly string[];
+  /** It stops committing when fewer standbys are left. */
+  readonly requiredCount: number;
+}
+
 /** A candidate that an active has admitted. Only members are promoted. */
 export interface Member {
   readonly id: string;
@@ -114,6 +123,8 @@ export interface ReplicationRecord extends Membership {
   /** The last active may keep running without a grant, for as long as its standbys replicate from it. */
   readonly mayOutlastGrant?: boolean;
   readonly reservation?: Reservation;
+  /** While this is set, the active acknowledges no write. */
+  readonly rival?: Rival;
   /** Where the primary was when an operator handed it back. No standby is known to have what was written before, so one behind it is not promoted. */
   readonly floor?: ReportedPosition;
   /** The latest candidates that were members, or began a promotion. */

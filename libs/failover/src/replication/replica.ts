@@ -121,7 +121,7 @@ export class Replica {
         return 'failed';
       }
       tenure.hold(grant.fence);
-      return tenure.isServing ? { ...tenure.record, ...record.replication } : tenure.record;
+      return { ...tenure.record, ...(tenure.isServing && record.replication), rival: recorded.rival };
     }
     const answered = this.#standby.answerTo(record.lastActive?.token ?? 0);
     const isVoid = answered?.answer.isAdoptable === true && record.lastActive !== undefined && !ownReservation(context);

@@ -10,6 +10,7 @@ import { memberOf, standbysOf, widened } from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
 import { type ReplicationRecord, reservationIn } from './replica-state.js';
+import { COMMITS_HELD } from './rival.js';
 import { countRequiredReplies, StandbyReplies } from './standby-lease.js';
 
 /** This part of a lease is left for the demotion itself, and for clocks that run at different rates. */
@@ -144,7 +145,8 @@ export class Tenure {
     const synchronousCount = Math.min(replication.synchronousCount, isAdoption ? recorded.synchronousCount : Infinity);
     if (!this.#lease.isValid) throw new Error('the ensemble has not confirmed the session');
     const membership = widened(recorded, { synchronousCount, members: [memberOf(settings.id, traits)] });
-    const standbys = standbysOf({ ...membership, synchronousCount }, settings.id);
+    const standbys =
+      recorded.rival === undefined ? standbysOf({ ...membership, synchronousCount }, settings.id) : COMMITS_HELD;
     const { release, signal } = linkSignals(grantSignal, this.failed);
     let inspection: Inspection;
     try {

@@ -25,7 +25,7 @@ export const failover: DefineCommand = (group) => {
   viaPlatform(group.command('confirm'))
     .summary('confirm that the old active is fenced')
     .description(
-      'Confirm that the old active is isolated, after automatic fencing has failed. The next candidate then becomes active.',
+      'Confirm that the old active is isolated, after automatic fencing has failed. The next candidate then becomes active. After a forced failover, confirm that the former primary is stopped, if the status says that commits wait for it.',
     )
     .argument('<group>', 'a failover group')
     .addHelpText('after', notes({ examples: ['corral failover confirm orders-db'] }))
