@@ -24,7 +24,9 @@ export class DatabaseAgent {
   /** The agent's state file. */
   #mark: TimelineMark;
   #watchdog!: Watchdog;
-  #stop: (() => Promise<void>) | undefined;
+  /** The watchdog that the previous run has left beside a running primary. */
+  readonly #leftBehind: { disarm?: () => void } = {};
+  #stop: ((signal: 'SIGTERM' | 'SIGUSR2') => Promise<void>) | undefined;
   #log = '';
 
   constructor(servers: Servers, group: DatabaseGroup, server: DatabaseServer) {
@@ -39,42 +41,53 @@ export class DatabaseAgent {
     return this.#stop !== undefined;
   }
 
-  start(): void {
+  start(synchronousCount = this.#group.synchronousCount): void {
     const { world } = this.#servers;
     const { server } = this;
     if (this.isRunning) return;
     const host = (this.host = world.newHost(this.#dice));
     const client = world.cluster.client({}, host);
-    const stopping = new AbortController();
+    const signals = { SIGTERM: new AbortController(), SIGUSR2: new AbortController() };
+    let isLetGo = false;
+    const letGo = async (): Promise<void> => void (isLetGo = true);
     const memory = { read: () => this.#mark, write: (mark: TimelineMark) => void (this.#mark = mark) };
-    const watchdog = (this.#watchdog = watchdogOf(world, server));
+    const watchdog = (this.#watchdog = watchdogOf(world, server, this.#leftBehind));
     const ended = runFailoverAgent(client, {
       group: GROUP,
-      driver: { ...driverOf(this.#group, server, host, this.#dice.pick([20, 20, 200])), memory },
+      driver: { ...driverOf(this.#group, server, host, this.#dice.pick([20, 20, 200])), memory, letGo },
       candidate: {
         id: server.id,
         priority: server.priority,
         address: `${server.machine?.address ?? '127.0.2.9'}:5432`,
         host: server.machine?.name,
       },
-      replication: { synchronousCount: this.#group.synchronousCount },
+      replication: { synchronousCount },
       startWatchdog: () => watchdog,
       logger: (level, message, fields) => {
         this.#log += `${world.nowMs} ${level} ${message} ${JSON.stringify(fields)}\n`;
       },
-      signal: stopping.signal,
+      signal: signals.SIGTERM.signal,
+      restartSignal: signals.SIGUSR2.signal,
     });
     world.spawn(ended);
-    this.#stop = async () => {
-      stopping.abort();
+    this.#stop = async (signal) => {
+      signals[signal].abort();
       await Promise.race([ended.then(() => client.close()), world.sleep(90_000)]);
+      // A fault may have ended this run, and started another.
+      if (this.host !== host) return;
+      if (signal === 'SIGUSR2' && !isLetGo) server.crash();
       this.kill();
     };
   }
 
   /** Handles SIGTERM. systemd kills an agent that takes too long. */
   async stop(): Promise<void> {
-    await this.#stop?.();
+    await this.#stop?.('SIGTERM');
+  }
+
+  /** Handles SIGUSR2. An agent that cannot leave its database running shuts it down. */
+  async leave(): Promise<void> {
+    await this.#stop?.('SIGUSR2');
   }
 
   /** Ends the agent's process. Its watchdog notices that at once. */
@@ -87,19 +100,21 @@ export class DatabaseAgent {
   /** The machine loses power. */
   loseMachine(): void {
     this.server.crash();
+    this.#leftBehind.disarm?.();
     this.kill();
   }
 }
 
 /** A process of its own, which keeps running while the agent is frozen. */
-function watchdogOf(world: World, server: DatabaseServer): Watchdog {
+function watchdogOf(world: World, server: DatabaseServer, leftBehind: { disarm?: () => void }): Watchdog {
   const { clock } = world.cluster;
   let timer: unknown;
+  let outlives = false;
   const disarm = (): void => {
     clock.clearTimeout(timer);
     timer = undefined;
   };
-  const close = (): void => {
+  const stopPrimary = (): void => {
     if (timer !== undefined && server.state === 'primary') {
       world.log(`  the watchdog stops ${server.id}`);
       server.crash();
@@ -108,9 +123,20 @@ function watchdogOf(world: World, server: DatabaseServer): Watchdog {
   };
   const arm = (remainingMs: number): void => {
     disarm();
-    timer = clock.setTimeout(close, Math.floor(remainingMs));
+    timer = clock.setTimeout(stopPrimary, Math.floor(remainingMs));
   };
-  return { arm, close, disarm };
+  const outlive = (remainingMs: number): void => {
+    arm(remainingMs);
+    outlives = true;
+    leftBehind.disarm = disarm;
+  };
+  return {
+    arm,
+    close: () => (outlives ? undefined : stopPrimary()),
+    disarm,
+    outlive,
+    relieve: () => leftBehind.disarm?.(),
+  };
 }
 
 /**
@@ -140,7 +166,9 @@ function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost, 
     commitsRequireStandbys: true,
     check: () => Promise.resolve(),
     origin: async () => (server.timeline === 0 ? 'empty' : server.isCleanlyStopped ? 'primary' : 'standby'),
-    promote: async ({ standbys, timeline }, signal) => {
+    adopt: async () => (server.state === 'primary' ? { ...position(), history: server.history } : undefined),
+    promote: async ({ isResumed, standbys, timeline }, signal) => {
+      if (isResumed === true && server.state === 'primary') return;
       await startAsStandby(signal);
       await replay(signal);
       server.standbys = standbys;
@@ -196,11 +224,17 @@ function driverOf(group: DatabaseGroup, server: DatabaseServer, host: TestHost, 
 }
 
 /** What `pg_stat_activity` and `pg_stat_replication` show. The application always has a commit waiting. */
-function progressOf(group: DatabaseGroup, server: DatabaseServer): Pick<Inspection, 'standbyReplies' | 'waiting'> {
+function progressOf(
+  group: DatabaseGroup,
+  server: DatabaseServer,
+): Pick<Inspection, 'standbyReplies' | 'storageProblem' | 'waiting'> {
   const { flushEveryTicks, isDiskHung, log, replayedCount, standbys } = server;
   const storage = isDiskHung || flushEveryTicks > 1 ? BigInt(log.length) : undefined;
   if (server.state === 'standby') {
-    return { waiting: { storage, replay: replayedCount < log.length ? BigInt(replayedCount) : undefined } };
+    return {
+      storageProblem: server.isDiskFull ? 'its disk is full' : undefined,
+      waiting: { storage, replay: replayedCount < log.length ? BigInt(replayedCount) : undefined },
+    };
   }
   const senders = group.acknowledgingOf(server);
   const received = senders.map((each) => each.log.length).sort((a, b) => b - a);

@@ -31,9 +31,14 @@ export class DatabaseFaults {
     this.#dice = world.dice.fork();
   }
 
+  readonly #cutAgent: Break = ({ host }) => {
+    const { cluster } = this.world;
+    cluster.cutOff(host);
+    return () => cluster.heal(host);
+  };
+
   async any(durationMs: number): Promise<void> {
     const dice = this.#dice;
-    const { cluster } = this.world;
     const { agents, primary } = this.administrator;
     const standby = dice.pick(agents.filter((each) => each !== primary));
     const fail = (kind: DatabaseEvent['kind'], agent: DatabaseAgent | undefined, how: string, begin: Break) => () =>
@@ -41,7 +46,6 @@ export class DatabaseFaults {
     const crashServer: Break = ({ server }) => (server.crash(), () => undefined);
     const killAgent: Break = (agent) => (agent.kill(), () => agent.start());
     const freezeAgent: Break = ({ host }) => (host.freeze(), () => host.resume());
-    const cutAgent: Break = ({ host }) => (cluster.cutOff(host), () => cluster.heal(host));
     await dice.weighted([
       [3, fail('primary dies', primary, 'loses its machine', loseMachine)],
       [1, fail('primary dies', primary, 'crashes', crashServer)],
@@ -50,26 +54,25 @@ export class DatabaseFaults {
       [2, () => this.silencePrimaryAgent(durationMs)],
       [3, fail('standby dies', standby, 'loses its machine', loseMachine)],
       [1, fail('standby dies', standby, 'has a frozen agent', freezeAgent)],
-      [1, fail('standby dies', standby, 'cannot reach Corral', cutAgent)],
+      [1, fail('standby dies', standby, 'cannot reach Corral', this.#cutAgent)],
       [2, fail('standby lags', standby, 'cannot reach the primary', setting({ isIsolated: true }))],
       [3, fail('standby lags', standby, 'has a slow disk', setting({ flushEveryTicks: 12 }))],
       [1, fail('busy disk', primary, 'has a busy disk', setting({ flushEveryTicks: 10 }))],
       [2, fail('disk hangs', primary, 'has a hung disk', setting({ isDiskHung: true }))],
       [2, fail('replication is cut', primary, 'cannot be reached by its standbys', setting({ isIsolated: true }))],
       [2, fail('replay is stuck', standby, 'replays nothing', setting({ isReplayStuck: true }))],
-      [1, () => this.#failCorral('Corral is down', () => this.serverFaults.stopMembers(durationMs))],
-      [1, () => this.#failCorral('leader changes', () => this.serverFaults.changeLeader())],
+      [1, () => this.#stopCorral(durationMs)],
+      [1, () => this.#fillStandbys(durationMs)],
+      [1, () => this.#asEvent('leader changes', () => this.serverFaults.changeLeader())],
     ])();
   }
 
   /** The primary keeps running, and only its lease keeps it from accepting writes beside its successor. */
   silencePrimaryAgent(durationMs: number): Promise<void> {
-    const { cluster } = this.world;
-    const begin: Break = ({ host }) => (cluster.cutOff(host), () => cluster.heal(host));
     return this.#fail(this.administrator.primary, {
       kind: 'primary loses Corral',
       how: 'cannot reach Corral',
-      begin,
+      begin: this.#cutAgent,
       durationMs,
     });
   }
@@ -95,6 +98,93 @@ export class DatabaseFaults {
       this.#dice.chance(group.synchronousCount > 0 ? 0.6 : 0.2) &&
         this.#fail(other, { ...death, kind: 'standby dies' }),
     ]);
+  }
+
+  /** Attacks the argument that a synchronous primary may run without Corral: parts of the group lose Corral or each other, and return in any order. */
+  async withoutCorral(durationMs: number): Promise<void> {
+    const { agents, group } = this.administrator;
+    const canForce = group.synchronousCount > 0 && agents.length === group.synchronousCount + 2;
+    await this.#dice.weighted<() => Promise<unknown>>([
+      [4, () => this.#split(durationMs)],
+      [2, () => this.#stopCorralAndStandby(durationMs)],
+      [2, () => Promise.all([this.#stopCorral(durationMs), this.#later(durationMs, () => this.any(durationMs))])],
+      [canForce ? 2 : 0, () => this.#forceBehindSplit()],
+    ])();
+  }
+
+  #stopCorral(durationMs: number): Promise<void> {
+    return this.#asEvent('Corral is down', () => this.serverFaults.stopMembers(durationMs));
+  }
+
+  /** Acts at a random moment within this time. */
+  #later(delayMsMax: number, act: () => unknown): Promise<unknown> {
+    return this.world.sleep(this.#dice.between(0, delayMsMax)).then(act);
+  }
+
+  /** Each agent and each server is cut off for a time of its own, so the primary's lease, the sessions and the detachments race. */
+  async #split(durationMs: number): Promise<void> {
+    const { agents, group, primary } = this.administrator;
+    const event = group.begin('network splits');
+    this.world.count('faults');
+    const during = (agent: DatabaseAgent, how: string, begin: Break): Promise<unknown> =>
+      this.#later(6000, async () => {
+        const repair = begin(agent);
+        this.world.log(`fault: ${agent.server.id}, ${agent.server.state}, ${how}`);
+        await this.world.sleep(this.#dice.between(Math.floor(durationMs / 2), durationMs));
+        repair();
+        this.world.log(`healed: ${agent.server.id} no longer ${how}`);
+      });
+    await Promise.all(
+      agents.map((agent) =>
+        Promise.all([
+          this.#dice.chance(agent === primary ? 0.9 : 0.5) && during(agent, 'misses Corral', this.#cutAgent),
+          this.#dice.chance(0.4) && during(agent, 'is split off', setting({ isSplitOff: true })),
+        ]),
+      ),
+    );
+    event.toMs = this.world.nowMs;
+  }
+
+  /** The primary does not need the standby, so it must go on committing. */
+  async #stopCorralAndStandby(durationMs: number): Promise<void> {
+    const { agents, primary } = this.administrator;
+    const standby = this.#dice.pick(agents.filter((each) => each !== primary));
+    await this.#asEvent('Corral and a standby are down', async () => {
+      const losing = this.#later(durationMs, () => {
+        this.world.log(`fault: ${standby.server.id} loses its machine`);
+        standby.loseMachine();
+      });
+      await Promise.all([this.serverFaults.stopMembers(durationMs), losing]);
+      await this.#later(durationMs, () => standby.start());
+    });
+  }
+
+  /** The primary and the standbys that it needs lose Corral and the last standby, which the operator then forces. */
+  async #forceBehindSplit(): Promise<void> {
+    const { agents, primary } = this.administrator;
+    const forced = this.#dice.pick(agents.filter((each) => each !== primary));
+    await this.#asEvent('network splits', async () => {
+      this.world.log(`fault: all but ${forced.server.id} are split off, and cannot reach Corral`);
+      const repairs = agents
+        .filter((each) => each !== forced)
+        .flatMap((agent) => [this.#cutAgent(agent), setting({ isSplitOff: true })(agent)]);
+      await this.world.sleep(this.#dice.between(15_000, 25_000));
+      await this.administrator.forceFailover(forced);
+      await Promise.all(repairs.map((repair) => this.#later(5000, repair)));
+    });
+  }
+
+  async #fillStandbys(durationMs: number): Promise<void> {
+    const { agents, primary } = this.administrator;
+    const standbys = agents.filter((each) => each !== primary);
+    await this.#turns.run('full disks', () =>
+      this.#asEvent('standbys are full', async () => {
+        this.world.log(`fault: the standbys have full disks for ${durationMs} ms`);
+        const repairs = standbys.map(setting({ isDiskFull: true }));
+        await this.world.sleep(durationMs);
+        for (const repair of repairs) repair();
+      }),
+    );
   }
 
   /** The status has said that the group would survive this. */
@@ -131,7 +221,7 @@ export class DatabaseFaults {
     });
   }
 
-  async #failCorral(kind: DatabaseEvent['kind'], fault: () => Promise<void>): Promise<void> {
+  async #asEvent(kind: DatabaseEvent['kind'], fault: () => Promise<void>): Promise<void> {
     const event = this.administrator.group.begin(kind);
     await fault();
     event.toMs = this.world.nowMs;

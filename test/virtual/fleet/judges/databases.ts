@@ -2,7 +2,7 @@
  * Databases keep committing, and lose nothing. No fault excuses a lost write of a synchronous group, or two primaries. A gap in commits
  * is excused by two faults at once, and by the loss of a server that every commit needs, unless the status had said "ready".
  */
-import type { DatabaseEvent, DatabaseGroup } from '../world/database.js';
+import type { DatabaseEvent, DatabaseGroup, DatabaseServer } from '../world/database.js';
 import { inSeconds } from '../world/interval.js';
 import { type Circumstance, Violation } from '../world/violation.js';
 import type { World } from '../world/world.js';
@@ -16,8 +16,10 @@ const JOINING_MS = 5000;
 
 /** The longest gap in commits after one event in a whole group that has a standby to spare. */
 const GAP_MS: Readonly<Record<DatabaseEvent['kind'], number>> = {
+  'agent is upgraded': PAUSE_MS,
   'agent restarts': PAUSE_MS,
   'busy disk': PAUSE_MS,
+  'Corral and a standby are down': PAUSE_MS,
   'Corral is down': PAUSE_MS,
   'leader changes': PAUSE_MS,
   'replay is stuck': PAUSE_MS,
@@ -29,15 +31,20 @@ const GAP_MS: Readonly<Record<DatabaseEvent['kind'], number>> = {
   'primary loses Corral': 2 * SESSION_MS,
   'disk hangs': 3 * SESSION_MS,
   'replication is cut': 3 * SESSION_MS,
+  'failover is forced': Infinity,
+  'network splits': Infinity,
+  'standbys are full': Infinity,
 };
 
 /** These events leave the primary alone, so it must stay the primary. */
 const HARMLESS: readonly DatabaseEvent['kind'][] = [
+  'agent is upgraded',
   'busy disk',
   'leader changes',
   'replay is stuck',
   'standby dies',
   'standby lags',
+  'standbys are full',
 ];
 
 const CIRCUMSTANCES: Partial<Record<DatabaseEvent['kind'], Circumstance>> = {
@@ -59,6 +66,9 @@ export class DatabaseJudge {
   /** The death of a primary that the world caused because the status said "ready". */
   #trustedDeath: DatabaseEvent | undefined;
   #reportedGapFromMs: number | undefined;
+  /** The server that an operator has forced since the group was last settled. */
+  #forced: DatabaseServer | undefined;
+  readonly #forfeited = new Set<number>();
 
   constructor(world: World, group: DatabaseGroup) {
     this.#world = world;
@@ -81,7 +91,10 @@ export class DatabaseJudge {
     const lastCommitMs = this.#group.commits.at(-1)?.atMs ?? 0;
     const isWhole = this.#group.isWhole && lastCommitMs === world.nowMs;
     this.#wholeSinceMs = isWhole ? Math.min(this.#wholeSinceMs, world.nowMs) : Infinity;
-    if (this.isSettled) this.#settledAtMs = world.nowMs;
+    if (this.isSettled) {
+      this.#settledAtMs = world.nowMs;
+      this.#forfeit();
+    }
     world.judge(() => this.#checkCommits());
     world.judge(() => this.#checkPromotions());
     world.judge(() => this.#checkGap(lastCommitMs));
@@ -106,16 +119,21 @@ export class DatabaseJudge {
     for (const { server } of promotions.slice(this.#promotionCount)) {
       this.#promotionCount += 1;
       this.#world.count('promotions');
+      const kinds = this.#recentEvents().map(({ kind }) => kind);
+      // The operator has accepted the loss of writes. Two primaries must still not commit side by side.
+      if (kinds.includes('failover is forced')) {
+        this.#forced ??= server;
+        continue;
+      }
       const other = servers.find((each) => each !== server && each.state === 'primary');
       if (other !== undefined)
         throw new Violation('OnePrimary', `${server.id} was promoted while ${other.id} accepts writes`);
       if (this.#settledAtMs === undefined) continue;
-      const kinds = this.#recentEvents().map(({ kind }) => kind);
       // An asynchronous group may lose writes in a failure, but not in planned work.
       const isPlanned = kinds.every((kind) => kind === 'switchover' || kind === 'agent restarts');
       const present = new Set(server.log);
       const owed = commits.filter(({ atMs }) => synchronousCount > 0 || (isPlanned && atMs >= this.#settledAtMs!));
-      const lostCount = owed.filter(({ write }) => !present.has(write)).length;
+      const lostCount = owed.filter(({ write }) => !present.has(write) && !this.#forfeited.has(write)).length;
       if (lostCount > 0)
         throw new Violation('NoLostCommit', `${server.id} was promoted without ${lostCount} acknowledged writes`);
       // A standby that nothing worse than lag has befallen answers in every failover, so it must not be passed over.
@@ -131,13 +149,34 @@ export class DatabaseJudge {
       if (better !== undefined && isPlainFailover && better !== promotions.at(-2)?.server) {
         throw new Violation('MostAdvanced', `${server.id} was promoted, although ${better.id} has more of the log`);
       }
-      if (kinds.every((kind) => HARMLESS.includes(kind))) {
+      if (this.#isHarmless(kinds)) {
         throw new Violation(
           'NoNeedlessFailover',
           `${server.id} was promoted after ${kinds.join(' and ') || 'nothing'}`,
         );
       }
     }
+  }
+
+  #isHarmless(kinds: readonly DatabaseEvent['kind'][]): boolean {
+    const { servers, synchronousCount } = this.#group;
+    if (kinds.length === 1 && synchronousCount > 0) {
+      if (kinds[0] === 'Corral is down') return true;
+      if (kinds[0] === 'Corral and a standby are down') return servers.length - 2 >= synchronousCount;
+    }
+    // An agent hands its primary over if it cannot arrange its restart, which another fault may prevent.
+    if (kinds.includes('agent is upgraded') && kinds.length > 1) return false;
+    return kinds.every((kind) => HARMLESS.includes(kind));
+  }
+
+  /** Once the group has settled after a forced failover, what the forced server lacks is given up, unless that server had acknowledged it itself. */
+  #forfeit(): void {
+    const forced = this.#forced;
+    if (forced === undefined) return;
+    this.#forced = undefined;
+    const present = new Set(forced.log);
+    for (const { server, write } of this.#group.commits)
+      if (server !== forced && !present.has(write)) this.#forfeited.add(write);
   }
 
   #checkGap(lastCommitMs: number): void {
@@ -165,8 +204,11 @@ export class DatabaseJudge {
     const { servers, synchronousCount } = this.#group;
     // Without synchronous standbys, nothing but its lease keeps a primary from running beside its successor.
     if (event.kind === 'Corral is down') return synchronousCount > 0 ? PAUSE_MS : Infinity;
+    if (event.kind === 'Corral and a standby are down' && synchronousCount === 0) return Infinity;
     const canSpareOne = servers.length - 2 >= synchronousCount;
-    return canSpareOne || event.kind === 'leader changes' ? GAP_MS[event.kind] : Infinity;
+    return canSpareOne || event.kind === 'leader changes' || event.kind === 'agent is upgraded'
+      ? GAP_MS[event.kind]
+      : Infinity;
   }
 
   #recentEvents(): DatabaseEvent[] {

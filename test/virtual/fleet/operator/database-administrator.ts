@@ -95,7 +95,43 @@ export class DatabaseAdministrator {
     );
   }
 
-  /** Stops and starts one agent, as an upgrade of Corral does. */
+  /** Restarts one agent after another beside its running database, as an upgrade of Corral does. */
+  async upgradeAgents(): Promise<void> {
+    const world = this.#world;
+    const event = this.group.begin('agent is upgraded');
+    const first = this.#dice.between(0, this.agents.length - 1);
+    for (const agent of [...this.agents.slice(first), ...this.agents.slice(0, first)]) {
+      if (!agent.isRunning) continue;
+      world.log(`operator: upgrades the agent of ${agent.server.id}`);
+      await agent.leave();
+      await world.sleep(this.#dice.between(300, 8000));
+      agent.start();
+      await world.sleep(this.#dice.between(2000, 4000));
+    }
+    event.toMs = world.nowMs;
+  }
+
+  /**
+   * The operator takes a primary that Corral cannot see for dead, and forces a standby. When its commits wait, the operator makes it asynchronous for a
+   * while, but never claims that the former primary has stopped.
+   */
+  async forceFailover(agent: DatabaseAgent): Promise<void> {
+    const world = this.#world;
+    const event = this.group.begin('failover is forced');
+    await runCommand(this.#servers, this.#dice, {
+      words: ['failover', 'switch', GROUP, '--force', '--accept-data-loss', '--to', agent.server.id],
+      isDirect: this.#dice.chance(0.3),
+    });
+    for (const synchronousCount of [0, this.group.synchronousCount]) {
+      world.log(`operator: sets synchronousCount of ${agent.server.id} to ${synchronousCount}`);
+      await agent.stop();
+      agent.start(synchronousCount);
+      await world.sleep(this.#dice.between(3000, 8000));
+    }
+    event.toMs = world.nowMs;
+  }
+
+  /** Stops and starts one agent with its database. */
   async restartAgent(): Promise<void> {
     const world = this.#world;
     const agent = this.#dice.pick(this.agents);

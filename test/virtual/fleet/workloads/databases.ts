@@ -30,6 +30,15 @@ export async function playDatabases(fleet: Fleet): Promise<void> {
   for (let round = 0; round < ROUND_COUNT; round += 1) {
     await dice.weighted<() => Promise<unknown>>([
       [2, plannedWork],
+      [2, () => administrator.upgradeAgents()],
+      [
+        3 * fault,
+        () => Promise.all([administrator.upgradeAgents(), after(dice.between(0, 20_000), () => faults.any(drawMs()))]),
+      ],
+      [
+        isAsynchronous ? fault : 6 * fault,
+        () => faults.withoutCorral(dice.pick([dice.between(8000, 20_000), LONG_MS])),
+      ],
       [isAsynchronous ? 4 * fault : 0, () => after(dice.between(0, 3000), () => faults.silencePrimaryAgent(NOTICE_MS))],
       [5 * fault, () => faults.failWhileOneLags(LONG_MS)],
       [3 * fault, () => faults.any(drawMs())],

@@ -9,17 +9,22 @@ export const COMMIT_EVERY_MS = 200;
 export interface DatabaseEvent extends Interval {
   readonly kind:
     | 'agent of the primary fails'
+    | 'agent is upgraded'
     | 'agent restarts'
     | 'busy disk'
+    | 'Corral and a standby are down'
     | 'Corral is down'
     | 'disk hangs'
+    | 'failover is forced'
     | 'leader changes'
+    | 'network splits'
     | 'primary dies'
     | 'primary loses Corral'
     | 'replay is stuck'
     | 'replication is cut'
     | 'standby dies'
     | 'standby lags'
+    | 'standbys are full'
     | 'switchover';
 }
 
@@ -46,11 +51,15 @@ export class DatabaseServer {
   repliedAtMs = 0;
   /** A server with a hung disk still answers queries from memory, but flushes nothing. */
   isDiskHung = false;
+  /** A standby with a full disk loses its connection with each write that it receives. */
+  isDiskFull = false;
   /** A busy disk flushes only once in this many ticks. */
   flushEveryTicks = 1;
   isReplayStuck = false;
   /** Set while no other server can reach this one, nor it them. */
   isIsolated = false;
+  /** Set for the servers on one side of a split network. They reach only each other. */
+  isSplitOff = false;
 
   constructor(
     readonly id: string,
@@ -63,12 +72,16 @@ export class DatabaseServer {
   get isStreaming(): boolean {
     const { upstream } = this;
     return (
-      this.state === 'standby' && upstream?.state === 'primary' && this.reaches(upstream) && this.isPrefixOf(upstream)
+      this.state === 'standby' &&
+      !this.isDiskFull &&
+      upstream?.state === 'primary' &&
+      this.reaches(upstream) &&
+      this.isPrefixOf(upstream)
     );
   }
 
   reaches(other: DatabaseServer): boolean {
-    return !this.isIsolated && !other.isIsolated && other.state !== 'down';
+    return !this.isIsolated && !other.isIsolated && this.isSplitOff === other.isSplitOff && other.state !== 'down';
   }
 
   /** Writes are numbered uniquely, so two logs that agree in one place agree before it too. */
