@@ -48,6 +48,9 @@ export interface BenchOptions {
   readonly faultCount: number;
   readonly contentionMinutes: number;
   readonly burnerCount: number | undefined;
+  /** Of the database rows: how long the ensemble is down, and how long `pgbench` runs beside heavy load. */
+  readonly outageMinutes: number;
+  readonly pgbenchMinutes: number;
   /** The servers to measure. */
   readonly servers: readonly ServerKind[];
   /** The servers of the rows `peers`. */
@@ -85,6 +88,8 @@ ${Object.entries(ROW_GROUPS)
   --faults N         random faults per database in the row "failover" of one member (default 100)
   --contention N     its minutes of CPU contention (default 20)
   --burners N        its busy processes (default two per core)
+  --outage N         its minutes without Corral (default 10)
+  --pgbench N        its minutes of pgbench beside heavy disk and CPU load (default 30)
   --members N        members of the ensemble, 1 or 3 (default 1); with 3 the rows are ${ENSEMBLE_ROW_NAMES.join(' ')}
   --dir DIR          where the servers keep their data (default the system's temporary directory)
   --node-args=ARGS   more arguments for the node that runs Corral, such as --cpu-prof
@@ -114,6 +119,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       faults: { type: 'string', default: '100' },
       contention: { type: 'string', default: '20' },
       burners: { type: 'string' },
+      outage: { type: 'string', default: '10' },
+      pgbench: { type: 'string', default: '30' },
       members: { type: 'string', default: '1' },
       dir: { type: 'string', default: tmpdir() },
       'node-args': { type: 'string', default: '' },
@@ -137,6 +144,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     load: oneOf('--load', OVERLOAD_LOADS, values.load),
     faultCount: whole('--faults', values.faults),
     contentionMinutes: whole('--contention', values.contention),
+    outageMinutes: whole('--outage', values.outage),
+    pgbenchMinutes: whole('--pgbench', values.pgbench),
     burnerCount: values.burners === undefined ? undefined : whole('--burners', values.burners),
     servers: serversOf(values.server),
     systems: systemsOf(values.systems),
@@ -156,7 +165,7 @@ function membersOf(text: string): 1 | 3 {
 
 function rowsOf(only: string | undefined, members: 1 | 3): string[] {
   if (only === undefined) return [...(members === 3 ? ENSEMBLE_ROW_NAMES : ROW_NAMES)];
-  // Database failover takes an hour, the fleet a quarter, and Consul has to be compiled, so these run only when they are named.
+  // Database failover takes two hours, the fleet a quarter of one, and Consul has to be compiled, so these run only when they are named.
   const known =
     members === 3
       ? ENSEMBLE_ROW_NAMES

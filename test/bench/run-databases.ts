@@ -19,6 +19,7 @@ import {
   startForFaults,
 } from '../ecosystem/databases/harness/random-faults.js';
 import { startSentinel } from '../ecosystem/databases/harness/sentinel.js';
+import { compareSituations } from '../ecosystem/databases/harness/situations.js';
 import { TestProcess } from '../harness/test-process.js';
 import type { BenchOptions } from './options.js';
 import type { Goal } from './rows.js';
@@ -26,7 +27,10 @@ import { median } from './statistics.js';
 import type { Figure } from './table.js';
 
 type Progress = (line: string) => void;
-type Options = Pick<BenchOptions, 'directory' | 'rounds' | 'faultCount' | 'contentionMinutes' | 'burnerCount'>;
+type Options = Pick<
+  BenchOptions,
+  'directory' | 'rounds' | 'faultCount' | 'contentionMinutes' | 'burnerCount' | 'outageMinutes' | 'pgbenchMinutes'
+>;
 
 const NONE: Goal = { kind: 'value-at-most', bound: 0 };
 const DATABASES = [production15, redis];
@@ -43,11 +47,32 @@ const startAgents = (database: Database, { directory }: Options): Promise<Cluste
 
 export async function measureDatabases(options: Options, progress: Progress): Promise<Figure[]> {
   cleanUpOnSignals();
-  return [
-    ...(await compareOutages(options, progress)),
-    ...(await countLosses(options, progress)),
-    ...(await countFalseFailovers(options, progress)),
-  ];
+  const tools = makeHome(options.directory);
+  try {
+    const program = findPatroni(tools);
+    progress(execFileSync(program, ['--version'], { encoding: 'utf8' }).trim());
+    return [
+      ...(await compareOutages(program, options, progress)),
+      ...(await measureSituations(program, options, progress)),
+      ...(await countLosses(options, progress)),
+      ...(await countFalseFailovers(options, progress)),
+    ];
+  } finally {
+    rmSync(tools, { recursive: true, force: true });
+  }
+}
+
+async function measureSituations(program: string, options: Options, progress: Progress): Promise<Figure[]> {
+  const { directory: parentDirectory, outageMinutes, pgbenchMinutes: loadMinutes } = options;
+  const comparisons = await compareSituations({ program, outageMinutes, loadMinutes, parentDirectory }, progress);
+  return comparisons.map(({ bound, corral, patroni, title, unit }) => ({
+    title: `${title}, against Patroni`,
+    unit,
+    corral,
+    rival: patroni,
+    apache: undefined,
+    goal: bound === undefined ? undefined : { kind: 'value-at-most', bound },
+  }));
 }
 
 /** The two take turns, so that a change in the machine's load hits both. */
@@ -78,43 +103,36 @@ async function paired(
   }
 }
 
-export async function compareOutages(options: Options, progress: Progress): Promise<Figure[]> {
-  const tools = makeHome(options.directory);
-  try {
-    const program = findPatroni(tools);
-    progress(execFileSync(program, ['--version'], { encoding: 'utf8' }).trim());
-    const patroni = () =>
-      Patroni.start({
-        database: production15,
-        hasPaths: false,
-        program,
-        synchronousMode: 'quorum',
-        parentDirectory: options.directory,
-      });
-    const sentinel = () => startSentinel(FASTEST_SESSION_TIMEOUT_MS, options.directory);
-    const [crash, switchover] = await paired(
-      [() => startAgents(production15, options), patroni],
-      ['crash', 'switchover'],
-      options,
-      progress,
-    );
-    const [ofRedis] = await paired([() => startAgents(redis, options), sentinel], ['crash'], options, progress);
-    const figure = (title: string, [corral, rival]: number[] = [], bound = 1): Figure => ({
-      title,
-      unit: 'ms',
-      corral,
-      rival,
-      apache: undefined,
-      goal: { kind: 'ratio-at-most', bound },
+async function compareOutages(program: string, options: Options, progress: Progress): Promise<Figure[]> {
+  const patroni = () =>
+    Patroni.start({
+      database: production15,
+      hasPaths: false,
+      program,
+      synchronousMode: 'quorum',
+      parentDirectory: options.directory,
     });
-    return [
-      figure("PostgreSQL: outage when the primary's host dies, against Patroni", crash, 1 / 3),
-      figure('PostgreSQL: outage in a switchover, against Patroni', switchover, 1 / 3),
-      figure("Redis: outage when the primary's host dies, against Sentinel", ofRedis, 1),
-    ];
-  } finally {
-    rmSync(tools, { recursive: true, force: true });
-  }
+  const sentinel = () => startSentinel(FASTEST_SESSION_TIMEOUT_MS, options.directory);
+  const [crash, switchover] = await paired(
+    [() => startAgents(production15, options), patroni],
+    ['crash', 'switchover'],
+    options,
+    progress,
+  );
+  const [ofRedis] = await paired([() => startAgents(redis, options), sentinel], ['crash'], options, progress);
+  const figure = (title: string, [corral, rival]: number[] = [], bound = 1): Figure => ({
+    title,
+    unit: 'ms',
+    corral,
+    rival,
+    apache: undefined,
+    goal: { kind: 'ratio-at-most', bound },
+  });
+  return [
+    figure("PostgreSQL: outage when the primary's host dies, against Patroni", crash, 1 / 3),
+    figure('PostgreSQL: outage in a switchover, against Patroni', switchover, 1 / 3),
+    figure("Redis: outage when the primary's host dies, against Sentinel", ofRedis, 1),
+  ];
 }
 
 async function countLosses({ directory, faultCount }: Options, progress: Progress): Promise<Figure[]> {

@@ -1,5 +1,5 @@
 /**
- * Long fault runs with fresh seeds: `npm run soak -- [--minutes 60] [--seed N] [--only TEXT] [--faults 29] [--seeds 3000]`.
+ * Long fault runs with fresh seeds: `npm run soak -- [--minutes 60] [--seed N] [--only TEXT] [--faults 33] [--seeds 3000]`.
  * Rounds repeat until the time is over; one always runs. Each step prints the command that repeats it,
  * and `--only` selects the steps whose command contains the text.
  * `--only fleet [--instances 10000] [--pace 1]` runs one fleet under churn for the whole time instead, and is not part of the rounds.
@@ -24,6 +24,7 @@ const programsOf = (seed: number, { faults, seeds }: { readonly faults: string; 
   ...['soak.js postgres-15', 'soak.js postgres-18', 'soak.js redis', 'against-patroni.js 15'].map(
     (run) => `ecosystem/databases/${run} ${seed} ${faults}`,
   ),
+  'ecosystem/databases/situations.js',
   `bench/soak/rollouts/main.js ${seed}`,
   'virtual/fleet/main.js --mutants',
   `virtual/fleet/main.js --seed ${seed} --count ${seeds}`,
@@ -80,7 +81,7 @@ const { values } = parseArgs({
     minutes: { type: 'string', default: '60' },
     seed: { type: 'string' },
     only: { type: 'string', default: '' },
-    faults: { type: 'string', default: '29' },
+    faults: { type: 'string', default: '33' },
     seeds: { type: 'string', default: '3000' },
     instances: { type: 'string', default: '10000' },
     pace: { type: 'string', default: '1' },

@@ -13,7 +13,7 @@ export function readCommandLine(
     options: { fault: { type: 'string', default: '' }, 'audit-every': { type: 'string', default: `${auditEvery}` } },
   });
   const [title, ...numbers] = positionals;
-  const [seed = 1, count = 29] = numbers.map(Number);
+  const [seed = 1, count] = numbers.map(Number);
   const database = databases.find((each) => titleOf(each) === title || each.installation?.version === Number(title));
   if (database === undefined) exit(2, `the first argument must be one of ${databases.map(titleOf).join(', ')}`);
   const missing = database.whyMissing();
@@ -21,7 +21,7 @@ export function readCommandLine(
   const names = faultsFor(database, console.log).filter((name) => new RegExp(values.fault).test(name));
   if (names.length === 0) exit(2, `no fault matches "${values.fault}"`);
   cleanUpOnSignals();
-  const schedule = drawSchedule(names, seed, count);
+  const schedule = drawSchedule(names, seed, count ?? names.length);
   return { database, plan: { seed, schedule, auditEvery: Number(values['audit-every']), keepsEvidence: true } };
 }
 
