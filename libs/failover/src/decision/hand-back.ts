@@ -105,10 +105,11 @@ function lossesWith(
     ...(before === undefined || contains(primary, before) ? [] : [`${id} lacks writes from before the maintenance`]),
     ...others.flatMap((other) => {
       if (isAheadOf(primary, other)) return `${other.id} has writes that ${id} lacks`;
-      const isUnknown = other.replication?.position === undefined && stateOf(other) !== 'empty';
-      return isUnknown
-        ? `${other.id} is stopped and cannot tell its position, so it may have writes that ${id} lacks`
-        : [];
+      // A standby that streams has its data from the only primary, whether or not it can tell its position.
+      const isUnknown = other.replication?.position === undefined && other.replication?.role !== 'standby';
+      if (!isUnknown || stateOf(other) === 'empty') return [];
+      const stopped = stateOf(other) === 'stopped' ? 'is stopped and ' : '';
+      return `${other.id} ${stopped}cannot tell its position, so it may have writes that ${id} lacks`;
     }),
   ];
 }

@@ -14,6 +14,8 @@ import type { RedisServer } from './server.js';
 import { type StandbyUsers, USER_PREFIX } from './standby-users.js';
 
 const PEER_MS_MAX = 10_000;
+/** A primary may wait for more replicas, or for a running snapshot, before it begins a copy. */
+const COPY_START_MS_MAX = 120_000;
 
 function upstreamOf(active: Upstream): string {
   const { host, port } = addressOf(active);
@@ -63,6 +65,27 @@ export class Follower {
       if (!isAdmitted) throw new Error(`${active.id} has not admitted this standby`);
       await this.#logIn(upstreamOf(active), signal);
     } else await server.replicate(upstreamOf(active), signal);
+  }
+
+  /** Redis keeps its data until the whole copy has arrived. */
+  async reseed(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<void> {
+    const server = this.#server;
+    const primary = await this.#ask(active, signal, (cli, limit) => cli.info(limit));
+    if (!primary.isPrimary) throw new Error(`${active.id} is not a primary`);
+    await server.detach(signal);
+    const own = await server.forgetHistory(signal);
+    const next = { timeline: active.timeline ?? 0, upstream: upstreamOf(active) };
+    server.file.record(following(server.file.lineage, own, primary, next));
+    await this.follow(active, signal);
+    let busyAtMs = performance.now();
+    await waitFor(async () => {
+      const { copiedPercent, isLinkUp, isLoading } = await server.sameProcess(signal);
+      if (copiedPercent !== undefined) onProgress(copiedPercent);
+      if (copiedPercent !== undefined || isLoading) busyAtMs = performance.now();
+      if (performance.now() - busyAtMs > COPY_START_MS_MAX)
+        throw new Error(`${active.id} sends no copy; see the logs of both servers`);
+      return isLinkUp;
+    }, signal);
   }
 
   /** Restores the credentials with which it replicates. Resolves with whether that was necessary. */

@@ -16,6 +16,8 @@ export interface RedisInfo {
   readonly isPrimary: boolean;
   readonly isLoading: boolean;
   readonly isLinkUp: boolean;
+  /** Set while it receives a copy from its primary. It is 0 if the primary streams the copy without telling its size. */
+  readonly copiedPercent: number | undefined;
   /** `HOST PORT`, as `REPLICAOF` takes them. */
   readonly upstream: string;
   readonly replicationId: string;
@@ -52,6 +54,8 @@ export function parseInfo(text: string): RedisInfo {
     isPrimary: get('role') === 'master',
     isLoading: get('loading') === '1' || get('async_loading') === '1',
     isLinkUp: get('master_link_status') === 'up',
+    copiedPercent:
+      get('master_sync_in_progress') === '1' ? Math.max(0, Math.floor(Number(get('master_sync_perc')))) : undefined,
     upstream: `${get('master_host')} ${get('master_port')}`,
     replicationId: get('master_replid'),
     offset: BigInt(get('master_repl_offset')),

@@ -4,6 +4,7 @@ import type {
   Duty,
   Holdings,
   Inspection,
+  Observation,
   Position,
   Promotion,
   Standbys,
@@ -19,16 +20,16 @@ import type { Tool } from '../../tools/run-tool.js';
 import { ConfigFile } from './config-file.js';
 import { examine, EXAMINE_MS_MAX, explain } from './examine.js';
 import { Follower } from './follower.js';
-import { NOWHERE } from './info.js';
+import { NOWHERE, type RedisInfo } from './info.js';
 import { durabilityOf, holdingsOf } from './lineage.js';
 import { Maintainer } from './maintainer.js';
+import { isInUse, observationOf } from './observation.js';
 import type { RedisOptions } from './options.js';
 import { SETTINGS, syncsEachWrite } from './profile.js';
 import { isDenied, isRefused } from './redis-cli.js';
-import { RedisServer } from './server.js';
+import { PAUSE_MS_MAX, RedisServer } from './server.js';
 import { StandbyUsers } from './standby-users.js';
 
-const PAUSE_MS_MAX = 10_000;
 const DRAIN_MS_MAX = 1500;
 
 /** Runs Redis 7 or Valkey. */
@@ -44,6 +45,8 @@ export class RedisDriver implements Driver {
   /** From the start of a promotion to the end of the demotion. */
   #isPromoted = false;
   #syncsEachWrite = false;
+  /** The primary that was last seen in maintenance mode. It is adopted on the timeline that the operator was shown. */
+  #watched: { readonly runId: string; readonly timeline: number } | undefined;
 
   constructor(options: RedisOptions, context: DriverContext) {
     this.#context = context;
@@ -102,12 +105,32 @@ export class RedisDriver implements Driver {
     return /\s[1-9]/.test(saved ?? '') ? 'standby' : 'primary';
   }
 
-  /** A server without keys or replicas is not in use, and must not tie with one that is: a primary that never had a replica is at offset 0. */
   async adopt(signal: AbortSignal): Promise<Position | undefined> {
     const info = await this.#server.loaded(signal);
-    if (!info.isPrimary || (!info.hasKeys && info.replicas.length === 0)) return undefined;
+    if (!info.isPrimary) return undefined;
     const { lineage } = this.#server.file;
+    if (this.#watched?.runId === info.runId) return { timeline: this.#watched.timeline, offset: info.offset };
+    if (!isInUse(info)) return undefined;
     return { timeline: lineage?.runId === info.runId ? lineage.timeline : 0, offset: info.offset };
+  }
+
+  async observe(signal: AbortSignal): Promise<Observation> {
+    const server = this.#server;
+    const look = (): Promise<RedisInfo> => server.observe(signal).finally(() => server.cli.close());
+    // Each look has its own connection, because the operator may have restarted the server since the last one.
+    const info = await look().catch((error: unknown) => {
+      if (!isRefused(error)) throw error;
+    });
+    if (info === undefined) return { state: 'stopped' };
+    const { lineage } = server.file;
+    const timelineMax = Math.max(
+      lineage?.timeline ?? 0,
+      lineage?.next?.timeline ?? 0,
+      this.memory.read()?.timeline ?? 0,
+    );
+    const seen = observationOf(lineage, info, timelineMax);
+    this.#watched = seen.state === 'primary' ? { runId: info.runId, timeline: seen.position!.timeline } : undefined;
+    return seen;
   }
 
   async promote({ isResumed, standbys, timeline }: Promotion, signal: AbortSignal): Promise<void> {
@@ -123,11 +146,13 @@ export class RedisDriver implements Driver {
     const { replicationId, runId } = before;
     this.#isPromoted = true;
     await server.promote({ runId, timeline, replicationId, streamId: replicationId, durable }, signal);
+    this.#watched = undefined;
   }
 
   async demote({ isGraceful }: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<void> {
     const server = this.#server;
     this.#users.forget();
+    this.#watched = undefined;
     // A primary that is frozen or runs a script would accept writes the moment it continues.
     if (this.#isPromoted && !isGraceful) await server.killIfStuck(signal);
     const info = await server.observe(signal).catch((error: unknown) => {
@@ -161,6 +186,10 @@ export class RedisDriver implements Driver {
 
   rejoin(active: Upstream, signal: AbortSignal): Promise<void> {
     return this.#follower.rejoin(active, signal);
+  }
+
+  reseed(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<void> {
+    return this.#follower.reseed(active, onProgress, signal);
   }
 
   follow(active: Upstream, signal: AbortSignal): Promise<void> {

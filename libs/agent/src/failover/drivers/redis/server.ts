@@ -10,6 +10,8 @@ import { startServer } from './start-server.js';
 
 export const SERVER_NAME = /^(redis|valkey)/;
 const KILL_AFTER_MS = 1000;
+/** A pause of the clients ends by itself after this time, in case the agent has died during it. */
+export const PAUSE_MS_MAX = 10_000;
 
 /** The agent's own server: its process, the connection to it, and the lineage of its data. */
 export class RedisServer {
@@ -101,6 +103,18 @@ export class RedisServer {
   async detach(signal: AbortSignal): Promise<RedisInfo> {
     await this.loaded(signal);
     await this.replicate(NOWHERE, signal);
+    return this.sameProcess(signal);
+  }
+
+  /** Gives a detached replica a replication id that no primary knows, so that its next link begins with a full copy. It accepts no write meanwhile. */
+  async forgetHistory(signal: AbortSignal): Promise<RedisInfo> {
+    const { replicationId } = await this.sameProcess(signal);
+    // Without a `runId`, the server claims no position until it has caught up again.
+    this.file.record({ timeline: this.file.lineage?.timeline ?? 0, replicationId });
+    await this.cli.run(['CLIENT', 'PAUSE', String(PAUSE_MS_MAX), 'WRITE'], signal);
+    await this.cli.run(['REPLICAOF', 'NO', 'ONE'], signal);
+    await this.replicate(NOWHERE, signal);
+    await this.cli.run(['CLIENT', 'UNPAUSE'], signal);
     return this.sameProcess(signal);
   }
 
