@@ -94,12 +94,14 @@ export interface Configuration {
   readonly settingHashes: SettingHashes;
 }
 
+// A setting that waits for a restart is listed as an error too. If it was removed from the files, only the error's text names it.
 const CONFIGURATION_QUERY = `
   with files as materialized (select * from pg_file_settings)
   select jsonb_build_object(
     'errors', array(
       select concat_ws(': ', sourcefile || ':' || sourceline, name, error) from files
-        where error is not null and not exists (select from pg_settings s where s.name = lower(files.name) and context = 'postmaster' and pending_restart)
+        where error is not null and not exists (select from pg_settings s where context = 'postmaster' and pending_restart
+          and (s.name = lower(files.name) or (files.name is null and files.sourcefile is null and strpos(error, '"' || s.name || '"') > 0)))
       union all select 'pg_hba.conf:' || line_number || ': ' || error from pg_hba_file_rules where error is not null),
     'asynchronous', array(
       select concat_ws(' in ', coalesce('the role ' || nullif(setrole, 0)::regrole, 'every role'), (select 'the database ' || datname from pg_database where oid = setdatabase))
