@@ -73,3 +73,15 @@ export class ReseedRejectedError extends Error {
     super(`failed to reseed a candidate of failover group ${group}: ${reason}`);
   }
 }
+
+/** A standby was not restarted, or did not start again. */
+export class RestartFailedError extends Error {
+  override readonly name = 'RestartFailedError';
+
+  constructor(
+    readonly group: string,
+    readonly reason: string,
+  ) {
+    super(`failed to restart a database of failover group ${group}: ${reason}`);
+  }
+}

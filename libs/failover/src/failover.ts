@@ -24,6 +24,7 @@ import { type Active, type GroupStatus, statusOf, watchStatus } from './group/gr
 import { GroupView } from './group/group-view.js';
 import { endMaintenance, startMaintenance } from './group/maintenance.js';
 import { requestReseed } from './group/request-reseed.js';
+import { requestRestart } from './group/request-restart.js';
 import { GROUP_LOCATION, type GroupLocation, layoutOf, rootOf } from './options.js';
 import { comparePositions } from './replication/position.js';
 
@@ -184,6 +185,20 @@ export class Failover {
       group,
       checkOptionNames(call, CALL_OPTIONS),
       (view, signal) => requestReseed({ client: this.#client, group, layout, view, signal }, id),
+    );
+  }
+
+  /**
+   * Has a standby restart its database, as for a setting that requires it, and resolves when that has caught up with the active again.
+   * @throws RestartFailedError if it is no standby, commits depend on it, or it does not start; CallTimeoutError, the signal's reason
+   */
+  async restartStandby(group: string, id: string, call: CallOptions = {}): Promise<void> {
+    const layout = layoutOf(group, this.#location);
+    return this.#within(
+      `restart of ${id} in failover group ${group}`,
+      group,
+      checkOptionNames(call, CALL_OPTIONS),
+      (view, signal) => requestRestart({ client: this.#client, group, layout, view, signal }, id),
     );
   }
 

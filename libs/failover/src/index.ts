@@ -18,6 +18,7 @@ export {
   MaintenanceRejectedError,
   NoHealthyStandbyError,
   ReseedRejectedError,
+  RestartFailedError,
   SwitchoverRejectedError,
   type UnhealthyStandby,
 } from './errors.js';

@@ -238,6 +238,7 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
         honorsReservations: true,
         canWatch,
         canReseed: lifecycle.reseed !== undefined,
+        canRestart: lifecycle.restart !== undefined,
         continuesAlone: continueAloneAfterMs !== undefined,
       },
     },

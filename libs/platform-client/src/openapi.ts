@@ -151,6 +151,7 @@ export interface paths {
   readonly '/v1/failover/{group}/resume': { readonly post: operations['resumeFailover'] };
   readonly '/v1/failover/{group}/confirm-fenced': { readonly post: operations['confirmFenced'] };
   readonly '/v1/failover/{group}/reseed': { readonly post: operations['reseedFailoverCandidate'] };
+  readonly '/v1/failover/{group}/restart-standby': { readonly post: operations['restartFailoverStandby'] };
   readonly '/v1/failover/{group}/start-maintenance': { readonly post: operations['startFailoverMaintenance'] };
   readonly '/v1/failover/{group}/end-maintenance': { readonly post: operations['endFailoverMaintenance'] };
   readonly '/v1/failover/{group}': { readonly get: operations['getFailoverGroup'] };
@@ -456,6 +457,7 @@ export interface components {
       readonly acceptDataLoss?: boolean;
     };
     readonly ReseedDto: { readonly id: string };
+    readonly RestartStandbyDto: { readonly id: string; readonly timeoutMs?: number };
     readonly EndMaintenanceDto: { readonly dryRun?: boolean; readonly acceptDataLoss?: boolean };
     readonly HandoffsDto: { readonly total?: number; readonly perWorker?: number; readonly perZone?: number };
     readonly CreateGroupDto: {
@@ -2446,6 +2448,13 @@ export interface operations {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverReseed'] } };
     };
+  };
+  readonly restartFailoverStandby: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['RestartStandbyDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
   };
   readonly startFailoverMaintenance: {
     readonly parameters: { readonly path: { readonly group: string } };

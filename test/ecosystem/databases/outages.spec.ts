@@ -1,5 +1,7 @@
 /** With default settings, neither an outage of the ensemble nor an upgrade of the agents disturbs PostgreSQL. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
@@ -7,6 +9,7 @@ import { Cluster, FASTEST_SESSION_TIMEOUT_MS } from './harness/cluster.js';
 import { postgres, production15 } from './harness/databases.js';
 import { sql } from './harness/debian-server.js';
 import { awaitReadiness, survive } from './harness/faults.js';
+import type { Host } from './harness/host.js';
 import { untilDemoted } from './harness/scene.js';
 
 const SESSION_TIMEOUT_MS = FASTEST_SESSION_TIMEOUT_MS;
@@ -77,6 +80,42 @@ describeWith('PostgreSQL without failsafe mode', [postgres.whyMissing], () => {
     const { port } = await cluster.writer.progress((other) => other !== primary.port);
     await untilDemoted(primary);
     expect(await cluster.writer.missingAt(port)).toEqual([]);
+  });
+});
+
+describeWith('a forced failover of PostgreSQL', [postgres.whyMissing], () => {
+  it('acknowledges nothing beside the former primary, even if it is made asynchronous', async () => {
+    const options = { database: postgres, sessionTimeoutMs: SESSION_TIMEOUT_MS, hasPaths: true };
+    const cluster = await Cluster.start({ ...options, settings: { failsafe: undefined } });
+    try {
+      const { writer } = cluster;
+      const former = await cluster.healthy();
+      const [loyal, forced] = cluster.hosts.filter((host) => host !== former) as [Host, Host];
+      await awaitReadiness(cluster);
+      for (const host of [former, loyal]) for (const path of cluster.paths.get(host)!.slice(2)) path.isolate();
+      await forced.agent.stop('SIGTERM');
+      const file = join(forced.directory, 'agent.yaml');
+      writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), synchronousCount: 0 }));
+      await until(
+        'the sessions have ended',
+        () => cluster.status(),
+        ({ candidates }) => candidates.length === 0,
+      );
+      forced.start();
+      await until('it is forced', () => cluster.command('switch', '--force', '--accept-data-loss'), Boolean);
+      await until('it runs as a primary', () => postgres.isWritable(forced.port), Boolean);
+      await delay(SESSION_TIMEOUT_MS);
+      await writer.progress((port) => port === former.port);
+      expect(writer.acknowledged.filter(({ port }) => port === forced.port)).toEqual([]);
+      await expect(cluster.command('status')).rejects.toMatchObject({
+        stdout: expect.stringContaining(`${former.id} may still be committing with ${loyal.id}`),
+      });
+      await former.kill();
+      await cluster.command('confirm');
+      await writer.progress((port) => port === forced.port);
+    } finally {
+      await cluster.stop();
+    }
   });
 });
 

@@ -275,6 +275,37 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
     await until('the status names it', warnings, (text) => text.includes('would change them: statement_timeout;'));
   });
 
+  it('restarts every server for a setting that needs it, and stops at one that does not come back', async () => {
+    const setEverywhere = async (change: string): Promise<void> => {
+      for (const host of cluster.hosts) await query(host, `alter system ${change}`, 'select pg_reload_conf()');
+    };
+    await awaitReadiness(cluster);
+    await setEverywhere("set shared_preload_libraries = 'missing'");
+    const pids = cluster.hosts.map((host) => host.databasePids[0]);
+    await expect(cluster.command('restart')).rejects.toThrow(/PostgreSQL did not start: .*missing/);
+    expect(cluster.hosts.filter((host, at) => host.databasePids[0] === pids[at])).toEqual(
+      cluster.hosts.filter((host) => host !== standbys[0]),
+    );
+    await cluster.writer.progress();
+    appendFileSync(join(dataOf(standbys[0]), 'postgresql.auto.conf'), "shared_preload_libraries = ''\n");
+    await cluster.healthy();
+    await setEverywhere('reset shared_preload_libraries');
+
+    await setEverywhere('set max_connections = 120');
+    await awaitReadiness(cluster);
+    await cluster.command('restart');
+    for (const host of cluster.hosts) expect(await query(host, 'show max_connections')).toBe('120');
+    expect((await cluster.readiness())?.state).toBe('ready');
+
+    // A standby keeps the higher limit for as long as its primary has it.
+    await setEverywhere('set max_connections = 80');
+    await cluster.command('restart');
+    const { port } = await cluster.writer.progress();
+    await cluster.command('restart', ...cluster.hosts.flatMap((host) => (host.port === port ? [] : host.id)));
+    for (const host of cluster.hosts) expect(await query(host, 'show max_connections')).toBe('80');
+    expect(await cluster.writer.missingAt(port)).toEqual([]);
+  });
+
   it('keeps a delayed replica that follows the archive through a failover', async () => {
     await query(primary, 'create table orders as select 1 id');
     await backUp('delayed');

@@ -58,6 +58,31 @@ describeWith('the progress of PostgreSQL', [production15.whyMissing, whyNoFreeza
     },
   );
 
+  it("is not doubted when the standbys' disks are full", async () => {
+    const primary = await cluster.healthy();
+    const [{ transitions }, [pid]] = [await cluster.status(), primary.databasePids];
+    const disks = cluster.hosts.flatMap((host) => (host === primary ? [] : cluster.production!.walDisk(host)));
+    for (const disk of disks) await disk.fill();
+    try {
+      const isBlocked = async (): Promise<boolean> => {
+        await sql(
+          primary,
+          'set synchronous_commit = local',
+          'insert into reports values (1)',
+          'select pg_switch_wal()',
+        );
+        await delay(500);
+        return (await cluster.readiness())?.commitsBlocked !== undefined;
+      };
+      await until('commits are blocked', isBlocked, Boolean);
+      await delay(4 * SESSION_TIMEOUT_MS);
+      expect([(await cluster.status()).transitions, primary.databasePids[0]]).toEqual([transitions, pid]);
+    } finally {
+      for (const disk of disks) await disk.free();
+    }
+    await cluster.writer.progress((port) => port === primary.port);
+  });
+
   it('is missed on a standby whose replay is stuck', async () => {
     const primary = await cluster.healthy();
     const standby = cluster.hosts.find((host) => host !== primary)!;

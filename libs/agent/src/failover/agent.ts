@@ -142,6 +142,7 @@ function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle 
     detach: driver.detach?.bind(driver),
     rejoin: driver.rejoin?.bind(driver),
     reseed: driver.reseed?.bind(driver),
+    restart: driver.restart?.bind(driver),
     follow: driver.follow?.bind(driver),
     inspect: driver.inspect?.bind(driver),
     setStandbys: driver.setStandbys?.bind(driver),

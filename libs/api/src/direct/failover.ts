@@ -4,6 +4,7 @@ import {
   type GroupStatus,
   MaintenanceRejectedError,
   ReseedRejectedError,
+  RestartFailedError,
   SwitchoverRejectedError,
 } from '@corral/failover';
 import {
@@ -11,6 +12,7 @@ import {
   type FailoverApi,
   type FailoverOperations,
   MAINTENANCE_WAIT_MS,
+  RESTART_MS_DEFAULT,
   SWITCHOVER_MS_DEFAULT,
   WITHDRAWAL_WAIT_MS,
 } from '../contract/failover/failover.js';
@@ -64,7 +66,7 @@ export function failoverOperations({ client, journal }: DirectParts): Operations
       ),
     resume: ({ group }, call) =>
       change(group, call, 'resumed automatic failover', () => groups.resume(group, { signal: call.signal })),
-    ...maintenanceOperations(groups, journal),
+    ...maintenanceOperations(groups, { client, journal }),
     confirmFenced: ({ group }, call) =>
       change(group, call, 'confirmed that the old active is fenced', () =>
         groups.confirmFenced(group, { signal: call.signal }),
@@ -75,8 +77,8 @@ export function failoverOperations({ client, journal }: DirectParts): Operations
 /** The operations with which an administrator works on the databases of a group. */
 function maintenanceOperations(
   groups: Failover,
-  journal: DirectParts['journal'],
-): Pick<Operations, 'startMaintenance' | 'endMaintenance' | 'reseed'> {
+  { client, journal }: DirectParts,
+): Pick<Operations, 'startMaintenance' | 'endMaintenance' | 'reseed' | 'restartStandby'> {
   return {
     startMaintenance: async ({ group }, { actor, signal }) => {
       existingGroup(await groups.status(group, { signal }));
@@ -110,6 +112,17 @@ function maintenanceOperations(
       );
       return begun;
     },
+    restartStandby: async ({ group, id, timeoutMs = RESTART_MS_DEFAULT }, { actor, signal }) => {
+      existingGroup(await groups.status(group, { signal }));
+      try {
+        await groups.restartStandby(group, id, { signal, timeoutMs });
+      } catch (error) {
+        if (!(error instanceof CallTimeoutError) || !isConnected(client.state)) throw error;
+        const detail = `${id} has not restarted and caught up after ${timeoutMs} ms; check the status of ${group}`;
+        throw new ProblemError('conflict', detail, { cause: error });
+      }
+      journal.record({ kind: 'failover-group', name: group, text: `restarted the database of ${id}` }, actor.name);
+    },
   };
 }
 
@@ -136,7 +149,8 @@ export function existingGroup<Status extends Omit<GroupStatus, 'stale'>>(status:
 export function failoverProblem(error: unknown): ProblemError | undefined {
   return error instanceof SwitchoverRejectedError ||
     error instanceof MaintenanceRejectedError ||
-    error instanceof ReseedRejectedError
+    error instanceof ReseedRejectedError ||
+    error instanceof RestartFailedError
     ? new ProblemError('conflict', error.message, { cause: error })
     : undefined;
 }

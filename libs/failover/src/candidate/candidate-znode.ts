@@ -23,6 +23,7 @@ export interface CandidateCondition {
   readonly replication?: ReplicaReport;
   readonly afterLoss?: CandidateData['afterLoss'];
   readonly reseed?: CandidateData['reseed'];
+  readonly restart?: CandidateData['restart'];
   readonly isHandingOver?: true | undefined;
 }
 
@@ -87,7 +88,7 @@ export class CandidateZnode {
 
   get #data(): string {
     const { address, host, incarnation, priority } = this.#settings;
-    const { afterLoss, fencingError, isHandingOver, obstacle, replication, reseed } = this.#condition;
+    const { afterLoss, fencingError, isHandingOver, obstacle, replication, reseed, restart } = this.#condition;
     const evacuated = this.#view.isEvacuated(this.#settings) ? EVACUATED : undefined;
     // Earlier releases know only `problem`, and would wait for this candidate to take over.
     const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated);
@@ -105,6 +106,7 @@ export class CandidateZnode {
       afterLoss,
       isHandingOver,
       reseed,
+      restart,
     };
     return encodeRecord(data);
   }

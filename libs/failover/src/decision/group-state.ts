@@ -44,6 +44,8 @@ export interface CandidateReport extends Candidate {
   readonly afterLoss?: { readonly obstacle?: string };
   /** Set by the active before it follows an operator's request. From then on, deleting the request may not stop it. */
   readonly isHandingOver?: boolean;
+  /** The last request to restart its database that it has finished, with the error if that failed. */
+  readonly restart?: { readonly token: number; readonly error?: string };
 }
 
 /** Why another candidate became active. */
@@ -162,7 +164,16 @@ export interface GroupState {
   readonly paused?: Pause;
   readonly maintenance?: Maintenance;
   /** An operator asks this standby for a new copy. */
-  readonly reseed?: { readonly id: string; readonly token: number };
+  readonly reseed?: StandbyRequest;
+  /** An operator asks this standby to restart its database. */
+  readonly restart?: StandbyRequest;
+}
+
+/** An operator's request to one standby. */
+export interface StandbyRequest {
+  readonly id: string;
+  /** It grows with each request. */
+  readonly token: number;
 }
 
 /** The active, while it holds its grant. */

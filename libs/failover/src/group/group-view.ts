@@ -6,7 +6,14 @@ import { encodeRecord, type NewerRecordError, newerRecordError } from '@corral/p
 import type { Contender, GroupRecord, GroupState } from '../decision/group-state.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import type { Layout } from './layout.js';
-import { readCandidate, readMaintenance, readPause, readRecord, readRequest } from './znode-data.js';
+import {
+  readCandidate,
+  readMaintenance,
+  readPause,
+  readRecord,
+  readRequest,
+  readStandbyRequest,
+} from './znode-data.js';
 import { covers, EVACUATED } from './evacuated.js';
 
 /** The znodes of a group, kept current. The last known state remains while the ensemble is not reachable. */
@@ -82,10 +89,9 @@ export class GroupView {
   }
 
   get state(): GroupState {
-    const { candidates, election, maintenance, pause, record, request, reseed } = this.#layout;
+    const { candidates, election, maintenance, pause, record, request, reseed, restart } = this.#layout;
     const cache = this.#cache;
     const requestZnode = cache.get(request);
-    const reseedZnode = cache.get(reseed);
     const pauseZnode = cache.get(pause);
     const maintenanceZnode = cache.get(maintenance);
     return {
@@ -104,7 +110,8 @@ export class GroupView {
         .sort((a, b) => a.token - b.token),
       record: this.#lastRecord ?? (cache.get(record) === undefined ? NEW_GROUP : 'damaged'),
       request: requestZnode && readRequest(requestZnode),
-      reseed: reseedZnode && { id: reseedZnode.data.toString('utf8'), token: reseedZnode.stat.czxid },
+      reseed: readStandbyRequest(cache.get(reseed)),
+      restart: readStandbyRequest(cache.get(restart)),
       paused: pauseZnode && readPause(pauseZnode),
       maintenance: maintenanceZnode && readMaintenance(maintenanceZnode),
     };

@@ -32,6 +32,11 @@ export class Layout {
     return `${this.group}/reseed`;
   }
 
+  /** An ephemeral of the operator who has a standby restarted. It holds the standby's id, and exists until that standby has caught up. */
+  get restart(): string {
+    return `${this.group}/restart`;
+  }
+
   /** Below it, a marker for each evacuated host. */
   get evacuated(): string {
     return `${this.group}/evacuated`;

@@ -8,7 +8,8 @@ import { statusOf } from './group-status.js';
 import type { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
 
-interface ReseedCall {
+/** An operator's call that concerns one standby. */
+export interface StandbyCall {
   readonly client: Client;
   readonly group: string;
   readonly layout: Layout;
@@ -30,7 +31,7 @@ function whyNoReseed(group: string, view: GroupView, id: string): string | undef
 }
 
 /** Asks a standby to replace its data, and resolves when it has begun. */
-export async function requestReseed({ client, group, layout, signal, view }: ReseedCall, id: string): Promise<Reseed> {
+export async function requestReseed({ client, group, layout, signal, view }: StandbyCall, id: string): Promise<Reseed> {
   const obstacle = whyNoReseed(group, view, id);
   if (obstacle !== undefined) throw new ReseedRejectedError(group, obstacle);
   try {

@@ -8,6 +8,7 @@ import type {
   GroupRecord,
   Maintenance,
   Pause,
+  StandbyRequest,
   SwitchRequest,
 } from '../decision/group-state.js';
 import { isPosition } from '../replication/position.js';
@@ -83,6 +84,10 @@ export function readMaintenance(znode: Znode): Maintenance {
 export function readRequest({ data }: Znode): SwitchRequest | undefined {
   const json = parse<Partial<SwitchRequest>>(data);
   return typeof json?.token === 'number' ? (json as SwitchRequest) : undefined;
+}
+
+export function readStandbyRequest(znode: Znode | undefined): StandbyRequest | undefined {
+  return znode && { id: znode.data.toString('utf8'), token: znode.stat.czxid };
 }
 
 function parse<T extends object>(data: Buffer): T | undefined {

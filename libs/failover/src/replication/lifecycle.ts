@@ -156,6 +156,11 @@ export interface Lifecycle {
    * whole, `detach` must report `unknown`. `rejoin` and `follow` run afterwards.
    */
   reseed?(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<unknown>;
+  /**
+   * Stops and starts a standby at an operator's request, so that it reads its settings again. It must stop nothing if it can tell that the start would
+   * fail. A rolling restart reaches the primary through a switchover, so a graceful `demote` must have the same effect there.
+   */
+  restart?(signal: AbortSignal): Promise<unknown>;
   /** Starts replicating from the active. */
   follow?(active: Upstream, signal: AbortSignal): Promise<unknown>;
   /** Rejects if the database is down or not in this role. A primary is then replaced at once. */

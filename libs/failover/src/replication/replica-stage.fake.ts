@@ -30,6 +30,8 @@ export class FakeNode {
   canResume = false;
   condition: Condition = {};
   demotions = 0;
+  restarts = 0;
+  startError: string | undefined;
   isPrimary = false;
   isUp = true;
   /** Cut off from the other nodes, for replication and for failsafe requests. */
@@ -291,6 +293,11 @@ export class ReplicaStage {
         await step(signal, { log: [], timeline: 0, upstream: undefined });
         onProgress(50);
         await step(signal, copyOf(this.node(id)), 1000);
+      },
+      restart: async (signal) => {
+        await step(signal, { upstream: undefined, restarts: node.restarts + 1 });
+        await step(signal, {}, 500);
+        if (node.startError !== undefined) throw new Error(node.startError);
       },
       letGo: async ({ demoteAfterMs = Infinity }) =>
         void (node.leaseUntilMs = this.ensemble.timers.nowMs() + demoteAfterMs),

@@ -58,6 +58,7 @@ export interface ReplicaReport extends ReplicaState {
     readonly honorsReservations: boolean;
     readonly canWatch: boolean;
     readonly canReseed: boolean;
+    readonly canRestart: boolean;
     readonly continuesAlone: boolean;
   };
 }

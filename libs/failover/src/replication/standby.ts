@@ -9,7 +9,9 @@ import { reported, type ReportedPosition } from './position.js';
 import { findReservedPrimary, ownReservation } from './reclaim.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
 import type { ReplicaReport, ReplicaRole } from './replica-state.js';
+import { RequestInbox } from './request-inbox.js';
 import { reseed } from './reseed.js';
+import { restart } from './restart.js';
 import { Stalls } from './stalls.js';
 import { watchDatabase } from './watch.js';
 
@@ -56,8 +58,8 @@ export class Standby {
   #refresh: { readonly key: string; isDone: boolean } | undefined;
   /** The token under which the active that it follows was last seen. */
   #followedToken = 0;
-  /** The last request for a new copy that it has seen, and the one that it has yet to begin. */
-  #reseeds: { readonly seen: number; due?: number } = { seen: 0 };
+  readonly #reseeds = new RequestInbox();
+  readonly #restarts = new RequestInbox();
 
   constructor(context: ReplicaContext) {
     this.#context = context;
@@ -119,10 +121,10 @@ export class Standby {
     const timeline = state.record.replication?.timeline;
     const upstream = { id: active.id, address: active.address, timeline };
     this.#followedToken = active.token;
-    if (state.reseed?.id === settings.id && state.reseed.token !== this.#reseeds.seen)
-      this.#reseeds = { seen: state.reseed.token, due: state.reseed.token };
+    this.#reseeds.note(state.reseed, settings.id);
+    this.#restarts.note(state.restart, settings.id);
     // A primary that has only claimed a new grant is still the same upstream, so replication from it is not disturbed.
-    const key = `follow ${timeline === undefined ? active.token : JSON.stringify(upstream)} ${this.#reseeds.seen}`;
+    const key = `follow ${timeline === undefined ? active.token : JSON.stringify(upstream)} ${this.#reseeds.seen} ${this.#restarts.seen}`;
     this.#pursue(key, `follow ${active.id}`, (signal) => this.#follow(upstream, signal));
   }
 
@@ -385,15 +387,20 @@ export class Standby {
     this.#confirming = undefined;
   }
 
+  async #obeyRequests(source: Omit<Upstream, 'isKnown'>, signal: AbortSignal): Promise<void> {
+    const reseedToken = this.#reseeds.take();
+    if (reseedToken !== undefined) await reseed(this.#context, source, reseedToken, signal);
+    const restartToken = this.#restarts.take();
+    if (restartToken !== undefined) await restart(this.#context, restartToken, signal);
+  }
+
   async #follow(source: Omit<Upstream, 'isKnown'>, signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { lifecycle, view, znode } = context;
     const joined = source.timeline;
     this.#condition = undefined;
     this.#isSeenAsPrimary = false;
-    const { due } = this.#reseeds;
-    this.#reseeds.due = undefined;
-    if (due !== undefined) await reseed(context, source, due, signal);
+    await this.#obeyRequests(source, signal);
     // An earlier process of this candidate may have detached from this active for good.
     await view.refresh({ signal });
     signal.throwIfAborted();

@@ -219,6 +219,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await get('failover/shop-db')).toMatchObject({ active: { id: 'a' } });
     expect(await kindOf('failover.confirmFenced', group)).toBe('conflict');
     expect(await kindOf('failover.reseed', { ...group, id: 'b' })).toBe('conflict');
+    expect(await kindOf('failover.restartStandby', { ...group, id: 'b' })).toBe('conflict');
     expect(await kindOf('failover.startMaintenance', group)).toBe('conflict');
     for (const client of clients.reverse()) await stage.wait(client.close());
     await call('failover.confirmFenced', group);

@@ -75,6 +75,7 @@ const REQUESTS: Record<string, Record<string, fc.Arbitrary<unknown>>> = {
   'failover.resume': failover,
   'failover.confirmFenced': failover,
   'failover.reseed': { ...failover, id: oneOf('a', 'b', 'c') },
+  'failover.restartStandby': { ...failover, id: oneOf('a', 'b', 'c') },
   'failover.endMaintenance': { ...failover, dryRun: maybe(oneOf(true)) },
   'failover.switchover': { ...failover, to: maybe(oneOf('a', 'b', 'c')), acceptDataLoss: rarely(oneOf(true)) },
   'sharding.create': {

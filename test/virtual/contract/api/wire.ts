@@ -121,6 +121,7 @@ export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
   'failover.startMaintenance': { method: 'StartMaintenance' },
   'failover.endMaintenance': { method: 'EndMaintenance', shared: both(({ risks, steps }) => ({ risks, steps })) },
   'failover.reseed': { method: 'Reseed', shared: both(({ state }) => ({ state })) },
+  'failover.restartStandby': { method: 'RestartStandby' },
   'sharding.findOwner': {
     method: 'FindOwner',
     shared: both(({ key, owners, shard }) => ({

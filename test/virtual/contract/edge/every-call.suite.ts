@@ -101,6 +101,7 @@ const samples = {
   GroupRequest: { group: 'orders-db', revision: '' },
   EndMaintenanceRequest: { group: 'orders-db', dryRun: true, acceptDataLoss: false },
   ReseedRequest: { group: 'orders-db', id: 'db-2' },
+  RestartStandbyRequest: { group: 'orders-db', id: 'db-2', timeoutMs: 1000 },
   SwitchoverRequest: {
     group: 'orders-db',
     to: 'db-2',

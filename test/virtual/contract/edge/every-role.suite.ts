@@ -58,7 +58,7 @@ const OF_EVERYTHING = / \/v1\/(znodes|sessions|evacuations\/|identity\/rotate)/;
 /** What changes the rules, or takes more away than a release does. */
 const isForAdmins = (operation: string): boolean =>
   OF_EVERYTHING.test(operation) ||
-  /\/schemas\/|^PUT .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced|reseed|start-maintenance|end-maintenance)$/.test(
+  /\/schemas\/|^PUT .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced|reseed|restart-standby|start-maintenance|end-maintenance)$/.test(
     operation,
   );
 
@@ -81,7 +81,7 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
   [/\/(abort|reject|emergency-rollback)$/, { reason: 'why' }],
   [/\/schemas\//, { schema: {} }],
   [/\/acknowledgement$/, { revision: '1.0' }],
-  [/\/reseed$/, { id: 'b' }],
+  [/\/(reseed|restart-standby)$/, { id: 'b' }],
   [/\/permits$/, { permits: 1 }],
   [/semaphores.*\/leases$/, { ttlMs: 1000, permits: 1 }],
   [/\/leases$/, { ttlMs: 1000 }],
@@ -164,11 +164,21 @@ const messages: Readonly<Record<string, ServiceMessages>> = {
       StartMaintenance: { group: 'shop-db' },
       EndMaintenance: { group: 'shop-db' },
       Reseed: { group: 'shop-db', id: 'b' },
+      RestartStandby: { group: 'shop-db', id: 'b' },
     },
     streams: { Watch: { group: 'shop-db' } },
     dialogues: {},
-    writes: ['Switchover', 'ConfirmFenced', 'Pause', 'Resume', 'Reseed', 'StartMaintenance', 'EndMaintenance'],
-    forAdmins: ['ConfirmFenced', 'StartMaintenance', 'EndMaintenance', 'Reseed'],
+    writes: [
+      'Switchover',
+      'ConfirmFenced',
+      'Pause',
+      'Resume',
+      'Reseed',
+      'RestartStandby',
+      'StartMaintenance',
+      'EndMaintenance',
+    ],
+    forAdmins: ['ConfirmFenced', 'StartMaintenance', 'EndMaintenance', 'Reseed', 'RestartStandby'],
   },
   'corral.sharding.v1.Sharding': {
     file: 'corral/sharding/v1/sharding.proto',

@@ -10,11 +10,12 @@ import { withApi } from '../../platform/with-api.js';
 import { defineAgentCommands } from './agent-commands.js';
 import { defineMaintenance } from './maintenance.js';
 import { defineReseed } from './reseed.js';
+import { defineRestart } from './restart.js';
 import { statusLines, transitionInWords } from './status-lines.js';
 
 const SWITCH_TIMEOUT_MS = 30_000;
 
-/** `corral failover list|status|switch|pause|resume|maintenance|reseed|confirm|check|run|proxy` */
+/** `corral failover list|status|switch|pause|resume|maintenance|reseed|restart|confirm|check|run|proxy` */
 export const failover: DefineCommand = (group) => {
   defineList(group);
   defineStatus(group);
@@ -22,6 +23,7 @@ export const failover: DefineCommand = (group) => {
   definePause(group);
   defineMaintenance(group);
   defineReseed(group);
+  defineRestart(group);
   viaPlatform(group.command('confirm'))
     .summary('confirm that the old active is fenced')
     .description(

@@ -9,6 +9,7 @@ export interface FailoverGroupRef {
 }
 
 export const SWITCHOVER_MS_DEFAULT = 30_000;
+export const RESTART_MS_DEFAULT = 300_000;
 /** How long the candidates may take to let go of their databases, to take them back, or to begin a new copy. */
 export const MAINTENANCE_WAIT_MS = 30_000;
 /** How long it may take to find out whether a switchover that has timed out was withdrawn. */
@@ -62,6 +63,21 @@ export class ReseedDto {
   readonly id!: string;
 }
 
+/** A request to restart a standby's database. */
+export class RestartStandbyDto {
+  @NameField({ description: 'The standby whose database is restarted', example: 'db-2' }, ZNODE_NAME)
+  readonly id!: string;
+
+  @IntegerField({
+    description: 'Time for the database to restart and catch up. Default: 300000',
+    optional: true,
+    min: 1,
+    max: WAIT_MS_MAX,
+    example: 300_000,
+  })
+  readonly timeoutMs?: number;
+}
+
 export interface FailoverOperations {
   readonly list: Operation<Nothing, GroupList>;
   /** Resolves when another candidate is active. */
@@ -77,6 +93,8 @@ export interface FailoverOperations {
   readonly endMaintenance: Operation<FailoverGroupRef & EndMaintenanceDto, HandBackPlan>;
   /** Resolves when the standby has begun to copy. The status shows its progress. */
   readonly reseed: Operation<FailoverGroupRef & ReseedDto, Reseed>;
+  /** Resolves when the standby's database has restarted and caught up. */
+  readonly restartStandby: Operation<FailoverGroupRef & RestartStandbyDto, void>;
 }
 
 export interface FailoverApi extends FailoverOperations {
@@ -144,6 +162,17 @@ export const FAILOVER: Feature<FailoverOperations> = {
       role: 'admin',
       input: ReseedDto,
       waitMs: () => MAINTENANCE_WAIT_MS,
+    },
+    restartStandby: {
+      id: 'restartFailoverStandby',
+      summary: "Restart a standby's database, and wait until it has caught up",
+      http: 'POST /v1/failover/{group}/restart-standby',
+      status: 204,
+      grpc: 'RestartStandby',
+      role: 'admin',
+      input: RestartStandbyDto,
+      waitMs: ({ timeoutMs = RESTART_MS_DEFAULT }) => timeoutMs,
+      isCancellable: true,
     },
     startMaintenance: {
       id: 'startFailoverMaintenance',

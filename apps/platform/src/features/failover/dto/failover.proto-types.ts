@@ -104,6 +104,8 @@ export interface ReseedProgress {
   error?: string;
 }
 
+export type RestartStandbyResponse = Record<string, never>;
+
 export type ResumeResponse = Record<string, never>;
 
 export type StartMaintenanceResponse = Record<string, never>;

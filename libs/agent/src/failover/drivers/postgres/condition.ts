@@ -146,7 +146,7 @@ export function restartWarnings(seen: Observation): string[] {
     ),
     ...(pending.length === 0
       ? []
-      : [`${pending.join(', ')} takes effect after a restart; stop and start its agent when it suits you`]),
+      : [`${pending.join(', ')} takes effect after a restart; run corral failover restart when it suits you`]),
   ];
 }
 

@@ -18,12 +18,13 @@ import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
 import { whyCannotStore } from '../../tools/storage.js';
-import { FREE_SEGMENTS_MIN } from './condition.js';
+import { configurationErrors, FREE_SEGMENTS_MIN } from './condition.js';
 import { Configurator } from './configurator.js';
 import { exhaustArchive, needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
 import { examine } from './examine.js';
 import { prepareStop } from './handover.js';
 import { Liveness } from './liveness.js';
+import { readConfiguration } from './observation.js';
 import type { PostgresOptions } from './options.js';
 import { type Parts, partsOf } from './parts.js';
 import { type Progress, PROGRESS_QUERY, WaitObserver } from './progress.js';
@@ -295,6 +296,17 @@ export class PostgresDriver implements Driver {
     this.#supervisor = this.#joining = this.#detached = undefined;
     this.#parts.archive.stop();
     await this.#rejoiner.reseed(active, onProgress, signal);
+  }
+
+  async restart(signal: AbortSignal): Promise<void> {
+    const { archive, connections, server } = this.#parts;
+    // A server that is not running reads its settings when it follows the active.
+    if (!server.isReady) return;
+    const [error] = configurationErrors(await readConfiguration(connections, signal));
+    if (error !== undefined) throw new Error(`it was left running, because ${error}`);
+    this.#supervisor = this.#detached = undefined;
+    archive.stop();
+    await restartStandby(this.#parts, signal);
   }
 
   /** Must run before the agent first replaces `primary_slot_name`. */
