@@ -77,15 +77,16 @@ export class Follower {
     const next = { timeline: active.timeline ?? 0, upstream: upstreamOf(active) };
     server.file.record(following(server.file.lineage, own, primary, next));
     await this.follow(active, signal);
-    let busyAtMs = performance.now();
-    await waitFor(async () => {
+    let isDone = false as boolean;
+    const isCopying = async (): Promise<boolean> => {
       const { copiedPercent, isLinkUp, isLoading } = await server.sameProcess(signal);
       if (copiedPercent !== undefined) onProgress(copiedPercent);
-      if (copiedPercent !== undefined || isLoading) busyAtMs = performance.now();
-      if (performance.now() - busyAtMs > COPY_START_MS_MAX)
-        throw new Error(`${active.id} sends no copy; see the logs of both servers`);
-      return isLinkUp;
-    }, signal);
+      isDone = isLinkUp;
+      return copiedPercent !== undefined || isLoading;
+    };
+    await waitFor(async () => (await isCopying()) || isDone, signal, COPY_START_MS_MAX);
+    await waitFor(async () => !(await isCopying()), signal);
+    if (!isDone) throw new Error(`no whole copy has arrived from ${active.id}; see the logs of both servers`);
   }
 
   /** Restores the credentials with which it replicates. Resolves with whether that was necessary. */
