@@ -12,7 +12,9 @@ const PERMISSIVE: FailoverPolicy = {
 
 /** Whether a standby's database would detach and report its position. It has to write to its disk for that, and for whatever follows. */
 export function wouldAnswer(report: ReplicaReport | undefined): boolean {
-  return (report?.role === 'standby' || report?.isCutOff === true) && (report.stall ?? report.storageProblem) === undefined;
+  return (
+    (report?.role === 'standby' || report?.isCutOff === true) && (report.stall ?? report.storageProblem) === undefined
+  );
 }
 
 /**
