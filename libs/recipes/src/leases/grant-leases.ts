@@ -203,7 +203,7 @@ export class GrantLeases {
     const revoked = [...this.#known].filter(([, { record }]) => record.owner !== undefined && owners.has(record.owner));
     const outcomes = await Promise.allSettled(
       revoked.map(async ([leaseId, lease]) => {
-        const leftMs = Math.max(REPLY_MS_MAX, this.#clock.leftMs(leaseId, this.#time.nowMs));
+        const leftMs = Math.max(REPLY_MS_MAX, this.#clock.leftMs(leaseId, this.#time.now));
         await this.#writes.revoke(leaseId, lease.record, lease.version, Math.ceil(leftMs));
         this.#logger('info', 'ended lease of a revoked token', { path: lease.record.fence.path });
       }),
@@ -245,7 +245,7 @@ export class GrantLeases {
       known.record = record;
       // A renewal may have changed the time to live.
       this.#clock.forget(leaseId);
-      this.#clock.adopt(leaseId, record.ttlMs + REPLY_MS_MAX, this.#time.nowMs);
+      this.#clock.adopt(leaseId, record.ttlMs + REPLY_MS_MAX, this.#time.now);
       if (this.#cache !== undefined) this.#time.start();
     }
     return known;
@@ -286,10 +286,10 @@ export class GrantLeases {
 
   /** Every renewal of these leases is stored, so no other process needs to be asked. */
   #endLost(): void {
-    const { isRunning, nowMs, patienceMs } = this.#time;
+    const { isRunning, now, patienceMs } = this.#time;
     if (!isRunning) return;
-    this.#clock.settleAlone(nowMs, patienceMs);
-    for (const leaseId of this.#clock.takeLost(nowMs, patienceMs)) void this.#end(leaseId, this.#known.get(leaseId)!);
+    this.#clock.settleAlone(now, patienceMs);
+    for (const leaseId of this.#clock.takeLost(now, patienceMs)) void this.#end(leaseId, this.#known.get(leaseId)!);
   }
 
   async #end(leaseId: string, lease: KnownLease): Promise<void> {
@@ -302,7 +302,7 @@ export class GrantLeases {
       // It was renewed: the cache will tell.
       if (error instanceof BadVersionError) return;
       this.#logger('warn', 'failed to end lease, will retry', { path, cause: String(error) });
-      this.#clock.sawRenewal(leaseId, this.#time.nowMs);
+      this.#clock.sawRenewal(leaseId, this.#time.now);
     }
   }
 }

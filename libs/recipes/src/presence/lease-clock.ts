@@ -1,6 +1,5 @@
 /**
- * The one place that decides when a process without a session is lost. Pure: time is an argument, and it is working time, which stands
- * still while the platform could not have heard anyone.
+ * The one place that decides when a process without a session is lost. Pure: time is an argument.
  *
  * A lease has no owner. Each platform times the leases that it has heard of, and a renewal at any platform costs nothing but an entry here.
  * A clock that runs out therefore proves nothing by itself, because the process may have moved. The platform first asks the others in a
@@ -16,26 +15,38 @@
 
 /** A process is not asked about before its longest gap between two renewals has passed so many times. */
 const GAPS_BEFORE_ASKING = 1.5;
-/** A lease gets its time anew for at most so many platforms that leave, or a crash loop would keep a dead process for ever. */
-const RESTARTS_MAX = 2;
+/** After so many platforms have left without a sign of life, a lease is asked about at once, or a crash loop would keep it for ever. */
+const RESTARTS_BEFORE_ASKING = 2;
+
+/** One point in time, by two clocks of a platform. */
+export interface Moment {
+  /** Leases run by this time, which stands still while the platform could not have heard anyone. */
+  readonly workingMs: number;
+  /** Platforms compare their signs of life by this time, because their outages differ. */
+  readonly monotonicMs: number;
+}
 
 interface TimedLease {
   readonly ttlMs: number;
   stage: 'running' | 'asked' | 'silent' | 'lost';
   /** The time to live runs from here. This is the last sign of life, plus the time that was given back since. */
   fromMs: number;
+  /** The monotonic time of the last sign of life, or of the moment at which the time started without one. */
+  signAtMs: number;
   /** When the process last renewed the lease at this platform. Only such a renewal is a reason for others to stop timing the lease. */
   heardAtMs: number | undefined;
-  /** The longest time between two renewals here, which tells a slow process from a silent one. */
+  /** The longest time between two renewals here, which tells a slow process from a silent one. `undefined` until it has been heard here. */
   longestGapMs: number | undefined;
   /** How often the time has started again since the last sign of life, because a platform has left. */
   restarts: number;
+  /** The number of the last roll call that has found no later sign of life; 0 if none has since the last one. */
+  silentInRollCall: number;
   /** Whether the unnoticed beginning of an outage was given back since the last sign of life. */
   isRefunded: boolean;
 }
 
-/** A lease in a roll call, with the time since the asker has had a sign of life. */
-export type Absence = readonly [leaseId: string, silenceMs: number];
+/** A lease in a roll call, with the monotonic time since the asker has had a sign of life, and how much of its time to live that has used. */
+export type Absence = readonly [leaseId: string, silenceMs: number, usedMs: number];
 
 /** How many leases one roll call may name. */
 export interface RollCallLimits {
@@ -44,8 +55,21 @@ export interface RollCallLimits {
   readonly earlyAbsencesMax: number;
 }
 
+/** What a platform that has left has said before. */
+export interface Testimony {
+  /** It has answered every roll call that was settled after so many; infinite if it answers none. */
+  readonly joinedAtRollCall: number;
+  readonly hasAnsweredOpenRollCall: boolean;
+}
+
 export class LeaseClock {
   readonly #leases = new Map<string, TimedLease>();
+  #settledCount = 0;
+
+  /** How many roll calls have been settled. */
+  get settledCount(): number {
+    return this.#settledCount;
+  }
 
   /** The ids of the leases that are timed here. */
   ids(): Iterable<string> {
@@ -53,25 +77,25 @@ export class LeaseClock {
   }
 
   /** The process has renewed its lease at this platform. */
-  hear(leaseId: string, ttlMs: number, nowMs: number): void {
-    const lease = this.#leases.get(leaseId) ?? this.#add(leaseId, ttlMs, nowMs);
+  hear(leaseId: string, ttlMs: number, now: Moment): void {
+    const lease = this.#leases.get(leaseId) ?? this.#add(leaseId, ttlMs, now);
     // A gap that is longer than the time to live was spent at another platform.
-    const gapMs = nowMs - (lease.heardAtMs ?? -Infinity);
-    if (gapMs <= ttlMs) lease.longestGapMs = Math.max(lease.longestGapMs ?? 0, gapMs);
-    lease.heardAtMs = nowMs;
-    renew(lease, nowMs);
+    const gapMs = now.workingMs - (lease.heardAtMs ?? -Infinity);
+    lease.longestGapMs = Math.max(lease.longestGapMs ?? 0, gapMs <= ttlMs ? gapMs : 0);
+    lease.heardAtMs = now.workingMs;
+    renew(lease, now);
   }
 
   /** A renewal was stored, here or at another platform. */
-  sawRenewal(leaseId: string, nowMs: number): void {
+  sawRenewal(leaseId: string, now: Moment): void {
     const lease = this.#leases.get(leaseId);
-    if (lease !== undefined) renew(lease, nowMs);
+    if (lease !== undefined) renew(lease, now);
   }
 
   /** Times a lease that perhaps no other platform does. One that is timed already keeps its time. @returns whether it is new */
-  adopt(leaseId: string, ttlMs: number, fromMs: number): boolean {
+  adopt(leaseId: string, ttlMs: number, from: Moment): boolean {
     if (this.#leases.has(leaseId)) return false;
-    this.#add(leaseId, ttlMs, fromMs);
+    this.#add(leaseId, ttlMs, from);
     return true;
   }
 
@@ -80,15 +104,17 @@ export class LeaseClock {
   }
 
   /** Takes the remaining time from a lease. It still ends only after a roll call. */
-  cutShort(leaseId: string, nowMs: number): void {
+  cutShort(leaseId: string, now: Moment): void {
     const lease = this.#leases.get(leaseId);
-    if (lease !== undefined) lease.fromMs = Math.min(lease.fromMs, nowMs - lease.ttlMs);
+    if (lease === undefined) return;
+    lease.fromMs = Math.min(lease.fromMs, now.workingMs - lease.ttlMs);
+    lease.signAtMs = Math.min(lease.signAtMs, now.monotonicMs - lease.ttlMs);
   }
 
   /** The time that a lease has left, which is negative once it is over. */
-  leftMs(leaseId: string, nowMs: number): number {
+  leftMs(leaseId: string, now: Moment): number {
     const lease = this.#leases.get(leaseId);
-    return lease === undefined ? 0 : lease.fromMs + lease.ttlMs - nowMs;
+    return lease === undefined ? 0 : lease.fromMs + lease.ttlMs - now.workingMs;
   }
 
   heardAtMs(leaseId: string): number | undefined {
@@ -96,25 +122,28 @@ export class LeaseClock {
   }
 
   /** Whether this platform has heard the process later than the platform that asks. That one then leaves the lease to this one. */
-  vouchesFor([leaseId, silenceMs]: Absence, nowMs: number): boolean {
+  vouchesFor([leaseId, silenceMs]: Absence, now: Moment): boolean {
     const lease = this.#leases.get(leaseId);
-    return lease?.heardAtMs !== undefined && nowMs - lease.fromMs < Math.min(silenceMs, lease.ttlMs);
+    if (lease?.heardAtMs === undefined) return false;
+    return now.monotonicMs - lease.signAtMs < silenceMs && now.workingMs - lease.fromMs < lease.ttlMs;
   }
 
   /**
    * Begins a roll call. A lease is named from half of its time on, so that it need not start again if a platform dies in the second half.
    * @returns the leases to ask about
    */
-  ask(nowMs: number, patienceMs: number, limits: RollCallLimits): Absence[] {
+  ask(now: Moment, patienceMs: number, limits: RollCallLimits): Absence[] {
     const absences: Absence[] = [];
     let earlyLeft = limits.earlyAbsencesMax;
     for (const [leaseId, lease] of this.#leases) {
       const { fromMs, longestGapMs = Infinity, stage, ttlMs } = lease;
-      const silenceMs = nowMs - patienceMs - fromMs;
-      if (stage !== 'running' || silenceMs < ttlMs / 2) continue;
-      if (silenceMs < ttlMs && (silenceMs < GAPS_BEFORE_ASKING * longestGapMs || (earlyLeft -= 1) < 0)) continue;
+      const silenceMs = now.workingMs - patienceMs - fromMs;
+      const isSuspicious =
+        lease.restarts >= RESTARTS_BEFORE_ASKING || silenceMs >= Math.max(ttlMs / 2, GAPS_BEFORE_ASKING * longestGapMs);
+      if (stage !== 'running' || (silenceMs < ttlMs && (!isSuspicious || (earlyLeft -= 1) < 0))) continue;
       lease.stage = 'asked';
-      if (absences.push([leaseId, Math.round(nowMs - fromMs)]) === limits.absencesMax) break;
+      absences.push([leaseId, Math.round(now.monotonicMs - lease.signAtMs), Math.round(now.workingMs - fromMs)]);
+      if (absences.length === limits.absencesMax) break;
     }
     return absences;
   }
@@ -125,27 +154,29 @@ export class LeaseClock {
   }
 
   /** Every platform has answered. A renewal that was up to `durationMs` later than the asker's may have looked earlier to its platform. */
-  settle(absences: readonly Absence[], durationMs: number): void {
+  settle(absences: readonly Absence[], durationMs: number, now: Moment): void {
+    this.#settledCount += 1;
     for (const [leaseId] of absences) {
       const lease = this.#leases.get(leaseId);
       if (lease?.stage !== 'asked') continue;
       lease.stage = 'silent';
-      lease.fromMs += durationMs;
+      if (lease.silentInRollCall === 0) lease.fromMs = Math.min(now.workingMs, lease.fromMs + durationMs);
+      lease.silentInRollCall = this.#settledCount;
     }
   }
 
   /** Replaces a roll call where no other platform can have a later sign of life: this one is alone, or every renewal is stored. */
-  settleAlone(nowMs: number, patienceMs: number): Absence[] {
-    const absences = this.ask(nowMs, patienceMs, { absencesMax: Infinity, earlyAbsencesMax: 0 });
-    this.settle(absences, 0);
+  settleAlone(now: Moment, patienceMs: number): Absence[] {
+    const absences = this.ask(now, patienceMs, { absencesMax: Infinity, earlyAbsencesMax: 0 });
+    this.settle(absences, 0, now);
     return absences;
   }
 
   /** The leases whose time has run out since the last call. */
-  takeLost(nowMs: number, patienceMs: number): string[] {
+  takeLost(now: Moment, patienceMs: number): string[] {
     const lost: string[] = [];
     for (const [leaseId, lease] of this.#leases) {
-      if (lease.stage !== 'silent' || nowMs - lease.fromMs < lease.ttlMs + patienceMs) continue;
+      if (lease.stage !== 'silent' || now.workingMs - lease.fromMs < lease.ttlMs + patienceMs) continue;
       lease.stage = 'lost';
       lost.push(leaseId);
     }
@@ -162,17 +193,28 @@ export class LeaseClock {
     if (lease?.stage === 'lost') lease.stage = 'running';
   }
 
-  /** No lease ends before it has been named in another roll call. */
-  askAllAgain(): void {
-    for (const lease of this.#leases.values()) lease.stage = 'running';
+  /** Stored renewals may have been missed, so the answers to earlier roll calls no longer hold. */
+  forgetAnswers(): void {
+    for (const lease of this.#leases.values()) {
+      lease.stage = 'running';
+      lease.silentInRollCall = 0;
+    }
   }
 
-  /** A platform has left, and with it the knowledge of the renewals that it has confirmed until now. */
-  platformLeft(nowMs: number): void {
+  /** A new platform has not been asked, and confirms any renewal from memory. An open roll call waits for it too. */
+  platformJoined(): void {
+    for (const lease of this.#leases.values()) if (lease.stage !== 'asked') lease.stage = 'running';
+  }
+
+  /** A platform has left. It may have confirmed a renewal of any lease until now, unless it has answered a roll call about that lease. */
+  platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }: Testimony, now: Moment): void {
     for (const lease of this.#leases.values()) {
-      if (lease.stage === 'silent' || lease.stage === 'lost' || lease.restarts === RESTARTS_MAX) continue;
-      lease.stage = 'running';
-      lease.fromMs = nowMs;
+      const isAsked = lease.stage === 'asked';
+      if (lease.silentInRollCall > joinedAtRollCall || (isAsked && hasAnsweredOpenRollCall)) continue;
+      // The answers of the other platforms to an open roll call still hold.
+      if (!isAsked) lease.stage = 'running';
+      lease.fromMs = now.workingMs;
+      lease.signAtMs = now.monotonicMs;
       lease.restarts += 1;
     }
   }
@@ -181,22 +223,23 @@ export class LeaseClock {
    * The connection to the ensemble is back. A silent loss of the network was noticed up to `unnoticedMs` late, and no renewal may have arrived
    * in that time. It is given back only once between two renewals, or frequent elections would keep a dead process for ever.
    */
-  reconnected(nowMs: number, unnoticedMs: number): void {
+  reconnected(now: Moment, unnoticedMs: number): void {
     for (const lease of this.#leases.values()) {
-      lease.stage = 'running';
-      if (!lease.isRefunded) lease.fromMs = Math.min(nowMs, lease.fromMs + unnoticedMs);
+      if (!lease.isRefunded) lease.fromMs = Math.min(now.workingMs, lease.fromMs + unnoticedMs);
       lease.isRefunded = true;
     }
   }
 
-  #add(leaseId: string, ttlMs: number, fromMs: number): TimedLease {
+  #add(leaseId: string, ttlMs: number, from: Moment): TimedLease {
     const lease: TimedLease = {
       ttlMs,
       stage: 'running',
-      fromMs,
+      fromMs: from.workingMs,
+      signAtMs: from.monotonicMs,
       heardAtMs: undefined,
       longestGapMs: undefined,
       restarts: 0,
+      silentInRollCall: 0,
       isRefunded: false,
     };
     this.#leases.set(leaseId, lease);
@@ -204,9 +247,11 @@ export class LeaseClock {
   }
 }
 
-function renew(lease: TimedLease, nowMs: number): void {
+function renew(lease: TimedLease, now: Moment): void {
   lease.stage = 'running';
-  lease.fromMs = nowMs;
+  lease.fromMs = now.workingMs;
+  lease.signAtMs = now.monotonicMs;
   lease.restarts = 0;
+  lease.silentInRollCall = 0;
   lease.isRefunded = false;
 }

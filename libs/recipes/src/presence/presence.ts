@@ -78,7 +78,7 @@ export class Presence {
 
   /** The working time of this platform. */
   get nowMs(): number {
-    return this.#time.nowMs;
+    return this.#time.now.workingMs;
   }
 
   /** Whether a renewal may be confirmed from memory. Otherwise it must be stored, after which `stored` is called. */
@@ -94,20 +94,20 @@ export class Presence {
 
   /** The process has given a sign of life at this platform. */
   hear(leaseId: string, ttlMs: number): void {
-    this.#clock.hear(leaseId, ttlMs, this.nowMs);
+    this.#clock.hear(leaseId, ttlMs, this.#time.now);
   }
 
   /** Some platform has stored a sign of life. An attempt to end the lease fails on that write. */
   stored(leaseId: string): void {
-    this.#clock.sawRenewal(leaseId, this.nowMs);
+    this.#clock.sawRenewal(leaseId, this.#time.now);
     this.#rollCalls.endDoubt(leaseId);
   }
 
   /** A lease has appeared. The platform that has granted it may be gone already. */
-  notice(leaseId: string, ttlMs: number, fromMs = this.nowMs): void {
+  notice(leaseId: string, ttlMs: number, from = this.#time.now): void {
     const { membership } = this.#dependencies;
     if (membership.ownerOf(leaseId, this.#participants) !== membership.id) return;
-    if (this.#clock.adopt(leaseId, ttlMs, fromMs)) this.#role.onAdopted(leaseId);
+    if (this.#clock.adopt(leaseId, ttlMs, from)) this.#role.onAdopted(leaseId);
   }
 
   /** The lease has ended, or this platform is not the one to end it. */
@@ -128,7 +128,7 @@ export class Presence {
 
   /** Lets a lease end before its time, unless another platform vouches for it. */
   cutShort(leaseId: string): void {
-    this.#clock.cutShort(leaseId, this.nowMs);
+    this.#clock.cutShort(leaseId, this.#time.now);
   }
 
   isLost(leaseId: string): boolean {
@@ -139,10 +139,9 @@ export class Presence {
     this.#clock.askAgain(leaseId);
   }
 
-  /** Earlier answers no longer suffice, because a platform has joined, or because `stored` may have been missed. */
+  /** Earlier answers no longer suffice, because `stored` may have been missed. */
   askAllAgain(): void {
-    this.#clock.askAllAgain();
-    this.#rollCalls.withdraw();
+    this.#rollCalls.startOver();
   }
 
   /** The other platforms then give every lease its time anew. */
@@ -157,17 +156,17 @@ export class Presence {
 
   #tick(): void {
     if (!this.#exchange()) return;
-    const { nowMs, patienceMs } = this.#time;
-    this.#rollCalls.ask(this.#others.size === 0, nowMs, patienceMs);
+    const { now, patienceMs } = this.#time;
+    this.#rollCalls.ask(this.#others.size === 0, now, patienceMs);
     this.#publishNews();
-    for (const leaseId of this.#clock.takeLost(nowMs, patienceMs)) this.#role.onLost(leaseId);
-    this.#role.onTick(nowMs);
+    for (const leaseId of this.#clock.takeLost(now, patienceMs)) this.#role.onLost(leaseId);
+    this.#role.onTick(now.workingMs);
   }
 
   /** @returns whether this platform can judge leases now */
   #exchange(): boolean {
     if (!this.#hasJoined || !this.#dependencies.membership.isCurrent || !this.#time.isRunning) return false;
-    this.#rollCalls.exchange(this.#others, this.nowMs, this.#time.patienceMs);
+    this.#rollCalls.exchange(this.#others, this.#time.now, this.#time.patienceMs);
     return true;
   }
 
@@ -188,8 +187,7 @@ export class Presence {
     const gone = [...this.#witnesses].filter((id) => !witnesses.has(id));
     this.#witnesses = witnesses;
     if (gone.length > 0) this.#platformsLeft(gone);
-    // A new platform has not been asked, and confirms any renewal from memory.
-    if ([...this.#others.keys()].some((id) => !before.has(id))) this.askAllAgain();
+    for (const id of this.#others.keys()) if (!before.has(id)) this.#rollCalls.platformJoined(id);
     if (!this.#hasJoined && reportOf(membership.id) !== undefined) {
       this.#hasJoined = true;
       for (const resolve of this.#onJoined.splice(0)) resolve();
@@ -198,14 +196,15 @@ export class Presence {
   }
 
   #platformsLeft(ids: readonly string[]): void {
-    const { nowMs } = this;
-    const doubted = new Map(ids.flatMap((id) => [...this.#rollCalls.platformLeft(id)]));
-    this.#clock.platformLeft(nowMs);
+    const { now } = this.#time;
+    // Of several platforms that leave together, each may have confirmed what another has doubted. Only the last one's times allow for that.
+    const doubted = ids.map((id) => this.#rollCalls.platformLeft(id, now)).at(-1)!;
     // A platform stores every renewal of a lease that it has asked about, so the time of such a lease need not start again.
     const knownForMs = 2 * this.#dependencies.client.sessionTimeoutMs;
     for (const [leaseId, ttlMs] of this.#role.leases()) {
-      const lastLifeMs = doubted.get(leaseId) ?? -Infinity;
-      this.notice(leaseId, ttlMs, nowMs - lastLifeMs <= ttlMs + knownForMs ? lastLifeMs : nowMs);
+      const silenceMs = now.workingMs - (doubted.get(leaseId) ?? -Infinity);
+      const lastLife = { workingMs: now.workingMs - silenceMs, monotonicMs: now.monotonicMs - silenceMs };
+      this.notice(leaseId, ttlMs, silenceMs <= ttlMs + knownForMs ? lastLife : now);
     }
   }
 
@@ -213,8 +212,8 @@ export class Presence {
     this.#time.update();
     if (state === 'lost') this.#hasJoined = false;
     if (!isConnected(state)) return;
-    this.#clock.reconnected(this.nowMs, this.#dependencies.client.sessionTimeoutMs);
-    this.#rollCalls.withdraw();
+    this.#clock.reconnected(this.#time.now, this.#dependencies.client.sessionTimeoutMs);
+    this.#rollCalls.startOver();
     // A platform may have come, taken leases over and left again meanwhile.
     for (const [leaseId, ttlMs] of this.#role.leases()) this.notice(leaseId, ttlMs);
   }

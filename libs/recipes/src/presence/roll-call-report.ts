@@ -39,7 +39,7 @@ export function rollCallReportIn(value: unknown): RollCallReport | undefined {
   const { answers, question } = Object(value) as Partial<RollCallReport>;
   if (typeof answers !== 'object' || answers === null) return undefined;
   const isAbsence = (each: unknown): boolean =>
-    Array.isArray(each) && typeof each[0] === 'string' && typeof each[1] === 'number';
+    Array.isArray(each) && typeof each[0] === 'string' && typeof each[1] === 'number' && typeof each[2] === 'number';
   const isQuestion =
     question === undefined || (Array.isArray(question?.absences) && question.absences.every(isAbsence));
   const areAnswers = Object.values(answers).every((answer) => typeof answer?.heard === 'string');

@@ -1,6 +1,6 @@
 /** One platform's part in the roll calls of all platforms. Pure: it gets their reports, and says what to publish. */
 import { largeFleet } from './large-fleet.js';
-import type { LeaseClock } from './lease-clock.js';
+import type { LeaseClock, Moment } from './lease-clock.js';
 import { type Answer, answerTo, heardIn, type Question, type RollCallReport } from './roll-call-report.js';
 
 /** The last question of a platform, and the leases that it may be about to end. */
@@ -8,7 +8,7 @@ interface Asker {
   question: Question;
   /** The platforms whose answer to that question has been seen. */
   readonly answeredBy: Set<string>;
-  /** By lease that it has asked about and that no platform has vouched for: the time of its last sign of life, by this platform's clock. */
+  /** By lease that it has asked about and that no platform has vouched for: the working time of its last sign of life, if that is known. */
   readonly doubted: Map<string, number>;
 }
 
@@ -20,6 +20,8 @@ export class RollCalls {
   readonly #answers = new Map<string, Answer>();
   /** By platform: since when it has been waiting for an answer of this one. */
   readonly #waitingSinceMs = new Map<string, number>();
+  /** By platform: how many own roll calls had been settled when it joined. */
+  readonly #joinedAtRollCall = new Map<string, number>();
   /** The own question that is still open. */
   #open: { readonly question: Question; readonly askedAtMs: number } | undefined;
   #questionCount = 0;
@@ -53,32 +55,49 @@ export class RollCalls {
     for (const { doubted } of this.#askers.values()) doubted.delete(leaseId);
   }
 
-  /** Forgets a platform. @returns the last signs of life of the leases that it has doubted */
-  platformLeft(id: string): ReadonlyMap<string, number> {
-    const doubted = this.#askers.get(id)?.doubted;
-    this.#askers.delete(id);
-    this.#answers.delete(id);
-    this.#waitingSinceMs.delete(id);
-    return doubted ?? new Map();
+  platformJoined(id: string): void {
+    this.#joinedAtRollCall.set(id, this.#clock.settledCount);
+    this.#clock.platformJoined();
   }
 
-  /** Gives up the open question, after the clock has taken back the leases in it. */
-  withdraw(): void {
+  /**
+   * Gives leases their time anew as far as the platform may have renewed them, and forgets it.
+   * @returns the last signs of life of the leases that it has doubted
+   */
+  platformLeft(id: string, now: Moment): ReadonlyMap<string, number> {
+    const hasAnsweredOpenRollCall = this.#askers.get(this.#id)?.answeredBy.delete(id) === true;
+    const joinedAtRollCall = this.#joinedAtRollCall.get(id) ?? Infinity;
+    this.#clock.platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }, now);
+    const own = this.#askers.get(id)?.doubted ?? new Map<string, number>();
+    for (const each of [this.#askers, this.#answers, this.#waitingSinceMs, this.#joinedAtRollCall]) each.delete(id);
+    // The other askers may have restarted the time of their leases, which they do not publish.
+    for (const { doubted } of this.#askers.values())
+      for (const leaseId of doubted.keys()) doubted.set(leaseId, -Infinity);
+    return own;
+  }
+
+  /** Every lease must be asked about anew, because this platform may have missed something. */
+  startOver(): void {
+    this.#clock.forgetAnswers();
+    this.#withdraw();
+  }
+
+  #withdraw(): void {
     this.#hasNews ||= this.#open !== undefined;
     this.#open = undefined;
   }
 
   /** Answers new questions, and takes in new answers. `others` are the reports of all other platforms that take part. */
-  exchange(others: ReadonlyMap<string, RollCallReport>, nowMs: number, patienceMs: number): void {
+  exchange(others: ReadonlyMap<string, RollCallReport>, now: Moment, patienceMs: number): void {
     for (const [id, { question }] of others) {
       if (question === undefined || question.number === this.#answers.get(id)?.number) continue;
-      if (!this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, nowMs);
-      if (nowMs < this.#waitingSinceMs.get(id)! + patienceMs) continue;
+      if (!this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, now.workingMs);
+      if (now.workingMs < this.#waitingSinceMs.get(id)! + patienceMs) continue;
       this.#waitingSinceMs.delete(id);
-      const answer = answerTo(question, (absence) => this.#clock.vouchesFor(absence, nowMs));
+      const answer = answerTo(question, (absence) => this.#clock.vouchesFor(absence, now));
       this.#answers.set(id, answer);
       this.#hasNews = true;
-      this.#note(id, question, nowMs);
+      this.#note(id, question, now);
       this.#takeAnswer(id, this.#id, answer);
     }
     for (const [id, { answers }] of others) {
@@ -87,27 +106,25 @@ export class RollCalls {
     if (this.#open === undefined) return;
     const { answeredBy } = this.#askers.get(this.#id)!;
     if (![...others.keys()].every((id) => answeredBy.has(id))) return;
-    this.#clock.settle(this.#open.question.absences, nowMs - this.#open.askedAtMs);
-    this.withdraw();
+    this.#clock.settle(this.#open.question.absences, now.workingMs - this.#open.askedAtMs, now);
+    this.#withdraw();
   }
 
   /** Begins the next roll call if one is due. A platform that is alone asks nobody, and publishes nothing. */
-  ask(isAlone: boolean, nowMs: number, patienceMs: number): void {
+  ask(isAlone: boolean, now: Moment, patienceMs: number): void {
     if (this.#open !== undefined) return;
-    const absences = isAlone
-      ? this.#clock.settleAlone(nowMs, patienceMs)
-      : this.#clock.ask(nowMs, patienceMs, largeFleet);
+    const absences = isAlone ? this.#clock.settleAlone(now, patienceMs) : this.#clock.ask(now, patienceMs, largeFleet);
     if (absences.length === 0) return;
     const question = { number: (this.#questionCount += 1), absences };
-    this.#note(this.#id, question, nowMs);
+    this.#note(this.#id, question, now);
     if (isAlone) return;
-    this.#open = { question, askedAtMs: nowMs };
+    this.#open = { question, askedAtMs: now.workingMs };
     this.#hasNews = true;
   }
 
-  #note(id: string, question: Question, nowMs: number): void {
+  #note(id: string, question: Question, now: Moment): void {
     const doubted = this.#askers.get(id)?.doubted ?? new Map<string, number>();
-    for (const [leaseId, silenceMs] of question.absences) doubted.set(leaseId, nowMs - silenceMs);
+    for (const [leaseId, , usedMs] of question.absences) doubted.set(leaseId, now.workingMs - usedMs);
     this.#askers.set(id, { question, answeredBy: new Set(), doubted });
   }
 

@@ -1,4 +1,5 @@
 import type { Timers } from '@corral/client';
+import type { Moment } from './lease-clock.js';
 
 /** How often leases are checked. A lease ends up to this much late. */
 const TICK_MS = 250;
@@ -28,9 +29,10 @@ export class WorkingTime {
     this.#options = options;
   }
 
-  get nowMs(): number {
+  get now(): Moment {
     const monotonicMs = this.#options.timers.nowMs();
-    return this.#workedMs + Math.min(monotonicMs - (this.#countedAtMs ?? monotonicMs), STEP_MS_MAX);
+    const stepMs = Math.min(monotonicMs - (this.#countedAtMs ?? monotonicMs), STEP_MS_MAX);
+    return { workingMs: this.#workedMs + stepMs, monotonicMs };
   }
 
   /** How long a judgement must be overdue before it is made. */
@@ -61,7 +63,7 @@ export class WorkingTime {
 
   /** Must be called when the answer of `isWorking` changes. */
   update(): void {
-    this.#workedMs = this.nowMs;
+    this.#workedMs = this.now.workingMs;
     this.#countedAtMs = this.isRunning ? this.#options.timers.nowMs() : undefined;
   }
 }

@@ -94,6 +94,18 @@ describe('clients that move to another platform', () => {
     expect(await stage.running(first)).toBe(8);
   });
 
+  it.each([0.4, 0.75, 0.95])('keep their lease if one platform after another stops, %d TTL apart', async (share) => {
+    const stage = new CountingStage();
+    const platforms: Platform[] = [];
+    while (platforms.length < 6) platforms.push(await platformOn(stage));
+    const leaseIds = await stage.grant(platforms[0]!, 30);
+    for (const platform of platforms) {
+      await stage.beat(leaseIds, 2, () => platform, (share * TTL_MS) / 2);
+      if (platform !== platforms.at(-1)) await stage.result(platform.leases.stop());
+    }
+    expect(await stage.running(platforms.at(-1)!)).toBe(30);
+  });
+
   it('keep their lease while their heartbeats wait at a platform that is behind', async () => {
     const stage = new CountingStage();
     let isBehind = false;
@@ -120,15 +132,27 @@ describe('a dead instance', () => {
     }
   });
 
+  it('gets no more time from a platform that returns with an old memory of it', async () => {
+    const stage = new CountingStage();
+    const [first, second] = [await platformOn(stage), await platformOn(stage)];
+    await stage.grant(first, 8);
+    stage.ensemble.cut(first.client);
+    await stage.ensemble.pass(TTL_MS);
+    stage.ensemble.heal(first.client);
+    await stage.ensemble.pass(first.client.sessionTimeoutMs + 3000);
+    expect(await stage.running(second)).toBe(0);
+  });
+
   it('leaves although a platform keeps crashing', async () => {
     const stage = new CountingStage();
     const steady = await platformOn(stage);
     await stage.grant(steady, 8);
-    for (let count = 0; count < 6; count += 1) {
+    // Each one is still listed when the next one has crashed too.
+    for (let count = 0; count < 15; count += 1) {
       const crashing = await platformOn(stage);
       await stage.ensemble.pass(1000);
       stage.ensemble.cut(crashing.client);
-      await stage.ensemble.pass(5000);
+      await stage.ensemble.pass(1000);
     }
     expect(await stage.running(steady)).toBe(0);
   });
@@ -191,6 +215,15 @@ describe('beside a platform of release 263d0b71', () => {
     expect(await stage.running(platform)).toBe(1);
     await stage.ensemble.pass(1500);
     expect(await stage.running(platform)).toBe(0);
+  });
+
+  it('a lease that no other platform has heard of gets its full time when it stops', async () => {
+    const { earlier, platform, stage } = await keptByEarlierPlatform(TTL_MS);
+    await platformOn(stage);
+    await stage.ensemble.pass(TTL_MS - 2000);
+    await stage.result(earlier.client.close());
+    await stage.ensemble.pass(TTL_MS - 500);
+    expect(await stage.running(platform)).toBe(1);
   });
 
   it('a renewal takes the lease from it with one write', async () => {
