@@ -43,6 +43,9 @@ describe('a lease', () => {
     const { leaseId } = await stage.result(keeper.leases.grant(spec, TTL_MS));
     const refused = keeper.leases.grant(spec, TTL_MS, { mayReplace: false });
     await expect(stage.result(refused)).rejects.toThrow(InstanceExistsError);
+    // A heartbeat that is later than half of the TTL for the first time is written.
+    await stage.ensemble.pass(9000);
+    await stage.result(keeper.leases.renew(leaseId));
     for (let i = 0; i < 5; i += 1) {
       await stage.ensemble.pass(9000);
       expect(keeper.leases.renewHeld(spec)).toMatchObject({ leaseId, ttlMs: TTL_MS, instance: { id: 'a' } });
@@ -271,6 +274,17 @@ describe('a lease', () => {
     await stage.result(other.leases.revoke(leaseId));
     expect(await idsOf(stage, keeper)).toEqual([]);
     await expect(stage.result(keeper.leases.renew(leaseId))).rejects.toThrow(LeaseNotFoundError);
+  });
+
+  it('is not changed by a request whose sender has given up', async () => {
+    const stage = new RegistryStage();
+    const { leases, registry } = await platformOn(stage);
+    const { leaseId } = await stage.result(leases.grant({ ...spec, status: 'DOWN' }, TTL_MS));
+    const checkWanted = (): void => {
+      throw new Error('hung up');
+    };
+    await expect(stage.result(leases.update(leaseId, { status: 'UP' }, { checkWanted }))).rejects.toThrow('hung up');
+    expect(await stage.result(registry.instances('web'))).toMatchObject([{ status: 'DOWN' }]);
   });
 
   it('rejects invalid times and ids', async () => {

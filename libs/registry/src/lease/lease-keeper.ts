@@ -40,7 +40,7 @@ export interface GrantOptions {
   readonly owner?: string | undefined;
   /** Whether a registration whose lease still runs may be replaced; `true` by default. */
   readonly mayReplace?: boolean;
-  /** Throws if the caller has given up. It may have registered elsewhere since, and a late request must not end that lease. */
+  /** Throws if the caller has given up. It may have sent a newer request elsewhere since, which a late one must not undo. */
   readonly checkWanted?: () => void;
 }
 
@@ -50,7 +50,7 @@ interface Written {
   readonly record: LeaseRecord;
 }
 
-interface ChangeOptions {
+interface ChangeOptions extends Pick<GrantOptions, 'checkWanted'> {
   readonly graceMs?: number;
   readonly keepsWeightOverride?: boolean;
 }
@@ -230,8 +230,8 @@ export class LeaseKeeper {
   }
 
   /** Changes the instance; that renews the lease. Another status ends the holder's own drain, but not an operator's. @throws LeaseNotFoundError, InvalidInstanceError */
-  update(leaseId: string, patch: InstancePatch): Promise<Lease> {
-    return this.#change(leaseId, patch);
+  update(leaseId: string, patch: InstancePatch, options: Pick<GrantOptions, 'checkWanted'> = {}): Promise<Lease> {
+    return this.#change(leaseId, patch, options);
   }
 
   /** `update` for a holder that repeats its whole registration after a reconnection. What an operator has set stays. */
@@ -271,11 +271,12 @@ export class LeaseKeeper {
   async #change(
     leaseId: string,
     patch: InstancePatch,
-    { graceMs, keepsWeightOverride = false }: ChangeOptions = {},
+    { checkWanted, graceMs, keepsWeightOverride = false }: ChangeOptions = {},
   ): Promise<Lease> {
     const upkeep = await this.#start();
     let override: Override = {};
     const lease = await this.#write(upkeep, leaseId, async (stored) => {
+      checkWanted?.();
       // An invalid patch must fail before it ends an override.
       changedRecord(stored.record, patch);
       override = await this.#overrideOf(stored.record.instance, patch, keepsWeightOverride);

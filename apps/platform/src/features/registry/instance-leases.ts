@@ -5,6 +5,7 @@ import { type GrantOptions, LeaseKeeper, type RegistrationRef } from '@corral/re
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
+import type { Call } from '../../core/operations/call.js';
 import { type Caller, mayDo } from '../../core/security/access.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
@@ -83,11 +84,11 @@ export class InstanceLeases {
   }
 
   /** Changes an instance in place. Status and weight are open to every writer, as they are for operators. @throws ProblemError */
-  async update(registration: RegistrationRef, patch: UpdateInstanceDto, caller: Caller): Promise<Lease> {
+  async update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
     const isAvailability = Object.keys(patch).every((field) => field === 'status' || field === 'weight');
     const update = async (leaseId: string): Promise<Lease> => {
-      if (!isAvailability) await this.checkOwner(leaseId, registration.service, caller);
-      return this.leases.update(leaseId, patch);
+      if (!isAvailability) await this.checkOwner(leaseId, registration.service, call.caller);
+      return this.leases.update(leaseId, patch, { checkWanted: () => call.checkConnected() });
     };
     return this.shown(await this.#withLease(registration, update));
   }

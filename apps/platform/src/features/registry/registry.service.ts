@@ -237,8 +237,8 @@ export class RegistryService extends ApiService<RegistryOperations> {
   }
 
   @Operation({ role: 'writer', on: itsService, journal: actOfUpdate })
-  update({ caller }: Call, registration: RegistrationRef, patch: UpdateInstanceDto): Promise<Lease> {
-    return this.leases.update(registration, patch, caller);
+  update(call: Call, registration: RegistrationRef, patch: UpdateInstanceDto): Promise<Lease> {
+    return this.leases.update(registration, patch, call);
   }
 
   @Operation({ role: 'writer', on: itsService, journal: act('drained') })
