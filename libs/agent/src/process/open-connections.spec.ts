@@ -34,7 +34,7 @@ it('counts the open sockets of a listener, and not those of another address or p
   afterEach(() => void child.kill('SIGKILL'));
 
   it('sees the connections of a child, and knows nothing about a port at which none listens', async () => {
-    const script = `const server = require('net').createServer((socket) => socket.write('.'));
+    const script = `const server = require('net').createServer({ allowHalfOpen: true }, (socket) => socket.write('.'));
       server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)));`;
     child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
     const port = Number(String(await once(child.stdout!, 'data')));
@@ -42,6 +42,8 @@ it('counts the open sockets of a listener, and not those of another address or p
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'data');
     expect(openConnections([port])).toEqual({ connections: 1, peers: ['127.0.0.1'] });
+    await once(socket.end(), 'finish');
+    expect(openConnections([port])).toBeUndefined();
     socket.destroy();
     expect(openConnections([1])).toBeUndefined();
   });

@@ -22,7 +22,10 @@ export function openConnections(ports: readonly number[]): InstanceActivity | un
   }
   const own = listeners.filter(({ inode }) => ownListeners.has(inode));
   if (!own.some(({ port }) => port === ports[0])) return undefined;
-  const peers = connectionsOf(own, sockets).map(({ peer }) => peer);
+  const connections = connectionsOf(own, sockets);
+  const peers = connections.filter(({ state }) => state === 'open').map(({ peer }) => peer);
+  // Some programs never close the sockets of clients that have gone, so half-closed ones prove neither work nor idleness.
+  if (peers.length === 0 && connections.length > 0) return undefined;
   return { connections: peers.length, peers };
 }
 

@@ -7,20 +7,20 @@ export interface SocketEntry {
   readonly port: number;
   /** The remote address. */
   readonly peer: string;
-  /** `open`: the peer may still be waiting for an answer. */
-  readonly state: 'listening' | 'open';
+  /** `open`: the peer may still be waiting for an answer. `half-closed`: it has either gone, or only finished its request. */
+  readonly state: 'half-closed' | 'listening' | 'open';
   readonly inode: string;
 }
 
 /**
- * The kernel's states ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and LISTEN. In CLOSE_WAIT, the peer has ended its side and may
- * be waiting for the answer. In FIN_WAIT1 and LAST_ACK, it has not received everything yet.
+ * The kernel's states ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and LISTEN. In FIN_WAIT1
+ * and LAST_ACK, it has not received everything yet.
  */
 const STATES: Readonly<Record<string, SocketEntry['state']>> = {
   '01': 'open',
   '03': 'open',
   '04': 'open',
-  '08': 'open',
+  '08': 'half-closed',
   '09': 'open',
   '0A': 'listening',
 };
@@ -48,7 +48,9 @@ export function parseSocketTable(text: string): SocketEntry[] {
 export function connectionsOf(listeners: readonly SocketEntry[], sockets: readonly SocketEntry[]): SocketEntry[] {
   const isAcceptedBy = (socket: SocketEntry, { address, port }: SocketEntry): boolean =>
     socket.port === port && (socket.address === address || ANY_ADDRESS.has(address));
-  return sockets.filter((socket) => socket.state === 'open' && listeners.some((each) => isAcceptedBy(socket, each)));
+  return sockets.filter(
+    (socket) => socket.state !== 'listening' && listeners.some((each) => isAcceptedBy(socket, each)),
+  );
 }
 
 /** The kernel prints an address as words of 32 bits in the byte order of the machine. */
