@@ -13,6 +13,10 @@ const MUTANT_SEEDS_MAX = 300;
 /** Fewer seeds are not worth the start of further processes. */
 const PARALLEL_SEEDS_MIN = 20;
 
+const USAGE = `usage: npm run simulate:fleet -- [--seed N] [--count N] [--workload NAME] [--jobs N] [--trace] [--logs] [--strict] [--bail]
+       npm run simulate:fleet -- --mutants [--mutant TEXT]
+test/virtual/fleet/README.md explains the options.`;
+
 class UsageError extends Error {}
 
 function readOptions() {
@@ -29,8 +33,10 @@ function readOptions() {
       bail: flag,
       trace: flag,
       logs: flag,
+      help: flag,
     },
   });
+  if (values.help) throw new UsageError(USAGE);
   const whole = (name: 'count' | 'jobs' | 'seed', min: number): number => {
     if (/^\d{1,10}$/.test(values[name]) && Number(values[name]) >= min) return Number(values[name]);
     throw new UsageError(

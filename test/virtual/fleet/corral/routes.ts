@@ -13,6 +13,7 @@ import type { Servers } from './servers.js';
 import { askDns, followEndpoints } from './views.js';
 
 const KEPT_CONNECTION_COUNT = 3;
+const LIST_EVERY_MS = 3000;
 
 export function openRoute(servers: Servers, caller: CallerPlan, dice: Dice): Route {
   const { world } = servers;
@@ -22,6 +23,8 @@ export function openRoute(servers: Servers, caller: CallerPlan, dice: Dice): Rou
       return throughPool(world, caller, dice);
     case 'DNS':
       return roundRobin(world, resolver(world, service, dice), { isProxy: false });
+    case 'list':
+      return roundRobin(world, lister(servers, service, dice), { isProxy: false });
     case 'nginx':
       return roundRobin(world, nginx(servers, service, dice), { isProxy: true });
     case 'Envoy':
@@ -64,6 +67,21 @@ function resolver(world: World, service: string, dice: Dice): Directory {
     cached = { endpoints: answer?.entries ?? [], untilMs: world.nowMs + (answer?.ttlMs ?? 0) };
     return cached.endpoints;
   };
+}
+
+/** A program that lists the healthy instances over HTTP every few seconds, and keeps its last list if no platform answers. */
+function lister(servers: Servers, service: string, dice: Dice): Directory {
+  const { world } = servers;
+  const first = dice.between(0, 1);
+  const path = `/v1/registry/services/${service}/instances?healthy=true`;
+  const ask = (platform: number) => servers.request<{ instances: Endpoint[] }>({ platform, path });
+  let listed: readonly Endpoint[] = [];
+  const keepListing = async (): Promise<never> => {
+    for (; ; await world.sleep(LIST_EVERY_MS))
+      listed = ((await ask(first)) ?? (await ask(1 - first)))?.instances ?? listed;
+  };
+  world.spawn(keepListing());
+  return () => listed;
 }
 
 function envoy(world: World, service: string, dice: Dice, forwardsTcp = false): Directory {

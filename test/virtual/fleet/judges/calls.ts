@@ -19,6 +19,7 @@ const DRAIN_MS = 8000;
 const ROUTES: Readonly<Record<CallerPlan['route'], readonly Circumstance[]>> = {
   pool: ['through a pool'],
   DNS: ['through DNS'],
+  list: ['through a list'],
   nginx: ['through a proxy', 'through nginx'],
   Envoy: ['through a proxy', 'through Envoy'],
   'Envoy with TCP': ['through a proxy', 'through Envoy', 'kept connection'],

@@ -1,5 +1,5 @@
 /** Calls reach live, ready instances of the right service: the rules that every view must keep. */
-import { inSeconds, type Interval, isOpen } from '../world/interval.js';
+import { inSeconds, type Interval, isOpen, overlaps } from '../world/interval.js';
 import {
   type Check,
   describeProcess,
@@ -176,7 +176,12 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
   const deadTogether = truth
     .instancesOf(application)
     .filter((each) => Math.abs(each.life.toMs - life.toMs) <= ttlMs + PRESERVATION_MS);
-  const lateMs = seenFor(sinceMs) - 2 * ttlMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
+  // Nobody can know what a failed platform has confirmed until its session has expired, and a short time to live leaves no room for that.
+  const isTakenOver = truth.platformFaults
+    .flat()
+    .some((each) => overlaps(each, { fromMs: life.toMs, toMs: life.toMs + ttlMs }));
+  const takeoverMs = isTakenOver && !isDirect(process) ? Math.max(0, TAKEOVER_MS - ttlMs / 2) : 0;
+  const lateMs = seenFor(sinceMs) - 2 * ttlMs - takeoverMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
   if (lateMs <= 0) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
   return heir.application === application

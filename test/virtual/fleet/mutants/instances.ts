@@ -1,7 +1,7 @@
 /** Each mutant takes one rule out of the product. */
 import { Client } from '@corral/client';
 import { TreeCache } from '@corral/recipes';
-import { GrantLeases } from '@corral/recipes/internal';
+import { GrantLeases, Presence } from '@corral/recipes/internal';
 import { InstanceChecks, LeaseKeeper } from '@corral/registry/internal';
 import { type Mutant, replacing } from './mutant.js';
 
@@ -50,6 +50,16 @@ export const instanceMutants: readonly Mutant[] = [
           return grant.call(this, spec, ttlMs);
         },
     ),
+  },
+  {
+    name: 'a platform keeps no record of the heartbeats that it confirms',
+    violates: ['LiveInstance', 'TimelineIsTrue'],
+    apply: replacing(Presence.prototype, 'hear', () => () => undefined),
+  },
+  {
+    name: 'nobody times the leases of a dead platform',
+    violates: ['DeadInstance', 'RightService'],
+    apply: replacing(Presence.prototype, 'notice', () => () => undefined),
   },
   {
     name: 'a lock ends before its holder has noticed',

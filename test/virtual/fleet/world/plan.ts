@@ -59,7 +59,7 @@ export interface Replica extends Template {
 
 export interface CallerPlan {
   readonly application: string;
-  readonly route: 'DNS' | 'Envoy' | 'Envoy with TCP' | 'nginx' | 'pool';
+  readonly route: 'DNS' | 'Envoy' | 'Envoy with TCP' | 'list' | 'nginx' | 'pool';
   /** Set if the caller may use only the instances of this version. */
   readonly version?: string | undefined;
 }
@@ -219,6 +219,8 @@ function forDeployments(dice: Dice, { hasPodAddresses }: Surroundings): Populati
     finishesCalls: transport === 'nest' || callers.some(({ route }) => route === 'Envoy with TCP') || dice.chance(0.5),
   };
   const isSupervised = transport.startsWith('run-');
+  // Only the fixed wait protects a caller that lists the instances, and that of Nest is shorter than the time between two lists.
+  if (transport !== 'nest' && dice.chance(0.4)) callers.push({ application: 'web', route: 'list' });
   const subscribes = isSupervised && dice.chance(0.4);
   const check = isSupervised ? undefined : dice.pick(['default', 'default', QUICK_CHECK] as const);
   const hasVersions = dice.chance(0.2);

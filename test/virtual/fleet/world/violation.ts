@@ -20,6 +20,7 @@ export type Circumstance =
   | 'slow calls'
   | 'own host name'
   // The caller, and how its call failed.
+  | 'through a list'
   | 'through a pool'
   | 'through DNS'
   | 'through nginx'
