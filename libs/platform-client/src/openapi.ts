@@ -338,7 +338,7 @@ export interface components {
     };
     readonly InstanceDrainDto: {
       readonly minMs?: number;
-      readonly activity?: 'unknown' | 'busy' | 'idle';
+      readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle';
       readonly detail?: string;
     };
     readonly CheckDto: {
@@ -983,7 +983,7 @@ export interface components {
       readonly status: 'UP' | 'DOWN' | 'DRAINING';
       readonly drain?: {
         readonly minMs?: number;
-        readonly activity?: 'unknown' | 'busy' | 'idle';
+        readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle';
         readonly detail?: string;
       };
       readonly check?:

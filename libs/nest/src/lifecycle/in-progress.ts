@@ -3,6 +3,12 @@ export class InProgress {
   /** The function that ends each piece of work, with the one that says whether it is a stream. */
   readonly #open = new Map<() => void, (() => boolean) | undefined>();
   readonly #waiting = new Set<(ended: object) => void>();
+  #begunCount = 0;
+
+  /** How much work has begun in all. */
+  get begunCount(): number {
+    return this.#begunCount;
+  }
 
   get size(): number {
     return this.#open.size;
@@ -13,6 +19,7 @@ export class InProgress {
     const end = (): void => {
       if (this.#open.delete(end)) for (const tell of this.#waiting) tell(end);
     };
+    this.#begunCount += 1;
     this.#open.set(end, isStream);
     return end;
   }

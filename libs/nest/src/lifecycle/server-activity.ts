@@ -58,7 +58,7 @@ export class ServerActivity {
     return {
       calls: this.requests.size + this.#eventSources.size + upgraded.length,
       connections: plain.length + upgraded.length,
-      hasUncountedConnections: this.#hasUncountedConnections,
+      ...(this.#hasUncountedConnections && { hasUncountedConnections: true, startedCalls: this.requests.begunCount }),
       peers: [...upgraded, ...plain].flatMap(({ remoteAddress }) => remoteAddress?.replace(/^::ffff:/, '') ?? []),
     };
   }

@@ -209,7 +209,7 @@ it.each(['HTTP/2', 'a TCP microservice'])(
     await app.get(ServiceRegistrar).whenRegistered;
     await setStatus('DRAINING');
     await until(async () => (await listed())?.drain?.activity !== 'unknown');
-    expect((await listed())?.drain?.activity).toBeUndefined();
+    expect((await listed())?.drain?.activity).toBe('quiet');
   },
   20_000,
 );

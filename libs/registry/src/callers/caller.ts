@@ -72,8 +72,10 @@ export interface InstanceActivity {
   readonly calls?: number | undefined;
   /** The open connections of its callers. */
   readonly connections: number;
-  /** Set if `connections` lacks those of some server. An evacuation then cannot rule out that a TCP proxy still uses the instance. */
+  /** Set if `connections` lacks those of some server. An evacuation then cannot rule out that a caller still holds one. */
   readonly hasUncountedConnections?: boolean | undefined;
+  /** With uncounted connections: how many calls have begun in all, which shows whether calls still arrive. */
+  readonly startedCalls?: number | undefined;
   /** The addresses of those callers, so that a drain can name who keeps it from finishing. */
   readonly peers?: readonly string[] | undefined;
 }

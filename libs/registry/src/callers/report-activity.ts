@@ -8,6 +8,8 @@ import { describeActivity } from './drain-timing.js';
 const SAMPLE_MS = 250;
 /** Every consumer reads each report, so an instance between two calls must not report that it is idle. */
 const IDLE_SAMPLES_MIN = 4;
+/** Where connections cannot be counted, a pause in the calls is the only sign that the callers have left, so it must be longer. */
+const QUIET_SAMPLES_MIN = 20;
 /** For the same reason, the description of a busy instance is renewed only after so many samples. */
 const DETAIL_SAMPLES_MIN = 20;
 const RETRY_MS = 1000;
@@ -55,18 +57,22 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
   /** `undefined` after a failed write, whose outcome is unknown. */
   let reported: InstanceDrain | undefined = { activity: 'unknown' };
   let [idleCount, reportAge] = [0, 0];
+  let startedCalls = activity()?.startedCalls;
   for (;;) {
     await pause(timers, reported === undefined ? RETRY_MS : SAMPLE_MS, signal);
     const isUp = registration.instance.status === 'UP';
-    const found: InstanceDrain = isUp ? { activity: 'unknown' } : drainOf(activity());
-    const isQuiet = (found.activity ?? 'idle') === 'idle';
+    const sample = isUp ? undefined : activity();
+    const found: InstanceDrain = isUp ? { activity: 'unknown' } : drainOf(sample, startedCalls);
+    const isQuiet = found.activity !== 'busy' && found.activity !== 'unknown';
     idleCount = isQuiet ? idleCount + 1 : 0;
+    startedCalls = sample?.startedCalls;
+    const idleCountMin = found.activity === 'quiet' ? QUIET_SAMPLES_MIN : IDLE_SAMPLES_MIN;
     reportAge += 1;
     const isNews =
       reported === undefined ||
       found.activity !== reported.activity ||
       (found.detail !== reported.detail && reportAge >= DETAIL_SAMPLES_MIN);
-    if (isNews && (!isQuiet || idleCount >= IDLE_SAMPLES_MIN)) {
+    if (isNews && (!isQuiet || idleCount >= idleCountMin)) {
       const drain: InstanceDrain = { ...(minMs !== undefined && { minMs }), ...found };
       reportAge = 0;
       reported = await registration.update({ drain }, { signal }).then(
@@ -78,9 +84,11 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
   }
 }
 
-function drainOf(activity: InstanceActivity | undefined): InstanceDrain {
+function drainOf(activity: InstanceActivity | undefined, startedBefore: number | undefined): InstanceDrain {
   if (activity === undefined) return {};
   const detail = describeActivity(activity, true)?.slice(0, limits.reasonLengthMax);
   if (detail !== undefined) return { activity: 'busy', detail };
-  return activity.hasUncountedConnections === true ? {} : { activity: 'idle' };
+  // A short call can begin and end between two samples.
+  if (activity.startedCalls !== startedBefore) return { activity: 'busy', detail: 'calls that keep arriving' };
+  return { activity: activity.hasUncountedConnections === true ? 'quiet' : 'idle' };
 }

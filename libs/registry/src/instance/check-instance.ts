@@ -115,7 +115,9 @@ function drain(value: unknown): InstanceDrain {
   const { activity, detail, minMs } = record('drain', value);
   return {
     ...given('minMs', minMs, (each) => whole('drain.minMs', each, 0, limits.drainMinMsMax)),
-    ...given('activity', activity, (each) => oneOf('drain.activity', each, ['unknown', 'busy', 'idle'] as const)),
+    ...given('activity', activity, (each) =>
+      oneOf('drain.activity', each, ['unknown', 'busy', 'quiet', 'idle'] as const),
+    ),
     ...given('detail', detail, (each) => text('drain.detail', each)),
   };
 }

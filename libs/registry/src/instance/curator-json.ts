@@ -32,7 +32,7 @@ export type PayloadStyle = 'none' | 'spring';
 const SERVICE_TYPES: readonly ServiceType[] = ['DYNAMIC', 'STATIC', 'PERMANENT', 'DYNAMIC_SEQUENTIAL'];
 
 const STATUSES: readonly InstanceStatus[] = ['UP', 'DOWN', 'DRAINING'];
-const ACTIVITIES: readonly InstanceDrain['activity'][] = ['unknown', 'busy', 'idle'];
+const ACTIVITIES: readonly InstanceDrain['activity'][] = ['unknown', 'busy', 'quiet', 'idle'];
 
 const PORT_MAX = 65_535;
 

@@ -102,8 +102,8 @@ export type ServiceType = 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTI
 export interface InstanceDrain {
   /** The least time from the start of a drain until the instance may stop. */
   readonly minMs?: number | undefined;
-  /** Whether it has calls in flight. It is `unknown` while the instance is UP, and absent if its process cannot tell. */
-  readonly activity?: 'unknown' | 'busy' | 'idle' | undefined;
+  /** Whether it has calls in flight. It is `unknown` while the instance is UP, `quiet` if it has none but cannot count its connections, and absent if its process cannot tell. */
+  readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle' | undefined;
   /** For people: the calls or connections that keep it busy. */
   readonly detail?: string | undefined;
 }

@@ -199,14 +199,19 @@ export function evacuateSuite(stage: CliStage): void {
       );
     });
 
-    it('takes a host that is down, which then returns drained', async () => {
+    it.each(['is down', 'runs only an instance'])('takes a host that %s, which then returns drained', async (state) => {
       await stage.result(new ShardGroup(stage.client, scene.name).create({ shards: 2 }));
       candidate('b', 1);
       worker('b');
       await scene.register('b');
-      stage.kill(await scene.run(via, 'a'));
-      await stage.becomes(scene.statuses, 'b UP');
+      const a = await scene.run(via, 'a');
+      const killInstance = async (): Promise<void> => {
+        stage.kill(a);
+        await stage.becomes(scene.statuses, 'b UP');
+      };
+      if (state === 'is down') await killInstance();
       expect(await evacuate('a')).toEqual(saying(0, 'can be switched off'));
+      if (state !== 'is down') await killInstance();
       candidate('a', 9);
       worker('a');
       await scene.run(via, 'a');

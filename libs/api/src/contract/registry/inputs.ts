@@ -185,11 +185,12 @@ export class InstanceDrainDto {
   readonly minMs?: number;
 
   @ChoiceField({
-    description: 'Whether it has calls in flight. Register with unknown, and report busy or idle while it is not UP',
+    description:
+      'Whether it has calls in flight. Register with unknown, and report busy or idle while it is not UP; quiet means no calls, but perhaps open connections',
     optional: true,
-    choices: ['unknown', 'busy', 'idle'],
+    choices: ['unknown', 'busy', 'quiet', 'idle'],
   })
-  readonly activity?: 'unknown' | 'busy' | 'idle';
+  readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle';
 
   @TextField({ description: 'For people: what keeps it busy', optional: true, ...TEXT })
   readonly detail?: string;

@@ -36,3 +36,11 @@ it.each<[string, DrainReport, InstanceDrain | undefined, string]>([
 ])('only force ends the wait for %s', (_name, report, drain, detail) => {
   expect([doneAfter(report, drain), doneAfter(report, drain, true)]).toEqual([expect.stringContaining(detail), 7]);
 });
+
+it('an instance that cannot count its connections is done only without callers that may keep one', () => {
+  expect([POOL, TCP, DNS].map((report) => doneAfter(report, { activity: 'quiet' }))).toEqual([
+    3,
+    expect.stringContaining('through envoy-1'),
+    expect.stringContaining('connections of DNS clients'),
+  ]);
+});

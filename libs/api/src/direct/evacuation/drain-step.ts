@@ -43,7 +43,7 @@ function waitOf({ drain = {}, id }: ServiceInstance, state: DrainState): { ms: n
   const { confirmedMs, isForced, report } = state;
   const { activity, minMs = 0 } = drain;
   const evidence = { report, confirmedMs, announcedMs: 0, graceMs: FIXED_WAIT_MS };
-  const isCounting = isForced ? activity === 'idle' : activity !== undefined;
+  const isCounting = isForced ? activity === 'idle' || activity === 'quiet' : activity !== undefined;
   // A report of the instance is evidence only if it could have been revised after the last call has arrived.
   const ms = isCounting
     ? Math.max(earliestIdleStopMs(evidence), confirmedMs + LATE_CALL_MS)
@@ -58,9 +58,18 @@ function waitOf({ drain = {}, id }: ServiceInstance, state: DrainState): { ms: n
 }
 
 /** What may still fail when the instance is switched off, however long the evacuation has waited. */
-function obstacleOf({ drain = {}, id }: ServiceInstance, { tcpProxies = [] }: DrainReport): string | undefined {
+function obstacleOf(
+  { drain = {}, id }: ServiceInstance,
+  { cacheMs = 0, tcpProxies = [] }: DrainReport,
+): string | undefined {
   if (drain.activity === 'busy') return `waiting for ${id}, which has ${drain.detail ?? 'calls in flight'}`;
   if (drain.activity === 'unknown') return `waiting for ${id} to report whether it is idle`;
-  if (drain.activity === 'idle' || tcpProxies.length === 0) return undefined;
-  return `waiting for ${id} to stop, because it does not report whether TCP connections through ${tcpProxies.slice(0, 5).join(', ')} are still open`;
+  if (drain.activity === 'idle') return undefined;
+  const unknown = `waiting for ${id} to stop, because it does not report whether`;
+  if (tcpProxies.length > 0)
+    return `${unknown} TCP connections through ${tcpProxies.slice(0, 5).join(', ')} are still open`;
+  // A client that has resolved a name keeps its connection of gRPC or HTTP/2 for as long as the server does.
+  return drain.activity === 'quiet' && cacheMs > 0
+    ? `${unknown} the connections of DNS clients are still open`
+    : undefined;
 }

@@ -191,7 +191,7 @@ export class Evacuations {
     const isMoving = record.phase === 'moving';
     if (isMoving && isBlocked(look)) return look;
     await this.#moves.excludeCandidates(record, look.steps, call);
-    if (isMoving && look.steps.length === 0) await this.#moves.excludeAbsentHost(record, look.fleet, call);
+    if (isMoving) await this.#moves.excludeFromOtherGroups(record, look, call);
     const groups = look.steps.filter(({ kind }) => kind === 'failover-group' || kind === 'shard-group');
     const mayDrain = !isMoving || groups.every(({ state }) => state === 'done');
     const pending = (mayDrain ? look.steps : groups).filter(({ state }) => state === 'pending');

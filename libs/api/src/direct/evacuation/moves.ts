@@ -6,6 +6,7 @@ import { ShardGroup } from '@corral/sharding';
 import { SWITCHOVER_MS_DEFAULT } from '../../contract/failover/failover.js';
 import type { DirectParts } from '../calls.js';
 import type { Fleet } from './fleet.js';
+import type { Look } from './observe.js';
 import type { PlannedStep } from './plan.js';
 import type { Call, EvacuationRecord } from './records.js';
 import { placeOf } from './scope.js';
@@ -24,12 +25,20 @@ export class Moves {
     await Promise.all(groups.map(({ ids, name }) => failover.excludeHost(name, host, ids, call)));
   }
 
-  /** A host that is down has no steps, and may return with the candidates and workers of any group. */
-  async excludeAbsentHost({ host }: EvacuationRecord, fleet: Fleet, call: Call): Promise<void> {
+  /** The host, or a process on it, may be down now, and return with a candidate or a worker of a group that has no step. */
+  async excludeFromOtherGroups({ host }: EvacuationRecord, { fleet, steps }: Look, call: Call): Promise<void> {
     const { client } = this.parts;
+    const lacksStep =
+      (kind: PlannedStep['kind']) =>
+      ({ group }: { readonly group: string }): boolean =>
+        !steps.some((step) => step.kind === kind && step.name === group);
     await Promise.all([
-      ...fleet.failoverGroups.map(({ group }) => new Failover(client).excludeHost(group, host, [], call)),
-      ...fleet.shardGroups.map(({ group }) => new ShardGroup(client, group).setHostDrained(host, true, [], call)),
+      ...fleet.failoverGroups
+        .filter(lacksStep('failover-group'))
+        .map(({ group }) => new Failover(client).excludeHost(group, host, [], call)),
+      ...fleet.shardGroups
+        .filter(lacksStep('shard-group'))
+        .map(({ group }) => new ShardGroup(client, group).setHostDrained(host, true, [], call)),
     ]);
   }
 
