@@ -93,6 +93,7 @@ export function openView(servers: Servers, view: View, platform: number, service
     case 'library': {
       const client = world.cluster.client({}, world.newHost(world.dice));
       const pool = new Registry(client, { logger: silentLogger }).pool(service);
+      pool.onChange(() => world.events.emit('list changed', service, pool.instances.map(entryOf)));
       return () => pool.instances.map(entryOf);
     }
     case 'HTTP':

@@ -5,6 +5,7 @@ import { Servers } from '../corral/servers.js';
 import { readTimeline } from '../corral/timeline.js';
 import { openView } from '../corral/views.js';
 import { ServerFaults } from '../faults/server-faults.js';
+import { judgeFlicker } from '../judges/flicker.js';
 import { judgeLock } from '../judges/locks.js';
 import {
   candidatesIn,
@@ -71,6 +72,7 @@ export class Fleet {
     events.on('released', (release) => world.judge(() => checkRelease(truth, release)));
     events.on('stage passed', (release, stage) => world.judge(() => checkPassedStage(truth, release, stage)));
     judgeLock(world);
+    judgeFlicker(world);
   }
 
   deploy(): void {
