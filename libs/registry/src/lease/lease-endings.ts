@@ -9,7 +9,7 @@ export interface EndingParts extends LeaseParts {
   /** The owners whose tokens are revoked. It is the same set until they change. */
   revokedOwners(): ReadonlySet<string>;
   /** Runs a task that no caller waits for, and repeats it until it succeeds. */
-  later(leaseId: string, task: () => Promise<unknown>): void;
+  readonly later: (leaseId: string, task: () => Promise<unknown>) => void;
 }
 
 interface Drain {

@@ -33,7 +33,7 @@ describe('callers that cannot confirm a drain', () => {
 
   it("keep the last instance with a tag that Consul's clients ask for", async () => {
     const tagged = '/v1/registry/services/shop-Search';
-    const mayStop = async () =>
+    const mayStop = async (): Promise<unknown> =>
       (await two.apis[0].send('POST', `${tagged}/instances/a/may-stop`, { reserveMs: 0 })).body;
     await two.apis[0].send('POST', `${tagged}/instances`, {
       id: 'a',

@@ -36,7 +36,7 @@ export const instanceMutants: readonly Mutant[] = [
       (get) =>
         async function (this: Client, path, call) {
           return path.startsWith(`${AVAILABILITIES}/`) ? undefined : get.call(this, path, call);
-        } as Client['getOrUndefined'],
+        },
     ),
   },
   {
