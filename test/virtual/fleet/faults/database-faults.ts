@@ -108,7 +108,7 @@ export class DatabaseFaults {
       [4, () => this.#split(durationMs)],
       [2, () => this.#stopCorralAndStandby(durationMs)],
       [2, () => Promise.all([this.#stopCorral(durationMs), this.#later(durationMs, () => this.any(durationMs))])],
-      [canForce ? 2 : 0, () => this.#forceBehindSplit()],
+      [canForce ? 4 : 0, () => this.#forceBehindSplit()],
     ])();
   }
 
