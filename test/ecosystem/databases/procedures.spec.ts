@@ -242,18 +242,29 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
   it('releases a setting to every server, rolls it back, and is told of one that differs', async () => {
     const corral = (...args: string[]): Promise<string> => run([...CORRAL, ...args, '--server', cluster.servers]);
     const template = join(cluster.home, 'settings.tpl');
-    writeFileSync(template, "{% for setting in config %}{{ setting[0] }} = '{{ setting[1] }}'\n{% endfor %}");
+    writeFileSync(
+      template,
+      `{% for setting in config %}{{ setting[0] }} = '{{ setting[1] | replace: "'", "''" }}'\n{% endfor %}`,
+    );
     await corral('config', 'set', 'databases/orders-db', 'work_mem=8MB');
     for (const host of cluster.hosts) {
       const file = join(host.directory, 'group.conf');
       appendFileSync(join(dataOf(host), 'postgresql.conf'), `include_if_exists = '${file}'\n`);
       const reload = asDatabaseUser(join(POSTGRES_BIN, 'pg_ctl'), 'reload', '-D', dataOf(host)).join(' ');
+      const validate = asDatabaseUser(
+        join(POSTGRES_BIN, 'postgres'),
+        '-D',
+        dataOf(host),
+        '-c config_file={} -C work_mem',
+      );
       const command = [
         'run',
         '--config',
         'databases/orders-db',
         '--template',
         `${template}:${file}`,
+        '--validate',
+        validate.join(' '),
         '--reload',
         reload,
         '--file-mode',
@@ -268,6 +279,11 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
     for (const host of cluster.hosts) await untilValue(host, 'show work_mem', '16MB');
     await corral('config', 'rollback', 'databases/orders-db', '1', '--wait');
     for (const host of cluster.hosts) await untilValue(host, 'show work_mem', '8MB');
+    await corral('config', 'set', 'databases/orders-db', "log_line_prefix=it's", '--wait');
+    for (const host of cluster.hosts) await untilValue(host, 'show log_line_prefix', "it's");
+    await expect(corral('config', 'set', 'databases/orders-db', 'work_men=16MB', '--wait')).rejects.toThrow();
+    for (const { directory } of cluster.hosts)
+      expect(readFileSync(join(directory, 'group.conf'), 'utf8')).not.toContain('work_men');
 
     const warnings = async (): Promise<string> => (await cluster.readiness())?.warnings.join() ?? '';
     await until('nothing differs', warnings, (text) => text === '');
