@@ -2,11 +2,12 @@
 import { type Client, NodeExistsError } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { encodeRecord } from '@corral/primitives';
-import { activePositionIn } from '../decision/eligibility.js';
-import { activeIn } from '../decision/group-state.js';
+import { activePositionIn, answerOf } from '../decision/eligibility.js';
+import { activeIn, type GroupRecord, type GroupState } from '../decision/group-state.js';
 import { handedBack, type HandBackPlan, planHandBack } from '../decision/hand-back.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import { MaintenanceRejectedError } from '../errors.js';
+import { reservationIn } from '../replication/replica-state.js';
 import type { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
 
@@ -17,6 +18,13 @@ export interface MaintenanceCall {
   readonly view: GroupView;
   readonly askedBy: string;
   readonly signal: AbortSignal | undefined;
+}
+
+/** The last active, while it is absent and its standbys still wait for its next process. Only that process can disarm the watchdog that was left behind. */
+function restartingPrimaryIn({ candidates }: GroupState, record: GroupRecord): string | undefined {
+  const id = record.lastActive?.id;
+  if (reservationIn(record.replication)?.durationMs === undefined || candidates.length === 0) return undefined;
+  return candidates.some((each) => each.id === id || answerOf(each, record) !== undefined) ? undefined : id;
 }
 
 /** Resolves when every candidate has let go of its database, so that the operator's next step cannot be taken for a failure. */
@@ -35,6 +43,11 @@ export async function startMaintenance({
   const unable = state.candidates.find(({ replication }) => replication?.abilities?.canWatch !== true);
   if (unable !== undefined) {
     const reason = `${unable.id} cannot only watch its database, because of its driver or an earlier release; upgrade it, or pause the group instead`;
+    throw new MaintenanceRejectedError(group, reason);
+  }
+  const restartingId = restartingPrimaryIn(state, record);
+  if (restartingId !== undefined) {
+    const reason = `the agent of ${restartingId} is restarting, and its watchdog stops the primary unless it returns; start it, or wait for the failover`;
     throw new MaintenanceRejectedError(group, reason);
   }
   try {
