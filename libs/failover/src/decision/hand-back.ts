@@ -99,6 +99,8 @@ function lossesWith(
     return [
       `${id} holds another database system, as after a major upgrade, so the group cannot verify that it has every write`,
     ];
+  if (replication?.watched?.hasReusedTimeline === true)
+    return [`${id} was put back to an older copy, and lacks the writes since that`];
   if (replication?.position?.timeline === recorded.timeline) return [];
   const before = maintenance?.position;
   return [
@@ -128,6 +130,12 @@ function obstaclesTo(
   if (position === undefined)
     return [`${id} cannot tell its position; make it a standby again, and let the group promote one`];
   if (record.lastActive === undefined || isOtherSystem(primary, recorded)) return [];
+  if (replication?.watched?.hasReusedTimeline === true && others.some((other) => stateOf(other) !== 'empty')) {
+    return [
+      `${id} was put back to an older copy and has written on the same timeline again, so its standbys cannot tell where they differ from it; ` +
+        'stop and empty them, or restore it once more, start it as a standby and promote it, so that it begins a new timeline',
+    ];
+  }
   const newest = furthest([
     maintenance?.position,
     { timeline: recorded.timeline, offset: '0' },

@@ -173,3 +173,29 @@ it('adopts the primary although its candidate learns of the end and of the reser
   await stage.pass(1000);
   expect([(await ended).primary, stage.primaries, stage.node('a').demotions]).toEqual(['a', ['a'], 0]);
 });
+
+it('does not start while the watchdog of a restarting agent may still stop the primary', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  await stage.leave('a');
+  await stage.pass(EXPIRY_MS);
+  const started = stage.failover.startMaintenance(GROUP).catch((error: Error) => error.message);
+  await stage.pass(3 * SESSION_TIMEOUT_MS);
+  expect([await started, stage.primaries]).toEqual([expect.stringContaining('the agent of a is restarting'), ['b']]);
+});
+
+it('refuses a primary that was put back to an older copy and has overtaken its standbys, until they are empty', async () => {
+  const stage = await inMaintenance();
+  const copy = [...stage.node('a').log];
+  await stage.pass(2000);
+  for (const id of 'abc') stop(stage, id);
+  await stage.pass(1500);
+  stage.node('a').log = copy;
+  await stage.pass(1500);
+  Object.assign(stage.node('a'), { isUp: true, isPrimary: true });
+  await stage.pass(6000);
+  await expect(end(stage, { acceptDataLoss: true })).rejects.toThrow('a was put back to an older copy');
+  for (const id of 'bc') Object.assign(stage.node(id), { isUp: true, log: [], timeline: 0, upstream: undefined });
+  await expect(end(stage)).rejects.toThrow('--accept-data-loss');
+  await end(stage, { acceptDataLoss: true });
+  await expectReady(stage, 'a');
+});

@@ -31,6 +31,10 @@ export interface ReplicaState {
   readonly timelineMax?: number;
   /** Absent until its database has been examined in this role, and in reports of earlier releases. */
   readonly condition?: Condition;
+  /** Why its database makes no progress, although it answers. On a primary, this means that commits are blocked. */
+  readonly stall?: string;
+  /** Why this standby could not store more data. No primary steps down for it, because it could neither commit nor acknowledge. */
+  readonly storageProblem?: string;
   /** Whether its acknowledgements count for synchronous commits. */
   readonly acknowledges: boolean;
   readonly neverPromote?: boolean;
@@ -43,12 +47,8 @@ export interface ReplicaState {
 export interface ReplicaReport extends ReplicaState {
   /** The last timeline that the group gave it. */
   readonly mark?: TimelineMark;
-  /** Why its database makes no progress, although it answers. On a primary, this means that commits are blocked. */
-  readonly stall?: string;
   /** It receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
-  /** Why this standby could not store more data. No primary steps down for it, because it could neither commit nor acknowledge. */
-  readonly storageProblem?: string;
   /** It accepts nothing more from the active with this token, and has acknowledged nothing beyond this position. Its replay may still be running. */
   readonly received?: { readonly token: number; readonly position: ReportedPosition };
   /** Set while it only watches its database, in maintenance mode. */
@@ -74,6 +74,8 @@ export interface WatchedDatabase {
   readonly state: Observation['state'] | 'unknown';
   readonly system?: string;
   readonly history?: readonly ReportedPosition[];
+  /** It was put back to an older copy, and has then run as a primary without beginning a new timeline. */
+  readonly hasReusedTimeline?: boolean;
 }
 
 /** The last active's database is still running as the primary, and its candidate is to adopt it. Standbys keep replicating from it meanwhile. */

@@ -4,6 +4,7 @@ import type { Observation } from './lifecycle.js';
 import { reported } from './position.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext } from './replica-context.js';
 import type { ReplicaRole } from './replica-state.js';
+import { RollbackWatch } from './rollback-watch.js';
 
 const PROBLEMS: Partial<Record<Observation['state'], string>> = {
   stopped: 'its database is not running',
@@ -19,6 +20,7 @@ export async function watchDatabase(
   const { lifecycle, znode } = context;
   await lifecycle.letGo?.({});
   context.log('warn', 'only watching the database: the group is in maintenance mode', {});
+  const rollbacks = new RollbackWatch();
   for (;;) {
     let seen: Observation | undefined;
     let problem: string | undefined;
@@ -32,7 +34,8 @@ export async function watchDatabase(
     const role = roleOf(seen);
     onRole(role);
     const history = seen?.history?.slice(-TIMELINES_MAX).map(reported);
-    const watched = { state: seen?.state ?? 'unknown', system: seen?.system, history } as const;
+    const hasReusedTimeline = (seen && rollbacks.note(seen)) || undefined;
+    const watched = { state: seen?.state ?? 'unknown', system: seen?.system, history, hasReusedTimeline } as const;
     context.report({ role, position: seen?.position && reported(seen.position), watched });
     znode.update({ databaseProblem: problem });
     await context.pause(REPORT_INTERVAL_MS, signal);
