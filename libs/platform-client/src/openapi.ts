@@ -854,6 +854,8 @@ export interface components {
             readonly notSynchronous?: string;
             readonly timelineMax?: number;
           };
+          readonly stall?: string;
+          readonly storageProblem?: string;
           readonly acknowledges: boolean;
           readonly neverPromote?: boolean;
           readonly lagMax?: number;

@@ -83,6 +83,22 @@ describeWith('the progress of PostgreSQL', [production15.whyMissing, whyNoFreeza
     await cluster.writer.progress((port) => port === primary.port);
   });
 
+  it('is missed on a standby whose disk hangs, so that the other one is needed', async () => {
+    const primary = await cluster.healthy();
+    const [hung, other] = cluster.hosts.filter((host) => host !== primary);
+    const disk = cluster.production!.walDisk(hung!) as FreezableDisk;
+    await disk.freeze();
+    try {
+      const reasons = async (): Promise<string> => (await cluster.readiness())?.reasons.join() ?? '';
+      await until('the status names it', reasons, (text) => text.includes(`${hung!.id}: its disk does not finish`));
+      expect(await cluster.health(hung!, '/replica')).toBe(503);
+      await expect(cluster.command('reseed', other!.id)).rejects.toThrow('commits would wait');
+    } finally {
+      disk.thaw();
+    }
+    await cluster.healthy();
+  });
+
   it('is missed on a standby whose replay is stuck', async () => {
     const primary = await cluster.healthy();
     const standby = cluster.hosts.find((host) => host !== primary)!;

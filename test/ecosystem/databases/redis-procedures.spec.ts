@@ -102,6 +102,20 @@ describeWith('an administrator of Redis', [redis.whyMissing], () => {
     await expectHandedBack(next);
   });
 
+  it('keeps the clients with the primary when a restarted replica comes up as a primary too', async () => {
+    const [restarted] = standbys;
+    await cluster.command('maintenance start');
+    cluster.writer.avoided.add(restarted.port);
+    await stopByHand(restarted);
+    await startByHand(restarted);
+    const primaries = async (): Promise<number> =>
+      (await cluster.status()).candidates.filter(({ replication }) => replication?.role === 'primary').length;
+    await until('both are seen', primaries, (count) => count === 2);
+    await delay(2000);
+    const answers = [await cluster.health(primary, '/primary'), await cluster.health(restarted, '/primary')];
+    expect([(await cluster.status()).active?.id, answers]).toEqual([primary.id, [200, 503]]);
+  });
+
   it('is refused while two servers are primaries', async () => {
     await cluster.command('maintenance start');
     cluster.writer.avoided.add(standbys[0].port);

@@ -16,7 +16,11 @@ export function whyCommitsNeed(
   );
   // Without an active, each standby's position may be needed for the failover, and its acknowledgements after that.
   const working = voters.filter((each) => active === undefined || each.replication?.role === 'standby');
-  const left = working.filter((each) => each.id !== id && !stopping.has(each.id)).length;
+  // An impaired standby may still acknowledge something, so it can be needed, but it cannot stand in for another.
+  const reliable = working.filter(
+    (each) => (each.replication?.stall ?? each.replication?.storageProblem) === undefined,
+  );
+  const left = reliable.filter((each) => each.id !== id && !stopping.has(each.id)).length;
   const needed = synchronousCount + (active === undefined && synchronousCount > 0 ? 1 : 0);
   if (left >= needed || !working.some((each) => each.id === id)) return undefined;
   return `synchronous standby that the commits of failover group ${group} would wait for`;

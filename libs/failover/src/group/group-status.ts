@@ -11,6 +11,7 @@ import {
   type Pause,
   type Transition,
 } from '../decision/group-state.js';
+import { primaryInMaintenance } from '../decision/maintenance-route.js';
 import { type Readiness, readinessOf } from '../decision/readiness.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import { type ReplicationRecord, reservationIn } from '../replication/replica-state.js';
@@ -49,7 +50,7 @@ export interface GroupStatus {
   readonly transitions: readonly Transition[];
   /** Set while automatic failover is paused. */
   readonly paused?: Pause;
-  /** Set in maintenance mode. The active is then the only database that runs as a primary, and keeps the last active's token. */
+  /** Set in maintenance mode. The active is then the last one while it runs as a primary, or else the only one that was promoted by hand, and keeps the last active's token. */
   readonly maintenance?: Maintenance;
   /** Set once a candidate with a life cycle was promoted. */
   readonly replication?: ReplicationStatus;
@@ -62,7 +63,7 @@ export interface GroupStatus {
 export function statusOf(group: string, { isStale, state }: GroupView): GroupStatus {
   const { maintenance, paused } = state;
   const record = state.record === 'damaged' ? NEW_GROUP : state.record;
-  const active = activeIn(state) ?? primaryInMaintenance(state, record);
+  const active = activeIn(state) ?? activeInMaintenance(state, record);
   const candidates = state.candidates.map((report): Candidate => {
     const candidate = publicPartOf(report);
     if (candidate.id === active?.id) return candidate;
@@ -91,13 +92,10 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
   };
 }
 
-/** No candidate holds the grant in maintenance mode. Clients then follow the database that runs as the primary, if exactly one does. */
-function primaryInMaintenance(
-  { candidates, maintenance }: GroupState,
-  { lastActive }: GroupRecord,
-): Active | undefined {
-  const [primary, other] = candidates.filter(({ replication }) => replication?.role === 'primary');
-  if (maintenance === undefined || primary === undefined || other !== undefined) return undefined;
+function activeInMaintenance(state: GroupState, record: GroupRecord): Active | undefined {
+  const { lastActive } = record;
+  const primary = state.maintenance && primaryInMaintenance(state, record);
+  if (primary === undefined) return undefined;
   const sinceMs = primary.id === lastActive?.id ? lastActive.sinceMs : primary.changedAtMs;
   return { id: primary.id, address: primary.address, token: lastActive?.token ?? 0, sinceMs };
 }
@@ -116,8 +114,6 @@ function publicPartOf(report: CandidateReport): Candidate {
     isCutOff: _isCutOff,
     mark: _mark,
     received: _received,
-    stall: _stall,
-    storageProblem: _storageProblem,
     watched: _watched,
     ...state
   } = replication;

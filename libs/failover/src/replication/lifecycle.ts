@@ -57,6 +57,11 @@ export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
   /** Whether a standby receives data from the active. Default: true. */
   readonly isStreaming?: boolean;
   /**
+   * On a standby: the end of what it has received and stored, whether or not it has applied that. A connection can look open although nothing arrives,
+   * so a standby counts as cut off while this stands still behind the primary's position.
+   */
+  readonly receivedOffset?: bigint;
+  /**
    * On a standby: why it could not store what it receives, such as a full disk. Such a standby looks as if it were cut off from its primary, so without
    * this field a healthy primary would step down in its favour.
    */

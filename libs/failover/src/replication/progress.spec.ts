@@ -1,5 +1,6 @@
 /** A database is judged by whether it commits or replays, not by whether it answers. */
 import { expect, it } from '@jest/globals';
+import { whyCommitsNeed } from '../group/commit-needs.js';
 import { GROUP, ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
 
 const OPTIONS = { replication: { synchronousCount: 1 }, hasLineage: true };
@@ -84,6 +85,40 @@ it("names the standbys' full disks as the reason why commits wait, and commits a
   await stage.pass(SESSION_TIMEOUT_MS);
   expect([stage.primaries, stage.acknowledged.length > count]).toEqual([['a'], true]);
 });
+
+it('is not ready while a standby receives nothing over a connection that looks open', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  Object.assign(stage.node('c'), { isIsolated: true, hidesLostLink: true });
+  for (let look = 0; look < 5; look += 1) {
+    await stage.pass(2 * SESSION_TIMEOUT_MS);
+    expect([(await stage.status()).readiness?.state, stage.node('c').group.isReplicating]).toEqual([
+      'not-ready',
+      false,
+    ]);
+  }
+  stage.node('c').isIsolated = false;
+  await stage.pass(SESSION_TIMEOUT_MS);
+  expect((await stage.status()).readiness?.state).toBe('ready');
+});
+
+it('replaces a cut-off primary although the connections of its standbys look open', async () => {
+  const stage = await ReplicaStage.start(OPTIONS);
+  stage.node('b').hidesLostLink = stage.node('c').hidesLostLink = true;
+  cutLinks(stage);
+  await stage.pass(3 * SESSION_TIMEOUT_MS);
+  expect([stage.primaries, stage.missingAt('b')]).toEqual([['b'], []]);
+});
+
+it.each([{ isDiskHung: true }, { stuckAt: 1 }])(
+  'needs the other standby for its commits while one has %j',
+  async (fault) => {
+    const stage = await ReplicaStage.start(OPTIONS);
+    Object.assign(stage.node('c'), fault);
+    await stage.pass(2 * SESSION_TIMEOUT_MS);
+    const status = await stage.status();
+    expect([whyCommitsNeed(status, 'b'), whyCommitsNeed(status, 'c')]).toEqual([expect.any(String), undefined]);
+  },
+);
 
 it('is not ready while a replay is stuck, and does not wait for that standby if another has all it received', async () => {
   const stage = await ReplicaStage.start(OPTIONS);

@@ -36,6 +36,8 @@ export class FakeNode {
   isUp = true;
   /** Cut off from the other nodes, for replication and for failsafe requests. */
   isIsolated = false;
+  /** As a standby, it takes its connection for open although nothing arrives. */
+  hidesLostLink = false;
   upstream: string | undefined;
   standbys: Standbys = { synchronousCount: 0, acknowledging: [] };
   leaseUntilMs = 0;
@@ -332,7 +334,8 @@ export class ReplicaStage {
         if (!node.isUp || node.isPrimary !== (role === 'primary')) throw new Error(`the database is no ${role}`);
         return {
           position: node.timeline === 0 ? undefined : position(),
-          isStreaming: isStreaming(),
+          isStreaming: isStreaming() || (node.hidesLostLink && node.upstream !== undefined),
+          receivedOffset: node.isPrimary ? undefined : position().offset,
           storageProblem: node.isDiskFull ? 'its disk is full' : undefined,
           waiting: {
             storage: node.isDiskHung || node.isDiskSlow ? position().offset : undefined,

@@ -1,14 +1,17 @@
 import type { Waiting } from './lifecycle.js';
 
-const RESOURCES: readonly (keyof Waiting)[] = ['storage', 'standbys', 'replay'];
+/** `upstream`: a standby waits for data that its primary has. */
+type Waits = Waiting & { readonly upstream?: bigint };
+
+const RESOURCES: readonly (keyof Waits)[] = ['storage', 'standbys', 'replay', 'upstream'];
 
 /** Measures how long a database has waited for each resource without any progress. A slow resource advances its offset, and so never stalls. */
 export class Stalls {
-  readonly #waits = new Map<keyof Waiting, { readonly offset: bigint; readonly sinceMs: number }>();
+  readonly #waits = new Map<keyof Waits, { readonly offset: bigint; readonly sinceMs: number }>();
   #inspectedAtMs = 0;
 
   /** Records the result of one inspection. */
-  note(waiting: Waiting | undefined, nowMs: number): void {
+  note(waiting: Waits | undefined, nowMs: number): void {
     this.#inspectedAtMs = nowMs;
     for (const resource of RESOURCES) {
       const offset = waiting?.[resource];
@@ -19,7 +22,7 @@ export class Stalls {
   }
 
   /** The duration of the stall as of the last inspection, or 0 if there is none. */
-  durationMs(resource: keyof Waiting): number {
+  durationMs(resource: keyof Waits): number {
     return this.#inspectedAtMs - (this.#waits.get(resource)?.sinceMs ?? this.#inspectedAtMs);
   }
 }

@@ -1,9 +1,10 @@
 import { ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
+import { primaryInMaintenance } from '../decision/maintenance-route.js';
 import { messageOf } from '../message-of.js';
 import { DetachDelay } from './detach-delay.js';
 import { claimOf, standingOf } from './history.js';
-import type { Condition, FailsafeRequest, Holdings, Upstream } from './lifecycle.js';
+import type { Condition, FailsafeRequest, Holdings, Inspection, Upstream } from './lifecycle.js';
 import type { Successor } from './plan-promotion.js';
 import { reported, type ReportedPosition } from './position.js';
 import { findReservedPrimary, ownReservation } from './reclaim.js';
@@ -165,10 +166,18 @@ export class Standby {
     return true;
   }
 
+  /** Without the ensemble, this candidate cannot know of other primaries, and its own role decides. */
+  get #mayServeInMaintenance(): boolean {
+    const { settings, view } = this.#context;
+    const { state } = view;
+    if (view.isStale || state.record === 'damaged' || state.record.lastActive?.id === settings.id) return true;
+    return primaryInMaintenance(state, state.record)?.id === settings.id;
+  }
+
   #watch(signal: AbortSignal): Promise<void> {
     this.#streamed = this.#confirming = this.#condition = undefined;
     const onRole = (role: ReplicaRole): void => {
-      this.#isSeenAsPrimary = role === 'primary';
+      this.#isSeenAsPrimary = role === 'primary' && this.#mayServeInMaintenance;
       this.#isReplicating = role === 'standby';
     };
     return watchDatabase(this.#context, onRole, signal);
@@ -387,6 +396,13 @@ export class Standby {
     this.#confirming = undefined;
   }
 
+  /** What the standby has received, if the primary has more and the standby is not waiting for its own disk. */
+  #offsetWhileBehind({ receivedOffset, waiting }: Inspection, timeline: number | undefined): bigint | undefined {
+    const active = this.#activePosition;
+    if (receivedOffset === undefined || waiting?.storage !== undefined || active === undefined) return undefined;
+    return active.timeline === timeline && receivedOffset < BigInt(active.offset) ? receivedOffset : undefined;
+  }
+
   async #obeyRequests(source: Omit<Upstream, 'isKnown'>, signal: AbortSignal): Promise<void> {
     const reseedToken = this.#reseeds.take();
     if (reseedToken !== undefined) await reseed(this.#context, source, reseedToken, signal);
@@ -424,13 +440,15 @@ export class Standby {
     let maintainedAtMs = context.nowMs - REPORT_INTERVAL_MS;
     const stalls = new Stalls();
     for (let streamedAtMs = context.nowMs; context.nowMs - streamedAtMs < REJOIN_AFTER_MS;) {
-      const { isStreaming = true, position, storageProblem, waiting } = await context.inspect('standby', signal);
+      const inspection = await context.inspect('standby', signal);
+      const { isStreaming: isConnected = true, position, storageProblem, waiting } = inspection;
       const { nowMs } = context;
-      stalls.note(waiting, nowMs);
+      stalls.note({ ...waiting, upstream: this.#offsetWhileBehind(inspection, joined) }, nowMs);
+      const isStreaming = isConnected && stalls.durationMs('upstream') < context.inspectTimeoutMs;
       const stall = whyStalled(stalls, context.inspectTimeoutMs);
       this.#isReplicating = isStreaming && stall === undefined;
       if (isStreaming && joined !== undefined) this.#streamed = { token: this.#followedToken, timeline: joined };
-      if (isStreaming) streamedAtMs = nowMs;
+      if (isConnected) streamedAtMs = nowMs;
       if (isStreaming && last?.isStreaming !== true) context.log('info', 'following the active', { active: source.id });
       const role = isStreaming ? 'standby' : 'joining';
       const hasStreamed = joined !== undefined && this.#streamed?.timeline === joined;

@@ -88,6 +88,8 @@ export interface Replica {
   outdatedRecord?: string;
   timelineMax?: number;
   condition?: Condition | null;
+  stall?: string;
+  storageProblem?: string;
 }
 
 export interface Replication {

@@ -377,6 +377,7 @@ export class PostgresDriver implements Driver {
     if (timeline === null) return { isStreaming: false, storageProblem };
     return {
       storageProblem,
+      receivedOffset: isStandby && progress.receivedLsn !== null ? parseLsn(progress.receivedLsn) : undefined,
       position: { timeline: Number.parseInt(timeline, 16), offset: parseLsn(lsn) },
       waiting: this.#waits.waitingIn(progress, intent?.standbys?.synchronousCount ?? 0),
       standbyReplies:

@@ -27,7 +27,7 @@ export interface Progress {
   readonly senders: readonly { readonly name: string; readonly flushLsn: string; readonly replyTime: string | null }[];
 }
 
-// The checkpointer prepares segments in advance, and no commit waits for that.
+// The checkpointer prepares segments in advance, and no commit waits for that. Before version 18, a WAL receiver names no event while it writes.
 export const PROGRESS_QUERY = `
   with activity as materialized (select pid, backend_type, backend_xid, wait_event_type, lower(wait_event) event from pg_stat_activity)
   select jsonb_build_object(
@@ -39,7 +39,8 @@ export const PROGRESS_QUERY = `
     'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
     'receivedLsn', pg_last_wal_receive_lsn(),
     'isWritingWal', exists (select from activity where event in ('walwrite', 'walsync')
-      or (event in ('walinitwrite', 'walinitsync') and backend_type <> 'checkpointer')),
+      or (event in ('walinitwrite', 'walinitsync') and backend_type <> 'checkpointer')
+      or (backend_type = 'walreceiver' and event is null)),
     'fileUsers', array(select pid from activity where backend_xid is not null and event in ('datafileextend', 'datafilewrite', 'datafileread')),
     'isAwaitingStandbys', exists (select from activity where event = 'syncrep' and wait_event_type = 'IPC'),
     'isReplayHeld', exists (select from activity where backend_type = 'startup'
