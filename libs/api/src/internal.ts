@@ -38,3 +38,4 @@ export { CALLER_HEADER } from './contract/registry/caller-progress.js';
 export { Evacuations } from './direct/evacuation/evacuations.js';
 export { hostOperations } from './direct/hosts.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/evacuation/may-stop.js';
+export { processFinder } from './direct/subscriber-processes.js';

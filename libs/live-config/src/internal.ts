@@ -72,3 +72,4 @@ export { mergeTrees } from './values/merge.js';
 export { valueAt } from './values/look-up.js';
 export { isTree } from './values/tree.js';
 export { type Ack, cutError, decodeAck } from './layout/ack.js';
+export type { ProcessFinder, RegisteredProcess } from './rollout/groups.js';

@@ -14,38 +14,11 @@ export interface KnownFailure {
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    name: 'canary-not-affected-by-change',
-    invariants: ['Victims'],
-    circumstances: ['no canary had the profile'],
-    endsRun: true,
-    seed: 155,
-  },
-  {
-    name: 'drained-canary-vouches',
-    invariants: ['Victims'],
-    circumstances: ['canary was drained'],
-    endsRun: true,
-    seed: 101,
-  },
-  {
-    name: 'fix-rolled-back-during-incident',
-    invariants: ['Completion'],
-    circumstances: ['gate was asked early'],
-    endsRun: true,
-    seed: 768,
-  },
-  {
     name: 'same-name-hides-rejection',
     invariants: ['WaitIsTrue'],
     circumstances: ['shared name'],
     endsRun: true,
     seed: 81,
-  },
-  {
-    name: 'scale-out-widens-canary',
-    invariants: ['StageSize', 'Victims'],
-    circumstances: ['absent when the stage began'],
-    seed: 615,
   },
   {
     name: 'silent-subscriber-blocks-releases',

@@ -18,6 +18,7 @@ import type { RolloutOperations } from '../contract/config/rollouts.js';
 import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
+import { processFinder } from './subscriber-processes.js';
 
 /** Records what the history of releases does not show. */
 type Recorder = <T>(scope: Scope, call: DirectCall, text: string, result: T) => T;
@@ -44,7 +45,7 @@ export function directConfig(
   registry: Registry,
   options: Pick<ConfigStoreOptions, 'keys' | 'logger'>,
 ): Omit<ConfigApi, 'subscribe'> {
-  const store = new ConfigStore(parts.client, { ...options, applicationValidators: trafficTargetValidators(registry) });
+  const store = new ConfigStore(parts.client, { ...options, applicationValidators: trafficTargetValidators(registry), findProcesses: processFinder(parts.client, registry) });
   const calls = new DirectCalls(parts.client, actor, configProblem);
   return {
     ...calls.operations(CONFIG, configOperations(parts, store)),

@@ -2,13 +2,12 @@ import { hasLabels } from '../rollout/select.js';
 import type { InstanceIdentity, RolloutSpec } from '../rollout/spec.js';
 import type { ScopePlan } from './types.js';
 
-/** Warns of each stage whose labels no instance has. A percentage alone is raised until it selects one. */
+/** Warns of each stage whose labels no instance has. A percentage alone always gets a canary. */
 export function withWarnings(
   plan: ScopePlan,
-  rollout: RolloutSpec | undefined,
+  rollout: RolloutSpec,
   subscribers: readonly InstanceIdentity[],
 ): ScopePlan {
-  if (rollout === undefined || plan.documents.length === 0 || subscribers.length === 0) return plan;
   const warnings = rollout.stages.flatMap(({ select }, i) => {
     if (!('labels' in select) || subscribers.some((one) => hasLabels(select, one))) return [];
     const labels = Object.entries(select.labels).map(([key, values]) => `${key}=${[values].flat().join('|')}`);

@@ -8,18 +8,21 @@ import type { KeyRing } from '../encryption/key-ring.js';
 import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
 import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { InvalidInputError, LiveConfigError } from '../errors.js';
+import type { Ack } from '../layout/ack.js';
 import { isApplicationNode } from '../layout/paths.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { checkScope, describeScope, documentId, type Scope } from '../names.js';
 import { PolicyStore } from '../policy/policy-store.js';
 import { rolloutUnder } from '../policy/policy.js';
-import { checkRolloutSpec } from '../rollout/spec.js';
+import { type Fleet, groupsOf, type ProcessFinder } from '../rollout/groups.js';
+import { readAudience } from '../rollout/read-audience.js';
+import { checkRolloutSpec, type RolloutSpec } from '../rollout/spec.js';
 import { levelDocument } from '../store/reading/levels.js';
 import type { ReleaseCheckInputs } from '../store/publishing/release-check.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
-import type { SubscriberInfo } from '../store/types.js';
 import { knownProfileSets, validateProposal } from '../validation/validate.js';
 import { withWarnings } from './plan-warnings.js';
+import { withGroups } from './planned-groups.js';
 import { compareScope, type Comparison, type ScopeContent } from './scope-comparison.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from './types.js';
 
@@ -39,7 +42,7 @@ interface Found {
   /** The newest release: the one being rolled out, if there is one. */
   readonly record: ReleaseRecord;
   readonly release: number;
-  readonly subscribers: readonly SubscriberInfo[];
+  readonly subscribers: readonly Ack[];
 }
 
 interface Loaded extends Found, Comparison {
@@ -50,9 +53,11 @@ interface Loaded extends Found, Comparison {
 export class Planner {
   readonly #in: ReleaseCheckInputs;
   readonly #subscribers: Subscribers;
+  readonly #findProcesses: ProcessFinder | undefined;
   readonly #levels = new WeakMap<ScopeContent, LevelDocument[]>();
 
-  constructor(inputs: ReleaseCheckInputs, subscribers: Subscribers) {
+  constructor(inputs: ReleaseCheckInputs, subscribers: Subscribers, findProcesses: ProcessFinder | undefined) {
+    this.#findProcesses = findProcesses;
     this.#in = inputs;
     this.#subscribers = subscribers;
   }
@@ -86,19 +91,33 @@ export class Planner {
     ];
     const policy = await new PolicyStore(client, reader.root).read(namespace, signal);
     const rollout = rolloutUnder(policy, { ...request, rollout: request.rollout && checkRolloutSpec(request.rollout) });
-    const scopes = plans
-      .map((plan, i) => withWarnings(plan, rollout, i === 0 ? subscribers : loaded[i]!.subscribers))
-      .filter(isWorthReporting)
-      .sort((a, b) => a.step - b.step);
+    const scopes: ScopePlan[] = [];
+    for (const [i, plan] of plans.entries()) {
+      if (!isWorthReporting(plan)) continue;
+      const present = (i === 0 ? applications : [loaded[i]!]).filter((each) => each.subscribers.length > 0);
+      const fleet = new Map(present.map((each) => [each.scope.application!, each.subscribers]));
+      scopes.push(rollout === undefined ? plan : await this.#withRollout(plan, rollout, fleet, signal));
+    }
+    scopes.sort((a, b) => a.step - b.step);
     const unchanged = loaded.filter((one) => one.desired && !hasChanges(one) && one.errors.length === 0);
     return { hash: hashOf(request, loaded, keys), scopes, unchanged: unchanged.length };
+  }
+
+  async #withRollout(plan: ScopePlan, rollout: RolloutSpec, fleet: Fleet, signal?: AbortSignal): Promise<ScopePlan> {
+    const { reader } = this.#in;
+    const { documents: changes, scope } = plan;
+    if (changes.length === 0 || fleet.size === 0) return plan;
+    const { current } = await reader.current(scope, signal);
+    const sources = { reader, findProcesses: this.#findProcesses };
+    const groups = groupsOf(fleet, await readAudience(sources, { scope, fleet, changes }, signal));
+    return withGroups(withWarnings(plan, rollout, [...fleet.values()].flat()), current.lastRelease + 1, rollout, groups);
   }
 
   async #read(scope: Scope, desired: DesiredScope | undefined, signal: AbortSignal | undefined): Promise<Found> {
     const { reader } = this.#in;
     const { current } = await reader.current(scope, signal);
     const record = await reader.record(scope, current.rollout?.candidate ?? current.stable, current.inline, signal);
-    const subscribers = scope.application === undefined ? [] : await this.#subscribers.list(scope, signal);
+    const subscribers = scope.application === undefined ? [] : [...(await this.#subscribers.acks(scope, signal)).values()];
     return { scope, desired, record, release: current.stable?.release ?? 0, subscribers };
   }
 

@@ -41,6 +41,18 @@ export interface OutsideEdit {
   readonly comment: string;
 }
 
+/** The subscribers of one application that run the same effective configuration. */
+export interface PlannedGroup {
+  readonly application: string;
+  /** The profiles that set the group apart. Profiles without a document are left out. */
+  readonly profiles: readonly string[];
+  readonly subscribers: number;
+  /** Who would get the release first, at most 100. It is empty if no stage gives the group a canary. */
+  readonly canaries: readonly string[];
+  /** The stage in which they would get it, from 0. */
+  readonly stage?: number | undefined;
+}
+
 /** What would happen to one scope. */
 export interface ScopePlan {
   readonly scope: Scope;
@@ -57,6 +69,8 @@ export interface ScopePlan {
   readonly outsideEdits: readonly OutsideEdit[];
   /** The live subscribers that see a changed document. */
   readonly instances: readonly string[];
+  /** The groups that the change affects, if it would be released in stages. */
+  readonly groups?: readonly PlannedGroup[];
   /** A release that is being rolled out. The differences are to that one. */
   readonly rollingOut?: number;
   readonly errors: readonly string[];

@@ -35,17 +35,17 @@ beforeEach(async () => {
 });
 
 describe('a stage', () => {
-  it('with a percentage that selects no subscriber is widened to one subscriber', async () => {
+  it('with a percentage that selects no subscriber names one subscriber, and keeps its percentage', async () => {
     const instances = await fleet();
     await roll();
     await stage.pass(1000);
     expect(instances.map(({ subscription }) => subscription.get('a')).sort()).toEqual([1, 1, 2]);
-    expect((await status()).rollout?.stages).toMatchObject([{ requestedPercent: 5 }]);
+    expect((await status()).rollout).toMatchObject({ canaries: [expect.any(String)], stages: [{ select: { percent: 5 } }] });
     await stage.pass(5000);
     expect((await status()).lastRollout?.outcome).toBe('completed');
   });
 
-  it('with labels and a percentage is widened only to a subscriber with the labels', async () => {
+  it('with labels and a percentage names only a subscriber with the labels', async () => {
     const [first, ...others] = IDS.toSorted((a, b) => bucketOf(2, a) - bucketOf(2, b));
     const subscriptions = [stage.subscribe(await stage.client(), { instanceId: first! })];
     await stage.pass(1000);
@@ -58,7 +58,7 @@ describe('a stage', () => {
     await stage.pass(2500);
     expect(subscriptions.map((subscription) => subscription.get('a'))).toEqual([1, 2, 1]);
     expect((await status()).rollout?.stages).toMatchObject([
-      { select: { labels: { track: 'canary' } }, requestedPercent: 5 },
+      { select: { labels: { track: 'canary' }, percent: 5 } },
     ]);
   });
 

@@ -61,6 +61,9 @@ describe('a gradual release', () => {
     await stage.pass(3000);
     expect(seen()).toEqual([2, 1]);
     verdict = 'fail';
+    // The first ten seconds of a release are its warm-up.
+    await stage.pass(7000);
+    expect(seen()).toEqual([2, 1]);
     await stage.pass(2000);
     expect(seen()).toEqual([1, 1]);
     expect(await stage.run(store.status(SCOPE))).toMatchObject({

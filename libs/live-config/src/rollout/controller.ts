@@ -12,9 +12,12 @@ import { DamageScan } from '../store/maintenance/damage-scan.js';
 import { Rollouts } from '../store/publishing/rollouts.js';
 import { ScopePasses } from '../store/maintenance/scope-passes.js';
 import { Subscribers } from '../store/subscribers/subscribers.js';
+import type { GateAnswer } from './gate-watch.js';
+import type { ProcessFinder } from './groups.js';
+import { type AudienceSources, readAudience } from './read-audience.js';
 import type { StageSpec } from './spec.js';
 import { StageJudge } from './stage-judge.js';
-import { type GateVerdict, type RolloutState, stageOf } from './state.js';
+import { type RolloutState, stageOf } from './state.js';
 import { levelOf } from './trials.js';
 
 const INTERVAL_MS = 1000;
@@ -33,12 +36,14 @@ export interface GateQuestion {
 }
 
 /** Says whether a stage is well: a check of the registry, a metric, whatever it is made of. One that throws is undecided. */
-export type Gate = (question: GateQuestion, signal: AbortSignal) => Promise<GateVerdict>;
+export type Gate = (question: GateQuestion, signal: AbortSignal) => Promise<GateAnswer>;
 
 /** How a `RolloutController` is set up. */
 export interface RolloutControllerOptions {
   /** By the names that stages use. A stage that names another is rolled back. */
   readonly gates?: Readonly<Record<string, Gate>>;
+  /** Tells which subscribers are serving. Without it, all count as serving. */
+  readonly findProcesses?: ProcessFinder | undefined;
   /** `/corral/config` by default. */
   readonly root?: string;
   /** With them, secrets in a rejection are masked before it becomes the reason of a rollback. */
@@ -59,6 +64,7 @@ export interface RolloutControllerOptions {
 export class RolloutController {
   readonly #store: ConfigStore;
   readonly #reader: ScopeReader;
+  readonly #audience: AudienceSources;
   readonly #rollouts: Rollouts;
   readonly #subscribers: Subscribers;
   readonly #gates: Readonly<Record<string, Gate>>;
@@ -76,6 +82,7 @@ export class RolloutController {
   constructor(client: ConfigClient, store: ConfigStore, options: RolloutControllerOptions = {}) {
     this.#store = store;
     this.#reader = new ScopeReader(client, options.root);
+    this.#audience = { reader: this.#reader, findProcesses: options.findProcesses };
     this.#gates = options.gates ?? {};
     this.#logger = options.logger ?? (() => undefined);
     this.#clock = options.clock ?? clockOf(client);
@@ -132,12 +139,14 @@ export class RolloutController {
     const { state } = rollout;
     const verdict = await this.#ask({ scope, state, stage: stageOf(state) }, signal);
     const { endings, fleet } = await this.#subscribers.census(scope, signal);
+    const { changes } = await this.#reader.record(scope, rollout.candidate, from.current.inline, signal);
+    const audience = await readAudience(this.#audience, { scope, fleet, changes }, signal);
     const nowMs = monotonicMs(this.#clock);
     const key = `${describeScope(scope)}:${state.release}:${state.stage}`;
     const judge = this.#judges.get(key) ?? new StageJudge(nowMs);
     // In both, because a round that fails halfway must not restart the stage.
     for (const each of [judges, this.#judges]) each.set(key, judge);
-    const facts = { fleet, endings, verdict, nowMs, wallClockMs: this.#clock.nowMs() };
+    const facts = { fleet, audience, endings, verdict, nowMs, wallClockMs: this.#clock.nowMs() };
     const step = judge.step({ level: levelOf(scope), state }, facts);
     if (step.kind === 'stay') return;
     const done = await this.#rollouts.carryOut(scope, from, step, signal);
@@ -147,7 +156,7 @@ export class RolloutController {
     this.#logger('info', 'advanced rollout', { ...fields, outcome });
   }
 
-  async #ask(question: GateQuestion, signal: AbortSignal): Promise<GateVerdict> {
+  async #ask(question: GateQuestion, signal: AbortSignal): Promise<GateAnswer> {
     const { gate: name } = question.stage;
     if (name === undefined) return 'pass';
     const gate = Object.hasOwn(this.#gates, name) ? this.#gates[name] : undefined;
@@ -158,7 +167,7 @@ export class RolloutController {
     } catch (error) {
       signal.throwIfAborted();
       this.#logger('warn', 'failed to evaluate gate', { gate: name, error: String(error) });
-      return 'unknown';
+      return { result: 'unknown', seen: 'it gives no answer' };
     }
   }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type CheckedInstance, createGates, type GateSources, prometheusVerdict, registryVerdict } from './gates.js';
+import { type CheckedInstance, createGates, type GateSources, prometheusReading, registryReading } from './gates.js';
 import { startRollout } from './state.js';
 
 const one = (id: string, health: CheckedInstance['health'], check: unknown = {}): CheckedInstance => ({
@@ -17,8 +17,9 @@ describe("a service's checks as a gate", () => {
     ['there is none', [], [], 'unknown'],
     ['one fails that does not run the release', [one('a', 'passing'), one('b', 'failing')], ['a'], 'pass'],
     ['the one that runs the release fails', [one('a', 'passing'), one('b', 'failing')], ['b'], 'fail'],
+    ['all fail, on both releases', [one('a', 'failing'), one('b', 'failing')], ['b'], 'unknown'],
   ])('%s', (_title, instances, onRelease, verdict) => {
-    expect(registryVerdict(instances, new Set(onRelease))).toBe(verdict);
+    expect(registryReading(instances, new Set(onRelease)).result).toBe(verdict);
   });
 });
 
@@ -32,7 +33,7 @@ describe('the gate that every platform has', () => {
     const store = { acknowledgement: () => Promise.resolve(report) } as unknown as GateSources['store'];
     const { applied } = createGates(new Map(), { store, instances: () => Promise.resolve([]) });
     const stage = { select: { percent: 10 }, soakMs: 0 };
-    const question = { scope: { namespace: 'shop' }, state: startRollout(2, 1, [stage], 0), stage };
+    const question = { scope: { namespace: 'shop', application: 'pricing' }, state: startRollout(2, 1, [stage], 0), stage };
     expect(await applied!(question, new AbortController().signal)).toEqual(verdict);
   });
 });
@@ -59,6 +60,10 @@ describe('a metric as a gate', () => {
     ['an error', { status: 'error' }, { max: 1 }, 'unknown'],
     ['not even an answer', undefined, { max: 1 }, 'unknown'],
   ])('%s', (_title, answer, bounds, verdict) => {
-    expect(prometheusVerdict(answer, bounds)).toBe(verdict);
+    expect(prometheusReading(answer, bounds).result).toBe(verdict);
+  });
+
+  it('shows the value that is out of bounds', () => {
+    expect(prometheusReading(vector('0.5', '2'), { max: 1 }).seen).toBe('2 is above the maximum 1');
   });
 });

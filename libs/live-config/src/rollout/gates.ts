@@ -2,7 +2,8 @@ import { releaseOf } from '../store/subscribers/acknowledgement.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { APPLIED, CONFIRMED } from './canaries.js';
 import type { Gate, GateQuestion } from './controller.js';
-import type { GateVerdict } from './state.js';
+import type { GateReading } from './gate-watch.js';
+import { isRejecting } from './soak-evidence.js';
 
 /** A gate by its specification, as a configuration file names it. */
 export type GateSpec =
@@ -49,17 +50,21 @@ export function createGates(specs: ReadonlyMap<string, GateSpec>, sources: GateS
 /** Fails when an instance rejects the release, and passes once those of the stage have applied it. */
 function subscribersGate({ store }: GateSources, acceptsDelivered: boolean): Gate {
   return async ({ scope, state }, signal) => {
+    const rejectionsOfDefaults = async (): Promise<{ instanceId: string; error: string }[]> =>
+      (await store.subscribers(scope, { signal }))
+        .filter((one) => isRejecting({ level: 'defaults', state }, one))
+        .map(({ failed, instanceId }) => ({ instanceId, error: failed!.error }));
     const {
       delivered = 0,
       failed,
       laggingCount,
       subscribers,
     } = await store.acknowledgement(scope, state.release, { signal });
-    const [first] = failed;
+    const [first] = scope.application === undefined && failed.length > 0 ? await rejectionsOfDefaults() : failed;
     if (first !== undefined) return { failure: `${first.instanceId} rejected it (${first.error})` };
     if (delivered > 0 && !acceptsDelivered)
       return { failure: `${delivered} of ${subscribers} subscribers gave no evidence of a reload` };
-    return laggingCount > 0 || subscribers === 0 ? 'unknown' : 'pass';
+    return laggingCount + failed.length > 0 || subscribers === 0 ? 'unknown' : 'pass';
   };
 }
 
@@ -72,13 +77,13 @@ function createGate(spec: GateSpec, sources: GateSources): Gate {
       return async (_question, signal) => {
         const response = await ask(spec.url, { signal, redirect: 'manual' });
         await response.body?.cancel();
-        return response.ok ? 'pass' : 'fail';
+        return { result: response.ok ? 'pass' : 'fail', seen: `status ${response.status}` };
       };
     case 'prometheus':
       return async (_question, signal) => {
         const url = `${spec.url.replace(/\/$/, '')}/api/v1/query?query=${encodeURIComponent(spec.query)}`;
         const response = await ask(url, { signal });
-        return prometheusVerdict(await response.json(), spec);
+        return prometheusReading(await response.json(), spec);
       };
   }
 }
@@ -88,33 +93,42 @@ async function askRegistry(
   { scope, state }: GateQuestion,
   signal: AbortSignal,
   { instances, store }: GateSources,
-): Promise<GateVerdict> {
+): Promise<GateReading> {
   // Instances that subscribe under the id they are registered by are known to run the release or not.
   const subscribers = await store.subscribers(scope, { signal });
   const onRelease = subscribers
     .filter((one) => releaseOf(scope, one) === state.release)
     .map(({ instanceId }) => instanceId);
-  return registryVerdict(await instances(service, signal), new Set(onRelease));
+  return registryReading(await instances(service, signal), new Set(onRelease));
 }
 
 /**
- * Judges the instances that run the release, or all when none of them is known as a subscriber. One failing check fails the gate. It is
- * undecided while a check has no result yet, and without instances.
+ * Judges the instances that run the release, or all when none of them is known as a subscriber. One failing check fails the gate, unless
+ * all instances on the previous release fail too. It is undecided while a check has no result yet, and without instances.
  */
-export function registryVerdict(instances: readonly CheckedInstance[], onRelease: ReadonlySet<string>): GateVerdict {
+export function registryReading(instances: readonly CheckedInstance[], onRelease: ReadonlySet<string>): GateReading {
   const subscribed = instances.filter(({ id }) => onRelease.has(id));
   const judged = subscribed.length > 0 ? subscribed : instances;
-  if (judged.some(({ health }) => health === 'failing')) return 'fail';
-  const isOpen = judged.some(({ health, check, checks }) => (check ?? checks) !== undefined && health === 'unknown');
-  return judged.length === 0 || isOpen ? 'unknown' : 'pass';
+  const others = subscribed.length > 0 ? instances.filter(({ id }) => !onRelease.has(id)) : [];
+  const isFailing = ({ health }: CheckedInstance): boolean => health === 'failing';
+  const failing = judged.find(isFailing);
+  if (failing !== undefined && others.length > 0 && others.every(isFailing))
+    return { result: 'unknown', seen: `${failing.id} fails its check, as all instances on the previous release do` };
+  if (failing !== undefined) return { result: 'fail', seen: `${failing.id} fails its check` };
+  const open = judged.find(({ health, check, checks }) => (check ?? checks) !== undefined && health === 'unknown');
+  if (open !== undefined) return { result: 'unknown', seen: `the check of ${open.id} has no result` };
+  return judged.length === 0 ? { result: 'unknown', seen: 'the service has no instance' } : { result: 'pass' };
 }
 
 /** Judges Prometheus's response to an instant query. */
-export function prometheusVerdict(response: unknown, { min = -Infinity, max = Infinity }: MetricBounds): GateVerdict {
+export function prometheusReading(response: unknown, { min = -Infinity, max = Infinity }: MetricBounds): GateReading {
   const values = valuesOf(response);
-  if (values.some((value) => value < min || value > max)) return 'fail';
+  const bad = values.find((value) => value < min || value > max);
+  if (bad !== undefined)
+    return { result: 'fail', seen: `${bad} is ${bad < min ? `below the minimum ${min}` : `above the maximum ${max}`}` };
   // NaN is 0/0: a series without traffic, which may be that of the canary.
-  return values.length === 0 || values.some((value) => Number.isNaN(value)) ? 'unknown' : 'pass';
+  const isOpen = values.length === 0 || values.some((value) => Number.isNaN(value));
+  return isOpen ? { result: 'unknown', seen: 'the query gives no number' } : { result: 'pass' };
 }
 
 /** Prometheus writes sample values as text, and infinite ones as `+Inf` and `-Inf`. */

@@ -59,7 +59,10 @@ export function isRunning(trial: Trial, one: Ack): boolean {
 
 export function isRejecting({ level, state }: Trial, one: Ack): boolean {
   const { failed } = one;
-  return failed != null && releaseAt(level, failed) === state.release && !isRunning({ level, state }, one);
+  if (failed == null || releaseAt(level, failed) !== state.release || isRunning({ level, state }, one)) return false;
+  // A subscriber that rejects new releases of both levels does not say which is at fault. The application's release takes the blame,
+  // and once that is withdrawn, the subscriber judges the defaults alone.
+  return level === 'own' || failed.release <= one.release || one.release + one.defaultsRelease === 0;
 }
 
 /**

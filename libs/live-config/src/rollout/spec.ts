@@ -24,11 +24,11 @@ export const PERCENT_LABEL = 'corral.stage-percent';
 export interface StageSpec {
   readonly name?: string | undefined;
   readonly select: StageSelector;
-  /** Set by Corral if it has raised `select.percent` so that the stage selects a subscriber: the percentage that was asked for. @fractional */
+  /** Set by Corral if it has raised `select.percent` to select a library of an earlier release: the percentage that was asked for. @fractional */
   readonly requestedPercent?: number | undefined;
   /** The minimum duration of the stage. @fractional */
   readonly soakMs: number;
-  /** The name of the gate that must pass; absent: soaking is enough. A gate that fails at any time rolls the release back. */
+  /** The name of the gate that must pass; absent: soaking is enough. A gate that fails on the release rolls it back. */
   readonly gate?: string | undefined;
   /** How long after soaking an undecided gate is waited for before it counts as failed. 10 minutes by default. @fractional */
   readonly gateTimeoutMs?: number | undefined;

@@ -2,14 +2,16 @@ import type { Ack } from '../layout/ack.js';
 import type { Ending } from '../layout/ending.js';
 import { limits } from '../limits.js';
 import { deliveredInWords } from '../store/subscribers/acknowledgement.js';
-import { APPLIED, CONFIRMED, eligibleOf, type Fleet, withCanaries } from './canaries.js';
-import { seesCandidate } from './select.js';
+import { APPLIED, CONFIRMED, groupsOnTrial, selectedOf, untracedOf, withCanaries, withStandIns } from './canaries.js';
+import { DutyRecord } from './duty-record.js';
+import { type GateAnswer, GateWatch, type Uptake } from './gate-watch.js';
+import { type Audience, type Fleet, type Group, groupsOf } from './groups.js';
 import { isRejecting, isRunning, type Proof, SoakEvidence } from './soak-evidence.js';
 import { GATE_TIMEOUT_MS_DEFAULT } from './spec.js';
-import { type GateVerdict, leaveStage, rollBack, type RolloutState, type RolloutStep, stageOf } from './state.js';
+import { leaveStage, rollBack, type RolloutState, type RolloutStep, stageOf } from './state.js';
 import { type Trial, trialKey } from './trials.js';
 
-/** How often one process may restart, and how many successors an application gets, before the release is blamed for it. */
+/** How often one process may restart, and how many successors a group gets, before the release is blamed for it. */
 const DEPARTURES_MAX = 3;
 const STAY: RolloutStep = { kind: 'stay' };
 
@@ -17,18 +19,27 @@ const STAY: RolloutStep = { kind: 'stay' };
 export interface StageFacts {
   readonly fleet: Fleet;
   readonly endings: readonly Ending[];
-  readonly verdict: GateVerdict;
+  readonly audience: Audience;
+  readonly verdict: GateAnswer;
   /** Monotonic. Every duration is measured on it, because the wall clocks of publishers and platforms may differ. */
   readonly nowMs: number;
   /** Only for the record. */
   readonly wallClockMs: number;
 }
 
+/** What a stage still lacks, if anything. */
+interface Shortfall {
+  readonly missing: string | undefined;
+  readonly needsRollCall: boolean;
+}
+
 /** Decides one stage of a rollout, round by round. A controller that takes over starts with a new judge, which can only delay the stage. */
 export class StageJudge {
   readonly #evidence = new SoakEvidence();
-  /** When each application that must give evidence last had a subscriber. */
-  readonly #applications = new Map<string, number>();
+  readonly #duties = new DutyRecord();
+  readonly #gate = new GateWatch();
+  /** When each group that must give evidence last had a subscriber. */
+  readonly #groups = new Map<string, number>();
   /** The first selected subscribers. Later ones do not prolong the stage, or a fleet that keeps growing would never pass. */
   #roster: ReadonlySet<string> | undefined;
   #sinceMs: number;
@@ -38,15 +49,18 @@ export class StageJudge {
   }
 
   step(trial: Trial, facts: StageFacts): RolloutStep {
-    const { level, state } = trial;
-    const { fleet, nowMs, verdict, wallClockMs } = facts;
+    const { state } = trial;
+    const { fleet, nowMs, wallClockMs } = facts;
+    const groups = groupsOf(fleet, facts.audience);
     const endings = facts.endings.filter(({ trials }) => trials.includes(trialKey(trial)));
-    const failure = failureOf(trial, fleet, endings) ?? gateFailure(state, verdict);
+    const reading = this.#gate.judge(state, facts.verdict, this.#uptake(trial, groups), nowMs);
+    const failure = failureOf(trial, groups, endings) ?? (reading.result === 'fail' ? reading.seen : undefined);
     if (failure !== undefined) return rollBack(state, failure, wallClockMs);
-    const reached = withCanaries(level, state, fleet);
+    const reached = withCanaries(state, groups, (group, one) => this.#duties.isIdle(keyOf(group, one)));
     if (reached !== state) {
       const isFirst = state.hasSelected !== true;
-      if (isFirst) this.#sinceMs = nowMs;
+      // The canary that replaces an idle one needs the whole soak time again.
+      if (isFirst || this.#duties.hasIdle) this.#sinceMs = nowMs;
       return {
         kind: 'change',
         state: isFirst ? { ...reached, status: 'soaking', stageStartedAtMs: wallClockMs } : reached,
@@ -55,48 +69,68 @@ export class StageJudge {
     if (state.status === 'awaiting-promotion') return STAY;
     const { gate, gateTimeoutMs = GATE_TIMEOUT_MS_DEFAULT, promote, soakMs } = stageOf(state);
     const elapsedMs = nowMs - this.#sinceMs;
-    const { missing, needsRollCall } = this.#weigh(trial, fleet, nowMs);
+    const { missing, needsRollCall } = this.#weigh(trial, groups, nowMs);
     const isLeftToOperator = gate === undefined && promote === 'manual';
     const hasNobodyToWatch = isLeftToOperator && state.hasSelected !== true && elapsedMs >= soakMs;
-    const isGateOpen = gate !== undefined && verdict === 'unknown';
-    if ((missing === undefined && !isGateOpen) || hasNobodyToWatch)
-      return namingDelivered(leaveStage(state, wallClockMs), trial, fleet);
+    if ((missing === undefined && reading.result === 'pass') || hasNobodyToWatch) {
+      const completed = withStandIns(state, groups);
+      if (completed === state) return namingDelivered(leaveStage(state, wallClockMs), trial, fleet);
+      this.#sinceMs = nowMs;
+      return { kind: 'change', state: completed };
+    }
     if (needsRollCall) return { kind: 'change', state: { ...state, rollCall: (state.rollCall ?? 0) + 1 } };
     // The successor of a canary that has left needs the whole soak time again.
     const allowedMs = soakMs * (1 + Math.min(endings.length, DEPARTURES_MAX)) + Math.max(gateTimeoutMs, TIMEOUT_MS_MIN);
     if (isLeftToOperator || elapsedMs < allowedMs) return STAY;
-    return rollBack(state, missing ?? `gate ${gate!} did not decide in time`, wallClockMs);
+    const seen = reading.seen === undefined ? '' : ` (${reading.seen})`;
+    return rollBack(state, missing ?? `gate ${gate!} did not decide in time${seen}`, wallClockMs);
   }
 
-  /** Each application needs one subscriber that has soaked, and no subscriber of the roster may be unaccounted for. */
-  #weigh(trial: Trial, fleet: Fleet, nowMs: number): { missing: string | undefined; needsRollCall: boolean } {
+  #uptake(trial: Trial, groups: readonly Group[]): Uptake {
+    const selected = selectedByKey(trial.state, groups);
+    const runs = (one: Ack): boolean => isRunning(trial, one);
+    if (![...selected.values()].some(runs)) return 'none';
+    const awaited = [...selected].filter(([key, one]) => this.#roster?.has(key) !== false && isAwaited(trial, one));
+    return awaited.every(([, one]) => runs(one)) ? 'all' : 'some';
+  }
+
+  /** Each group on trial needs one subscriber that has soaked while serving, and no subscriber of the roster may be unaccounted for. */
+  #weigh(trial: Trial, groups: readonly Group[], nowMs: number): Shortfall {
     const { state } = trial;
-    const selected = new Map<string, Ack>();
-    const keysOf = new Map<string, string[]>();
-    for (const [application, subscribers] of fleet) {
-      const own = subscribers.filter((one) => seesCandidate(state, one));
-      for (const one of own) selected.set(keyOf(application, one), one);
-      keysOf.set(
-        application,
-        own.map((one) => keyOf(application, one)),
-      );
-      if (own.length > 0 || eligibleOf(state, subscribers, fleet).length > 0)
-        this.#applications.set(application, nowMs);
-    }
+    const { soakMs } = stageOf(state);
+    const selected = selectedByKey(state, groups);
     const proofs = this.#evidence.judge(trial, selected, nowMs);
-    if (selected.size > 0) this.#roster ??= new Set(selected.keys());
-    const wanted = [...selected]
-      .filter(([key, one]) => this.#roster!.has(key) && isAwaited(trial, one))
-      .map(([key]) => key);
-    for (const application of this.#required(state, nowMs)) {
-      const [best] = (keysOf.get(application) ?? []).toSorted((a, b) => RANKS[proofs.get(b)!] - RANKS[proofs.get(a)!]);
-      if (best === undefined && selected.size > 0)
-        return { missing: `${application} has no selected subscriber`, needsRollCall: false };
-      if (best !== undefined) wanted.push(best);
+    const canariesOf = new Map<string, string[]>();
+    for (const group of groupsOnTrial(state, groups).keys()) {
+      this.#groups.set(group.key, nowMs);
+      canariesOf.set(group.key, []);
+    }
+    for (const group of groups) {
+      for (const [one, duty] of group.members) {
+        const key = keyOf(group, one);
+        if (!selected.has(key)) continue;
+        this.#duties.note(key, duty, proofs.get(key) !== 'none', nowMs);
+        canariesOf.set(group.key, canariesOf.get(group.key) ?? []).get(group.key)!.push(key);
+      }
     }
     if (selected.size === 0) {
       const missing = state.hasSelected ? 'every selected subscriber has disconnected' : 'no subscriber was selected';
       return { missing, needsRollCall: false };
+    }
+    this.#roster ??= new Set(selected.keys());
+    const wanted = [...selected]
+      .filter(([key, one]) => this.#roster!.has(key) && isAwaited(trial, one))
+      .map(([key]) => key);
+    for (const group of this.#required(state, groups, nowMs)) {
+      const canaries = (canariesOf.get(group) ?? []).toSorted((a, b) => RANKS[proofs.get(b)!] - RANKS[proofs.get(a)!]);
+      const [first] = canaries;
+      if (first === undefined) return { missing: `${group} has no selected subscriber`, needsRollCall: false };
+      const best = canaries.find((key) => this.#duties.whyNotServing(key, nowMs - soakMs) === undefined);
+      if (best === undefined && proofs.get(first) !== 'none') {
+        const reason = this.#duties.whyNotServing(first, nowMs - soakMs)!;
+        return { missing: `${selected.get(first)!.instanceId} was not serving (${reason})`, needsRollCall: false };
+      }
+      wanted.push(best ?? first);
     }
     const open = wanted.filter((key) => proofs.get(key) !== 'soaked');
     const slowest = open.find((key) => proofs.get(key) === 'none');
@@ -108,10 +142,10 @@ export class StageJudge {
     };
   }
 
-  /** An application stays required while it restarts, and for good if its canary may have crashed unnoticed. */
-  #required({ untraced = [] }: RolloutState, nowMs: number): Set<string> {
-    const recent = [...this.#applications].filter(([, seenMs]) => nowMs - seenMs < limits.presenceMs);
-    return new Set([...recent.map(([application]) => application), ...untraced]);
+  /** A group stays required while it restarts, and for good if its canary may have crashed unnoticed. */
+  #required(state: RolloutState, groups: readonly Group[], nowMs: number): Set<string> {
+    const recent = [...this.#groups].filter(([, seenMs]) => nowMs - seenMs < limits.presenceMs);
+    return new Set([...recent.map(([key]) => key), ...untracedOf(state, groups)]);
   }
 }
 
@@ -119,8 +153,11 @@ export class StageJudge {
 const TIMEOUT_MS_MIN = 3000;
 const RANKS: Readonly<Record<Proof, number>> = { none: 0, unanswered: 1, soaked: 2 };
 
-const keyOf = (application: string, { incarnation, instanceId, profiles }: Ack): string =>
+const keyOf = ({ application }: Group, { incarnation, instanceId, profiles }: Ack): string =>
   JSON.stringify([application, profiles, instanceId, incarnation]);
+
+const selectedByKey = (state: RolloutState, groups: readonly Group[]): Map<string, Ack> =>
+  new Map(groups.flatMap((group) => selectedOf(state, group).map((one) => [keyOf(group, one), one] as const)));
 
 /** The outcome of a rollout says whose word it has taken without evidence. */
 function namingDelivered(step: RolloutStep, trial: Trial, fleet: Fleet): RolloutStep {
@@ -138,19 +175,13 @@ function isAwaited(trial: Trial, one: Ack): boolean {
   return one.incarnation !== undefined && !isRejecting(trial, one);
 }
 
-function gateFailure(state: RolloutState, verdict: GateVerdict): string | undefined {
-  const { gate } = stageOf(state);
-  if (typeof verdict === 'object') return verdict.failure;
-  return gate !== undefined && verdict === 'fail' ? `gate ${gate} failed` : undefined;
-}
-
 /** What the canaries hold against the release. `endings` are those of processes that had been given it. */
-function failureOf(trial: Trial, fleet: Fleet, endings: readonly Ending[]): string | undefined {
+function failureOf(trial: Trial, groups: readonly Group[], endings: readonly Ending[]): string | undefined {
   const died = endings.findLast(({ ending }) => ending !== 'left');
   if (died?.ending === 'lost') return `${died.instanceId} was lost`;
   if (died !== undefined) return `${died.instanceId} was restarted after it had ended abruptly`;
-  for (const [application, subscribers] of fleet) {
-    const selected = subscribers.filter((one) => seesCandidate(trial.state, one));
+  for (const group of groups) {
+    const selected = selectedOf(trial.state, group);
     const [first] = selected;
     const harmed = selected.find((one) => one.details?.isHarmed === true && isRejecting(trial, one));
     if (harmed !== undefined) return `${harmed.instanceId} rejected it (${harmed.failed!.error})`;
@@ -161,7 +192,10 @@ function failureOf(trial: Trial, fleet: Fleet, endings: readonly Ending[]): stri
     ) {
       return `${first.instanceId} rejected it (${first.failed!.error})`;
     }
-    const left = endings.filter((one) => one.application === application).map(({ instanceId }) => instanceId);
+    const profileSets = new Set([...group.members.keys()].map(({ profiles }) => profiles.join()));
+    const left = endings
+      .filter(({ application, profiles }) => application === group.application && profileSets.has(profiles.join()))
+      .map(({ instanceId }) => instanceId);
     const looping = left.find((name) => left.filter((other) => other === name).length >= DEPARTURES_MAX);
     if (looping !== undefined) return `${looping} restarts in a loop`;
     if (first === undefined && left.length > DEPARTURES_MAX)

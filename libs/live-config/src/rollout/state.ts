@@ -16,10 +16,12 @@ export interface RolloutState {
   readonly status: 'soaking' | 'awaiting-promotion';
   /** Set once a stage has selected a subscriber. */
   readonly hasSelected?: boolean | undefined;
-  /** Instances that are selected besides those of the stages, so that every application tries a change of the defaults. */
+  /** Instances that are selected besides those of the stages, so that each effective configuration has a serving canary. */
   readonly canaries?: readonly string[] | undefined;
   /** Applications with a canary whose ending is not recorded. Such a canary gets no successor. */
   readonly untraced?: readonly string[] | undefined;
+  /** The groups within those applications that have had such a canary. @hidden */
+  readonly untracedGroups?: readonly string[] | undefined;
   /** Raised to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;
   /** When the stage began, wall clock. */

@@ -108,7 +108,7 @@ export class ConfigStore {
   readonly #author: string;
 
   constructor(client: ConfigClient, options: ConfigStoreOptions = {}) {
-    const { author, clock, gates, keys, logger, releasesRetained, root, ...checks } = checkStoreOptions(
+    const { author, clock, findProcesses, gates, keys, logger, releasesRetained, root, ...checks } = checkStoreOptions(
       client,
       options,
     );
@@ -124,7 +124,7 @@ export class ConfigStore {
     this.#repairer = new Repairer(client, reader, logger);
     this.#remover = new Remover(client, reader, clock, this.#subscribers);
     this.#preflight = new Preflight(client, reader, clock, this.#subscribers);
-    this.#planner = new Planner({ client, reader, keys, ...checks }, this.#subscribers);
+    this.#planner = new Planner({ client, reader, keys, ...checks }, this.#subscribers, findProcesses);
     this.#policies = new PolicyStore(client, reader.root);
     this.#proposals = new ProposalStore(client, reader, keys);
     this.#gates = gates;
@@ -140,6 +140,7 @@ export class ConfigStore {
       author: this.#author,
       policies: this.#policies,
       proposals: this.#proposals,
+      findProcesses,
       gates,
       logger,
     });

@@ -22,6 +22,7 @@ const STORE_OPTIONS: OptionNames<ConfigStoreOptions> = {
   validators: true,
   applicationValidators: true,
   gates: true,
+  findProcesses: true,
   releasesRetained: true,
   root: true,
   logger: true,
@@ -78,6 +79,7 @@ export function checkStoreOptions(client: ConfigClient, options: ConfigStoreOpti
   return {
     author: checkText('author', author),
     clock: toClock(clock),
+    findProcesses: options.findProcesses,
     gates: options.gates,
     keys,
     logger,

@@ -4,6 +4,7 @@ import type { Clock, WallClock } from '../clock.js';
 import type { DocumentChange, DocumentFormat } from '../documents.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { DocumentKey, Scope } from '../names.js';
+import type { ProcessFinder } from '../rollout/groups.js';
 import type { RolloutSpec } from '../rollout/spec.js';
 import type { RolloutOutcome, RolloutState } from '../rollout/state.js';
 import type { ConfigValidator } from '../validation/validate.js';
@@ -22,6 +23,8 @@ export interface ConfigStoreOptions {
   readonly applicationValidators?: ReadonlyMap<string, ConfigValidator>;
   /** The names of the gates that exist. If given, a rollout that names another is rejected. */
   readonly gates?: readonly string[] | undefined;
+  /** Tells which subscribers are serving, so that a rollout begins with such canaries. Without it, a platform corrects the choice. */
+  readonly findProcesses?: ProcessFinder | undefined;
   /** How many releases a scope keeps. The current one and one that is being rolled out are always kept. 200 by default. */
   readonly releasesRetained?: number;
   readonly logger?: Logger;

@@ -13,7 +13,7 @@ import { ADMIN, CANARY, OUTSIDE_GATE, type Plan } from '../world/plan.js';
 import { isRaw } from '../world/process.js';
 import { type Content, DEFAULTS, holds } from '../world/release.js';
 import type { LiveProcess } from '../world/scheduler.js';
-import { type Circumstance, circumstancesOf, Violation } from '../world/violation.js';
+import { Violation } from '../world/violation.js';
 import type { World } from '../world/world.js';
 import type { Fleet } from './fleet.js';
 
@@ -144,7 +144,7 @@ async function releaseGood(fleet: Fleet, publisher: Publisher, dice: Dice): Prom
   const possible = world.truth.scopes.filter((scope) => canComplete(world.plan, scope));
   const scopes = dice.chance(0.3) ? possible : [dice.pick(possible)];
   if (possible.includes('web') && !world.plan.replicas.some(({ hasProfile }) => hasProfile) && dice.chance(0.3)) {
-    return requireCompletion(fleet, [await publisher.publishAndWait('web')], []);
+    return requireCompletion(fleet, [await publisher.publishAndWait('web')]);
   }
   const contents = await Promise.all(scopes.map((scope) => publisher.publish(scope)));
   await world.sleep(dice.between(0, 10_000));
@@ -156,7 +156,7 @@ async function releaseGood(fleet: Fleet, publisher: Publisher, dice: Dice): Prom
     await serverFaults.failPlatform(platform, dice.pick(['crashes', 'shuts down']), dice.between(0, 3000));
     await world.sleep(dice.between(1000, 4000));
   }
-  await requireCompletion(fleet, contents, []);
+  await requireCompletion(fleet, contents);
   await settle(fleet, publisher);
 }
 
@@ -167,7 +167,7 @@ async function repairIncident(fleet: Fleet, publisher: Publisher): Promise<void>
   world.dependencyMoves += 1;
   for (const { launched } of scheduler.live) launched.program?.reachDependency();
   await world.sleep(8000);
-  await requireCompletion(fleet, [await publisher.publish('web')], ['incident']);
+  await requireCompletion(fleet, [await publisher.publish('web')]);
   await settle(fleet, publisher);
 }
 
@@ -209,21 +209,13 @@ async function releaseInPipeline(fleet: Fleet, publisher: Publisher, reader: Pub
 async function requireCompletion(
   { world }: Fleet,
   contents: readonly Content[],
-  circumstances: Circumstance[],
 ): Promise<void> {
-  const { plan, truth } = world;
+  const { truth } = world;
   await world.until(() => truth.scopes.every((scope) => truth.stateOf(scope).rollout === undefined), SETTLE_MS_MAX);
   for (const content of contents) {
     const release = truth.releases.find((each) => each.content === content);
     const problem = release === undefined ? `${content.id} was not published` : incomplete(truth, release);
-    if (problem === undefined) continue;
-    const wasGateEarly =
-      plan.stages[0]?.gate === OUTSIDE_GATE &&
-      truth.gateAnswers.some(({ atMs, isOk }) => !isOk && atMs >= (release?.createdAtMs ?? Infinity));
-    throw new Violation('Completion', problem, [
-      ...circumstances,
-      ...circumstancesOf({ 'gate was asked early': wasGateEarly }),
-    ]);
+    if (problem !== undefined) throw new Violation('Completion', problem);
   }
 }
 

@@ -1,4 +1,4 @@
-import { CONFIG } from '@corral/api/internal';
+import { CONFIG, processFinder } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { gateNames, SessionlessSubscribers, trafficTargetValidators } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
@@ -48,6 +48,7 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
       useFactory: (registry: Registry, { client }: Ensemble, ...from: Parameters<typeof optionsOf>) =>
         new ConfigStore(client, {
           ...optionsOf(...from),
+          findProcesses: processFinder(client, registry),
           gates: gateNames(from[0].gates),
           applicationValidators: trafficTargetValidators(registry),
         }),

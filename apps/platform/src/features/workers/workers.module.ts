@@ -1,3 +1,4 @@
+import { processFinder } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { createGates, RolloutController, SpringMirror } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
@@ -47,6 +48,7 @@ const PROBES = Symbol('Probes');
             fetch,
             instances: (service, signal) => registry.instances(service, { signal }),
           }),
+          findProcesses: processFinder(client, registry),
           root,
           keys,
           logger: libraryLogger(log, 'rollouts'),

@@ -6,6 +6,7 @@ import { describeRecord, type ReleaseRecord } from '../../layout/record.js';
 import { checkText, describeScope, type Scope } from '../../names.js';
 import { type NamespacePolicy, NO_POLICY, rolloutUnder } from '../../policy/policy.js';
 import type { ProposalStore } from '../../policy/proposal-store.js';
+import { type AudienceSources, readAudience } from '../../rollout/read-audience.js';
 import { checkRolloutSpec } from '../../rollout/spec.js';
 import type { Collector } from '../maintenance/collector.js';
 import type { Draft, DraftBuilder } from './draft.js';
@@ -20,7 +21,7 @@ import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../types.js'
 const COLLECT_EVERY = 20;
 
 /** What a `Publisher` works with. */
-export interface PublisherInputs extends ReadAheadSources {
+export interface PublisherInputs extends ReadAheadSources, AudienceSources {
   readonly publisher: ReleaseWriter;
   readonly check: ReleaseCheck;
   readonly collector: Collector;
@@ -107,6 +108,7 @@ export class Publisher {
       fence,
       rollout: undefined,
       subscribers: () => subscribers.fleet(scope, signal),
+      audience: (fleet, { changes }) => readAudience(this.#in, { scope, fleet, changes }, signal),
       make,
       repeats,
       touches,

@@ -20,10 +20,10 @@ import {
 import { lastReleaseIn } from '../../layout/release-counter.js';
 import { limits } from '../../limits.js';
 import type { Scope } from '../../names.js';
-import { type Fleet, withCanaries } from '../../rollout/canaries.js';
+import { withCanaries } from '../../rollout/canaries.js';
+import { type Audience, type Fleet, groupsOf } from '../../rollout/groups.js';
 import type { RolloutSpec } from '../../rollout/spec.js';
 import { abortRollout, startRollout } from '../../rollout/state.js';
-import { levelOf } from '../../rollout/trials.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition } from './precondition.js';
 import type { LocalView } from './read-ahead.js';
@@ -41,8 +41,9 @@ export interface Commit {
   readonly expectedRelease: number | undefined;
   readonly fence: Fence | undefined;
   readonly rollout: RolloutSpec | undefined;
-  /** The present subscribers. The first stage of a rollout must select one of each application. */
+  /** The present subscribers. The first stage of a rollout must select one of each affected group. */
   readonly subscribers: () => Promise<Fleet>;
+  readonly audience: (fleet: Fleet, record: ReleaseRecord) => Promise<Audience>;
   readonly make: DraftBuilder;
   readonly origin?: ReleaseOrigin;
   /** Writes that happen together with the release, or not at all. */
@@ -377,7 +378,7 @@ function lastRolloutAfter(
 }
 
 async function nextCurrentRelease(
-  { rollout, scope, subscribers }: Commit,
+  { audience, rollout, subscribers }: Commit,
   current: CurrentRelease,
   record: ReleaseRecord,
   draft: Draft,
@@ -389,9 +390,7 @@ async function nextCurrentRelease(
   const shared = { lastRelease: record.release, lastRollout: lastRolloutAfter(current, record), inline };
   if (rollout === undefined) return { ...shared, stable: ref, rollout: undefined };
   const state = startRollout(record.release, record.parent, rollout.stages, record.createdAtMs);
-  return {
-    ...shared,
-    stable,
-    rollout: { candidate: ref, state: withCanaries(levelOf(scope), state, await subscribers()) },
-  };
+  const fleet = await subscribers();
+  const groups = groupsOf(fleet, await audience(fleet, record));
+  return { ...shared, stable, rollout: { candidate: ref, state: withCanaries(state, groups) } };
 }

@@ -13,7 +13,7 @@ import { applicationOfAck, isApplicationNode } from '../../layout/paths.js';
 import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import type { Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
-import type { Fleet } from '../../rollout/canaries.js';
+import type { Fleet } from '../../rollout/groups.js';
 import { type Withdrawals, withdrawalsSince } from '../reading/withdrawals.js';
 import { releaseOf, reportOf, withdrawnReport } from './acknowledgement.js';
 import { ReportMasker } from './report-masker.js';

@@ -11,7 +11,7 @@ import {
   type Release,
 } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
-import { circumstancesOf, Violation } from '../../world/violation.js';
+import { Violation } from '../../world/violation.js';
 import { isCalm, LATENCY_MS, mustBePresent, mustBePresentThroughout } from './presence.js';
 import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf, standInsAmong } from './selection.js';
 
@@ -43,10 +43,6 @@ export function candidatesIn(truth: Truth, process: Process, run: Run): Release[
   });
 }
 
-/** A process was absent if it started later, or if Corral may not have known it when the rollout began. Later faults do not count. */
-const wasThereFromStart = (truth: Truth, process: Process, { createdAtMs }: Release): boolean =>
-  mustBePresent(truth, process, createdAtMs);
-
 /** No more processes run a release than the text of its stage allows. */
 export function checkStageSize(truth: Truth, release: Release, application: string, nowMs: number): void {
   const rollout = { fromMs: release.createdAtMs, toMs: nowMs };
@@ -54,11 +50,9 @@ export function checkStageSize(truth: Truth, release: Release, application: stri
   const running = fleet.filter((each) => isOpen(each.life) && hasReceived(each, release, nowMs));
   const size = sizeOf(truth, release.stages.length - 1, fleet) + standInsAmong(truth, release, running, nowMs);
   if (running.length <= size) return;
-  const early = running.filter((each) => wasThereFromStart(truth, each, release));
   throw new Violation(
     'StageSize',
     `${running.length} of ${fleet.length} processes of ${application} have ${describeRelease(release)}, and stage ${release.stages.length} allows ${size}`,
-    circumstancesOf({ 'absent when the stage began': early.length <= size }),
   );
 }
 
@@ -128,11 +122,9 @@ export class VictimJudge {
       standInsAmong(truth, release, own, nowMs);
     const countOf = (some: readonly Process[]): number => new Set(some.map(({ replica }) => replica)).size;
     if (countOf(own) <= size) return;
-    const early = own.filter((each) => wasThereFromStart(truth, each, release));
     throw new Violation(
       'Victims',
       `${describeRelease(release)} has harmed ${countOf(own)} replicas of ${process.application}, and its first stage allows ${size}`,
-      circumstancesOf({ 'absent when the stage began': countOf(early) <= size }),
     );
   }
 
@@ -150,10 +142,6 @@ export class VictimJudge {
     throw new Violation(
       'Victims',
       `${describeRelease(release)} has completed its rollout, and now harms ${describeProcess(process)}`,
-      circumstancesOf({
-        'no canary had the profile': release.content.isForProfile === true && canaries.length === 0,
-        'canary was drained': release.content.flaw!.needsCalls === true,
-      }),
     );
   }
 }

@@ -1,7 +1,7 @@
 /** Whom a stage selects, by nothing but its text and what the processes have received. */
 import type { Stage } from '../../world/plan.js';
 import type { Process } from '../../world/process.js';
-import { contentFor, DEFAULTS, holds, type Release } from '../../world/release.js';
+import { contentFor, holds, type Release } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
 import { mustBePresentThroughout } from './presence.js';
 
@@ -23,20 +23,25 @@ export function mustSelect(truth: Truth, stage: number, process: Process): boole
 export function maySelect(truth: Truth, release: Release, process: Process, nowMs: number): boolean {
   const stages = upTo(truth, release.stages.length - 1);
   if (stages.some((each) => hasLabelsOf(each, process))) return true;
-  // The last stage of a change of the defaults takes any canary in an application that has none with the labels.
-  if (release.scope !== DEFAULTS || stages.length < truth.stages.length) return false;
+  // The last stage takes any canary in a group that has none with the labels.
+  if (stages.length < truth.stages.length) return false;
   const during = { fromMs: release.stages.at(-1)!.fromMs, toMs: nowMs };
   return !truth
     .subscribersOf(process.application)
+    .filter(({ hasProfile }) => hasProfile === process.hasProfile)
     .some((each) => hasLabelsOf(stages.at(-1)!, each) && mustBePresentThroughout(truth, each, during));
 }
 
-/** 1 if the last stage of a change of the defaults may have taken one of these in place of a canary with its labels, and otherwise 0. */
+/** How many effective configurations these processes of one application run. Each needs a canary of its own. */
+const groupCountOf = (processes: readonly Process[]): number =>
+  new Set(processes.map(({ hasProfile }) => hasProfile)).size;
+
+/** How many of these the last stage may have taken in place of a canary with its labels: one in each group. */
 export function standInsAmong(truth: Truth, release: Release, processes: readonly Process[], nowMs: number): number {
   const isStandIn = (process: Process): boolean =>
     !upTo(truth, release.stages.length - 1).some((each) => hasLabelsOf(each, process)) &&
     maySelect(truth, release, process, nowMs);
-  return Number(processes.some(isStandIn));
+  return groupCountOf(processes.filter(isStandIn));
 }
 
 /** Whether any of these processes has the labels of the stage. */
@@ -46,8 +51,12 @@ export const canSelectAmong = (stage: Stage, processes: readonly Process[]): boo
 /** How many processes of one application a stage and those before it may select. That is at least one. */
 export function sizeOf(truth: Truth, stage: number, processes: readonly Process[]): number {
   const sizes = upTo(truth, stage).map((each) => {
-    const count = new Set(processes.filter((process) => hasLabelsOf(each, process)).map(({ name }) => name)).size;
-    return Math.max(Math.min(1, count), mostByChance(count, (each.select.percent ?? 100) / 100));
+    const labelled = processes.filter((process) => hasLabelsOf(each, process));
+    const count = new Set(labelled.map(({ name }) => name)).size;
+    // A drained canary proves nothing, so the stage takes one more.
+    const drainedCount = labelled.filter(({ drains }) => drains.length > 0).length;
+    const byChance = mostByChance(count, (each.select.percent ?? 100) / 100);
+    return Math.min(count, Math.max(groupCountOf(labelled), byChance) + drainedCount);
   });
   return Math.max(
     1,

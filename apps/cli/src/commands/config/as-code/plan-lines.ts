@@ -29,6 +29,7 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
     ...(documents.length === 0
       ? []
       : [`affects ${instances.slice(0, INSTANCES_MAX).join(', ') || 'no running instance'}${more}`]),
+    ...(plan.groups ?? []).map(groupLine),
     ...(unmanaged.length === 0 ? [] : [`kept, unless --prune is given: ${unmanaged.join(', ')}`]),
     ...outsideEdits.map(
       (edit) =>
@@ -43,6 +44,13 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
     `${describeScope(scope)} (${release === 0 ? 'new' : `release ${release}`})`,
     ...details.map((line) => `  ${line}`),
   ];
+}
+
+function groupLine({ application, canaries, profiles, stage, subscribers }: NonNullable<ScopePlan['groups']>[number]): string {
+  const group = `${application}${profiles.length === 0 ? '' : ` with profile ${profiles.join()}`}`;
+  const more = canaries.length > INSTANCES_MAX ? ' and others' : '';
+  const first = stage === undefined ? 'no canary' : `canary ${canaries.slice(0, INSTANCES_MAX).join(', ')}${more} in stage ${stage + 1}`;
+  return `group ${group} (${subscribers} running): ${first}`;
 }
 
 /** Each document with its changed values, or its changed lines if it has no values. */

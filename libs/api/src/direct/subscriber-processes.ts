@@ -1,0 +1,53 @@
+import type { Client } from '@corral/client';
+import type { ProcessFinder, RegisteredProcess } from '@corral/live-config/internal';
+import { servingOf } from '@corral/probes';
+import type { Registry, ServiceInstance } from '@corral/registry';
+
+/** One request lists so many services. */
+const LISTS_MAX = 32;
+/** A rollout asks every second, and the services of its subscribers rarely change. */
+const REMEMBER_MS = 5000;
+
+/** Finds the instances of subscribers in the registry. Subscribers do not name their services, so it looks for their ids in all. */
+export function processFinder(client: Client, registry: Registry): ProcessFinder {
+  const { clock } = client.lifetime.host;
+  let remembered = { untilMs: -Infinity, servicesById: new Map<string, readonly string[]>() };
+  return async (ids, signal) => {
+    const call = signal === undefined ? {} : { signal };
+    if (clock.nowMs() >= remembered.untilMs) remembered = { untilMs: clock.nowMs() + REMEMBER_MS, servicesById: new Map() };
+    const { servicesById } = remembered;
+    if ([...ids].some((id) => !servicesById.has(id))) {
+      for (const [id, services] of await findServices(client, registry, ids, call)) servicesById.set(id, services);
+    }
+    const services = new Set([...ids].flatMap((id) => servicesById.get(id)!));
+    const instances = await Promise.all([...services].map((service) => registry.instances(service, call)));
+    return instances.flatMap((all) => all.filter(({ id }) => ids.has(id)).map(processOf));
+  };
+}
+
+/** Returns an entry for each of the ids. */
+async function findServices(
+  client: Client,
+  registry: Registry,
+  ids: ReadonlySet<string>,
+  call: { readonly signal?: AbortSignal },
+): Promise<Map<string, string[]>> {
+  const found = new Map<string, string[]>([...ids].map((id) => [id, []]));
+  const all = await registry.services(call);
+  for (let i = 0; i < all.length; i += LISTS_MAX) {
+    const services = all.slice(i, i + LISTS_MAX);
+    const lists = services.map((service) => ({ type: 'children', path: registry.layout.service(service) }) as const);
+    (await client.multiRead(lists, call)).forEach((result, j) => {
+      if (result.type === 'children') for (const id of result.children) found.get(id)?.push(services[j]!);
+    });
+  }
+  return found;
+}
+
+function processOf(instance: ServiceInstance): RegisteredProcess {
+  const { host, id, incarnation } = instance;
+  const serving = servingOf(instance);
+  if (serving.isServing) return { id, host, incarnation, duty: 'serving' };
+  const isAiling = ['failing', 'not-ready', 'stopping'].includes(serving.cause);
+  return { id, host, incarnation, duty: isAiling ? 'ailing' : 'withheld', reason: serving.reason };
+}

@@ -1,0 +1,39 @@
+import type { Duty } from './groups.js';
+
+interface Observation {
+  readonly wasRegistered: boolean;
+  readonly isIdle: boolean;
+  /** The last time at which the canary was not serving, and why. */
+  readonly lapse: { readonly atMs: number; readonly reason: string } | undefined;
+}
+
+/** Remembers whether the canaries of one stage have been serving. A release that fails only on calls does not show in an idle one. */
+export class DutyRecord {
+  readonly #observed = new Map<string, Observation>();
+
+  get hasIdle(): boolean {
+    return [...this.#observed.values()].some(({ isIdle }) => isIdle);
+  }
+
+  /** Call it in each round for each canary. `hasSurvived` means that the canary has run the release for the soak time. */
+  note(key: string, { duty, reason = duty }: Duty, hasSurvived: boolean, nowMs: number): void {
+    const known = this.#observed.get(key);
+    const wasRegistered = known?.wasRegistered === true || duty !== 'unregistered';
+    this.#observed.set(key, {
+      wasRegistered,
+      isIdle: hasSurvived && (duty === 'withheld' || !wasRegistered),
+      lapse: duty === 'serving' ? known?.lapse : { atMs: nowMs, reason },
+    });
+  }
+
+  /** Whether the canary gets no calls for a reason that is not the release, so that another may try it. */
+  isIdle(key: string): boolean {
+    return this.#observed.get(key)?.isIdle === true;
+  }
+
+  /** Returns nothing if the canary has been serving in every round since that time. */
+  whyNotServing(key: string, sinceMs: number): string | undefined {
+    const lapse = this.#observed.get(key)?.lapse;
+    return lapse !== undefined && lapse.atMs >= sinceMs ? lapse.reason : undefined;
+  }
+}

@@ -1,0 +1,78 @@
+/** Sorts subscribers by the effective configuration that they run, because a canary proves something only about its own. */
+import type { Ack } from '../layout/ack.js';
+
+/** The present subscribers of each application that has any. */
+export type Fleet = ReadonlyMap<string, readonly Ack[]>;
+
+/** What the registry says about an instance that may be the process of a subscriber. */
+export interface RegisteredProcess {
+  readonly id: string;
+  readonly host?: string | undefined;
+  readonly incarnation?: string | undefined;
+  /** An `ailing` instance is not ready or fails its checks, which a release may repair. An operator keeps calls from a `withheld` one. */
+  readonly duty: 'serving' | 'ailing' | 'withheld';
+  /** Why the instance gets no calls. */
+  readonly reason?: string | undefined;
+}
+
+/** Finds the registered instances that have one of these ids, in any service. */
+export type ProcessFinder = (ids: ReadonlySet<string>, signal?: AbortSignal) => Promise<readonly RegisteredProcess[]>;
+
+/** Whether a subscriber does the work of its group. An `unregistered` one has registered peers, so it may be a read-only copy. */
+export interface Duty {
+  readonly duty: RegisteredProcess['duty'] | 'unregistered';
+  readonly reason?: string | undefined;
+}
+
+/** What decides which subscribers a release affects, and which of them work. */
+export interface Audience {
+  /** The profile of each changed document. A document without a profile affects every subscriber. */
+  readonly changedProfiles: readonly (string | undefined)[];
+  /** The profiles that have a document, by application. Other profiles do not change what a subscriber runs. */
+  readonly usedProfiles: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly processes: readonly RegisteredProcess[];
+}
+
+/** The subscribers of one application that run the same effective configuration. */
+export interface Group {
+  /** Names the group in stored state and in messages. */
+  readonly key: string;
+  readonly application: string;
+  readonly profiles: readonly string[];
+  readonly isAffected: boolean;
+  readonly members: ReadonlyMap<Ack, Duty>;
+}
+
+const SERVING: Duty = { duty: 'serving' };
+const UNREGISTERED: Duty = { duty: 'unregistered', reason: 'it is not registered, unlike its peers' };
+export const DUTY_RANKS: Readonly<Record<Duty['duty'], number>> = { serving: 0, ailing: 1, withheld: 2, unregistered: 3 };
+
+export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfiles }: Audience): Group[] {
+  const byId = new Map<string, RegisteredProcess[]>();
+  for (const process of processes) byId.set(process.id, [...(byId.get(process.id) ?? []), process]);
+  const groups = new Map<string, Group & { readonly members: Map<Ack, Duty> }>();
+  for (const [application, subscribers] of fleet) {
+    for (const one of subscribers) {
+      const profiles = one.profiles.filter((profile) => usedProfiles.get(application)?.has(profile));
+      const key = profiles.length === 0 ? application : `${application} with profile ${profiles.join()}`;
+      const isAffected = changedProfiles.some((profile) => profile === undefined || profiles.includes(profile));
+      if (!groups.has(key)) groups.set(key, { key, application, profiles, isAffected, members: new Map() });
+      groups.get(key)!.members.set(one, dutyOf(one, byId.get(one.instanceId) ?? []));
+    }
+  }
+  for (const { members } of groups.values()) {
+    // Workers and jobs register nothing, and work all the same.
+    if ([...members.values()].some((duty) => duty !== UNREGISTERED)) continue;
+    for (const one of members.keys()) members.set(one, SERVING);
+  }
+  return [...groups.values()];
+}
+
+/** Ids are unique only within a service, so an instance on another host is another process, unless the incarnations agree. */
+function dutyOf({ host, incarnation }: Ack, namesakes: readonly RegisteredProcess[]): Duty {
+  const own = namesakes.filter(
+    (each) =>
+      (incarnation !== undefined && each.incarnation === incarnation) || (each.host ?? host) === (host ?? each.host),
+  );
+  return own.toSorted((a, b) => DUTY_RANKS[a.duty] - DUTY_RANKS[b.duty])[0] ?? UNREGISTERED;
+}
