@@ -1,5 +1,5 @@
 /** For Corral's own packages: it may change in any release. */
-export { type Clock, clockOn, pause } from './clock.js';
+export { type Clock, clockOn, monotonicMs, pause, systemClock } from './clock.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
 export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
@@ -73,3 +73,4 @@ export { valueAt } from './values/look-up.js';
 export { isTree } from './values/tree.js';
 export { type Ack, cutError, decodeAck } from './layout/ack.js';
 export type { ProcessFinder, RegisteredProcess } from './rollout/groups.js';
+export { isReached, lostInDoubt, WAIT_SHARE, withLosses } from './store/subscribers/losses.js';

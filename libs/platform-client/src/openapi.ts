@@ -70,6 +70,9 @@ export interface paths {
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers': {
     readonly get: operations['listSubscribers'];
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{name}/revoke': {
+    readonly post: operations['removeSubscriber'];
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/rollout/promote': {
     readonly post: operations['promoteRollout'];
   };
@@ -87,6 +90,9 @@ export interface paths {
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/acknowledgement': {
     readonly post: operations['acknowledgeRelease'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/heartbeat': {
+    readonly post: operations['sendSubscriberHeartbeat'];
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}': {
     readonly delete: operations['endSubscription'];
@@ -274,10 +280,11 @@ export interface components {
       readonly strategies?: { readonly [key: string]: unknown };
       readonly requiredStrategy?: string;
       readonly requireApproval: boolean;
+      readonly emergencyRequiresAdmin?: boolean;
     };
     readonly RejectDto: { readonly reason: string };
     readonly SourceDto: { readonly plan: string; readonly commit?: string };
-    readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number };
+    readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number; readonly confirmed?: boolean };
     readonly PublishDto: {
       readonly author?: string;
       readonly comment?: string;
@@ -287,6 +294,7 @@ export interface components {
       readonly schemas?: { readonly [key: string]: unknown };
       readonly strategy?: string;
       readonly source?: components['schemas']['SourceDto'];
+      readonly emergency?: string;
       readonly wait?: components['schemas']['WaitDto'];
       readonly rollout?: components['schemas']['RolloutDto'];
     };
@@ -586,6 +594,8 @@ export interface components {
       readonly rollbackTo?: number;
       readonly laggingCount: number;
       readonly failedCount: number;
+      readonly lost?: readonly string[];
+      readonly lostCount?: number;
     };
     readonly ApplicationList: { readonly applications: readonly string[] };
     readonly ApplicationSummaries: {
@@ -1144,6 +1154,7 @@ export interface components {
       };
       readonly requiredStrategy?: string;
       readonly requireApproval: boolean;
+      readonly emergencyRequiresAdmin?: boolean;
     };
     readonly PreflightReport: {
       readonly summary: string;
@@ -1248,6 +1259,13 @@ export interface components {
       readonly unmanaged: readonly string[];
       readonly outsideEdits: readonly { readonly release: number; readonly author: string; readonly comment: string }[];
       readonly instances: readonly string[];
+      readonly groups?: readonly {
+        readonly application: string;
+        readonly profiles: readonly string[];
+        readonly subscribers: number;
+        readonly canaries: readonly string[];
+        readonly stage?: number;
+      }[];
       readonly rollingOut?: number;
       readonly errors: readonly string[];
       readonly warnings?: readonly string[];
@@ -1536,7 +1554,8 @@ export interface components {
         readonly profiles: readonly string[];
         readonly incarnation: string;
         readonly host?: string;
-        readonly ending: 'left' | 'lost' | 'replaced';
+        readonly ending: 'left' | 'lost' | 'replaced' | 'revoked';
+        readonly given?: { readonly release: number; readonly defaultsRelease: number };
         readonly endedAtMs?: number;
       }[];
     };
@@ -1942,6 +1961,14 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['SubscriberList'] } };
     };
   };
+  readonly removeSubscriber: {
+    readonly parameters: {
+      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['SubscriberList'] } };
+    };
+  };
   readonly promoteRollout: {
     readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PromoteDto'] } };
@@ -1968,6 +1995,7 @@ export interface operations {
         readonly secrets?: 'masked';
         readonly incarnation?: string;
         readonly host?: string;
+        readonly heartbeats?: boolean;
         readonly earlier?: number;
       };
       readonly path: { readonly application: string; readonly namespace: string };
@@ -1988,6 +2016,7 @@ export interface operations {
         readonly secrets?: 'masked';
         readonly incarnation?: string;
         readonly host?: string;
+        readonly heartbeats?: boolean;
       };
       readonly header?: { readonly 'Last-Event-ID'?: string };
       readonly path: { readonly application: string; readonly namespace: string };
@@ -2011,6 +2040,7 @@ export interface operations {
         readonly labels?: readonly string[];
         readonly incarnation: string;
         readonly host?: string;
+        readonly heartbeats?: boolean;
       };
       readonly header?: { readonly 'Last-Event-ID'?: string };
       readonly path: { readonly instance: string; readonly application: string; readonly namespace: string };
@@ -2040,6 +2070,13 @@ export interface operations {
     };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['AcknowledgementDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly sendSubscriberHeartbeat: {
+    readonly parameters: {
+      readonly query?: { readonly profiles?: readonly string[]; readonly incarnation?: string };
+      readonly path: { readonly instance: string; readonly application: string; readonly namespace: string };
     };
     readonly responses: { readonly 204: { content?: never } };
   };

@@ -12,28 +12,7 @@ export interface KnownFailure {
   readonly seed: number;
 }
 
-export const knownFailures: readonly KnownFailure[] = [
-  {
-    name: 'same-name-hides-rejection',
-    invariants: ['WaitIsTrue'],
-    circumstances: ['shared name'],
-    endsRun: true,
-    seed: 81,
-  },
-  {
-    name: 'silent-subscriber-blocks-releases',
-    invariants: ['Presence'],
-    circumstances: ['subscriber vanished'],
-    endsRun: true,
-    seed: 225,
-  },
-  {
-    name: 'wait-succeeds-while-replicas-die',
-    invariants: ['WaitIsTrue'],
-    circumstances: ['died during the wait'],
-    seed: 78,
-  },
-];
+export const knownFailures: readonly KnownFailure[] = [];
 
 export function knownFailureOf({ circumstances, invariant }: Violation): KnownFailure | undefined {
   return knownFailures.find(

@@ -14,6 +14,7 @@ import type { DocumentOperations } from '../contract/config/documents.js';
 import type { NamespaceOperations } from '../contract/config/namespaces.js';
 import type { ChangeDto, CheckReleaseDto, ReleaseNoteDto } from '../contract/config/release-inputs.js';
 import type { ReleaseOperations } from '../contract/config/releases.js';
+import type { SubscriberList } from '../contract/config/responses.js';
 import type { RolloutOperations } from '../contract/config/rollouts.js';
 import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
@@ -34,7 +35,7 @@ export function configOperations(
   return {
     ...documents(store, recorded),
     ...releases(store, recorded),
-    ...rollouts(store),
+    ...rollouts(store, recorded),
     ...namespaces(store, recorded),
   };
 }
@@ -45,7 +46,11 @@ export function directConfig(
   registry: Registry,
   options: Pick<ConfigStoreOptions, 'keys' | 'logger'>,
 ): Omit<ConfigApi, 'subscribe'> {
-  const store = new ConfigStore(parts.client, { ...options, applicationValidators: trafficTargetValidators(registry), findProcesses: processFinder(parts.client, registry) });
+  const store = new ConfigStore(parts.client, {
+    ...options,
+    applicationValidators: trafficTargetValidators(registry),
+    findProcesses: processFinder(parts.client, registry),
+  });
   const calls = new DirectCalls(parts.client, actor, configProblem);
   return {
     ...calls.operations(CONFIG, configOperations(parts, store)),
@@ -92,12 +97,14 @@ const documents = (store: ConfigStore, recorded: Recorder): Implementation<Docum
 });
 
 const releases = (store: ConfigStore, recorded: Recorder): Implementation<ReleaseOperations> => ({
-  publish: ({ rollout, source, strategy, wait, ...request }, call) => {
+  publish: async ({ emergency, rollout, source, strategy, wait, ...request }, call) => {
     const { signal, ...note } = noteOf(request, call);
-    return store.publish(
-      { ...contentOf(request), ...note, rollout: rollout as RolloutSpec, source, strategy },
+    const result = await store.publish(
+      { ...contentOf(request), ...note, emergency, rollout: rollout as RolloutSpec, source, strategy },
       { wait, signal },
     );
+    if (emergency === undefined) return result;
+    return recorded(scopeOf(request), call, `forced release ${result.release.release} in an emergency`, result);
   },
   check: (request, { signal }) => store.check(contentOf(request), { signal }),
   preflight: ({ defaults, timeoutMs, ...request }, { signal }) =>
@@ -124,18 +131,24 @@ const releases = (store: ConfigStore, recorded: Recorder): Implementation<Releas
   remove: (request, call) => store.remove(scopeOf(request), { ...noteOf(request, call), force: request.force }),
 });
 
-const rollouts = (store: ConfigStore): Implementation<RolloutOperations> => ({
+async function listSubscribers(store: ConfigStore, scope: Scope, { signal }: DirectCall): Promise<SubscriberList> {
+  const [{ release, rollout }, all, ended] = await Promise.all([
+    store.status(scope, { signal }),
+    store.subscribers(scope, { signal }),
+    store.endedSubscribers(scope, { signal }),
+  ]);
+  const own = scope.application === undefined ? 'defaultsRelease' : 'release';
+  const expected = new Set([release, rollout?.release]);
+  return { release, subscribers: all.map((one) => ({ ...one, lags: !expected.has(one[own]) })), ended };
+}
+
+const rollouts = (store: ConfigStore, recorded: Recorder): Implementation<RolloutOperations> => ({
   rollouts: async (_request, { signal }) => ({ rollouts: await store.rollouts({ signal }) }),
   status: (scope, { signal }) => store.status(scope, { signal }),
-  subscribers: async (scope, { signal }) => {
-    const [{ release, rollout }, all, ended] = await Promise.all([
-      store.status(scope, { signal }),
-      store.subscribers(scope, { signal }),
-      store.endedSubscribers(scope, { signal }),
-    ]);
-    const own = scope.application === undefined ? 'defaultsRelease' : 'release';
-    const expected = new Set([release, rollout?.release]);
-    return { release, subscribers: all.map((one) => ({ ...one, lags: !expected.has(one[own]) })), ended };
+  subscribers: (scope, call) => listSubscribers(store, scope, call),
+  removeSubscriber: async ({ name, ...scope }, call) => {
+    await store.removeSubscriber(scope, name, { signal: call.signal });
+    return recorded(scope, call, `removed the subscriber ${name}`, listSubscribers(store, scope, call));
   },
   promote: ({ release, stage, ...scope }, { signal }) => store.promote(scope, { release, stage, signal }),
   abort: ({ reason, ...scope }, { signal }) => store.abort(scope, reason, { signal }),
@@ -155,7 +168,7 @@ const namespaces = (store: ConfigStore, recorded: Recorder): Implementation<Name
   policy: ({ namespace }, { signal }) => store.policy(namespace, { signal }),
   setPolicy: async ({ namespace, ...policy }, call) => {
     const { requireApproval, requiredStrategy = 'none' } = policy;
-    const text = `set the policy: approval ${requireApproval ? 'required' : 'off'}, required strategy ${requiredStrategy}`;
+    const text = `set the policy: approval ${requireApproval ? 'required' : 'off'}, required strategy ${requiredStrategy}${policy.emergencyRequiresAdmin === true ? ', emergency releases for admins only' : ''}`;
     return recorded({ namespace }, call, text, await store.setPolicy(namespace, policy, { signal: call.signal }));
   },
   approvals: async ({ namespace }, { signal }) => ({ approvals: await store.approvals.list(namespace, { signal }) }),

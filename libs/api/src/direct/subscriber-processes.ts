@@ -14,7 +14,8 @@ export function processFinder(client: Client, registry: Registry): ProcessFinder
   let remembered = { untilMs: -Infinity, servicesById: new Map<string, readonly string[]>() };
   return async (ids, signal) => {
     const call = signal === undefined ? {} : { signal };
-    if (clock.nowMs() >= remembered.untilMs) remembered = { untilMs: clock.nowMs() + REMEMBER_MS, servicesById: new Map() };
+    if (clock.nowMs() >= remembered.untilMs)
+      remembered = { untilMs: clock.nowMs() + REMEMBER_MS, servicesById: new Map() };
     const { servicesById } = remembered;
     if ([...ids].some((id) => !servicesById.has(id))) {
       for (const [id, services] of await findServices(client, registry, ids, call)) servicesById.set(id, services);

@@ -1,5 +1,6 @@
 import {
   cutError,
+  limits,
   pause,
   type ReleaseNumbers,
   type Soak,
@@ -8,6 +9,7 @@ import {
   type SubscriptionSettings,
 } from '@corral/live-config/internal';
 import { type PlatformClient, PlatformProblemError } from '@corral/platform-client';
+import { isProblem } from '../contract/problem.js';
 import { rejectsIncarnation, remoteProblem } from './connection.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
@@ -67,6 +69,24 @@ export class SubscriptionReports {
   answerPreflight(id: string, error: string | undefined): void {
     this.#preflight = { id, error: error && cutError(error) };
     this.report();
+  }
+
+  /** Sends heartbeats until the signal aborts, or until the platforms no longer know this process. It never rejects. */
+  async keepPresent(signal: AbortSignal): Promise<void> {
+    const { clock, process } = this.#settings;
+    const query = { profiles: this.#profiles, incarnation: process.incarnation };
+    const input = { path: this.#path, query, idempotent: true, signal, timeoutMs: limits.heartbeatMs };
+    for (let delayMs: number = limits.heartbeatMs; ;) {
+      await pause(clock, delayMs, signal);
+      if (signal.aborted) return;
+      try {
+        await this.#platform.request('post', `${SUBSCRIBER}/heartbeat`, input);
+        delayMs = limits.heartbeatMs;
+      } catch (error) {
+        if (isProblem(remoteProblem(error), 'not-found')) return;
+        delayMs = RETRY_MS;
+      }
+    }
   }
 
   /** Never rejects. A rejection that has not been reported yet would be lost with the record, so it counts as a failure. */

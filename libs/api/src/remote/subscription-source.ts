@@ -1,3 +1,4 @@
+import { onAbort } from '@corral/client/internal';
 import type { ConfigSnapshot, SubscriptionFailure } from '@corral/live-config';
 import {
   type Choice,
@@ -28,6 +29,15 @@ const RETRY_MS = 1000;
 const READ_MS_MAX = 5000;
 const MASKED = 'the platform masked a secret; use a token with the reader role';
 const LIVE: Origin = { source: 'ensemble' };
+
+/** Platforms of release 263d0b71 take no heartbeats, and those of 14f5a8b7 have only the watch. */
+type Protocol = 'heartbeats' | 'events' | 'watch';
+
+/** What to speak instead, if the error shows a platform of an earlier release. */
+function earlierProtocol(protocol: Protocol, error: unknown): Protocol | undefined {
+  if (protocol !== 'watch' && isProblem(error, 'not-found')) return 'watch';
+  return protocol === 'heartbeats' && isProblem(error, 'invalid-input') ? 'events' : undefined;
+}
 
 export interface PlatformSourceParts {
   readonly platform: Pick<PlatformClient, 'events' | 'request'>;
@@ -132,15 +142,15 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   async #watch(): Promise<void> {
     const { acknowledge, clock, logger, random } = this.#parts.settings;
     const signal = this.#subscriber.closed;
-    for (let confirms = acknowledge; !signal.aborted;) {
+    const newest = acknowledge ? 'heartbeats' : 'watch';
+    for (let protocol: Protocol = newest; !signal.aborted;) {
       try {
-        await this.#follow(confirms);
+        await this.#follow(protocol);
       } catch (cause) {
         const error = remoteProblem(cause) ?? cause;
-        // Platforms of release 14f5a8b7 have only the watch.
-        const isEarlierPlatform = confirms && isProblem(error, 'not-found');
-        confirms = acknowledge && !isEarlierPlatform;
-        if (isEarlierPlatform) continue;
+        const earlier: Protocol | undefined = earlierProtocol(protocol, error);
+        protocol = earlier ?? newest;
+        if (earlier !== undefined) continue;
         // A rejected token is no outage.
         if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
@@ -151,26 +161,42 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     }
   }
 
-  async #follow(confirms: boolean): Promise<void> {
+  /** Returns when the stream must be opened again. */
+  async #follow(protocol: Protocol): Promise<void> {
+    const over = new AbortController();
+    const stopListening = onAbort(this.#subscriber.closed, () => over.abort());
+    if (protocol === 'heartbeats') void this.#reports!.keepPresent(over.signal).then(() => over.abort());
+    try {
+      await this.#readEvents(protocol, over.signal);
+    } catch (error) {
+      if (!over.signal.aborted) throw error;
+    } finally {
+      stopListening();
+      over.abort();
+    }
+  }
+
+  async #readEvents(protocol: Protocol, signal: AbortSignal): Promise<void> {
     const { platform, settings } = this.#parts;
     const { instance, labels } = this.#identity;
     const onStale = (isStale: boolean): void => {
       this.#isPlatformStale = isStale;
       this.#parts.onStale?.(isStale);
     };
-    const options = { signal: this.#subscriber.closed, onStale };
+    const options = { signal, onStale };
     const query = { profiles: this.#profiles, labels };
-    const events = confirms
-      ? platform.events(`${APPLICATION}/subscribers/{instance}/events`, {
-          ...options,
-          path: { ...this.#path, instance: instance! },
-          query: { ...query, ...settings.process },
-        })
-      : platform.events(`${APPLICATION}/watch`, {
-          ...options,
-          path: this.#path,
-          query: { ...query, instance, acknowledge: settings.acknowledge || undefined },
-        });
+    const events =
+      protocol !== 'watch'
+        ? platform.events(`${APPLICATION}/subscribers/{instance}/events`, {
+            ...options,
+            path: { ...this.#path, instance: instance! },
+            query: { ...query, ...settings.process, heartbeats: protocol === 'heartbeats' || undefined },
+          })
+        : platform.events(`${APPLICATION}/watch`, {
+            ...options,
+            path: this.#path,
+            query: { ...query, instance, acknowledge: settings.acknowledge || undefined },
+          });
     for await (const message of events) {
       if (message.event === 'config') this.#received(message.data as EffectiveState);
       if (message.event === 'soak') this.#reports?.followSoaks(message.data.soaks);

@@ -2,14 +2,18 @@ import type { EndedSubscriber } from '../store/types.js';
 import { ackName, partsOfAckName } from './paths.js';
 
 /** What is stored about the end of one incarnation of a subscriber. */
-export interface EndingData extends Pick<EndedSubscriber, 'endedAtMs' | 'ending' | 'host'> {
+export interface EndingData extends Pick<EndedSubscriber, 'endedAtMs' | 'ending' | 'given' | 'host'> {
   /** The rollouts, as `trialKey` names them, whose release it had been given. */
   readonly trials: readonly string[];
 }
 
 export interface Ending extends EndedSubscriber, EndingData {}
 
-const ENDINGS: readonly unknown[] = ['left', 'lost', 'replaced'];
+const ENDINGS: readonly unknown[] = ['left', 'lost', 'replaced', 'revoked'];
+
+/** Whether the process ended without anyone having meant that. */
+export const isAbrupt = ({ ending }: Pick<EndedSubscriber, 'ending'>): boolean =>
+  ending === 'lost' || ending === 'replaced';
 
 /** `record` is the name of the subscriber's own znode. */
 export const endingName = (record: string, incarnation: string): string => `${record}@${incarnation}`;
@@ -21,18 +25,18 @@ export function endingNameOf(
   return one.incarnation === undefined ? undefined : endingName(ackName(one.profiles, one.instanceId), one.incarnation);
 }
 
-export function encodeEnding({ endedAtMs, ending, host, trials }: EndingData): string {
-  return JSON.stringify({ ending, host, endedAtMs, trials });
+export function encodeEnding({ endedAtMs, ending, given, host, trials }: EndingData): string {
+  return JSON.stringify({ ending, host, endedAtMs, trials, given });
 }
 
 /** Subscribers write these themselves, so an unreadable one is ignored. */
 export function decodeEnding(application: string, name: string, data: Uint8Array): Ending | undefined {
   const at = name.lastIndexOf('@');
   try {
-    const { endedAtMs, ending, host, trials } = JSON.parse(Buffer.from(data).toString('utf8')) as EndingData;
+    const { endedAtMs, ending, given, host, trials } = JSON.parse(Buffer.from(data).toString('utf8')) as EndingData;
     if (at < 0 || !ENDINGS.includes(ending) || !Array.isArray(trials)) return undefined;
     const who = { application, ...partsOfAckName(name.slice(0, at)), incarnation: name.slice(at + 1) };
-    return { ...who, host, ending, endedAtMs, trials };
+    return { ...who, host, ending, endedAtMs, trials, ...(given && { given }) };
   } catch {
     return undefined;
   }

@@ -108,11 +108,16 @@ export function ackName(profiles: readonly string[], instanceId: string): string
   return `${profiles.join(',')}:${instanceId}`;
 }
 
+/** The record of a live process whose name another one has taken, as a name or a path. */
+export function namesakeRecord(record: string, incarnation: string): string {
+  return `${record}@${incarnation}`;
+}
+
 /** The profiles and the id in the name of such a znode. */
 export function partsOfAckName(name: string): { profiles: readonly string[]; instanceId: string } {
   const colon = name.indexOf(':');
   const profiles = name.slice(0, colon);
-  return { profiles: profiles === '' ? [] : profiles.split(','), instanceId: name.slice(colon + 1) };
+  return { profiles: profiles === '' ? [] : profiles.split(','), instanceId: name.slice(colon + 1).split('@')[0]! };
 }
 
 /** The application that the path of such a znode belongs to. */

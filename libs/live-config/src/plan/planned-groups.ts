@@ -7,7 +7,12 @@ import type { PlannedGroup, ScopePlan } from './types.js';
 const NAMES_MAX = 100;
 
 /** Rehearses the stages of a release on the present subscribers. It warns of each affected group that no serving canary would try. */
-export function withGroups(plan: ScopePlan, release: number, { stages }: RolloutSpec, all: readonly Group[]): ScopePlan {
+export function withGroups(
+  plan: ScopePlan,
+  release: number,
+  { stages }: RolloutSpec,
+  all: readonly Group[],
+): ScopePlan {
   let state = startRollout(release, plan.release, stages, 0);
   const states = stages.map((_stage, stage) => (state = withCanaries({ ...state, stage }, all)));
   states.push(withStandIns(state, all));

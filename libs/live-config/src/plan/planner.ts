@@ -110,14 +110,20 @@ export class Planner {
     const { current } = await reader.current(scope, signal);
     const sources = { reader, findProcesses: this.#findProcesses };
     const groups = groupsOf(fleet, await readAudience(sources, { scope, fleet, changes }, signal));
-    return withGroups(withWarnings(plan, rollout, [...fleet.values()].flat()), current.lastRelease + 1, rollout, groups);
+    return withGroups(
+      withWarnings(plan, rollout, [...fleet.values()].flat()),
+      current.lastRelease + 1,
+      rollout,
+      groups,
+    );
   }
 
   async #read(scope: Scope, desired: DesiredScope | undefined, signal: AbortSignal | undefined): Promise<Found> {
     const { reader } = this.#in;
     const { current } = await reader.current(scope, signal);
     const record = await reader.record(scope, current.rollout?.candidate ?? current.stable, current.inline, signal);
-    const subscribers = scope.application === undefined ? [] : [...(await this.#subscribers.acks(scope, signal)).values()];
+    const subscribers =
+      scope.application === undefined ? [] : [...(await this.#subscribers.acks(scope, signal)).values()];
     return { scope, desired, record, release: current.stable?.release ?? 0, subscribers };
   }
 

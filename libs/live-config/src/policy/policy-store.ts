@@ -7,6 +7,9 @@ import { decodeStages, encodeStages } from '../layout/stored-stages.js';
 import type { RolloutSpec } from '../rollout/spec.js';
 import { checkPolicy, type NamespacePolicy, NO_POLICY } from './policy.js';
 
+/** A znode below the policy stands for `emergencyRequiresAdmin`, because 263d0b71 takes a policy with an unknown field for damaged. */
+const EMERGENCY_MARK = 'emergency-requires-admin';
+
 /** Keeps policies outside their namespaces, where earlier releases would take them for applications. */
 export class PolicyStore {
   readonly #client: ConfigClient;
@@ -21,6 +24,13 @@ export class PolicyStore {
   async read(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
     await this.#client.sync(`${this.#home}/${namespace}`, withSignal(signal));
     return this.readLocal(namespace, signal);
+  }
+
+  /** As `read`, with the rule about emergencies, which no ordinary release needs. @throws IntegrityError */
+  async readWhole(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
+    const policy = await this.read(namespace, signal);
+    const mark = await this.#client.exists(`${this.#home}/${namespace}/${EMERGENCY_MARK}`, withSignal(signal));
+    return mark === undefined ? policy : { ...policy, emergencyRequiresAdmin: true };
   }
 
   /** As the connected member has it, for a caller that has synced. @throws IntegrityError */
@@ -45,7 +55,18 @@ export class PolicyStore {
     return { policy: policyIn(znode, path), checks };
   }
 
-  async write(namespace: string, policy: NamespacePolicy, signal?: AbortSignal): Promise<void> {
+  async write(
+    namespace: string,
+    { emergencyRequiresAdmin, ...policy }: NamespacePolicy,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    await this.#writeRecord(namespace, policy, signal);
+    const mark = `${this.#home}/${namespace}/${EMERGENCY_MARK}`;
+    if (emergencyRequiresAdmin === true) await createIfAbsent(this.#client, mark, null, signal);
+    else if (await this.#client.exists(mark, withSignal(signal))) await this.#client.delete(mark, withSignal(signal));
+  }
+
+  async #writeRecord(namespace: string, policy: NamespacePolicy, signal: AbortSignal | undefined): Promise<void> {
     const path = `${this.#home}/${namespace}`;
     const data = Buffer.from(encodeRecord(withStrategies(policy, encodeStages)));
     await ensureZnode(this.#client, this.#home, signal);

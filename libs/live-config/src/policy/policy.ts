@@ -14,6 +14,8 @@ export interface NamespacePolicy {
   readonly requiredStrategy?: string | undefined;
   /** A change takes effect only when a second identity approves it. */
   readonly requireApproval: boolean;
+  /** Only admins may force a new release in an emergency. That is always so if the namespace requires approval. */
+  readonly emergencyRequiresAdmin?: boolean | undefined;
 }
 
 export const NO_POLICY: NamespacePolicy = { strategies: {}, requireApproval: false };
@@ -26,21 +28,29 @@ export interface RolloutChoice {
 
 /** A misspelt key would silently switch a rule off, so every key is checked. @throws InvalidInputError | TooLargeError */
 export function checkPolicy(policy: Partial<NamespacePolicy>, gates?: readonly string[]): NamespacePolicy {
-  const names = { strategies: true, requiredStrategy: true, requireApproval: true } as const;
+  const names = {
+    strategies: true,
+    requiredStrategy: true,
+    requireApproval: true,
+    emergencyRequiresAdmin: true,
+  } as const;
   const {
+    emergencyRequiresAdmin = false,
     requireApproval = false,
     requiredStrategy,
     strategies = {},
   } = checkOptionNames(objectAt('policy', policy), names);
   checkFlag('requireApproval', requireApproval);
+  checkFlag('emergencyRequiresAdmin', emergencyRequiresAdmin);
+  const rules = { requireApproval, ...(emergencyRequiresAdmin && { emergencyRequiresAdmin }) };
   const entries = Object.entries(objectAt('strategies', strategies));
   if (entries.length > STRATEGIES_MAX) throw new TooLargeError('number of strategies', entries.length, STRATEGIES_MAX);
   const checked = Object.fromEntries(
     entries.map(([name, spec]) => [checkName('strategy name', name), checkStrategy(`strategies.${name}`, spec, gates)]),
   );
-  if (requiredStrategy === undefined) return { strategies: checked, requireApproval };
+  if (requiredStrategy === undefined) return { strategies: checked, ...rules };
   strategyNamed(checked, 'requiredStrategy', requiredStrategy);
-  return { strategies: checked, requiredStrategy, requireApproval };
+  return { strategies: checked, requiredStrategy, ...rules };
 }
 
 /** Checks a rollout that was read from a file. @throws InvalidInputError | TooLargeError */

@@ -40,7 +40,10 @@ describe('a stage', () => {
     await roll();
     await stage.pass(1000);
     expect(instances.map(({ subscription }) => subscription.get('a')).sort()).toEqual([1, 1, 2]);
-    expect((await status()).rollout).toMatchObject({ canaries: [expect.any(String)], stages: [{ select: { percent: 5 } }] });
+    expect((await status()).rollout).toMatchObject({
+      canaries: [expect.any(String)],
+      stages: [{ select: { percent: 5 } }],
+    });
     await stage.pass(5000);
     expect((await status()).lastRollout?.outcome).toBe('completed');
   });
@@ -57,9 +60,7 @@ describe('a stage', () => {
     }
     await stage.pass(2500);
     expect(subscriptions.map((subscription) => subscription.get('a'))).toEqual([1, 2, 1]);
-    expect((await status()).rollout?.stages).toMatchObject([
-      { select: { labels: { track: 'canary' }, percent: 5 } },
-    ]);
+    expect((await status()).rollout?.stages).toMatchObject([{ select: { labels: { track: 'canary' }, percent: 5 } }]);
   });
 
   it('waits for a first subscriber, and soaks from then on', async () => {

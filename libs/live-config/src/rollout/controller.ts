@@ -125,14 +125,20 @@ export class RolloutController {
 
   async #round(signal: AbortSignal): Promise<void> {
     const judges = new Map<string, StageJudge>();
-    for (const scope of await this.#rollouts.active(signal)) await this.#advance(scope, judges, signal);
+    const active = await this.#rollouts.active(signal);
+    for (const scope of active) await this.#advance(scope, active, judges, signal);
     this.#judges = judges;
     await this.#repair(signal);
     await this.#collect(signal);
   }
 
   /** Adds the judge of the stage to `judges`. */
-  async #advance(scope: Scope, judges: Map<string, StageJudge>, signal: AbortSignal): Promise<void> {
+  async #advance(
+    scope: Scope,
+    active: readonly Scope[],
+    judges: Map<string, StageJudge>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const from = await this.#reader.current(scope, signal);
     const { rollout } = from.current;
     if (rollout === undefined) return;
@@ -146,7 +152,9 @@ export class RolloutController {
     const judge = this.#judges.get(key) ?? new StageJudge(nowMs);
     // In both, because a round that fails halfway must not restart the stage.
     for (const each of [judges, this.#judges]) each.set(key, judge);
-    const facts = { fleet, audience, endings, verdict, nowMs, wallClockMs: this.#clock.nowMs() };
+    const neighbours = active.filter(({ namespace }) => namespace === scope.namespace);
+    const rollingApplications = new Set(neighbours.map(({ application }) => application));
+    const facts = { rollingApplications, fleet, audience, endings, verdict, nowMs, wallClockMs: this.#clock.nowMs() };
     const step = judge.step({ level: levelOf(scope), state }, facts);
     if (step.kind === 'stay') return;
     const done = await this.#rollouts.carryOut(scope, from, step, signal);

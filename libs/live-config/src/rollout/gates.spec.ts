@@ -33,7 +33,11 @@ describe('the gate that every platform has', () => {
     const store = { acknowledgement: () => Promise.resolve(report) } as unknown as GateSources['store'];
     const { applied } = createGates(new Map(), { store, instances: () => Promise.resolve([]) });
     const stage = { select: { percent: 10 }, soakMs: 0 };
-    const question = { scope: { namespace: 'shop', application: 'pricing' }, state: startRollout(2, 1, [stage], 0), stage };
+    const question = {
+      scope: { namespace: 'shop', application: 'pricing' },
+      state: startRollout(2, 1, [stage], 0),
+      stage,
+    };
     expect(await applied!(question, new AbortController().signal)).toEqual(verdict);
   });
 });

@@ -45,7 +45,12 @@ export interface Group {
 
 const SERVING: Duty = { duty: 'serving' };
 const UNREGISTERED: Duty = { duty: 'unregistered', reason: 'it is not registered, unlike its peers' };
-export const DUTY_RANKS: Readonly<Record<Duty['duty'], number>> = { serving: 0, ailing: 1, withheld: 2, unregistered: 3 };
+export const DUTY_RANKS: Readonly<Record<Duty['duty'], number>> = {
+  serving: 0,
+  ailing: 1,
+  withheld: 2,
+  unregistered: 3,
+};
 
 export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfiles }: Audience): Group[] {
   const byId = new Map<string, RegisteredProcess[]>();

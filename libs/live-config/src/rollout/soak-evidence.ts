@@ -60,9 +60,16 @@ export function isRunning(trial: Trial, one: Ack): boolean {
 export function isRejecting({ level, state }: Trial, one: Ack): boolean {
   const { failed } = one;
   if (failed == null || releaseAt(level, failed) !== state.release || isRunning({ level, state }, one)) return false;
-  // A subscriber that rejects new releases of both levels does not say which is at fault. The application's release takes the blame,
-  // and once that is withdrawn, the subscriber judges the defaults alone.
-  return level === 'own' || failed.release <= one.release || one.release + one.defaultsRelease === 0;
+  return !isEntangled({ level, state }, one);
+}
+
+/**
+ * Whether the subscriber rejects the defaults on trial together with a new release of its application. It does not say which is at
+ * fault. The application's release takes the blame, and once that is withdrawn, the subscriber judges the defaults alone.
+ */
+export function isEntangled({ level, state }: Trial, { defaultsRelease, failed, release }: Ack): boolean {
+  if (level === 'own' || failed?.defaultsRelease !== state.release || defaultsRelease === state.release) return false;
+  return failed.release > release && release + defaultsRelease > 0;
 }
 
 /**

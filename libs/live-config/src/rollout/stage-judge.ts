@@ -1,12 +1,12 @@
 import type { Ack } from '../layout/ack.js';
-import type { Ending } from '../layout/ending.js';
+import { type Ending, isAbrupt } from '../layout/ending.js';
 import { limits } from '../limits.js';
 import { deliveredInWords } from '../store/subscribers/acknowledgement.js';
 import { APPLIED, CONFIRMED, groupsOnTrial, selectedOf, untracedOf, withCanaries, withStandIns } from './canaries.js';
 import { DutyRecord } from './duty-record.js';
 import { type GateAnswer, GateWatch, type Uptake } from './gate-watch.js';
 import { type Audience, type Fleet, type Group, groupsOf } from './groups.js';
-import { isRejecting, isRunning, type Proof, SoakEvidence } from './soak-evidence.js';
+import { isEntangled, isRejecting, isRunning, type Proof, SoakEvidence } from './soak-evidence.js';
 import { GATE_TIMEOUT_MS_DEFAULT } from './spec.js';
 import { leaveStage, rollBack, type RolloutState, type RolloutStep, stageOf } from './state.js';
 import { type Trial, trialKey } from './trials.js';
@@ -20,6 +20,8 @@ export interface StageFacts {
   readonly fleet: Fleet;
   readonly endings: readonly Ending[];
   readonly audience: Audience;
+  /** The applications of the namespace that have a rollout of their own. */
+  readonly rollingApplications: ReadonlySet<string | undefined>;
   readonly verdict: GateAnswer;
   /** Monotonic. Every duration is measured on it, because the wall clocks of publishers and platforms may differ. */
   readonly nowMs: number;
@@ -68,6 +70,10 @@ export class StageJudge {
     }
     if (state.status === 'awaiting-promotion') return STAY;
     const { gate, gateTimeoutMs = GATE_TIMEOUT_MS_DEFAULT, promote, soakMs } = stageOf(state);
+    const isHeldUp = (group: Group): boolean =>
+      facts.rollingApplications.has(group.application) &&
+      selectedOf(state, group).some((one) => isEntangled(trial, one));
+    if (groups.some(isHeldUp)) this.#sinceMs = nowMs;
     const elapsedMs = nowMs - this.#sinceMs;
     const { missing, needsRollCall } = this.#weigh(trial, groups, nowMs);
     const isLeftToOperator = gate === undefined && promote === 'manual';
@@ -110,7 +116,10 @@ export class StageJudge {
         const key = keyOf(group, one);
         if (!selected.has(key)) continue;
         this.#duties.note(key, duty, proofs.get(key) !== 'none', nowMs);
-        canariesOf.set(group.key, canariesOf.get(group.key) ?? []).get(group.key)!.push(key);
+        canariesOf
+          .set(group.key, canariesOf.get(group.key) ?? [])
+          .get(group.key)!
+          .push(key);
       }
     }
     if (selected.size === 0) {
@@ -177,7 +186,7 @@ function isAwaited(trial: Trial, one: Ack): boolean {
 
 /** What the canaries hold against the release. `endings` are those of processes that had been given it. */
 function failureOf(trial: Trial, groups: readonly Group[], endings: readonly Ending[]): string | undefined {
-  const died = endings.findLast(({ ending }) => ending !== 'left');
+  const died = endings.findLast(isAbrupt);
   if (died?.ending === 'lost') return `${died.instanceId} was lost`;
   if (died !== undefined) return `${died.instanceId} was restarted after it had ended abruptly`;
   for (const group of groups) {

@@ -2,10 +2,12 @@ import type { Znode } from '@corral/client';
 import { type Clock, pause } from '../clock.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
-import type { CurrentRelease } from '../layout/current-release.js';
+import { type CurrentRelease, releaseFor } from '../layout/current-release.js';
 import { decodePreflightRequest, type PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';
+import type { InstanceIdentity } from '../rollout/spec.js';
 import type { Level } from '../rollout/trials.js';
+import type { ReleaseNumbers } from '../subscription/types.js';
 
 const RETRY_MS = 1000;
 
@@ -19,6 +21,7 @@ export interface ApplicationWatchInputs {
 export class ApplicationWatch {
   /** Set only during a rollout: a current release embeds its documents, and a platform follows thousands. */
   readonly current: Partial<Record<Level, CurrentRelease>> = {};
+  readonly #stable: Record<Level, number> = { defaults: 0, own: 0 };
   preflight: PreflightRequest | undefined;
   readonly #in: ApplicationWatchInputs;
   readonly #abort = new AbortController();
@@ -32,6 +35,7 @@ export class ApplicationWatch {
         const before = this.current[level]?.rollout;
         const { current } = await reader.pointerIn(scopes[level], znode, this.#abort.signal);
         this.current[level] = current.rollout && current;
+        this.#stable[level] = current.stable?.release ?? 0;
         if ((before ?? current.rollout) !== undefined) changed();
       });
     }
@@ -39,6 +43,15 @@ export class ApplicationWatch {
       this.preflight = znode && decodePreflightRequest(znode.data);
       if (this.preflight !== undefined) changed();
     });
+  }
+
+  /** The releases that a connected subscriber is given now. */
+  releasesFor(instance: InstanceIdentity): ReleaseNumbers {
+    const at = (level: Level): number => {
+      const current = this.current[level];
+      return (current && releaseFor(current, instance)?.release) ?? this.#stable[level];
+    };
+    return { release: at('own'), defaultsRelease: at('defaults') };
   }
 
   close(): void {

@@ -7,6 +7,8 @@ import type { Ack } from '../layout/ack.js';
 import { type EndingData, endingNameOf } from '../layout/ending.js';
 import type { Scope } from '../names.js';
 import { trialKey, trialsOf } from '../rollout/trials.js';
+import { numbersOf } from '../subscription/release-chooser.js';
+import { releasesFor } from '../subscription/release-loader.js';
 
 export interface HostingParts {
   readonly client: ConfigClient;
@@ -14,8 +16,12 @@ export interface HostingParts {
   readonly clock: Clock;
 }
 
-/** `trials` is absent if it is not known what the subscriber was given. It then counts for every rollout that selects it. */
-export type HowEnded = Pick<EndingData, 'ending'> & { readonly trials?: readonly string[] | undefined };
+export interface HowEnded extends Pick<EndingData, 'ending'> {
+  /** If it is not known what the subscriber was given, it counts for every rollout that selects it. */
+  readonly trials?: readonly string[] | undefined;
+  /** The releases that it was sent last; `current` if it is ending right now. Default: those that it has answered. */
+  readonly given?: EndingData['given'] | 'current';
+}
 
 /** How a session is named in records and below `hostsPath`. */
 export const holderOf = (session: bigint): string => BigInt.asUintN(64, session).toString(16);
@@ -34,11 +40,15 @@ export async function recordEnding(
 ): Promise<void> {
   const name = endingNameOf(known);
   if (name === undefined) return;
-  let { trials } = how;
-  if (trials === undefined) {
+  let { given, trials } = how;
+  if (trials === undefined || given === 'current') {
     const [defaults, own] = await Promise.all([reader.current({ namespace: scope.namespace }), reader.current(scope)]);
-    trials = trialsOf({ defaults: defaults.current, own: own.current }, known).map(trialKey);
+    const current = { defaults: defaults.current, own: own.current };
+    trials ??= trialsOf(current, known).map(trialKey);
+    if (given === 'current') given = numbersOf(releasesFor(current, known));
   }
-  const ending = { ending: how.ending, host: known.host, endedAtMs: clock.nowMs(), trials };
+  const { defaultsRelease, release } = known.failed ?? known;
+  given ??= { release, defaultsRelease };
+  const ending = { ending: how.ending, host: known.host, endedAtMs: clock.nowMs(), trials, given };
   await writeEnding(client, reader.paths(scope), name, ending);
 }

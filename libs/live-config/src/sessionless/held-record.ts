@@ -6,6 +6,7 @@ import type { PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { type Soak, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
+import type { ReleaseNumbers } from '../subscription/types.js';
 import type { ApplicationWatch } from './application-watch.js';
 import { holderOf, type HostingParts, isHeldBy, recordEnding } from './end-record.js';
 
@@ -19,6 +20,7 @@ const TRIES_MAX = 8;
 /** Whose record is held. */
 export interface Tenant extends InstanceIdentity {
   readonly scope: Scope;
+  /** The znode of its record. That is another one than its name suggests while a second process has the name. */
   readonly path: string;
   readonly incarnation: string | undefined;
 }
@@ -44,6 +46,7 @@ export class HeldRecord {
   #connectedUntilMs = -Infinity;
   #sentAtMs = -Infinity;
   #trials: readonly string[] = [];
+  #givenBeforeDisconnect: ReleaseNumbers | undefined;
   /** `Hosting.run` of the subscriber whose roll calls it answers; absent if that confirms by itself. */
   #run: string | undefined;
   #answered = '';
@@ -74,6 +77,11 @@ export class HeldRecord {
     return this.#trials;
   }
 
+  /** The releases that it has been given here last. */
+  get given(): ReleaseNumbers | undefined {
+    return this.isConnected ? this.#watch.releasesFor(this.tenant) : this.#givenBeforeDisconnect;
+  }
+
   /** Resolves when no deletion is under way, which a claim would not see. */
   get settled(): Promise<unknown> | undefined {
     return this.#ending;
@@ -84,6 +92,7 @@ export class HeldRecord {
   }
 
   disconnected(): void {
+    this.#givenBeforeDisconnect = this.given;
     this.#connections -= 1;
     this.#connectedUntilMs = monotonicMs(this.#parts.clock);
   }
@@ -137,7 +146,7 @@ export class HeldRecord {
         (known.incarnation ?? incarnation) !== incarnation
       )
         return;
-      await recordEnding(this.#parts, scope, known, { ending, trials: this.#trials });
+      await recordEnding(this.#parts, scope, known, { ending, trials: this.#trials, given: this.given });
       await client.delete(path, { version: znode.stat.version });
     })();
     const settled = (this.#ending = ended

@@ -2,6 +2,7 @@ import { isConnected, ops } from '@corral/client';
 import { nodeName } from '@corral/model';
 import type { Logger } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
+import { monotonicMs } from '../clock.js';
 import { childrenOf, createIfAbsent, ensureZnode } from '../ensemble/ensure-znodes.js';
 import { readEach } from '../ensemble/read-acks.js';
 import { decodeAck } from '../layout/ack.js';
@@ -9,17 +10,25 @@ import { hostsPath, isApplicationNode } from '../layout/paths.js';
 import { limits } from '../limits.js';
 import type { Scope } from '../names.js';
 import { holderOf, type HostingParts, isHeldBy, recordEnding } from './end-record.js';
+import { RelayedHeartbeats } from './relayed-heartbeats.js';
+import type { SubscriberRecords } from './subscriber-records.js';
 
 const ROUND_MS = 5000;
 const LIVE = '.live';
 const ENDS_AT_ONCE = 100;
 
+type HeldRecords = Pick<SubscriberRecords, 'awaitsHeartbeats' | 'heardElsewhere'>;
+
 /**
  * Ends the records that a dead platform has left, after their subscribers have had the time to move. A session that holds records
  * has a persistent znode and an ephemeral one. The platform that creates the missing ephemeral ends the records, so another
- * continues if it dies too.
+ * continues if it dies too. The ephemeral of a live session lists the heartbeats that its platform relays.
  */
 export class HostSessions {
+  readonly relayed = new RelayedHeartbeats();
+  readonly #records: HeldRecords;
+  /** The session and the list of relayed heartbeats that were written last. */
+  #published = '';
   readonly #parts: HostingParts;
   readonly #logger: Logger;
   readonly #path: string;
@@ -29,8 +38,9 @@ export class HostSessions {
   #cancelRound: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(parts: HostingParts, logger: Logger) {
+  constructor(parts: HostingParts, logger: Logger, records: HeldRecords) {
     this.#parts = parts;
+    this.#records = records;
     this.#logger = logger;
     this.#path = hostsPath(parts.reader.root);
     this.#roundLater();
@@ -90,6 +100,7 @@ export class HostSessions {
     const isAnnounced = names.has(own) && names.has(own + LIVE);
     // An operator may have deleted them.
     if (this.#announced?.holder === own && !isAnnounced) await this.#create(own);
+    await this.#exchangeHeartbeats(own, names);
     const isDue = (holder: string): boolean => (this.#deadRounds.get(holder) ?? 0) * ROUND_MS > limits.presenceMs;
     // One that is due may have been adopted here in a round that failed.
     const dead = [...names].filter(
@@ -103,6 +114,25 @@ export class HostSessions {
         .multi([holder, holder + LIVE].map((name) => ops.delete(`${this.#path}/${name}`)))
         .catch(unlessOvertaken);
     }
+  }
+
+  async #exchangeHeartbeats(own: string, names: ReadonlySet<string>): Promise<void> {
+    const { client, clock } = this.#parts;
+    const list = this.relayed.encode(monotonicMs(clock));
+    const published = list && `${own} ${list}`;
+    if (published !== this.#published || (list !== '' && !names.has(own + LIVE))) {
+      await this.announce(own);
+      await client.set(`${this.#path}/${own}${LIVE}`, list);
+      this.#published = published;
+    }
+    if (!this.#records.awaitsHeartbeats) return;
+    const others = [...names].filter((name) => name.endsWith(LIVE) && name !== own + LIVE);
+    const lists = await readEach(
+      client,
+      others.map((name) => `${this.#path}/${name}`),
+      undefined,
+    );
+    for (const { data } of lists.values()) this.#records.heardElsewhere(data.toString().split(','));
   }
 
   async #applications(): Promise<Scope[]> {

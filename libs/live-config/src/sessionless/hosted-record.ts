@@ -27,6 +27,8 @@ export interface Arrival extends SessionlessSubscriber, InstanceIdentity {
   readonly request?: { readonly isStream: boolean; readonly isResuming: boolean } | undefined;
   /** It measures soak times itself, and answers preflights. Requires an incarnation. */
   readonly confirms?: boolean | undefined;
+  /** It sends heartbeats, so its open connection alone does not keep it present. */
+  readonly heartbeats?: boolean | undefined;
 }
 
 /** What a subscriber makes of a release. */

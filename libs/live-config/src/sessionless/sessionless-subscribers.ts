@@ -1,16 +1,17 @@
 import { BadVersionError, ops, type Znode } from '@corral/client';
 import { nodeName, parentPath } from '@corral/model';
-import { type Clock, clockOf } from '../clock.js';
+import { type Clock, clockOf, monotonicMs } from '../clock.js';
 import type { Logger } from '@corral/primitives';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import type { KeyRing } from '../encryption/key-ring.js';
-import { type ConfigClient, getSynced } from '../ensemble/client-port.js';
+import type { ConfigClient } from '../ensemble/client-port.js';
 import { childrenOf, ensureZnode } from '../ensemble/ensure-znodes.js';
 import { readAcks } from '../ensemble/read-acks.js';
 import { ScopeReader } from '../ensemble/scope-reader.js';
 import { ForeignSubscriberError, InvalidInputError, NotFoundError } from '../errors.js';
 import { type Ack, type AckData, decodeAck, encodeAck, withoutDetails } from '../layout/ack.js';
-import { ackName } from '../layout/paths.js';
+import { endingName } from '../layout/ending.js';
+import { ackName, namesakeRecord } from '../layout/paths.js';
 import { limits } from '../limits.js';
 import { checkLabels, checkName, checkProfiledScope, checkScope, describeScope, type Scope } from '../names.js';
 import { ReportMasker } from '../store/subscribers/report-masker.js';
@@ -29,10 +30,15 @@ import {
 } from './hosted-record.js';
 import { HostedStarts } from './hosted-starts.js';
 import { maskedAcknowledgement } from './masked-acknowledgement.js';
-import { SubscriberRecords, type HostedConnection } from './subscriber-records.js';
+import { type HostedConnection, keyOf, SubscriberRecords } from './subscriber-records.js';
 
 /** How often a write is repeated when another platform changed the record at the same moment. */
 const TRIES_MAX = 8;
+
+/** A path at which the record of a subscriber may be, and what is there. */
+type Located = { readonly path: string } & (
+  { readonly znode: Znode; readonly known: Ack } | { readonly znode?: undefined; readonly known?: undefined }
+);
 
 /** How subscribers are hosted. */
 export interface SessionlessSubscribersOptions {
@@ -66,7 +72,7 @@ export class SessionlessSubscribers {
     this.#reader = new ScopeReader(client, root);
     this.#parts = { client, reader: this.#reader, clock };
     this.#records = new SubscriberRecords(this.#parts, logger);
-    this.#sessions = new HostSessions(this.#parts, logger);
+    this.#sessions = new HostSessions(this.#parts, logger, this.#records);
     this.#masker = new ReportMasker(this.#reader, keys);
     this.starts = new HostedStarts({ ...this.#parts, keys });
   }
@@ -81,11 +87,12 @@ export class SessionlessSubscribers {
     const tenant = { scope: applicationOf(scope), path, instanceId, labels: checkLabels(arrival.labels), incarnation };
     // Without a session yet, this waits for one.
     if (this.#client.sessionId === 0n) await this.#client.exists(path);
-    const { end, record } = this.#records.hold(tenant, this.#client.sessionId);
+    const { end, record } = this.#records.hold(tenant, this.#client.sessionId, arrival.heartbeats === true);
     let known: Ack;
+    let claimedPath: string;
     try {
       await Promise.all([this.#sessions.announce(holderOf(record.session)), record.settled]);
-      known = await this.#claim(tenant, arrival, record);
+      [known, claimedPath] = await this.#claim(tenant, arrival, record);
     } catch (error) {
       // A write whose answer was lost may have been done. A caller that was turned away must leave no trace.
       const isRefused = error instanceof ForeignSubscriberError && !record.isClaimed;
@@ -94,7 +101,7 @@ export class SessionlessSubscribers {
       throw error;
     }
     record.isStreaming = arrival.request?.isStream === true;
-    record.claimed(tenant, known.details === undefined ? known.hosting!.run : undefined);
+    record.claimed({ ...tenant, path: claimedPath }, known.details === undefined ? known.hosting!.run : undefined);
     const hasSaidNothing = known.release + known.defaultsRelease === 0 && known.failed === undefined;
     let stopAsking: (() => void) | undefined;
     return {
@@ -122,11 +129,24 @@ export class SessionlessSubscribers {
     // In one round trip: after a restart all subscribers acknowledge, and each trip waits behind the platform's other work.
     const [, read] = await Promise.all([
       this.#checkReleased(checkScope(scope), newest),
-      this.#client.getOrUndefined(path),
+      this.#locate(path, subscriber.incarnation),
     ]);
-    const before = { scope: applicationOf(scope), known: read && decodeAck(nodeName(path), read.data) };
+    const before = { scope: applicationOf(scope), known: read.known };
     const masked = await maskedAcknowledgement(this.#parts, this.#masker, before, said);
     await this.#update(path, scope, subscriber, (known) => acknowledged(known, masked), read);
+  }
+
+  /** A sign of life, at any platform. It writes nothing. @throws NotFoundError when the subscriber must connect again, ForeignSubscriberError */
+  async heartbeat(scope: Scope | string, subscriber: SessionlessSubscriber): Promise<void> {
+    const { incarnation } = subscriber;
+    const path = this.#path(scope, subscriber);
+    let found = await this.#locate(path, incarnation);
+    if (!isOwnRecord(found.known, incarnation)) found = await this.#locateSynced(path, incarnation);
+    const { hosting } = this.#ownRecord(path, scope, subscriber, found);
+    if (hosting?.holder === holderOf(this.#client.sessionId)) return this.#records.heard(path, incarnation);
+    // A new connection is a sign of life too.
+    if (!this.#sessions.relayed.heard(keyOf({ path, incarnation }), monotonicMs(this.#parts.clock)))
+      throw new NotFoundError(`subscriber ${subscriber.instanceId} at this platform`);
   }
 
   /** Writes the facts of a subscriber alone. @throws NotFoundError when it is not registered, ForeignSubscriberError */
@@ -140,15 +160,13 @@ export class SessionlessSubscribers {
     subscriber: SessionlessSubscriber,
     ending: 'left' | 'lost' = 'left',
   ): Promise<void> {
-    const path = this.#path(scope, subscriber);
+    const usualPath = this.#path(scope, subscriber);
     const leave = async (): Promise<void> => {
-      await this.#client.sync(path);
-      const znode = await this.#client.getOrUndefined(path);
-      const known = znode && decodeAck(nodeName(path), znode.data);
+      const { known, path, znode } = await this.#locateSynced(usualPath, subscriber.incarnation);
       // The record of a subscriber with a session is that session's to end.
       if (!known || known.incarnation !== subscriber.incarnation || znode.stat.ephemeralOwner !== 0n) return;
       checkOwner(known, subscriber.owner);
-      await recordEnding(this.#parts, applicationOf(scope), known, { ending });
+      await recordEnding(this.#parts, applicationOf(scope), known, { ending, given: 'current' });
       await this.#client.delete(path, { version: znode.stat.version });
     };
     await compareAndSet(leave, { triesMax: TRIES_MAX });
@@ -166,31 +184,50 @@ export class SessionlessSubscribers {
     scope: Scope | string,
     subscriber: SessionlessSubscriber,
     change: (known: Ack) => AckData,
-    read?: Znode,
+    read?: Located,
   ): Promise<void> {
     const { incarnation } = subscriber;
     await compareAndSet(
       async (tries) => {
-        const znode = (tries === 1 ? read : undefined) ?? (await getSynced(this.#client, path));
+        const isRead = tries === 1 && isOwnRecord(read?.known, incarnation);
+        const found = isRead ? read! : await this.#locateSynced(path, incarnation);
         subscriber.checkWanted?.();
-        const known = znode && decodeAck(nodeName(path), znode.data);
-        if (known !== undefined) checkOwner(known, subscriber.owner);
-        if (!known || (known.incarnation ?? incarnation) !== (incarnation ?? known.incarnation)) {
-          if (!known && this.#records.find(path, incarnation)?.isClaimed === true)
-            this.#records.drop(path, incarnation);
-          const which = known ? 'this incarnation' : 'these profiles';
-          throw new NotFoundError(
-            `subscriber ${subscriber.instanceId} of ${describeScope(checkScope(scope))} with ${which}`,
-          );
-        }
+        const known = this.#ownRecord(path, scope, subscriber, found);
         const data = encodeAck({ ...change(known), facts: subscriber.facts });
-        const { version } = znode.stat;
-        if (data !== znode.data.toString()) await this.#client.set(path, data, { version });
-        else await this.#checkUnchanged(path, version);
+        const { version } = found.znode!.stat;
+        if (data !== found.znode!.data.toString()) await this.#client.set(found.path, data, { version });
+        else await this.#checkUnchanged(found.path, version);
       },
       { triesMax: TRIES_MAX },
     );
     this.#records.heard(path, incarnation);
+  }
+
+  /** The record of an incarnation. Without one, it is whatever stands under the name. */
+  async #locate(path: string, incarnation: string | undefined): Promise<Located> {
+    const read = async (at: string): Promise<Located> => {
+      const znode = await this.#client.getOrUndefined(at);
+      return znode === undefined ? { path: at } : { path: at, znode, known: decodeAck(nodeName(at), znode.data) };
+    };
+    const usual = await read(path);
+    if (incarnation === undefined || usual.known?.incarnation === incarnation) return usual;
+    const aside = await read(namesakeRecord(path, incarnation));
+    return aside.known === undefined ? usual : aside;
+  }
+
+  async #locateSynced(path: string, incarnation: string | undefined): Promise<Located> {
+    const [, found] = await Promise.all([this.#client.sync(path), this.#locate(path, incarnation)]);
+    return found;
+  }
+
+  /** Without its record, the connection of a subscriber is ended, so that it registers again. @throws NotFoundError, ForeignSubscriberError */
+  #ownRecord(path: string, scope: Scope | string, subscriber: SessionlessSubscriber, { known }: Located): Ack {
+    const { incarnation, instanceId, owner } = subscriber;
+    if (known !== undefined) checkOwner(known, owner);
+    if (isOwnRecord(known, incarnation)) return known!;
+    if (this.#records.find(path, incarnation)?.isClaimed === true) this.#records.drop(path, incarnation);
+    const which = known ? 'this incarnation' : 'these profiles';
+    throw new NotFoundError(`subscriber ${instanceId} of ${describeScope(checkScope(scope))} with ${which}`);
   }
 
   /** A member that lags may show a record that has changed since. @throws BadVersionError */
@@ -216,12 +253,13 @@ export class SessionlessSubscribers {
     return `${this.#reader.paths(checked).acks}/${name}`;
   }
 
-  /** The record is this holder's from now on. What it says stays, unless it is that of a predecessor. */
-  #claim({ labels, path, scope }: Tenant, arrival: Arrival, own: HeldRecord): Promise<Ack> {
+  /** The record is this holder's from now on. What it says stays, unless it is that of a predecessor. Resolves with its content and its path. */
+  #claim(tenant: Tenant, arrival: Arrival, own: HeldRecord): Promise<[Ack, string]> {
+    const { labels, scope } = tenant;
     const client = this.#client;
     const holder = holderOf(own.session);
-    const claim = async (): Promise<Ack> => {
-      const znode = await client.getOrUndefined(path);
+    const claim = async (): Promise<[Ack, string]> => {
+      const { path, znode } = await this.#placeOf(tenant, arrival);
       arrival.checkWanted?.();
       const known = decodeAck(nodeName(path), znode?.data ?? Buffer.alloc(0));
       const held = known.hosting?.holder === holder ? this.#records.find(path, known.incarnation) : undefined;
@@ -237,13 +275,30 @@ export class SessionlessSubscribers {
         });
       } else if (data !== znode.data.toString()) {
         const { ephemeralOwner, version } = znode.stat;
-        if (isNew) await recordEnding(this.#parts, scope, known, { ending: 'replaced', trials: held?.trials });
+        if (isNew)
+          await recordEnding(this.#parts, scope, known, {
+            ending: 'replaced',
+            trials: held?.trials,
+            given: held?.given,
+          });
         if (ephemeralOwner === 0n) await client.set(path, data, { version });
         else await client.multi([ops.delete(path, version), ops.create(path, data)]);
+        // If the predecessor is alive after all, the end of its connection makes it return under a record of its own.
+        if (isNew && held !== undefined && held !== own) this.#records.drop(path, known.incarnation);
       } else if (arrival.request?.isStream === true) await this.#checkUnchanged(path, znode.stat.version);
-      return { ...next, instanceId: known.instanceId, profiles: known.profiles };
+      return [{ ...next, instanceId: known.instanceId, profiles: known.profiles }, path];
     };
     return compareAndSet(claim, { triesMax: TRIES_MAX });
+  }
+
+  /** An incarnation that has been declared ended and returns is no successor of the one that has its name now, so both get a record. */
+  async #placeOf({ incarnation, path, scope }: Tenant, { owner }: Arrival): Promise<Located> {
+    const found = await this.#locate(path, incarnation);
+    if (incarnation === undefined || found.known === undefined || found.known.incarnation === incarnation) return found;
+    const ending = `${this.#reader.paths(scope).endings}/${endingName(nodeName(path), incarnation)}`;
+    if ((await this.#client.exists(ending)) === undefined) return found;
+    checkOwner(found.known, owner);
+    return { path: namesakeRecord(path, incarnation) };
   }
 
   /** A subscriber that claims what is yet to come would be taken for one that has it. */
@@ -269,6 +324,11 @@ export class SessionlessSubscribers {
     ]);
     return { release: own.current.lastRelease, defaultsRelease: defaults.current.lastRelease };
   }
+}
+
+/** Clients without an incarnation are told apart by their names alone. */
+function isOwnRecord(known: Ack | undefined, incarnation: string | undefined): boolean {
+  return known !== undefined && (known.incarnation ?? incarnation) === (incarnation ?? known.incarnation);
 }
 
 function isReleased(said: ReleaseNumbers, last: ReleaseNumbers): boolean {

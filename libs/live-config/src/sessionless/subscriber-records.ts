@@ -2,17 +2,23 @@ import { isConnected } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { monotonicMs } from '../clock.js';
 import { childrenOf } from '../ensemble/ensure-znodes.js';
+import { namesakeRecord } from '../layout/paths.js';
 import { describeScope, type Scope } from '../names.js';
 import { limits } from '../limits.js';
 import type { SubscriberInfo } from '../store/types.js';
 import { ApplicationWatch } from './application-watch.js';
 import type { HostingParts } from './end-record.js';
 import { HeldRecord, type Questions, type Tenant } from './held-record.js';
+import { digestOf } from './relayed-heartbeats.js';
 
 /** A timer that is so late shows that the process stood still. */
 const STALL_MS = 250;
 /** After an outage, subscribers get this long to reconnect before a record ends. */
 const RECOVERY_MS = 5000;
+/** The time to live of a subscriber that sends heartbeats counts from when the next one was due. */
+const SILENCE_MS = limits.presenceMs + limits.heartbeatMs;
+/** A heartbeat that another platform relays arrives up to this much later, and is repeated for as long. */
+const RELAY_MS = 10_000;
 /** How often it looks whether the records are still there: an operator may have deleted them. */
 const CHECK_MS = 60_000;
 const CHECKS_PER_BATCH = 200;
@@ -38,6 +44,8 @@ interface Entry {
   readonly record: HeldRecord;
   readonly application: Application;
   lingerMs: number;
+  /** Rises with each connection and each new time to live, so that an expiry can tell whether it has been overtaken. */
+  renewals: number;
   cancelTimer: (() => void) | undefined;
 }
 
@@ -46,7 +54,7 @@ interface Application {
   readonly entries: Set<Entry>;
 }
 
-/** Which records this platform holds and for how long: those with a connection, and those that linger after their last one. */
+/** Which records this platform holds and for how long: those with a connection, and those that linger after their last one. A subscriber that sends heartbeats must keep doing so, because its connection stays open when its host vanishes. */
 export class SubscriberRecords {
   readonly #parts: HostingParts;
   readonly #logger: Logger;
@@ -54,6 +62,8 @@ export class SubscriberRecords {
   readonly #entries = new Map<string, Entry>();
   /** The oldest first. */
   readonly #lingering = new Set<Entry>();
+  /** Those that have promised heartbeats, by the digests of their keys. */
+  readonly #beating = new Map<string, Entry>();
   readonly #applications = new Map<string, Application>();
   readonly #stopListening: () => void;
   #cancelCheck: () => void;
@@ -69,13 +79,26 @@ export class SubscriberRecords {
     this.#cancelCheck = this.#checkLater();
   }
 
+  get awaitsHeartbeats(): boolean {
+    return this.#beating.size > 0;
+  }
+
   /** Holds a record in this session until `end`. Call it before the record is claimed, so that it cannot expire meanwhile. */
-  hold(tenant: Tenant, session: bigint): { readonly record: HeldRecord; readonly end: (lingerMs: number) => void } {
+  hold(
+    tenant: Tenant,
+    session: bigint,
+    sendsHeartbeats: boolean,
+  ): { readonly record: HeldRecord; readonly end: (lingerMs: number) => void } {
     const entry = this.#entryOf(tenant, session);
     const { record } = entry;
     entry.cancelTimer?.();
     this.#lingering.delete(entry);
+    entry.renewals += 1;
     record.connected();
+    if (sendsHeartbeats) {
+      this.#beating.set(digestOf(keyOf(tenant)), entry);
+      this.#linger(entry, SILENCE_MS);
+    } else if (this.awaitsHeartbeats) this.#beating.delete(digestOf(keyOf(tenant)));
     let hasEnded = false;
     const end = (lingerMs: number): void => {
       if (hasEnded) return;
@@ -91,10 +114,20 @@ export class SubscriberRecords {
     return this.#entries.get(keyOf({ path, incarnation }))?.record;
   }
 
-  /** A sign of life: one that lingers has its full time again. */
+  /** A sign of life: the subscriber has its full time again. */
   heard(path: string, incarnation: string | undefined): void {
     const entry = this.#entries.get(keyOf({ path, incarnation }));
-    if (entry !== undefined && this.#lingering.has(entry)) this.#linger(entry);
+    if (entry === undefined) return;
+    if (this.#lingering.has(entry)) this.#linger(entry);
+    else if (this.#beating.has(digestOf(keyOf(entry.record.tenant)))) this.#linger(entry, SILENCE_MS);
+  }
+
+  /** Other platforms have had heartbeats of the subscribers with these digests. */
+  heardElsewhere(digests: readonly string[]): void {
+    for (const digest of digests) {
+      const entry = this.#beating.get(digest);
+      if (entry !== undefined) this.#linger(entry, SILENCE_MS - RELAY_MS);
+    }
   }
 
   /** The record is gone. Its connections end, and the subscriber registers again if it is alive. */
@@ -123,7 +156,7 @@ export class SubscriberRecords {
       void this.#expire(this.#lingering.values().next().value!, 'lost');
     const application = this.#applicationOf(tenant.scope);
     const record = new HeldRecord(this.#parts, tenant, session, application.watch);
-    const entry: Entry = { record, application, lingerMs: 0, cancelTimer: undefined };
+    const entry: Entry = { record, application, lingerMs: 0, renewals: 0, cancelTimer: undefined };
     this.#entries.set(keyOf(tenant), entry);
     application.entries.add(entry);
     return entry;
@@ -142,11 +175,13 @@ export class SubscriberRecords {
     const { client, clock } = this.#parts;
     entry.cancelTimer?.();
     if (durationMs === 0) return void this.#expire(entry, 'left');
-    this.#lingering.add(entry);
+    entry.renewals += 1;
+    if (!entry.record.isConnected) this.#lingering.add(entry);
     const dueAtMs = monotonicMs(clock) + durationMs;
     entry.cancelTimer = clock.after(durationMs, () => {
       const nowMs = monotonicMs(clock);
-      const recoveryMs = isConnected(client.state) ? this.#connectedAtMs + RECOVERY_MS - nowMs : RECOVERY_MS;
+      const graceMs = RECOVERY_MS + (entry.record.isConnected ? RELAY_MS : 0);
+      const recoveryMs = isConnected(client.state) ? this.#connectedAtMs + graceMs - nowMs : RECOVERY_MS;
       // What subscribers sent during a stall is not read yet, so that time does not count.
       if (nowMs - dueAtMs >= STALL_MS) this.#linger(entry, nowMs - dueAtMs);
       else if (recoveryMs > 0) this.#linger(entry, recoveryMs);
@@ -155,10 +190,11 @@ export class SubscriberRecords {
   }
 
   async #expire(entry: Entry, ending: 'left' | 'lost'): Promise<void> {
-    const { record } = entry;
+    const { record, renewals } = entry;
     entry.cancelTimer?.();
     this.#lingering.delete(entry);
-    const isIdle = (): boolean => !record.lost.aborted && !record.isConnected && !this.#lingering.has(entry);
+    const isIdle = (): boolean =>
+      !record.lost.aborted && entry.renewals === renewals && (ending === 'lost' || !record.isConnected);
     try {
       await record.end(ending);
       if (isIdle()) this.#forget(entry);
@@ -175,6 +211,7 @@ export class SubscriberRecords {
     const { application, record } = entry;
     entry.cancelTimer?.();
     this.#entries.delete(keyOf(record.tenant));
+    if (this.awaitsHeartbeats) this.#beating.delete(digestOf(keyOf(record.tenant)));
     this.#lingering.delete(entry);
     application.entries.delete(entry);
     record.release();
@@ -218,5 +255,6 @@ export class SubscriberRecords {
   }
 }
 
-const keyOf = ({ incarnation, path }: Pick<Tenant, 'incarnation' | 'path'>): string =>
-  incarnation === undefined ? path : `${path}@${incarnation}`;
+/** Names one process, in whichever of its two possible znodes its record is. */
+export const keyOf = ({ incarnation, path }: Pick<Tenant, 'incarnation' | 'path'>): string =>
+  incarnation === undefined || path.endsWith(`@${incarnation}`) ? path : namesakeRecord(path, incarnation);

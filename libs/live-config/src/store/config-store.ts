@@ -268,7 +268,7 @@ export class ConfigStore {
 
   /** The rollout strategies of a namespace, and what it requires of releases. @throws IntegrityError */
   async policy(namespace: string, call: CallOptions = {}): Promise<NamespacePolicy> {
-    return this.#policies.read(checkName('namespace', namespace), callSignal(call));
+    return this.#policies.readWhole(checkName('namespace', namespace), callSignal(call));
   }
 
   /** Replaces the policy. @throws InvalidInputError | TooLargeError */
@@ -448,6 +448,11 @@ export class ConfigStore {
   /** The live subscribers of an application, or, for the defaults, of all applications of the namespace. */
   async subscribers(scope: Scope | string, call: CallOptions = {}): Promise<SubscriberInfo[]> {
     return this.#subscribers.list(checkScope(scope), callSignal(call));
+  }
+
+  /** Ends the subscribers with this name, so that no release waits for them. One that is alive subscribes again. @throws NotFoundError */
+  async removeSubscriber(scope: Scope | string, instanceId: string, call: CallOptions = {}): Promise<SubscriberInfo[]> {
+    return this.#subscribers.remove(checkScope(scope), checkName('instance', instanceId), callSignal(call));
   }
 
   /** The last 100 subscribers of an application that have ended, the latest first. Clients without an incarnation are not listed. */

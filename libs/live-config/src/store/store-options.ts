@@ -46,6 +46,7 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   rollout: true,
   strategy: true,
   source: true,
+  emergency: true,
 };
 
 /** Of a change in a release. */

@@ -57,6 +57,8 @@ export interface ReleaseRequest {
   /** Releases in stages, by a named strategy of the namespace's policy. */
   readonly strategy?: string | undefined;
   readonly source?: ReleaseSource | undefined;
+  /** The reason for releasing at once, without the approval or the strategy that the namespace requires. It aborts a running rollout. */
+  readonly emergency?: string | undefined;
 }
 
 /** Marks a release that was applied from a folder. */
@@ -68,10 +70,12 @@ export interface ReleaseSource {
 
 /** How long to wait for subscribers. `{}` has all defaults. */
 export interface PublishWait {
-  /** The share of live subscribers that must have applied the release, 0 to 1; 0.95. */
+  /** The share of the subscribers, present or lost, that must have applied the release, 0 to 1; 0.95. */
   readonly share?: number | undefined;
   /** 30 s. */
   readonly timeoutMs?: number | undefined;
+  /** Does not count subscribers to which the release is only delivered, or that run a later one. */
+  readonly confirmed?: boolean | undefined;
 }
 
 export interface PublishOptions extends Pick<CallOptions, 'signal'> {
@@ -136,7 +140,7 @@ export interface AcknowledgementReport {
   readonly delivered?: number | undefined;
   /** Those that run a later release, which has not been withdrawn. Absent if there are none. */
   readonly superseded?: number | undefined;
-  /** Whether the share that was asked for runs it, or such a later release, in time. */
+  /** Whether the share that was asked for runs it, or such a later release, in time. The lost subscribers count against it. */
   readonly reached: boolean;
   /** Subscribers that have not answered, at most 100 of them. */
   readonly lagging: readonly string[];
@@ -146,6 +150,10 @@ export interface AcknowledgementReport {
   readonly rollbackTo?: number | undefined;
   readonly laggingCount: number;
   readonly failedCount: number;
+  /** Subscribers that ended abruptly after they had got the release, at most 100 of them. Absent if there are none. */
+  readonly lost?: readonly string[] | undefined;
+  /** They are not among `subscribers`. Absent if there are none. */
+  readonly lostCount?: number | undefined;
 }
 
 /** One document of a release, without its content. */
@@ -168,7 +176,7 @@ export interface ReleaseOrigin {
   readonly source?: ReleaseSource | undefined;
   /** The second identity, in a namespace that requires approval. */
   readonly approvedBy?: string | undefined;
-  /** An emergency rollback, which the policy of the namespace does not apply to. */
+  /** An emergency release or rollback, which the policy of the namespace does not apply to. */
   readonly emergency?: true | undefined;
 }
 
@@ -214,8 +222,10 @@ export interface EndedSubscriber {
   readonly profiles: readonly string[];
   readonly incarnation: string;
   readonly host?: string | undefined;
-  /** `left`: it said so. `lost`: it failed, or its time to live passed. `replaced`: a new incarnation took its name before either. */
-  readonly ending: 'left' | 'lost' | 'replaced';
+  /** `left`: it said so. `lost`: it failed, or its time to live passed. `replaced`: a new incarnation took its name before either. `revoked`: an admin removed it. */
+  readonly ending: 'left' | 'lost' | 'replaced' | 'revoked';
+  /** The releases that it had been given last. Absent if that is unknown, as after its session with the ensemble has expired. */
+  readonly given?: { readonly release: number; readonly defaultsRelease: number } | undefined;
   /** Absent if its session with the ensemble expired. */
   readonly endedAtMs?: number | undefined;
 }

@@ -1,15 +1,18 @@
-import { ops } from '@corral/client';
+import { ops, type Znode } from '@corral/client';
 import type { Clock } from '../clock.js';
 import { ErrorCode } from '@corral/model';
 import { Backoff, jitteredMs, type Logger } from '@corral/primitives';
 import { type ConfigClient, hasCode, withSignal } from '../ensemble/client-port.js';
 import { ensureZnode } from '../ensemble/ensure-znodes.js';
 import { type AckData, decodeAck, encodeAck } from '../layout/ack.js';
+import { namesakeRecord } from '../layout/paths.js';
 import type { OwnEnding } from './own-ending.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
 /** How often it looks whether its znode is still there: an operator may have deleted it, and no release would wait for this subscriber. */
 const CHECK_MS = 60_000;
+/** A process that takes a name declares its predecessor ended first, and replaces the record a moment later. */
+const TAKEOVER_MS = 1000;
 const CONNECTED: readonly string[] = ['connected', 'reconnected'];
 
 /** What an `AckWriter` works with. */
@@ -33,7 +36,7 @@ export interface AckWriterInputs {
  */
 export class AckWriter {
   readonly #in: AckWriterInputs;
-  readonly #path: string;
+  #path: string;
   readonly #abort = new AbortController();
   #stopListening: (() => void) | undefined;
   #wanted: AckData | undefined;
@@ -48,6 +51,7 @@ export class AckWriter {
   /** Called when the newest report and the ending are written. */
   readonly #waiters: (() => void)[] = [];
   #stopClosing: (() => void) | undefined;
+  #isWatchingEnding = false;
 
   constructor(inputs: AckWriterInputs) {
     this.#in = inputs;
@@ -104,8 +108,9 @@ export class AckWriter {
     for (const wake of this.#waiters.splice(0)) wake();
   }
 
-  #checkLater(): void {
-    this.#cancelCheck = this.#in.clock.after(jitteredMs(CHECK_MS, this.#in.random(), 0.5, 1.5), () => {
+  #checkLater(delayMs = jitteredMs(CHECK_MS, this.#in.random(), 0.5, 1.5)): void {
+    this.#cancelCheck?.();
+    this.#cancelCheck = this.#in.clock.after(delayMs, () => {
       void this.#check().finally(() => {
         if (!this.#abort.signal.aborted) this.#checkLater();
       });
@@ -119,15 +124,28 @@ export class AckWriter {
     if (written === undefined || !CONNECTED.includes(client.state)) return;
     try {
       const there = await client.getOrUndefined(this.#path, withSignal(this.#abort.signal));
-      const isOthers = there !== undefined && there.stat.ephemeralOwner !== client.sessionId;
-      if (isOthers && !this.#isLost())
-        this.#in.logger('warn', 'another process subscribes with this instanceId', { path: this.#path });
-      if (isOthers || there?.data.toString() === this.#encode(written) || this.#written !== written) return;
+      if (this.#isLost() || this.#written !== written) return;
+      if (there !== undefined && (there.stat.ephemeralOwner !== client.sessionId || this.#isNamesake(there)))
+        this.#stepAside();
+      else if (there?.data.toString() === this.#encode(written)) return;
       this.#written = undefined;
+      this.#in.ending.forget();
       this.#schedule(0);
     } catch {
       // The next check comes in time.
     }
+  }
+
+  #isNamesake({ data }: Znode): boolean {
+    const { incarnation } = decodeAck(this.#in.name, data);
+    return incarnation !== undefined && incarnation !== this.#wanted!.incarnation;
+  }
+
+  /** Leaves the record to the process that has taken this name, and reports in a second one, so that both are shown. */
+  #stepAside(): void {
+    const { acks, logger, name } = this.#in;
+    logger('warn', 'another process subscribes with this instanceId', { path: this.#path });
+    this.#path = `${acks}/${namesakeRecord(name, this.#wanted!.incarnation!)}`;
   }
 
   async #takeBack(): Promise<void> {
@@ -174,6 +192,8 @@ export class AckWriter {
       await ending.write(this.#abort.signal);
       if (ending.isDenied !== isDenied) await this.#write(this.#encode(wanted));
       this.#written = wanted;
+      if (!this.#isWatchingEnding) void ending.onDeclared(() => this.#checkLater(TAKEOVER_MS), this.#abort.signal);
+      this.#isWatchingEnding = true;
       this.#backoff.reset();
       if (this.#wanted === wanted) this.#wake();
       return this.#wanted === wanted || this.#waiters.length > 0 ? undefined : this.#delayMs();
@@ -217,6 +237,11 @@ export class AckWriter {
     const call = withSignal(this.#abort.signal);
     const there = await client.getOrUndefined(this.#path, call);
     if (there === undefined) return void (await client.create(this.#path, data, { mode: 'ephemeral', ...call }));
+    // This process had the name before its session expired, so the other one is no predecessor.
+    if (this.#owner !== 0n && this.#path.endsWith(`/${name}`) && this.#isNamesake(there)) {
+      this.#stepAside();
+      return this.#write(data);
+    }
     await ending.replaces(decodeAck(name, there.data));
     if (there.stat.ephemeralOwner === session) return void (await client.set(this.#path, data, call));
     // In one step: a subscriber without a record counts as lost.

@@ -83,6 +83,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       paths: reader.paths(scope),
       name,
       ...settings.process,
+      given: () => this.wanted && numbersOf(this.wanted),
       clock,
       random,
     }));

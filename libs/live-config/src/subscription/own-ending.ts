@@ -3,8 +3,9 @@ import type { Clock } from '../clock.js';
 import { type ConfigClient, hasCode } from '../ensemble/client-port.js';
 import { pruneEndings, writeEnding } from '../ensemble/endings.js';
 import type { Ack } from '../layout/ack.js';
-import { encodeEnding, type EndingData, endingName } from '../layout/ending.js';
+import { decodeEnding, encodeEnding, type EndingData, endingName } from '../layout/ending.js';
 import type { ScopePaths } from '../layout/paths.js';
+import type { ReleaseNumbers } from './types.js';
 
 /** Without a platform nothing else prunes, so about one start in this many does. */
 const PRUNE_EVERY = 32;
@@ -16,6 +17,8 @@ export interface OwnEndingInputs {
   readonly name: string;
   readonly incarnation: string;
   readonly host: string | undefined;
+  /** The releases that the subscriber is to run now, if that is known. */
+  readonly given: () => ReleaseNumbers | undefined;
   readonly clock: Clock;
   readonly random: () => number;
 }
@@ -64,12 +67,29 @@ export class OwnEnding {
     this.#written = { session, trials };
   }
 
+  /** The next `write` restores the ending, which another process may have overwritten. */
+  forget(): void {
+    this.#written = undefined;
+  }
+
+  /** Calls back whenever another process or an admin has declared this incarnation ended. It never rejects. */
+  async onDeclared(listener: () => void, signal: AbortSignal): Promise<void> {
+    const { client, paths } = this.#in;
+    try {
+      for await (const znode of client.watchData(`${paths.endings}/${this.#name}`, { signal })) {
+        if (znode !== undefined && decodeEnding('', this.#name, znode.data)?.endedAtMs !== undefined) listener();
+      }
+    } catch {
+      // The writer of the record also looks for itself, once a minute.
+    }
+  }
+
   /** One request, sent at once, so that it precedes the end of a session that is being closed. It never rejects. */
   async finish(ending: EndingData['ending']): Promise<void> {
-    const { client, clock, host, paths } = this.#in;
+    const { client, clock, given, host, paths } = this.#in;
     if (this.#isFinal) return;
     this.#isFinal = true;
-    const data = encodeEnding({ ending, host, endedAtMs: clock.nowMs(), trials: this.#trials });
+    const data = encodeEnding({ ending, host, endedAtMs: clock.nowMs(), trials: this.#trials, given: given() });
     await client.set(`${paths.endings}/${this.#name}`, data).catch(() => undefined);
   }
 

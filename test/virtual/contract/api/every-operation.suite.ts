@@ -135,6 +135,8 @@ describe.each(WAYS)('every operation, %s', (way) => {
     await call('config.promote', { ...scope, release: 3, stage: 0 });
     expect(running(3)).toHaveLength(40);
     expect((await call('config.subscribers', scope)).subscribers[0]).toMatchObject({ release: 3, lags: false });
+    expect((await call('config.removeSubscriber', { ...scope, name: 'web-0' })).release).toBe(3);
+    expect(await kindOf('config.removeSubscriber', { ...scope, name: 'web-40' })).toBe('not-found');
   });
 
   it('requires a second identity under a policy', async () => {

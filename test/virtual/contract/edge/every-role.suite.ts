@@ -48,7 +48,7 @@ const LISTS = [
   'GET /v1/ensemble/series',
 ];
 /** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
-const FOR_READERS = /\/subscribers\/\{instance\}(\/acknowledgement)?$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
+const FOR_READERS = /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
 /** What takes a writer, though nothing is written: the lease in the path is the worker's own. */
 const FOR_WRITERS = 'GET /v1/sharding/{group}/workers/{leaseId}/watch';
 
@@ -58,7 +58,7 @@ const OF_EVERYTHING = / \/v1\/(znodes|sessions|evacuations\/|identity\/rotate)/;
 /** What changes the rules, or takes more away than a release does. */
 const isForAdmins = (operation: string): boolean =>
   OF_EVERYTHING.test(operation) ||
-  /\/schemas\/|^PUT .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced|reseed|restart-standby|start-maintenance|end-maintenance)$/.test(
+  /\/schemas\/|\/subscribers\/\{name\}\/revoke$|^PUT .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced|reseed|restart-standby|start-maintenance|end-maintenance)$/.test(
     operation,
   );
 

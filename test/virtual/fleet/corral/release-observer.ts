@@ -72,7 +72,7 @@ export class ReleaseObserver {
       createdAtMs: world.nowMs,
       requestedAtMs: Number(requestedAtMs),
       isStaged: record.isGradual === true,
-      isEmergency: kind === 'emergency',
+      isEmergency: kind === 'emergency' || (rollbackOf === undefined && content.isForced === true),
       rollbackOf,
       stages: [],
       outcome: undefined,

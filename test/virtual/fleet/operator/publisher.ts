@@ -18,6 +18,7 @@ export const QUESTIONS = ['acknowledgement', 'history', 'status', 'subscribers']
 export interface Publication {
   readonly flaw?: Flaw | undefined;
   readonly isForProfile?: boolean;
+  readonly isForced?: boolean;
   readonly wait?: typeof WAIT | undefined;
 }
 
@@ -70,8 +71,11 @@ export class Publisher {
     });
   }
 
-  async publish(scope: string, { flaw, isForProfile = false, wait }: Publication = {}): Promise<Content> {
-    const content = this.#write(scope, flaw, isForProfile);
+  async publish(
+    scope: string,
+    { flaw, isForced = false, isForProfile = false, wait }: Publication = {},
+  ): Promise<Content> {
+    const content = this.#write(scope, { flaw, isForced, isForProfile });
     // The key differs between the levels, so that a process sees both ids.
     const document = {
       name: 'main',
@@ -86,7 +90,7 @@ export class Publisher {
       this.#api.config.publish({
         ...scopeOf(scope),
         changes,
-        comment: commentOf(this.#world, { content }),
+        [isForced ? 'emergency' : 'comment']: commentOf(this.#world, { content }),
         ...(wait && { wait }),
       }),
     );
@@ -96,7 +100,7 @@ export class Publisher {
   /** Publishes to an application without profiles as a pipeline does, and has the exit code judged. */
   async publishAndWait(application: string, flaw?: Flaw): Promise<Content> {
     const world = this.#world;
-    const content = this.#write(application, flaw, false);
+    const content = this.#write(application, { flaw });
     const fromMs = world.nowMs;
     const words = [
       'config',
@@ -140,15 +144,17 @@ export class Publisher {
     return this.#world.plan.replicas.some(({ hasProfile }) => hasProfile);
   }
 
-  #write(scope: string, flaw: Flaw | undefined, isForProfile: boolean): Content {
+  #write(scope: string, { flaw, isForced, isForProfile }: Publication): Content {
     const { contents, dependencyMoves } = this.#world;
     const id = `${flaw === undefined ? 'good' : 'bad'}${contents.size + 1}`;
-    const content = { id, flaw, isForProfile, dependencyMoves };
+    const content = { id, flaw, isForced, isForProfile, dependencyMoves };
     contents.set(id, content);
     const delay =
       flaw?.kind === 'rejected' ? '' : ` ${flaw?.afterMs} ms after its ${flaw?.needsCalls ? 'first call' : 'start'}`;
     const harm = flaw === undefined ? '' : `: ${flaw.kind}${delay} in ${flaw.replica ?? flaw.application ?? 'all'}`;
-    this.#world.log(`${this.#name} publishes ${id} to ${scope}${isForProfile ? `, profile ${PROFILE}` : ''}${harm}`);
+    this.#world.log(
+      `${this.#name} ${isForced ? 'forces' : 'publishes'} ${id} to ${scope}${isForProfile ? `, profile ${PROFILE}` : ''}${harm}`,
+    );
     return content;
   }
 

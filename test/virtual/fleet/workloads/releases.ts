@@ -10,7 +10,7 @@ import { drainInstance } from '../operator/drains.js';
 import { Publisher, QUESTIONS } from '../operator/publisher.js';
 import type { Dice } from '../world/dice.js';
 import { ADMIN, CANARY, OUTSIDE_GATE, type Plan } from '../world/plan.js';
-import { isRaw } from '../world/process.js';
+import { isMute, isRaw } from '../world/process.js';
 import { type Content, DEFAULTS, holds } from '../world/release.js';
 import type { LiveProcess } from '../world/scheduler.js';
 import { Violation } from '../world/violation.js';
@@ -71,6 +71,12 @@ export async function playReleases(fleet: Fleet): Promise<void> {
     [isStaged && plan.callers.length > 0 ? 5 : 0, () => releaseBesideDrained(fleet, ada, dice)],
     [isStaged && hasProfiles ? 4 : 0, () => releaseBad(fleet, ada, { flaw: ada.drawFlaw('web'), isForProfile: true })],
     [hasProfiles ? 0 : isStaged ? 1 : 6, () => releaseInPipeline(fleet, ada, reader, dice)],
+    [isStaged && canComplete(plan, 'web') ? 1 : 0, () => releaseDefaultsBesideBad(fleet, ada)],
+    [
+      plan.replicas.some(({ transport }) => ['poll', 'stream'].includes(transport)) ? 3 : 0,
+      () => forceBesideFrozen(fleet, dice),
+    ],
+    [plan.skewMsMax > 0 && !plan.replicas.some(isRaw) ? 1 : 0, () => restartOnRejected(fleet, ada)],
   ])();
   await fleet.close();
 }
@@ -91,8 +97,7 @@ function drawFault({ scheduler, serverFaults, world }: Fleet, dice: Dice, canVan
   const platform = dice.between(0, 1);
   return dice.weighted<Fault>([
     [4, () => victim?.kill(durationMs)],
-    // The keepalive of gRPC, which would notice a vanished host, is not simulated.
-    [canVanish && victim?.process.transport !== 'grpc' ? 6 : 0, () => victim?.kill(durationMs, 'vanished')],
+    [canVanish && victim !== undefined && !isMute(victim.process) ? 6 : 0, () => victim?.kill(durationMs, 'vanished')],
     [3, () => victim?.stop(durationMs)],
     [1, () => peers.forEach((each) => each.kill(durationMs))],
     [1, () => peers.forEach((each) => each.stop(durationMs))],
@@ -183,6 +188,37 @@ async function releaseBad(
   if (world.truth.releases.at(-1)!.outcome?.kind === 'completed') await world.sleep(15_000);
 }
 
+/** A canary gets a bad release of its application and good defaults at once. Its rejection is no fault of the defaults. */
+async function releaseDefaultsBesideBad(fleet: Fleet, publisher: Publisher): Promise<void> {
+  await publisher.publish('web', { flaw: { kind: 'rejected', afterMs: 0 } });
+  await requireCompletion(fleet, [await publisher.publish(DEFAULTS)]);
+}
+
+/** A frozen platform reads the acknowledgements of the first release only after their senders have acknowledged the second elsewhere. */
+async function forceBesideFrozen(fleet: Fleet, dice: Dice): Promise<void> {
+  const { serverFaults, servers, world } = fleet;
+  const publisher = new Publisher(servers, 'publisher 3', servers.directApi(world.newHost(dice)));
+  const frozen = serverFaults.failPlatform(dice.between(0, 1), 'is frozen', 8000);
+  for (let count = 0; count < 3; count += 1) {
+    await publisher.publish('web', { isForced: true });
+    await world.sleep(300);
+  }
+  await frozen;
+  await settle(fleet, publisher);
+}
+
+/** A laptop whose clock is behind forces a release that no program accepts, and then all replicas restart and must find an earlier one. */
+async function restartOnRejected(fleet: Fleet, publisher: Publisher): Promise<void> {
+  const { scheduler, servers, world } = fleet;
+  const laptop = world.cluster.host({ wallClockOffsetMs: -2 * world.plan.skewMsMax });
+  const flaw = { kind: 'rejected', afterMs: 0 } as const;
+  await new Publisher(servers, 'publisher 3', servers.directApi(laptop)).publish('web', { flaw, isForced: true });
+  await world.sleep(2000);
+  for (const each of scheduler.live) if (each.process.application === 'web') each.stop(20_000);
+  await world.sleep(45_000);
+  await settle(fleet, publisher);
+}
+
 async function releaseBesideDrained(fleet: Fleet, publisher: Publisher, dice: Dice): Promise<void> {
   const { live } = fleet.scheduler;
   await drainInstance(fleet.servers, dice, (live.find(({ process }) => process.labels === CANARY) ?? live[0]!).process);
@@ -206,10 +242,7 @@ async function releaseInPipeline(fleet: Fleet, publisher: Publisher, reader: Pub
   await publisher.publishAndWait('web', { kind: 'rejected', afterMs: 0, replica: replica.name });
 }
 
-async function requireCompletion(
-  { world }: Fleet,
-  contents: readonly Content[],
-): Promise<void> {
+async function requireCompletion({ world }: Fleet, contents: readonly Content[]): Promise<void> {
   const { truth } = world;
   await world.until(() => truth.scopes.every((scope) => truth.stateOf(scope).rollout === undefined), SETTLE_MS_MAX);
   for (const content of contents) {

@@ -123,3 +123,7 @@ export const isRaw = ({ transport }: Template): boolean => ['grpc', 'poll', 'str
 
 export const describeProcess = ({ incarnation, name, transport }: Process): string =>
   `${name} (${transport}${incarnation === undefined ? '' : ` ${incarnation}`})`;
+
+/** Whether only its open socket shows that the process lives. The keepalives of TCP and gRPC, which would notice its loss, are not simulated. */
+export const isMute = ({ incarnation, transport }: Process): boolean =>
+  transport === 'grpc' || (transport === 'stream' && incarnation === undefined);

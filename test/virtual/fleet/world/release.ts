@@ -27,6 +27,8 @@ export interface Content {
   readonly flaw?: Flaw | undefined;
   /** Set if the release changes only the document of the profile. */
   readonly isForProfile?: boolean | undefined;
+  /** Set if its author forces the release in an emergency. */
+  readonly isForced?: boolean | undefined;
   /** How often the programs' dependency had moved when this was written. A program with an older content cannot reach it. */
   readonly dependencyMoves: number;
 }

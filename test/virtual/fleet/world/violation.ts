@@ -11,7 +11,6 @@ export type Circumstance =
   | 'enabled by an operator'
   | 'undone while cut off'
   | 'recovered while drained'
-  | 'incident'
   // The program.
   | 'nest'
   | 'corral run'
@@ -32,14 +31,6 @@ export type Circumstance =
   | 'nothing listened'
   | 'not ready'
   | 'no instance'
-  // Rollouts.
-  | 'no canary had the profile'
-  | 'canary was drained'
-  | 'absent when the stage began'
-  | 'gate was asked early'
-  | 'subscriber vanished'
-  | 'died during the wait'
-  | 'shared name'
   // The servers.
   | 'wall clocks differ'
   | 'member under another name'

@@ -1,4 +1,5 @@
 import { type Command, Option, type OptionValues } from '@commander-js/extra-typings';
+import type { WaitOutcome } from '@corral/api';
 import type {
   AcknowledgementReport,
   DocumentKey,
@@ -12,7 +13,7 @@ import { durationMs } from '../../command-line/parsers.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { awaitRelease, waitingOf, type WaitOutcome } from './await-release.js';
+import { awaitRelease, waitingOf } from './await-release.js';
 import { readSpec } from './read-spec.js';
 import { type StoreOptions, withStore } from './with-store.js';
 
@@ -45,6 +46,12 @@ export const waitOption = () =>
     '--wait [duration]',
     'wait until 95 % of the subscribers have applied it; by default, while there is progress',
   ).argParser(durationMs);
+
+export const emergencyOption = () =>
+  new Option('--emergency <reason>', 'skip approval and strategy, and abort a running rollout').conflicts([
+    'comment',
+    'rollout',
+  ]);
 
 export const confirmedOption = () =>
   new Option('--confirmed', 'wait, and do not count subscribers to which it is only delivered').implies({ wait: true });

@@ -19,7 +19,7 @@ const ofNamespace = (parent: Command, name: string, summary: string) =>
 export function definePolicy(parent: Command): void {
   ofNamespace(parent, 'policy', 'print or set the release rules of a namespace')
     .description(
-      'Print the policy of a namespace, or replace it with a file that has strategies, requiredStrategy and requireApproval.',
+      'Print the policy of a namespace, or replace it with a file that has strategies, requiredStrategy, requireApproval and emergencyRequiresAdmin.',
     )
     .argument('[file]', 'YAML or JSON')
     .addHelpText('after', notes({ examples: ['corral config policy shop'] }))

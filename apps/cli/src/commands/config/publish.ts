@@ -3,7 +3,15 @@ import { checkScope, documentId, isBlank, SOURCE_FORMATS, type StoredDocument } 
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { sourceFormatOf } from '../../config-import/format-of.js';
-import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
+import {
+  emergencyOption,
+  keyFileOption,
+  keyOf,
+  ofScope,
+  printRelease,
+  releasing,
+  rolloutOf,
+} from './document-options.js';
 import { readText } from './read-text.js';
 import { documentIfAny, warnIfSimilar, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
@@ -17,6 +25,7 @@ export function definePublish(parent: Command): void {
     .option('--document <name>', 'its name', 'main')
     .option('--profile <name>', 'only applications with this profile see it')
     .addOption(new Option('--format <format>', 'inferred from the file name by default').choices(SOURCE_FORMATS))
+    .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config publish shop/web web.yaml --comment "more workers"'] }))
     .action(async (scope, file, { comment, document: name, format: given, profile, ...options }) => {
@@ -36,6 +45,7 @@ export function definePublish(parent: Command): void {
           ...checkScope(scope),
           changes: [{ ...key, format, content }],
           comment,
+          emergency: options.emergency,
           ...rolloutOf(options),
         });
       });

@@ -86,11 +86,11 @@ async function warnOfEmptying(store: ConfigApi, scope: string): Promise<void> {
 
 type Marks = Partial<ReleaseInfo> & { readonly rejectedBy: readonly Rejection[] | undefined };
 
-const marksOf = ({ approvedBy, emergency, rejectedBy, source, withdrawn }: Marks): string[] =>
+const marksOf = ({ approvedBy, emergency, rejectedBy, rollbackOf, source, withdrawn }: Marks): string[] =>
   [
     rejectedBy !== undefined && describeRejections(rejectedBy),
     withdrawn !== undefined && `withdrawn, ${withdrawn}`,
-    emergency === true && 'emergency rollback',
+    emergency === true && `emergency ${rollbackOf === undefined ? 'release' : 'rollback'}`,
     approvedBy !== undefined && `approved by ${approvedBy}`,
     source?.commit !== undefined && `commit ${source.commit}`,
   ].filter((mark) => mark !== false);

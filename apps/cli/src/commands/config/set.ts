@@ -2,7 +2,15 @@ import { type Command, InvalidArgumentError } from '@commander-js/extra-typings'
 import { checkScope } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
+import {
+  emergencyOption,
+  keyFileOption,
+  keyOf,
+  ofScope,
+  printRelease,
+  releasing,
+  rolloutOf,
+} from './document-options.js';
 import { warnIfOverridden } from './overridden-values.js';
 import { isRespelled, type SettableFormat, setValue } from './set-value.js';
 import { editableDocument, warnIfSimilar, withWritableStore } from './with-store.js';
@@ -17,6 +25,7 @@ export function defineSet(parent: Command): void {
     .argument('<name=value...>', 'such as currency=EUR, server.port=8080 or hosts[1]=b', assignments)
     .option('--document <name>', 'document name; created if missing', 'main')
     .option('--profile <name>', 'the document of a profile')
+    .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText(
       'after',
@@ -51,6 +60,7 @@ export function defineSet(parent: Command): void {
           changes,
           comment,
           expectedRelease: status.release,
+          emergency: options.emergency,
           ...rolloutOf(options),
         });
       });

@@ -26,6 +26,15 @@ export function defineSubscribers(parent: Command): void {
       if (ended === undefined) throw new CommandFailedError('the platform does not list ended subscribers; upgrade it');
       return show(options, ended, () => endedTable(ended));
     });
+  ofScope(parent, 'remove-subscriber', 'stop waiting for a subscriber that is gone')
+    .description(
+      'End a subscriber, so that no release waits for it. One that is alive subscribes again. Requires the admin role.',
+    )
+    .argument('<name>', 'as "corral config subscribers" lists it')
+    .addHelpText('after', notes({ examples: ['corral config remove-subscriber shop/web web-3'] }))
+    .action((scope, name, options) =>
+      withStore(options, async (store) => void (await store.removeSubscriber({ ...checkScope(scope), name }))),
+    );
 }
 
 const presentTable = (subscribers: readonly SubscriberInfo[]): string[] =>

@@ -12,6 +12,7 @@ const MEANINGS: Record<EndedSubscriber['ending'], string> = {
   left: 'It shut down gracefully',
   lost: 'It failed, or its time to live passed',
   replaced: 'A new process took its name before it had left',
+  revoked: 'An admin removed it',
 };
 
 export function EndedSubscribers({ ended }: { readonly ended: readonly EndedSubscriber[] }): React.JSX.Element | null {

@@ -4,10 +4,11 @@ import { followRollout, type RolloutProgress } from '@corral/live-config/interna
 import { Journal } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ApiService, type Served } from '../../core/operations/api.service.js';
+import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
 import { Operation } from '../../core/operations/operation.decorator.js';
 import { mayDo, type Subject } from '../../core/security/access.js';
+import { authorize } from '../../core/security/authorize.js';
 import { StoredDocuments } from './stored-documents.js';
 import { ConfigFeeds } from './subscriptions/config-feeds.js';
 
@@ -30,6 +31,10 @@ export class ConfigService extends ApiService<ConfigOperations> {
     const on = (other: ConfigStore): typeof direct => (other === store ? direct : configOperations({ journal }, other));
     this.operations = {
       ...direct,
+      publish: (request, served) =>
+        request.emergency === undefined
+          ? direct.publish(request, served)
+          : this.#authorizeEmergency(request.namespace, served).then(() => direct.publish(request, served)),
       namespaces: async (request, served) => ({
         namespaces: this.readable(served.call, (await direct.namespaces(request, served)).namespaces),
       }),
@@ -58,6 +63,14 @@ export class ConfigService extends ApiService<ConfigOperations> {
       await this.store.release(scope, release, { signal: this.ensemble.deadline() });
       for await (const progress of followRollout(this.store, scope, release, { signal })) await send(progress, signal);
     });
+  }
+
+  /** Otherwise any writer could get around the second identity that a namespace requires. @throws ProblemError */
+  async #authorizeEmergency(namespace: string, { call, signal }: ServedCall): Promise<void> {
+    // A damaged policy must not stop an admin.
+    if (mayDo(call.caller, 'admin', theNamespace(namespace))) return;
+    const { emergencyRequiresAdmin = false, requireApproval } = await this.store.policy(namespace, { signal });
+    if (emergencyRequiresAdmin || requireApproval) authorize(call.caller, 'admin', theNamespace(namespace));
   }
 
   protected override observe<T>({ isRead }: DeclaredOperation, result: Promise<T>): Promise<T> {

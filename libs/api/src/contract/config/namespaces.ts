@@ -57,6 +57,9 @@ export class PolicyDto {
 
   @FlagField({ description: 'Every change requires approval by a second identity' })
   readonly requireApproval!: boolean;
+
+  @FlagField({ description: 'Only admins may force a new release in an emergency', optional: true })
+  readonly emergencyRequiresAdmin?: boolean;
 }
 
 export class RejectDto {

@@ -43,7 +43,7 @@ export class FenceDto {
 /** How long a release waits for its subscribers. */
 export class WaitDto {
   @NumberField({
-    description: 'The share of live subscribers that must have applied it. Default: 0.95',
+    description: 'The share of the subscribers, present or lost, that must have applied it. Default: 0.95',
     optional: true,
     min: 0,
     max: 1,
@@ -59,6 +59,9 @@ export class WaitDto {
     example: 30_000,
   })
   readonly timeoutMs?: number;
+
+  @FlagField({ description: 'Does not count subscribers to which the release is only delivered', optional: true })
+  readonly confirmed?: boolean;
 }
 
 /** What every release says of itself. */
@@ -159,6 +162,15 @@ export class PublishDto extends ReleaseNoteDto {
 
   @PartField(() => SourceDto, { description: 'Marks a release that was applied from a folder', optional: true })
   readonly source?: SourceDto;
+
+  @TextField({
+    description:
+      'The reason for releasing at once, without the required approval or strategy; it aborts a running rollout. Not with comment, rollout or strategy',
+    optional: true,
+    min: 1,
+    max: limits.commentLengthMax,
+  })
+  readonly emergency?: string;
 
   @PartField(() => WaitDto, { description: 'Waits until subscribers have applied it', optional: true })
   readonly wait?: WaitDto;

@@ -110,6 +110,7 @@ export interface RolloutOperations {
   /** Release 0 for a scope that has none. */
   readonly status: Operation<Scope, ScopeStatus>;
   readonly subscribers: Operation<Scope, SubscriberList>;
+  readonly removeSubscriber: Operation<Scope & { readonly name: string }, SubscriberList>;
   readonly promote: Operation<Scope & PromoteDto, ScopeStatus>;
   readonly abort: Operation<Scope & AbortDto, ScopeStatus>;
 }
@@ -132,6 +133,12 @@ export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
     summary: 'List present subscribers with their releases, and those that have ended',
     http: `GET ${SCOPE_PATH}/subscribers`,
     role: 'reader',
+  },
+  removeSubscriber: {
+    id: 'removeSubscriber',
+    summary: 'End the subscribers with a name, so that no release waits for them; one that is alive subscribes again',
+    http: `POST ${SCOPE_PATH}/subscribers/{name}/revoke`,
+    role: 'admin',
   },
   promote: {
     id: 'promoteRollout',

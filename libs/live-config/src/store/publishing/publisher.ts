@@ -48,7 +48,7 @@ export interface ReleaseOptions extends RollbackOptions {
   /** For a rehearsal of one half of a change. A real release is always validated. */
   readonly skipsValidation?: boolean | undefined;
   readonly source?: ReleaseSource | undefined;
-  /** Exempts a rollback from the policy of the namespace. */
+  /** Exempts the release from the policy of the namespace. */
   readonly isEmergency?: boolean;
   /** Who has approved it, and the writes that record that. */
   readonly approval?: { readonly by: string; readonly writes: (release: number) => readonly MultiOperation[] };

@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../errors.js';
 import { isBlank } from '../../formats/blank.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
-import { checkScope, documentId } from '../../names.js';
+import { checkScope, checkText, documentId } from '../../names.js';
 import { checkRolloutSpec } from '../../rollout/spec.js';
 import { applyChanges, type Draft, type DraftBuilder, prepareChanges } from './draft.js';
 import { keepSecrets } from './keep-secrets.js';
@@ -54,7 +54,16 @@ export async function releaseChanges(
   if (changes.length + schemas.length === 0) throw new InvalidInputError('changes', 'must hold a change');
   const touches = changes.map(({ id }) => id);
   const contentHashes = changes.flatMap(({ entry }) => entry?.content.hash ?? []);
-  const note = { ...request, budget, isRehearsal, skipsValidation, signal, wait, comment: request.comment ?? '' };
+  const note = {
+    ...request,
+    budget,
+    isRehearsal,
+    skipsValidation,
+    signal,
+    wait,
+    comment: request.comment ?? '',
+    ...emergencyOf(request),
+  };
   let warnings: string[] = [];
   const build: DraftBuilder = async (base) => {
     const kept = await Promise.all(changes.map((change) => keepSecrets(change, base, { scope, keys, reader, signal })));
@@ -70,6 +79,18 @@ export async function releaseChanges(
   };
   const result = await publisher.make(scope, build, touches, { ...note, contentHashes });
   return warnings.length === 0 ? result : { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
+}
+
+/** The reason of an emergency is the comment of its release. @throws InvalidInputError */
+function emergencyOf({ comment, emergency, rollout, strategy }: ReleaseRequest): {
+  comment?: string;
+  isEmergency?: true;
+} {
+  if (emergency === undefined) return {};
+  if (checkText('emergency', emergency).trim() === '') throw new InvalidInputError('emergency', 'must give a reason');
+  if ((comment ?? rollout ?? strategy) !== undefined)
+    throw new InvalidInputError('emergency', 'cannot be combined with a comment, a rollout or a strategy');
+  return { comment: emergency, isEmergency: true };
 }
 
 /** Commands refuse an empty file. A program may empty a document on purpose, so it only gets a warning. */

@@ -356,7 +356,7 @@ function recordOf(
   const gradual = rollout === undefined ? {} : ({ isGradual: true } as const);
   const record = { release, parent: base.release, id, author, comment, createdAtMs, ...origin, ...gradual, changes };
   const removed = current.removal && { removedRelease: current.removal.release };
-  const last = lastRolloutAfter(current, record);
+  const last = lastRolloutAfter(current, { ...record, ...(rollbackOf === undefined ? {} : { rollbackOf }) });
   const unfinished = last?.release === current.lastRelease &&
     last.outcome !== 'completed' && { unfinishedBefore: last };
   return {
@@ -369,12 +369,13 @@ function recordOf(
   };
 }
 
-/** Only an emergency rollback is released during a rollout, and ends it in the same write. */
+/** Only an emergency is released during a rollout, and ends it in the same write. */
 function lastRolloutAfter(
   { lastRollout, rollout }: CurrentRelease,
-  { comment, createdAtMs }: Pick<ReleaseRecord, 'comment' | 'createdAtMs'>,
+  { comment, createdAtMs, rollbackOf }: Pick<ReleaseRecord, 'comment' | 'createdAtMs' | 'rollbackOf'>,
 ): CurrentRelease['lastRollout'] {
-  return rollout ? abortRollout(rollout.state, `emergency rollback: ${comment}`, createdAtMs).outcome : lastRollout;
+  const reason = `emergency ${rollbackOf === undefined ? 'release' : 'rollback'}: ${comment}`;
+  return rollout ? abortRollout(rollout.state, reason, createdAtMs).outcome : lastRollout;
 }
 
 async function nextCurrentRelease(

@@ -4,7 +4,7 @@ import type { Withdrawals } from '../reading/withdrawals.js';
 import type { AcknowledgementReport, SubscriberInfo } from '../types.js';
 
 /** Names listed in one report; the counts tell of all. */
-const NAMES_MAX = 100;
+export const NAMES_MAX = 100;
 
 /** Names in the summary. */
 const SUMMARY_NAMES_MAX = 3;

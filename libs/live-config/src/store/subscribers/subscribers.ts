@@ -1,21 +1,23 @@
+import { ErrorCode } from '@corral/model';
 import { backoffMs } from '@corral/primitives';
 import type { KeyRing } from '../../encryption/key-ring.js';
-import { ENDINGS_RETAINED, takeCensus } from '../../ensemble/endings.js';
-import { InvalidInputError } from '../../errors.js';
+import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../ensemble/endings.js';
+import { InvalidInputError, NotFoundError } from '../../errors.js';
 import { type Clock, monotonicMs, pause } from '../../clock.js';
-import type { ConfigClient } from '../../ensemble/client-port.js';
+import { type ConfigClient, hasCode, withSignal } from '../../ensemble/client-port.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { readAcks } from '../../ensemble/read-acks.js';
 import { type Ack, withoutDetails } from '../../layout/ack.js';
-import type { Ending } from '../../layout/ending.js';
+import { type Ending, endingNameOf } from '../../layout/ending.js';
 import { applicationOfAck, isApplicationNode } from '../../layout/paths.js';
 import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
-import type { Scope } from '../../names.js';
+import { describeScope, type Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
 import type { Fleet } from '../../rollout/groups.js';
 import { type Withdrawals, withdrawalsSince } from '../reading/withdrawals.js';
 import { releaseOf, reportOf, withdrawnReport } from './acknowledgement.js';
+import { lostInDoubt, lostOn, WAIT_SHARE, withLosses } from './losses.js';
 import { ReportMasker } from './report-masker.js';
 import type { AcknowledgementReport, EndedSubscriber, PublishWait, SubscriberInfo } from '../types.js';
 
@@ -27,6 +29,7 @@ interface Question {
   readonly scope: Scope;
   readonly release: number;
   readonly share: number;
+  readonly confirmed?: boolean | undefined;
 }
 
 /**
@@ -91,17 +94,35 @@ export class Subscribers {
 
   /** Who of those that are meant to see a release has applied it. */
   async report(scope: Scope, release: number, share: number, signal?: AbortSignal): Promise<AcknowledgementReport> {
-    return this.#reportOn({ scope, release, share }, await this.list(scope, signal), signal);
+    return this.#fullReport({ scope, release, share }, new Set(), signal);
+  }
+
+  /** Ends the present subscribers of an application with this name. One that is alive subscribes again. @throws NotFoundError */
+  async remove(scope: Scope, instanceId: string, signal?: AbortSignal): Promise<SubscriberInfo[]> {
+    await this.#reader.sync(scope, signal);
+    const named = [...(await this.acks(scope, signal))].filter(([, one]) => one.instanceId === instanceId);
+    if (named.length === 0) throw new NotFoundError(`subscriber ${instanceId} of ${describeScope(scope)}`);
+    for (const [path, one] of named) {
+      const [name, paths] = [endingNameOf(one), this.#reader.paths({ ...scope, application: applicationOfAck(path) })];
+      const ending = { ending: 'revoked', host: one.host, endedAtMs: this.#clock.nowMs(), trials: [] } as const;
+      if (name !== undefined) await writeEnding(this.#client, paths, name, ending, signal);
+      await this.#client.delete(path, withSignal(signal)).catch((error: unknown) => {
+        if (!hasCode(error, ErrorCode.noNode)) throw error;
+      });
+    }
+    return named.map(([, one]) => withoutDetails(one));
   }
 
   /** Waits until the share has applied the release, until so many have refused it that it cannot be reached, or until time is up. */
   async waitFor(
     scope: Scope,
     release: number,
-    { share, timeoutMs }: CheckedWait,
+    { timeoutMs, ...wait }: CheckedWait,
     signal?: AbortSignal,
   ): Promise<AcknowledgementReport> {
     const deadlineMs = monotonicMs(this.#clock) + timeoutMs;
+    const question = { scope, release, ...wait };
+    const seen = new Set<string | undefined>();
     const settled = new Map<string, SubscriberInfo>();
     for (let polls = 0; ; polls += 1) {
       const names = await this.#names(scope, signal);
@@ -109,32 +130,44 @@ export class Subscribers {
       const read = await this.#masked(scope, await readAcks(this.#client, open, signal), signal);
       for (const [name, info] of read) if (releaseOf(scope, info) === release) settled.set(name, info);
       const live = names.flatMap((name) => settled.get(name) ?? read.get(name) ?? []);
-      const report = await this.#reportOn({ scope, release, share }, live, signal);
+      for (const { incarnation } of read.values()) seen.add(incarnation);
+      const survivors = await this.#reportOn(question, live, [], signal);
       const leftMs = deadlineMs - monotonicMs(this.#clock);
-      if (report.reached || report.laggingCount === 0 || leftMs <= 0) {
-        if (open.length === names.length) return report;
-        // One that had answered may have been restarted since, or may have taken its answer back.
+      const isOver = ({ laggingCount, reached }: AcknowledgementReport): boolean =>
+        reached || laggingCount === 0 || leftMs <= 0;
+      if (isOver(survivors)) {
+        // One that had answered may have ended since, or may have taken its answer back.
+        const report = await this.#fullReport(question, seen, signal);
+        if (isOver(report)) return report;
         settled.clear();
-        continue;
       }
       await pause(this.#clock, backoffMs(polls, { minMs: POLL_MS_MIN, maxMs: Math.min(POLL_MS_MAX, leftMs) }), signal);
       signal?.throwIfAborted();
     }
   }
 
+  async #fullReport(
+    question: Question,
+    seenIncarnations: ReadonlySet<string | undefined>,
+    signal: AbortSignal | undefined,
+  ): Promise<AcknowledgementReport> {
+    const { release, scope } = question;
+    const { endings, fleet } = await this.census(scope, signal);
+    const lost = [...lostOn(scope, release, endings), ...lostInDoubt(seenIncarnations, endings)];
+    return this.#reportOn(question, [...fleet.values()].flat(), lost, signal);
+  }
+
   async #reportOn(
     question: Question,
     subscribers: readonly SubscriberInfo[],
+    lost: readonly EndedSubscriber[],
     signal: AbortSignal | undefined,
   ): Promise<AcknowledgementReport> {
     const { release: first, scope } = question;
     const { current } = await this.#reader.current(scope, signal);
-    return reportAt(
-      current,
-      await withdrawalsSince(this.#reader, { scope, current, first }, signal),
-      question,
-      subscribers,
-    );
+    const withdrawals = await withdrawalsSince(this.#reader, { scope, current, first }, signal);
+    const report = reportAt(current, withdrawals, question, subscribers);
+    return withdrawals.has(first) ? report : withLosses(report, lost, question);
   }
 
   async #masked(
@@ -191,13 +224,18 @@ function reportAt(
 export interface CheckedWait {
   readonly share: number;
   readonly timeoutMs: number;
+  readonly confirmed?: true;
 }
 
 /** Checks how long to wait for subscribers. @throws InvalidInputError */
 export function checkWait(wait: PublishWait): CheckedWait {
-  const { share = 0.95, timeoutMs = 30_000 } = checkOptionNames(wait, { share: true, timeoutMs: true }, 'wait');
+  const {
+    confirmed,
+    share = WAIT_SHARE,
+    timeoutMs = 30_000,
+  } = checkOptionNames(wait, { share: true, timeoutMs: true, confirmed: true }, 'wait');
   if (!(share >= 0 && share <= 1)) throw new InvalidInputError('wait.share', 'must be a number from 0 to 1');
   if (!(timeoutMs >= 0)) throw new InvalidInputError('wait.timeoutMs', 'must be a number of milliseconds, 0 or more');
   // Text, as from an environment variable, would be appended to the time instead of added to it.
-  return { share, timeoutMs: Number(timeoutMs) };
+  return { share, timeoutMs: Number(timeoutMs), ...(confirmed === true && { confirmed }) };
 }

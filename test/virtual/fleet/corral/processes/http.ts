@@ -1,5 +1,6 @@
 import { type ClientRequest, request } from 'node:http';
 import { TEAM } from '../../world/plan.js';
+import { isMute } from '../../world/process.js';
 import { PROFILE } from '../../world/release.js';
 import { NAMESPACE } from '../servers.js';
 import type { RawProtocol, Received, Verdict } from './raw.js';
@@ -17,6 +18,8 @@ interface Exchange {
   readonly silenceMsMax?: number;
   readonly onText?: (text: string) => void;
 }
+
+class UnknownSubscriberError extends Error {}
 
 /** Server-sent events or long polls, with acknowledgements in requests of their own. */
 export class HttpProtocol implements RawProtocol {
@@ -41,6 +44,20 @@ export class HttpProtocol implements RawProtocol {
     });
   }
 
+  /** A poll is a sign of life itself, and a client that was written before incarnations existed sends none. */
+  async heartbeat(url: string): Promise<void> {
+    const { hasProfile, incarnation, name } = this.#start.process;
+    if (!this.#sendsHeartbeats) return;
+    const query = `incarnation=${incarnation}${hasProfile ? `&profiles=${PROFILE}` : ''}`;
+    await this.#send(url, `subscribers/${name}/heartbeat?${query}`, { method: 'POST' }).catch((error: unknown) => {
+      if (error instanceof UnknownSubscriberError) for (const sent of this.#open) sent.destroy();
+    });
+  }
+
+  get #sendsHeartbeats(): boolean {
+    return !isMute(this.#start.process) && this.#start.process.transport === 'stream';
+  }
+
   leave(url: string): Promise<void> {
     const { hasProfile, incarnation, name } = this.#start.process;
     for (const sent of this.#open) sent.destroy();
@@ -53,7 +70,7 @@ export class HttpProtocol implements RawProtocol {
 
   #watch(url: string, lastSeen: string | undefined, receive: (config: Received) => void): Promise<void> {
     let rest = '';
-    return this.#send(url, `watch?${this.#query({})}`, {
+    return this.#send(url, `watch?${this.#query(this.#sendsHeartbeats ? { heartbeats: 'true' } : {})}`, {
       headers: lastSeen === undefined ? {} : { 'last-event-id': lastSeen },
       silenceMsMax: STREAM_SILENCE_MS_MAX,
       onText: (text) => {
@@ -124,7 +141,11 @@ export class HttpProtocol implements RawProtocol {
           heard();
           if (status < 300) onText?.(text);
         });
-        answer.on('end', () => (status < 300 ? resolve() : reject(new Error(`status ${status}`))));
+        answer.on('end', () =>
+          status < 300
+            ? resolve()
+            : reject(status === 404 ? new UnknownSubscriberError() : new Error(`status ${status}`)),
+        );
       });
       sent.end(body && JSON.stringify(body));
     });

@@ -3,6 +3,7 @@ import type { Launched } from '../../world/scheduler.js';
 import { type ConnectedStart, exitAfter } from './start.js';
 
 const RETRY_MS = 1000;
+const HEARTBEAT_MS = 5000;
 const FAILING = { error: 'the checks fail' };
 
 export interface Received {
@@ -20,6 +21,8 @@ export interface RawProtocol {
   /** Passes on configurations until the connection ends. `lastSeen` is the revision of the last one. */
   follow(url: string, lastSeen: string | undefined, receive: (config: Received) => void): Promise<void>;
   acknowledge(url: string, verdict: Verdict): Promise<void>;
+  /** It is called every 5 s, and need not succeed. */
+  heartbeat?(url: string): Promise<void>;
   /** Ends `follow` too. */
   leave(url: string): Promise<void>;
 }
@@ -29,7 +32,10 @@ export class RawSubscriber implements Launched {
   readonly program: Program;
   readonly #start: ConnectedStart;
   readonly #protocol: RawProtocol;
+  /** Whether a load balancer sends each of its requests to the next platform. */
+  readonly #isBalanced: boolean;
   #attempt = 0;
+  #requestCount = 0;
   #lastSeen: string | undefined;
   /** What it has applied and not taken back, oldest first. */
   readonly #applied: Received[] = [];
@@ -45,7 +51,9 @@ export class RawSubscriber implements Launched {
       crash: start.exit,
       healthChanged: (isHealthy) => (isHealthy ? undefined : this.#retract()),
     });
+    this.#isBalanced = start.dice.chance(0.5);
     start.world.spawn(this.#follow());
+    if (protocol.heartbeat !== undefined) start.world.spawn(this.#keepPresent());
   }
 
   stop(): void {
@@ -60,6 +68,20 @@ export class RawSubscriber implements Launched {
   get #url(): string {
     const { urls } = this.#start;
     return urls[this.#attempt % urls.length]!;
+  }
+
+  #nextUrl(): string {
+    const { urls } = this.#start;
+    return this.#isBalanced ? urls[this.#requestCount++ % urls.length]! : this.#url;
+  }
+
+  async #keepPresent(): Promise<void> {
+    for (
+      await this.#start.host.clock.sleep(HEARTBEAT_MS);
+      this.#isActive;
+      await this.#start.host.clock.sleep(HEARTBEAT_MS)
+    )
+      this.#protocol.heartbeat!(this.#nextUrl()).catch(() => undefined);
   }
 
   get #running(): Received | undefined {
@@ -118,9 +140,9 @@ export class RawSubscriber implements Launched {
       const rejection = this.#rejection;
       try {
         if (revision !== undefined)
-          await this.#protocol.acknowledge(this.#url, { revision, ...(!isHealthy && FAILING) });
+          await this.#protocol.acknowledge(this.#nextUrl(), { revision, ...(!isHealthy && FAILING) });
         if (rejection !== undefined && isHealthy && this.#isActive)
-          await this.#protocol.acknowledge(this.#url, rejection);
+          await this.#protocol.acknowledge(this.#nextUrl(), rejection);
       } catch {
         this.#isReportDue = true;
         await this.#start.host.clock.sleep(RETRY_MS);

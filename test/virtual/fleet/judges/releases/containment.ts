@@ -78,9 +78,10 @@ export function checkSuccessor(truth: Truth, release: Release, process: Process,
   throw new Violation('Successor', what);
 }
 
-/** Only an emergency rollback, or a scope without a present process, skips the strategy. Neither restores a withdrawn release unasked. */
+/** Only an emergency, or a scope without a present process, skips the strategy. Neither restores a withdrawn release unasked. */
 export function checkRelease(truth: Truth, release: Release): void {
   const { createdAtMs, isEmergency, isStaged, requestedAtMs, rollbackOf, scope } = release;
+  if (isEmergency && rollbackOf === undefined) return;
   if (isEmergency) {
     const restored = truth.release(scope, rollbackOf!)!;
     if (restored.withdrawnAtMs === Infinity) return;

@@ -30,10 +30,11 @@ export function untrue(truth: Truth, report: Report): string | undefined {
   const compare = (said: string, real: string): string | undefined =>
     said === real ? undefined : `${report.kind} of ${report.scope}: reported ${said}, but true is ${real}`;
   if (report.kind === 'acknowledgement') {
-    const { acknowledged, failedCount, laggingCount, reached, subscribers } = report.report;
+    const { acknowledged, failedCount, laggingCount, lostCount = 0, reached, subscribers } = report.report;
+    // `checkReport` judges whether the lost have really ended.
     return compare(
       `${acknowledged} of ${subscribers}, ${failedCount + laggingCount} others, reached ${reached}`,
-      `${processes.length} of ${processes.length}, 0 others, reached true`,
+      `${processes.length} of ${processes.length}, 0 others, reached ${lostCount === 0}`,
     );
   }
   if (report.kind !== 'subscribers') return undefined;

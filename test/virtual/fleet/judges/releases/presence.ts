@@ -14,6 +14,8 @@ const RECOVERY_MS = 8000;
 const TOLERATED_MS = { direct: 6000, hosted: 28_000 };
 /** A process that has gone is lost after at most this time without faults. */
 const LOST_AFTER_MS = { direct: 13_000, hosted: 45_000 };
+/** A platform holds the poll of a vanished host to its end, and the time to live counts from then. */
+const POLL_MS = 20_000;
 
 /** When faults may have kept a process, or without one any caller, from the servers. Ordered and disjoint. */
 export function disturbances(truth: Truth, process?: Process): Interval[] {
@@ -60,7 +62,8 @@ export function mayBePresent(truth: Truth, process: Process, { fromMs, toMs }: I
   if (life.fromMs > toMs) return false;
   const hasLeft = leavingAtMs < Infinity && isCalm(truth, { fromMs: leavingAtMs, toMs }, process);
   if (hasLeft) return fromMs < life.toMs + LATENCY_MS;
-  const silence = { fromMs: fromMs - LOST_AFTER_MS[isDirect(process) ? 'direct' : 'hosted'], toMs };
+  const heldMs = process.transport === 'poll' && process.death === 'vanished' ? POLL_MS : 0;
+  const silence = { fromMs: fromMs - heldMs - LOST_AFTER_MS[isDirect(process) ? 'direct' : 'hosted'], toMs };
   return life.toMs > silence.fromMs || !isCalm(truth, silence, process);
 }
 

@@ -42,14 +42,7 @@ function checkSubscribers(truth: Truth, asked: Report, list: SubscriberList): vo
   for (const subscriber of list.subscribers) {
     const { defaultsRelease, failed, instanceId, release } = subscriber;
     const present = processes.filter((each) => isMeant(subscriber, each) && mayStandForName(truth, each, asked));
-    if (present.length === 0) {
-      const hasVanished = processes.some((each) => isMeant(subscriber, each) && each.death === 'vanished');
-      throw new Violation(
-        'Presence',
-        `${instanceId} is listed, but has ended`,
-        hasVanished ? ['subscriber vanished'] : [],
-      );
-    }
+    if (present.length === 0) throw new Violation('Presence', `${instanceId} is listed, but has ended`);
     const { application } = present[0]!;
     const claims = [truth.release(application, release), truth.release(DEFAULTS, defaultsRelease)];
     const claimed = claims.filter((each) => each !== undefined);
@@ -67,24 +60,26 @@ function checkSubscribers(truth: Truth, asked: Report, list: SubscriberList): vo
     throw new Violation('Presence', `${describeProcess(missing)} is present, but not listed`);
   }
   for (const ended of list.ended ?? []) {
-    const isTrue = (process: Process): boolean => {
-      const hasLeft = process.leavingAtMs < Infinity;
-      const lastRun = process.runs.at(-1);
-      if (ended.ending === 'left') return hasLeft && !(process.hasGivenUp === true && lastRun?.crashedBy !== undefined);
-      // `corral run` reports itself as lost if its program is at fault when it ends.
-      const isAtFault =
-        process.hasGivenUp === true ||
-        lastRun?.crashedBy !== undefined ||
-        process.rejections.some(({ atMs }) => atMs + TRIAL_MS >= process.leavingAtMs) ||
-        process.illnesses.some(({ toMs }) => toMs >= process.leavingAtMs);
-      if (ended.ending === 'lost' && isSupervised(process) && isAtFault) return true;
-      const isUnheard = !isCalm(truth, { fromMs: process.life.fromMs, toMs: asked.toMs }, process);
-      if (ended.ending === 'lost') return isUnheard || (!hasLeft && process.life.toMs < Infinity);
-      return (isUnheard || !hasLeft) && replacedAtMs(truth, process) < Infinity;
-    };
-    if (processes.some((process) => isMeant(ended, process) && isTrue(process))) continue;
+    if (processes.some((process) => isMeant(ended, process) && isTrueEnding(truth, process, ended.ending, asked)))
+      continue;
     throw new Violation('Ending', `${ended.instanceId} is listed as ${ended.ending}, which is not true`);
   }
+}
+
+function isTrueEnding(truth: Truth, process: Process, ending: string, asked: Interval): boolean {
+  const hasLeft = process.leavingAtMs < Infinity;
+  const lastRun = process.runs.at(-1);
+  if (ending === 'left') return hasLeft && !(process.hasGivenUp === true && lastRun?.crashedBy !== undefined);
+  // `corral run` reports itself as lost if its program is at fault when it ends.
+  const isAtFault =
+    process.hasGivenUp === true ||
+    lastRun?.crashedBy !== undefined ||
+    process.rejections.some(({ atMs }) => atMs + TRIAL_MS >= process.leavingAtMs) ||
+    process.illnesses.some(({ toMs }) => toMs >= process.leavingAtMs);
+  if (ending === 'lost' && isSupervised(process) && isAtFault) return true;
+  const isUnheard = !isCalm(truth, { fromMs: process.life.fromMs, toMs: asked.toMs }, process);
+  if (ending === 'lost') return isUnheard || (!hasLeft && process.life.toMs < Infinity);
+  return (isUnheard || !hasLeft) && replacedAtMs(truth, process) < Infinity;
 }
 
 /** A subscriber may also repeat the objection of another, or that of its predecessor. */
@@ -121,6 +116,12 @@ function checkAcknowledgement(truth: Truth, asked: Report, report: Acknowledgeme
   );
   const runningCount = new Set(running.map(({ name }) => name)).size;
   if (report.acknowledged > runningCount) throw violation(`${report.acknowledged} are counted, ${runningCount} run it`);
+  const hasEndedAbruptly = (process: Process): boolean =>
+    isTrueEnding(truth, process, 'lost', asked) || isTrueEnding(truth, process, 'replaced', asked);
+  const slandered = report.lost?.find(
+    (name) => !processes.some((each) => each.name === name && hasEndedAbruptly(each)),
+  );
+  if (slandered !== undefined) throw violation(`${slandered} is said to have ended abruptly`);
   if (!report.reached) return;
 
   const recent = { fromMs: asked.toMs - LATENCY_MS, toMs: asked.toMs };

@@ -3,7 +3,7 @@ import type { Interval } from '../../world/interval.js';
 import { describeProcess, isSupervised, type Process } from '../../world/process.js';
 import { type Content, describeRelease, holds } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
-import { circumstancesOf, Violation } from '../../world/violation.js';
+import { Violation } from '../../world/violation.js';
 import { isCalm, LATENCY_MS } from './presence.js';
 
 const SHARE = 0.95;
@@ -29,11 +29,8 @@ export function checkWait(truth: Truth, wait: Wait): void {
       (each.leavingAtMs === Infinity || each.hasGivenUp === true) &&
       isCalm(truth, wait, each),
   );
-  const hasSharedName = witnesses.some((one) =>
-    subscribers.some((other) => other !== one && other.name === one.name && other.replica !== one.replica),
-  );
   if (exitCode !== 0) {
-    const isPlain = content.flaw === undefined && witnesses.length === subscribers.length && !hasSharedName;
+    const isPlain = content.flaw === undefined && witnesses.length === subscribers.length;
     if (!isPlain || witnesses.length === 0) return;
     if (release === undefined) throw new Violation('WaitSucceeds', `the good ${content.id} was not published`);
     // `Completion` judges whether a good release may be withdrawn.
@@ -59,6 +56,5 @@ export function checkWait(truth: Truth, wait: Wait): void {
   throw new Violation(
     'WaitIsTrue',
     `the wait for ${describeRelease(release)} exited with 0, but ${failures.map(describeProcess).join(', ')} did not run it`,
-    circumstancesOf({ 'died during the wait': failures.every(hasApplied), 'shared name': hasSharedName }),
   );
 }

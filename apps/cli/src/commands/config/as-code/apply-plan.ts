@@ -1,8 +1,8 @@
 import { type ConfigApi, isProblem } from '@corral/api';
 import type { NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@corral/live-config';
-import { checkScope, describeScope, hasChanges, rolloutUnder } from '@corral/live-config/internal';
+import { checkScope, describeScope, hasChanges, isReached, rolloutUnder } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
-import { awaitRelease, isApplied, type Say, type Waiting } from '../await-release.js';
+import { awaitRelease, type Say, type Waiting } from '../await-release.js';
 import { skippedInWords } from '../document-options.js';
 import { isRejection } from '../with-store.js';
 import { type Release, releasesOf } from './checked-plan.js';
@@ -92,7 +92,11 @@ async function awaitUnchanged(store: ConfigApi, scopes: readonly string[], optio
   const failures: Applied[] = [];
   for (const scope of scopes) {
     const { release } = await store.status(checkScope(scope));
-    if (release === 0 || isApplied(await store.acknowledgement({ ...checkScope(scope), release }), options)) continue;
+    if (release === 0) continue;
+    const report = await store.acknowledgement({ ...checkScope(scope), release });
+    // The release may be months old, and a crash since then must not fail every run of a pipeline.
+    if (isReached({ ...report, lostCount: 0, reached: report.reached || report.lostCount !== undefined }, options))
+      continue;
     const { error } = await awaitRelease(store, scope, release, options);
     if (error !== undefined) failures.push({ scope, outcome: 'failed', release, error });
   }

@@ -46,10 +46,19 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
   ];
 }
 
-function groupLine({ application, canaries, profiles, stage, subscribers }: NonNullable<ScopePlan['groups']>[number]): string {
+function groupLine({
+  application,
+  canaries,
+  profiles,
+  stage,
+  subscribers,
+}: NonNullable<ScopePlan['groups']>[number]): string {
   const group = `${application}${profiles.length === 0 ? '' : ` with profile ${profiles.join()}`}`;
   const more = canaries.length > INSTANCES_MAX ? ' and others' : '';
-  const first = stage === undefined ? 'no canary' : `canary ${canaries.slice(0, INSTANCES_MAX).join(', ')}${more} in stage ${stage + 1}`;
+  const first =
+    stage === undefined
+      ? 'no canary'
+      : `canary ${canaries.slice(0, INSTANCES_MAX).join(', ')}${more} in stage ${stage + 1}`;
   return `group ${group} (${subscribers} running): ${first}`;
 }
 

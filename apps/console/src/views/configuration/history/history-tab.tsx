@@ -92,7 +92,7 @@ const noteOf = (release: number, current: number, next: number | undefined): str
   release === current ? 'current' : release === next ? 'rolling out' : undefined;
 
 function ReleaseLine({
-  release: { author, changes, comment, createdAtMs, release, withdrawn },
+  release: { author, changes, comment, createdAtMs, emergency, release, withdrawn },
   note,
   rejections,
 }: {
@@ -103,7 +103,13 @@ function ReleaseLine({
   return (
     <>
       <Text size="sm" component="span" display="block">
-        <b>{release}</b> {comment || changes.map((change) => `${change.kind} ${idOf(change)}`).join(', ')}
+        <b>{release}</b>{' '}
+        {emergency === true && (
+          <Badge component="span" size="sm" color="red" variant="light" tt="none" mr={4}>
+            emergency
+          </Badge>
+        )}
+        {comment || changes.map((change) => `${change.kind} ${idOf(change)}`).join(', ')}
       </Text>
       <Text size="xs" c="dimmed" component="span">
         {author}, <Ago atMs={createdAtMs} />

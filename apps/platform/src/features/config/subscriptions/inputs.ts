@@ -68,6 +68,14 @@ export class EffectiveQuery extends LongPollQuery {
     max: limits.hostLengthMax,
   })
   readonly host?: string;
+
+  @FromWord()
+  @FlagField({
+    description:
+      'true: the subscriber calls POST …/subscribers/{instance}/heartbeat every 5 s, and is lost without that',
+    optional: true,
+  })
+  readonly heartbeats?: boolean;
 }
 
 /** A subscriber that confirms soak times and answers preflights. */
@@ -89,17 +97,28 @@ export class SubscriptionQuery {
 
   @TextField({ description: 'Where the process runs', optional: true, min: 0, max: limits.hostLengthMax })
   readonly host?: string;
+
+  @FromWord()
+  @FlagField({
+    description:
+      'true: the subscriber calls POST …/subscribers/{instance}/heartbeat every 5 s, and is lost without that',
+    optional: true,
+  })
+  readonly heartbeats?: boolean;
 }
 
-/** Which subscriber leaves. */
-export class LeaveQuery {
+/** Which process of those with a name is meant. */
+export class SubscriberQuery {
   @FromCommas()
   @NamesField({ description: 'The profiles of the watch, in its order', optional: true, max: limits.profilesMax })
   readonly profiles?: string[];
 
   @NameField({ description: 'The incarnation of the watch, if it has one', optional: true, example: 'k3x9f2qa' })
   readonly incarnation?: string;
+}
 
+/** Which subscriber leaves. */
+export class LeaveQuery extends SubscriberQuery {
   @FromWord()
   @FlagField({ description: 'true: the process ends because it has failed, and is recorded as lost', optional: true })
   readonly failed?: boolean;

@@ -23,7 +23,14 @@ import {
 import { Serves } from '../../../transport/serves.decorator.js';
 import type { FeedTarget } from './config-feeds.js';
 import { checkSubscriber, resumeFrom } from './hosted-watch.js';
-import { AcknowledgementDto, EffectiveQuery, EffectiveReadQuery, LeaveQuery, SubscriptionQuery } from './inputs.js';
+import {
+  AcknowledgementDto,
+  EffectiveQuery,
+  EffectiveReadQuery,
+  LeaveQuery,
+  SubscriberQuery,
+  SubscriptionQuery,
+} from './inputs.js';
 import { type Subscribing, SubscriptionsService } from './subscriptions.service.js';
 
 const ScopeParam = createParamDecorator((_: unknown, context: ExecutionContext) => {
@@ -105,12 +112,12 @@ export class SubscriptionsController {
   subscribe(
     @ScopeParam() scope: Scope,
     @PathName('instance') instance: string,
-    @Query() { host, incarnation, ...query }: SubscriptionQuery,
+    @Query() { heartbeats, host, incarnation, ...query }: SubscriptionQuery,
     @Res() { call }: HttpReply,
   ): Promise<void> {
     call.checkRoom();
     const { lastSeen } = call;
-    const subscribing = { isResuming: lastSeen !== undefined, incarnation, host, confirms: true };
+    const subscribing = { isResuming: lastSeen !== undefined, incarnation, host, heartbeats, confirms: true };
     return this.config.watch(call, targetOf(scope, { ...query, instance }), subscribing, ({ feed, registration }) =>
       call.sendEvents(feed, resumeFrom(registration!, lastSeen), registration!.lost),
     );
@@ -133,6 +140,23 @@ export class SubscriptionsController {
     return this.config.acknowledge(call, applicationOf(scope), instance, input);
   }
 
+  @Post('subscribers/:instance/heartbeat')
+  @Serves(SubscriptionsService, 'heartbeat')
+  @ApiOperation({
+    operationId: 'sendSubscriberHeartbeat',
+    summary: 'Give a sign of life as a subscriber that watches with heartbeats; after 404, open the watch again',
+  })
+  @ApiParam({ name: 'instance', schema: { type: 'string' }, example: 'pricing-1' })
+  @RespondsWithNothing('The subscriber stays present')
+  heartbeat(
+    @ScopeParam() scope: Scope,
+    @PathName('instance') instance: string,
+    @Query() query: SubscriberQuery,
+    @Req() { call }: HttpRequest,
+  ): Promise<void> {
+    return this.config.heartbeat(call, applicationOf(scope), instance, query);
+  }
+
   @Delete('subscribers/:instance')
   @Serves(SubscriptionsService, 'leave')
   @ApiOperation({
@@ -152,10 +176,10 @@ export class SubscriptionsController {
 }
 
 function subscribingOf(
-  { acknowledge, host, incarnation }: EffectiveQuery,
+  { acknowledge, heartbeats, host, incarnation }: EffectiveQuery,
   lastSeen: string | undefined,
 ): Subscribing | undefined {
-  return acknowledge === true ? { isResuming: lastSeen !== undefined, incarnation, host } : undefined;
+  return acknowledge === true ? { isResuming: lastSeen !== undefined, incarnation, host, heartbeats } : undefined;
 }
 
 function targetOf(scope: Scope, { acknowledge, profiles, instance, labels, secrets }: EffectiveQuery): FeedTarget {

@@ -16,7 +16,7 @@ import { ConfigFeed, eventOf } from './config-feed.js';
 import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
 import { FallbackFeed } from './fallback-feed.js';
 import { instanceOf, numbersOf } from './hosted-watch.js';
-import { AcknowledgementDto, type LeaveQuery } from './inputs.js';
+import { AcknowledgementDto, type LeaveQuery, type SubscriberQuery } from './inputs.js';
 import { registerUnlessOutage } from './outage-registration.js';
 import { QuestionsFeed } from './questions-feed.js';
 
@@ -34,7 +34,7 @@ const itsNamespace = ({ namespace }: Scope): Subject => ({ kind: 'namespace', na
 const READER = { role: 'reader', on: itsNamespace } as const;
 
 /** How a reader that counts as a subscriber connects. */
-export interface Subscribing extends Pick<Arrival, 'confirms' | 'host' | 'incarnation'> {
+export interface Subscribing extends Pick<Arrival, 'confirms' | 'heartbeats' | 'host' | 'incarnation'> {
   /** Whether it already has a configuration. */
   readonly isResuming: boolean;
 }
@@ -136,6 +136,20 @@ export class SubscriptionsService {
     };
     if (!this.ensemble.isConnected) await this.ensemble.connected();
     return this.ensemble.within(this.hosted.acknowledge(scope, subscriber, said));
+  }
+
+  @Operation({ ...READER, rate: 'renewals' })
+  async heartbeat(
+    { caller }: Call,
+    scope: Scope,
+    instanceId: string,
+    { incarnation, profiles = [] }: SubscriberQuery,
+  ): Promise<void> {
+    authorizeReader(caller, itsNamespace(scope), 'send heartbeats');
+    if (!this.ensemble.isConnected) await this.ensemble.connected();
+    return this.ensemble.within(
+      this.hosted.heartbeat(scope, { instanceId, profiles, incarnation, owner: ownerOf(caller) }),
+    );
   }
 
   @Operation(READER)

@@ -1,0 +1,238 @@
+import type { AcknowledgementReport } from '@corral/live-config';
+import {
+  checkScope,
+  type Clock,
+  describeScope,
+  followRollout,
+  isReached,
+  lostInDoubt,
+  monotonicMs,
+  pause,
+  type RolloutProgress,
+  systemClock,
+  withLosses,
+} from '@corral/live-config/internal';
+import { isTransient } from '../problem.js';
+import type { ConfigOperations } from './config.js';
+import type { SubscriberList } from './responses.js';
+import type { ReleaseRef } from './scope.js';
+
+/**
+ * How long a wait lasts without progress. By default, a subscriber that died with its platform is listed for about 40 s, and a
+ * replica of `corral run` may take 96 s to drain, stop and start.
+ */
+const PATIENCE_MS = 180_000;
+/** Once the share is out of reach, further answers only complete the report. */
+const LAST_ANSWERS_MS = 5000;
+/** Even the shortest wait reads the state once. */
+const CALL_MS_MIN = 2000;
+const POLL_MS = 250;
+const RETRY_MS = 1000;
+
+type Reads = Pick<ConfigOperations, 'acknowledgement' | 'history' | 'status' | 'subscribers'>;
+
+export interface ReleaseWaitOptions {
+  /** Limits the whole wait. Without it, a rollout ends by its own timeouts, and the rest lasts while there is progress. */
+  readonly timeoutMs?: number | undefined;
+  /** Does not count subscribers to which the release is only delivered. */
+  readonly confirmed?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Gets a line about the progress, possibly the same again. `isNewStep` is true when the rollout has moved on. */
+  readonly onProgress?: ((line: string, isNewStep: boolean) => void) | undefined;
+  /** Gets a line while the servers cannot be read, and `undefined` when they can. */
+  readonly onOutage?: ((line: string | undefined) => void) | undefined;
+  /** For tests. */
+  readonly clock?: Clock | undefined;
+}
+
+export interface WaitOutcome {
+  /** Why the release is not in force, or not known to be. */
+  readonly error?: string | undefined;
+  /** The last report, if the wait got beyond the rollout. */
+  readonly acknowledgement?: AcknowledgementReport | undefined;
+}
+
+/**
+ * Follows the rollout of a release, if it has one, and then waits until 95 % of the subscribers have applied it. Those that ended
+ * abruptly after they had got it count against it. The wait outlasts outages. This is what `corral config set --wait` does.
+ *
+ * @example
+ * ```ts
+ * import { type Api, awaitRelease } from '@corral/api';
+ *
+ * declare const api: Api;
+ * const { error } = await awaitRelease(api.config, { namespace: 'shop', application: 'web', release: 7 });
+ * if (error !== undefined) throw new Error(error);
+ * ```
+ */
+export function awaitRelease(
+  config: Reads,
+  release: ReleaseRef,
+  options: ReleaseWaitOptions = {},
+): Promise<WaitOutcome> {
+  return new ReleaseWait(config, release, options).toEnd();
+}
+
+class WaitOverError extends Error {}
+
+class ReleaseWait {
+  readonly #store: Reads;
+  readonly #scope: string;
+  readonly #release: number;
+  readonly #options: ReleaseWaitOptions;
+  readonly #clock: Clock;
+  readonly #limitMs: number | undefined;
+  #endsAtMs: number;
+
+  constructor(store: Reads, { application, namespace, release }: ReleaseRef, options: ReleaseWaitOptions) {
+    this.#store = store;
+    this.#scope = describeScope({ namespace, application });
+    this.#release = release;
+    this.#options = options;
+    this.#clock = options.clock ?? systemClock;
+    this.#limitMs = options.timeoutMs;
+    this.#endsAtMs = monotonicMs(this.#clock) + (this.#limitMs ?? PATIENCE_MS);
+  }
+
+  async toEnd(): Promise<WaitOutcome> {
+    try {
+      const error = await this.#followRollout();
+      return error === undefined ? await this.#followSubscribers() : { error };
+    } catch (error) {
+      if (!(error instanceof WaitOverError)) throw error;
+      return { error: this.#named(error.message) };
+    }
+  }
+
+  /** Resolves with the reason if the release was withdrawn. */
+  async #followRollout(): Promise<string | undefined> {
+    const store = this.#store;
+    let step: string | undefined;
+    const source: Parameters<typeof followRollout>[0] = {
+      status: async (scope) => {
+        const status = await this.#call((signal) => store.status(checkScope(scope), { signal }));
+        const isRolling = status.rollout?.release === this.#release;
+        if (isRolling) this.#noteProgress();
+        if (this.#isOver() && (isRolling || status.lastRelease < this.#release)) {
+          throw new WaitOverError(`not finished after ${this.#limitMs ?? PATIENCE_MS} ms; the rollout continues`);
+        }
+        return status;
+      },
+      acknowledgement: () => this.#report(),
+      history: async (scope, { before, limit } = {}) => {
+        const request = { ...checkScope(scope), before, limit };
+        return [...(await this.#call((signal) => store.history(request, { signal }))).releases];
+      },
+    };
+    for await (const progress of followRollout(source, this.#scope, this.#release, {
+      clock: this.#clock,
+      signal: this.#options.signal,
+    })) {
+      const line = this.#named(progressInWords(this.#scope, progress));
+      if (progress.stages === 0) return progress.status === 'completed' ? undefined : line;
+      this.#options.onProgress?.(line, step !== `${progress.stage} ${progress.status}`);
+      step = `${progress.stage} ${progress.status}`;
+    }
+    return undefined;
+  }
+
+  async #followSubscribers(): Promise<WaitOutcome> {
+    // Only a new record is progress, so subscribers that come and go cannot prolong the wait for ever.
+    let [mostAnswers, fewestLagging] = [0, Infinity];
+    let hopelessAtMs: number | undefined;
+    const wait = { confirmed: this.#options.confirmed };
+    const seen = new Set((await this.#subscribers()).subscribers.map(({ incarnation }) => incarnation));
+    for (let listed = 0; ; await this.#pause(POLL_MS)) {
+      let report = await this.#report();
+      if (isReached(report, wait) && seen.size > 0)
+        report = withLosses(report, lostInDoubt(seen, (await this.#subscribers()).ended ?? []), wait);
+      const { failedCount, laggingCount, subscribers, summary } = report;
+      const failure = (error: string): WaitOutcome => ({ error, acknowledgement: { ...report, reached: false } });
+      // The release may be what has ended them.
+      if (subscribers === 0 && listed > 0 && report.reached) return failure(`${summary}; all ended during the wait`);
+      if (isReached(report, wait)) return { acknowledgement: { ...report, reached: true } };
+      listed = subscribers;
+      const answers = subscribers - laggingCount;
+      if (answers > mostAnswers || laggingCount < fewestLagging) this.#noteProgress();
+      [mostAnswers, fewestLagging] = [Math.max(mostAnswers, answers), Math.min(fewestLagging, laggingCount)];
+      const isPossible = isReached({ ...report, acknowledged: report.acknowledged + laggingCount }, {});
+      hopelessAtMs = isPossible ? undefined : (hopelessAtMs ?? monotonicMs(this.#clock));
+      const isHopeless = hopelessAtMs !== undefined && monotonicMs(this.#clock) - hopelessAtMs >= LAST_ANSWERS_MS;
+      if (laggingCount === 0 || isHopeless) return failure(summary);
+      if (this.#isOver()) {
+        return failure(this.#limitMs === undefined ? `${summary}; no progress for ${PATIENCE_MS / 1000} s` : summary);
+      }
+      const rejections = failedCount === 0 ? '' : `, rejected by ${failedCount}`;
+      this.#options.onProgress?.(
+        this.#named(
+          `${reachInWords(`${subscribers} subscribers`, report.acknowledged, report.delivered)}${rejections}`,
+        ),
+        false,
+      );
+    }
+  }
+
+  #report(): Promise<AcknowledgementReport> {
+    const request = { ...checkScope(this.#scope), release: this.#release };
+    return this.#call((signal) => this.#store.acknowledgement(request, { signal }));
+  }
+
+  #subscribers(): Promise<SubscriberList> {
+    return this.#call((signal) => this.#store.subscribers(checkScope(this.#scope), { signal }));
+  }
+
+  async #pause(ms: number): Promise<void> {
+    await pause(this.#clock, ms, this.#options.signal);
+    this.#options.signal?.throwIfAborted();
+  }
+
+  /** Repeats a read during an outage, which says nothing about the release. @throws WaitOverError */
+  async #call<T>(read: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    for (; ; await this.#pause(RETRY_MS)) {
+      const limit = new AbortController();
+      const leftMs = Math.min(PATIENCE_MS, this.#endsAtMs - monotonicMs(this.#clock));
+      const cancelTimer = this.#clock.after(Math.max(CALL_MS_MIN, leftMs), () => limit.abort());
+      const { signal } = this.#options;
+      try {
+        const result = await read(signal === undefined ? limit.signal : AbortSignal.any([limit.signal, signal]));
+        this.#options.onOutage?.(undefined);
+        return result;
+      } catch (error) {
+        if (!limit.signal.aborted && !isTransient(error)) throw error;
+        const cause = isTransient(error) ? error.message : 'the servers do not answer';
+        if (this.#isOver()) throw new WaitOverError(`the outcome is unknown: ${cause}`);
+        this.#options.onOutage?.(this.#named(`retrying: ${cause}`));
+      } finally {
+        cancelTimer();
+      }
+    }
+  }
+
+  #noteProgress(): void {
+    if (this.#limitMs === undefined) this.#endsAtMs = monotonicMs(this.#clock) + PATIENCE_MS;
+  }
+
+  #isOver(): boolean {
+    return monotonicMs(this.#clock) >= this.#endsAtMs;
+  }
+
+  #named(text: string): string {
+    return `${this.#scope} ${this.#release}: ${text}`;
+  }
+}
+
+const reachInWords = (all: string, acknowledged: number, delivered = 0): string =>
+  `applied by ${acknowledged - delivered} of ${all}${delivered === 0 ? '' : `, delivered to ${delivered}`}`;
+
+function progressInWords(
+  scope: string,
+  { applied, delivered, reason, selected, stage, stages, status }: RolloutProgress,
+): string {
+  if (stages === 0) return `${status.replace('-', ' ')}: ${reason}`;
+  const idle =
+    selected === 0
+      ? `the stage needs a subscriber that it selects; to give up: corral config abort ${scope} REASON`
+      : '';
+  const next = status === 'awaiting-promotion' ? `waiting for: corral config promote ${scope}` : reason || idle;
+  return `stage ${stage} of ${stages}, ${reachInWords(`${selected} selected`, applied, delivered)}${next && `; ${next}`}`;
+}
