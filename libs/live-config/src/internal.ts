@@ -74,3 +74,4 @@ export { isTree } from './values/tree.js';
 export { type Ack, cutError, decodeAck } from './layout/ack.js';
 export type { ProcessFinder, RegisteredProcess } from './rollout/groups.js';
 export { isReached, lostInDoubt, WAIT_SHARE, withLosses } from './store/subscribers/losses.js';
+export { restartReason } from './subscription/needs-restart.js';

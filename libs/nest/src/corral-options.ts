@@ -50,6 +50,11 @@ export interface ConfigOptions extends Omit<
   readonly localCopyAfterMs?: number;
   /** How long a start waits for a valid configuration before it fails. Default: 30 s. */
   readonly readyTimeoutMs?: number;
+  /**
+   * A release that changes a value which was read during the start waits for a restart. List the paths that nothing keeps, such as
+   * one that is only logged, or give `true` for all. A path includes those below it.
+   */
+  readonly ignoreStartReads?: boolean | readonly string[];
 }
 
 const TIMER_MS_MAX = 0x7fff_ffff;
@@ -81,6 +86,7 @@ const CONFIG_OPTIONS: OptionNames<ConfigOptions> = {
   application: true,
   localCopyAfterMs: true,
   readyTimeoutMs: true,
+  ignoreStartReads: true,
   ...SUBSCRIPTION,
 };
 

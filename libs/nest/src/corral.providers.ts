@@ -9,6 +9,7 @@ import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/cor
 import type { Server } from '@nestjs/microservices';
 import { declaredConfigs, declaredValues, liveValueValidators } from './config/config-explorer.js';
 import { LiveConfigService } from './config/live-config.service.js';
+import { StartReads } from './config/start-reads.js';
 import { subscribe } from './config/subscribe.js';
 import { TypedConfigs } from './config/typed-configs.js';
 import { checkDecorators } from './config/validate-typed.js';
@@ -85,10 +86,11 @@ export const providers: Provider[] = [
       const declared = declaredConfigs(discovery);
       for (const one of declared) checkDecorators(one, log);
       const typed = new TypedConfigs(declared, declaredValues(discovery));
-      const checks = { typed, validators: liveValueValidators(discovery) };
+      const startReads = new StartReads(config?.ignoreStartReads);
+      const checks = { typed, validators: [...liveValueValidators(discovery), startReads.validate] };
       const source = config && (await subscribe(client, config, health.identity, checks, guard.signal));
       if (source !== undefined) health.reportTo(source);
-      const service = new LiveConfigService(source, typed);
+      const service = new LiveConfigService(source, typed, startReads);
       guard.own({ close: () => service.close({ isFailure: true }) });
       return service;
     },

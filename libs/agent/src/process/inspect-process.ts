@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { liveProcesses } from './process-table.js';
 
@@ -8,14 +8,19 @@ export interface ProcessState {
   readonly isReceptive: boolean;
 }
 
-/** `undefined` if there is no such process, or the system does not list processes. */
-export function inspectProcess(pid: number, signal: NodeJS.Signals): ProcessState | undefined {
+/**
+ * `undefined` if there is no such process, or the system does not list processes. With `workerFile`, a child is left out if it is known
+ * to have no open file with that in its name, while another child has one.
+ */
+export function inspectProcess(pid: number, signal: NodeJS.Signals, workerFile?: string): ProcessState | undefined {
   // First, so that a receptive process has already started all the children of its last signal.
   const status = statusOf(pid);
   const table = liveProcesses();
   if (table?.some((entry) => entry.pid === pid) !== true) return undefined;
+  const children = table.flatMap((entry) => (entry.parent === pid ? entry.pid : []));
+  const workers = workerFile === undefined ? [] : children.filter((child) => mayHaveOpen(child, workerFile));
   return {
-    children: table.flatMap((entry) => (entry.parent === pid ? entry.pid : [])),
+    children: workers.length > 0 ? workers : children,
     isReceptive: status === undefined || isReceptive(status, constants.signals[signal]),
   };
 }
@@ -27,6 +32,14 @@ export function isReceptive(status: string, signalNumber: number): boolean {
     return hex === undefined ? undefined : ((BigInt(`0x${hex}`) >> BigInt(signalNumber - 1)) & 1n) === 1n;
   };
   return isIn('SigCgt') !== false && !['SigBlk', 'SigPnd', 'ShdPnd'].some(isIn);
+}
+
+function mayHaveOpen(pid: number, name: string): boolean {
+  try {
+    return readdirSync(`/proc/${pid}/fd`).some((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`).includes(name));
+  } catch {
+    return true;
+  }
 }
 
 function statusOf(pid: number): string | undefined {

@@ -14,7 +14,7 @@ export interface Processes {
   /** Runs a short command, and resolves with the end of its output. @throws an error with that, unless it exits with 0 */
   runToEnd(command: readonly string[], options: RunToEndOptions): Promise<string>;
   /** `undefined` if the process is not visible. */
-  inspect(pid: number, signal: NodeJS.Signals): ProcessState | undefined;
+  inspect(pid: number, signal: NodeJS.Signals, workerFile?: string): ProcessState | undefined;
   /** The connections that the started processes have accepted at these ports. Without it, or with `undefined`, drains wait a fixed time. */
   connections?(ports: readonly number[]): InstanceActivity | undefined;
   /** Handles signals to this process until the returned function is called. */

@@ -5,6 +5,7 @@ import type { Release, ReleaseTarget } from './release.js';
 import { messageOf } from './errors.js';
 import type { RunOptions } from './options.js';
 import type { Discovery, Subject } from './output/discovery.js';
+import { rehearseWrite } from './output/file-writing.js';
 import type { Output, Outputs } from './output/outputs.js';
 import { withoutSecrets } from './output/secrets.js';
 import type { ErrorSources, Program, Variables } from './program.js';
@@ -70,7 +71,10 @@ export class Delivery implements ReleaseTarget {
     const { outputs, rejectionRetry, stopping } = this.#parts;
     const subjects = new Set<Subject>();
     try {
-      this.#validated = { revision: release.revision, output: await outputs.prepare(release, stopping, subjects) };
+      const output = await outputs.prepare(release, stopping, subjects);
+      // A rejection here is tried again, and has not disturbed the program.
+      if (this.#current !== undefined && outputs.differ(output)) output.files.forEach(rehearseWrite);
+      this.#validated = { revision: release.revision, output };
     } catch (error) {
       rejectionRetry.rejected(release.revision, subjects);
       rethrow(error, release);

@@ -236,7 +236,8 @@ export class Run {
   }
 
   #onExit({ code, description, hasStarted }: ProcessExit): void {
-    if (this.#isStarted && !this.#program!.hasFinished && !this.#isInterrupted) {
+    // Blaming the release starts the program again on the one before, and a job may have had its effects already.
+    if (this.#isStarted && !this.#program!.hasFinished && this.#program!.canFallBack && !this.#isInterrupted) {
       void this.#blameCandidate(description).finally(() => {
         if (this.#program?.isRunning !== true) this.#stopping.abort();
       });

@@ -115,6 +115,10 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     return stable !== undefined && isNewerThan(stable);
   }
 
+  async stable(): Promise<ReleaseNumbers | undefined> {
+    return this.#reports === undefined ? this.wanted : this.#readStable();
+  }
+
   async open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot> {
     const { keys, scope } = this.#parts.settings;
     return (await import('./subscription-stored.js')).snapshotOf(state, scope, keys, origin);
@@ -200,6 +204,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     for await (const message of events) {
       if (message.event === 'config') this.#received(message.data as EffectiveState);
       if (message.event === 'soak') this.#reports?.followSoaks(message.data.soaks);
+      // A rollout that completes changes the soak times, and not the configuration.
+      if (message.event === 'soak') this.#subscriber.changed();
       if (message.event === 'preflight') void this.#preflight(message.data.id, message.data.config as EffectiveState);
     }
   }

@@ -1,4 +1,4 @@
-/** Finds secrets in a text that quotes them whole, in part, escaped or URL-encoded. */
+/** Finds secrets in a text that quotes them whole, in part, or in a form that a filter of a template gives them. */
 
 /** Masking a shorter value would garble the message, and reveal it by where it is masked. */
 const SECRET_LENGTH_MIN = 4;
@@ -10,6 +10,14 @@ const PASSWORD_LENGTH_MAX = 128;
 const URL_PASSWORD = /:\/\/[^/:\s]*:(\S+)@/g;
 const NAMED_PASSWORD = /(?:pass(?:word|wd)?|pwd|secret|token|key)"?\s*[=:]\s*["']?([^\s"';&]+)/gi;
 const JSON_ESCAPE = /\\(?:u[\da-fA-F]{4}|["'\\/bfnrt])/g;
+/** Properties, `.env` files and shells put a backslash before any punctuation. */
+const BACKSLASH_ESCAPE = /\\(?:u[\da-fA-F]{4}|[^\da-z]|[nrt])/gi;
+/** A single quote within single quotes, as a shell and as YAML write it. */
+const QUOTED_QUOTE = /'\\''|''/g;
+const XML_ESCAPE = /&(?:amp|apos|gt|lt|quot|#\d{1,5}|#x[\da-f]{1,4});/gi;
+const XML_ENTITIES: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', quot: '"' };
+/** A shorter piece of base64 could be any word. */
+const BASE64_LENGTH_MIN = 6;
 /** One character each. */
 const PERCENT_ESCAPE = /%[0-7][\da-f]|%[c-f][\da-f](?:%[89ab][\da-f]){1,3}/gi;
 
@@ -47,7 +55,29 @@ function partsOf(secret: string): string[] {
   );
   const decoded = passwords.map((password) => password.replace(PERCENT_ESCAPE, percentDecoded));
   const words = secret.length > PASSWORD_LENGTH_MAX ? [] : secret.split(DELIMITERS);
-  return [secret, secret.replaceAll(/\s+/g, ' ').trim(), ...passwords, ...decoded, ...words];
+  return [secret, secret.replaceAll(/\s+/g, ' ').trim(), ...passwords, ...decoded, ...words, ...filtered(secret)];
+}
+
+/** The forms that no decoding of the text can undo. */
+function filtered(secret: string): string[] {
+  if (secret.length < SECRET_LENGTH_MIN) return [];
+  const lower = secret.toLowerCase();
+  const slug = lower.replaceAll(/[^\p{L}\p{N}]+/gu, '-').replaceAll(/^-|-$/g, '');
+  const bytes = Buffer.from(secret);
+  // A secret may be encoded as a part of a longer text, such as `user:password`, where it can begin at any of three places in a group.
+  const encoded = [0, 1, 2].map((shift) => {
+    const text = Buffer.concat([Buffer.alloc(shift), bytes]).toString('base64');
+    return text.slice(Math.ceil((shift * 4) / 3), Math.floor(((shift + bytes.length) * 4) / 3));
+  });
+  return [
+    lower,
+    secret.toUpperCase(),
+    secret[0]!.toUpperCase() + lower.slice(1),
+    slug,
+    secret.replaceAll(/\r?\n/g, ''),
+    bytes.toString('base64'),
+    ...encoded.filter(({ length }) => length >= BASE64_LENGTH_MIN),
+  ];
 }
 
 /** Where the text has the secret, its beginning or its end. */
@@ -72,7 +102,13 @@ function* quotesOf(secret: string, text: string): Generator<readonly [start: num
 function viewsOf(text: string): Set<View> {
   const plain: View = { text, offsets: Array.from({ length: text.length + 1 }, (_, i) => i) };
   const unescaped = decode(plain, JSON_ESCAPE, jsonDecoded);
-  const views = [plain, unescaped, decode(unescaped, JSON_ESCAPE, jsonDecoded)];
+  const quoted = [plain, unescaped, decode(unescaped, JSON_ESCAPE, jsonDecoded)];
+  const views = [...new Set(quoted)].flatMap((view) => [
+    view,
+    decode(view, BACKSLASH_ESCAPE, (escaped) => (/^\\(?:[nrt]|u.{4})$/.test(escaped) ? jsonDecoded(escaped) : escaped.slice(1))),
+    decode(view, QUOTED_QUOTE, () => "'"),
+    decode(view, XML_ESCAPE, xmlDecoded),
+  ]);
   const spaced = views.map((view) => decode(view, /\+/g, () => ' '));
   return new Set([
     ...views,
@@ -100,3 +136,8 @@ function decode(view: View, escape: RegExp, decoded: (escaped: string) => string
 const jsonDecoded = (escaped: string): string => (escaped === "\\'" ? "'" : (JSON.parse(`"${escaped}"`) as string));
 
 const percentDecoded = (escaped: string): string => Buffer.from(escaped.replaceAll('%', ''), 'hex').toString('utf8');
+
+function xmlDecoded(escaped: string): string {
+  const name = escaped.slice(1, -1).toLowerCase();
+  return XML_ENTITIES[name] ?? String.fromCodePoint(Number(name.replace('#x', '0x').replace('#', '')));
+}

@@ -1,5 +1,6 @@
 import { releaseOf } from '../store/subscribers/acknowledgement.js';
 import type { ConfigStore } from '../store/config-store.js';
+import { needsRestart } from '../subscription/needs-restart.js';
 import { APPLIED, CONFIRMED } from './canaries.js';
 import type { Gate, GateQuestion } from './controller.js';
 import type { GateReading } from './gate-watch.js';
@@ -60,7 +61,7 @@ function subscribersGate({ store }: GateSources, acceptsDelivered: boolean): Gat
       laggingCount,
       subscribers,
     } = await store.acknowledgement(scope, state.release, { signal });
-    const [first] = scope.application === undefined && failed.length > 0 ? await rejectionsOfDefaults() : failed;
+    const [first] = scope.application === undefined && failed.length > 0 ? await rejectionsOfDefaults() : failed.filter(({ error }) => !needsRestart(error));
     if (first !== undefined) return { failure: `${first.instanceId} rejected it (${first.error})` };
     if (delivered > 0 && !acceptsDelivered)
       return { failure: `${delivered} of ${subscribers} subscribers gave no evidence of a reload` };

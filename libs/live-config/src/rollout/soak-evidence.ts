@@ -1,4 +1,5 @@
 import type { Ack } from '../layout/ack.js';
+import { needsRestart } from '../subscription/needs-restart.js';
 import { stageOf } from './state.js';
 import { releaseAt, soakKey, type Trial, trialKey } from './trials.js';
 
@@ -60,7 +61,7 @@ export function isRunning(trial: Trial, one: Ack): boolean {
 export function isRejecting({ level, state }: Trial, one: Ack): boolean {
   const { failed } = one;
   if (failed == null || releaseAt(level, failed) !== state.release || isRunning({ level, state }, one)) return false;
-  return !isEntangled({ level, state }, one);
+  return !isEntangled({ level, state }, one) && !needsRestart(failed.error);
 }
 
 /**

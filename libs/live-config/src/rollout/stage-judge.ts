@@ -2,6 +2,7 @@ import type { Ack } from '../layout/ack.js';
 import { type Ending, isAbrupt } from '../layout/ending.js';
 import { limits } from '../limits.js';
 import { deliveredInWords } from '../store/subscribers/acknowledgement.js';
+import { needsRestart } from '../subscription/needs-restart.js';
 import { APPLIED, CONFIRMED, groupsOnTrial, selectedOf, untracedOf, withCanaries, withStandIns } from './canaries.js';
 import { DutyRecord } from './duty-record.js';
 import { type GateAnswer, GateWatch, type Uptake } from './gate-watch.js';
@@ -145,7 +146,7 @@ export class StageJudge {
     const slowest = open.find((key) => proofs.get(key) === 'none');
     const named = selected.get(slowest ?? open[0] ?? '');
     return {
-      missing: named && `${named.instanceId} did not confirm that it runs the release`,
+      missing: named && `${named.instanceId} ${whyUnproven(named)}`,
       // One roll call for all: each makes the platforms write every selected record.
       needsRollCall: slowest === undefined && this.#evidence.needsRollCall(trial, open),
     };
@@ -167,6 +168,9 @@ const keyOf = ({ application }: Group, { incarnation, instanceId, profiles }: Ac
 
 const selectedByKey = (state: RolloutState, groups: readonly Group[]): Map<string, Ack> =>
   new Map(groups.flatMap((group) => selectedOf(state, group).map((one) => [keyOf(group, one), one] as const)));
+
+const whyUnproven = ({ failed }: Ack): string =>
+  failed != null && needsRestart(failed.error) ? failed.error : 'did not confirm that it runs the release';
 
 /** The outcome of a rollout says whose word it has taken without evidence. */
 function namingDelivered(step: RolloutStep, trial: Trial, fleet: Fleet): RolloutStep {

@@ -16,6 +16,7 @@ import { CatchUp } from './catch-up.js';
 import { secretsOf } from './conceal.js';
 import { DamageTracker } from './damage-tracker.js';
 import { errorText } from './listeners.js';
+import { needsRestart } from './needs-restart.js';
 import { OwnEnding } from './own-ending.js';
 import { Peers } from './peers.js';
 import { answerPreflights } from './preflight-answers.js';
@@ -150,6 +151,11 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   isCandidate({ defaultsRelease, release }: ReleaseNumbers): boolean {
     const { defaults, own } = this.#currentReleases;
     return own?.rollout?.state.release === release || defaults?.rollout?.state.release === defaultsRelease;
+  }
+
+  stable(): Promise<ReleaseNumbers> {
+    const { defaults, own } = this.#currentReleases;
+    return Promise.resolve(numbersOf({ defaults: defaults?.stable, own: own?.stable }));
   }
 
   open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot> {
@@ -291,7 +297,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       signal: this.#subscriber.closed,
       validate: (state) => this.#chooser.snapshot(state, { source: 'ensemble' }),
       answer: (id, error) => {
-        this.#preflight = { id, error: error && cutError(error) };
+        this.#preflight = { id, error: error === undefined || needsRestart(error) ? undefined : cutError(error) };
         // A first report would make an instance known that has not chosen its release yet.
         if (this.#subscriber.status.hasJudged) this.report();
       },

@@ -4,6 +4,7 @@ import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { readAcks } from '../ensemble/read-acks.js';
 import type { Ack } from '../layout/ack.js';
 import { ackName, partsOfAckName } from '../layout/paths.js';
+import { needsRestart } from './needs-restart.js';
 import { isSame, type ReleaseNumbers } from './types.js';
 
 /** Usually the first subscribers that are read run the release, so a start costs one small read however many there are. */
@@ -77,7 +78,7 @@ export class Peers {
       for (const ack of acks.values()) {
         if (!isServing(ack)) continue;
         if (isSame(ack, wanted)) return [];
-        if (ack.failed != null && isSame(ack.failed, wanted)) rejecting.push(ack);
+        if (ack.failed != null && isSame(ack.failed, wanted) && !needsRestart(ack.failed.error)) rejecting.push(ack);
       }
     }
     return rejecting;

@@ -51,6 +51,8 @@ export interface ReleaseSource<Releases> {
   choose(wanted: Releases, hasNothingToKeep: boolean): Promise<Choice<Releases>>;
   /** Whether one of these releases is still being rolled out. */
   isCandidate(numbers: ReleaseNumbers): boolean | Promise<boolean>;
+  /** What instances outside of a rollout run now; `undefined` if that cannot be read. It never rejects. */
+  stable(): Promise<ReleaseNumbers | undefined>;
   /** Decrypts and merges the documents of a local copy. @throws Error saying why that failed */
   open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot>;
   /** The text without the secrets of the snapshot: every viewer can read a rejection. A platform masks those of `running` itself. It never rejects. */
@@ -73,7 +75,7 @@ export interface Subscriber {
   readonly closed: AbortSignal;
   /** Aborts when there is a first configuration, or none is wanted any more. */
   readonly starting: AbortSignal;
-  /** `wanted` may have changed. */
+  /** `wanted` may have changed, or a rollout may have ended. */
   changed(): void;
   /** The source cannot tell what is wanted, for another reason than an outage. A cause is reported as a failure. */
   unreadable(cause?: unknown): void;

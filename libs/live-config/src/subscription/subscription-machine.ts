@@ -5,7 +5,7 @@ import { pause } from '../clock.js';
 import { Applier } from './applier.js';
 import { effectiveSnapshot } from './effective-snapshot.js';
 import { errorText, Listeners } from './listeners.js';
-import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy } from './local-copy.js';
+import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './local-copy.js';
 import { startRejected } from './not-ready.js';
 import type { Choice, ReleaseSource, Subscriber, SubscriberStatus } from './release-source.js';
 import { ReloadSchedule } from './reload-schedule.js';
@@ -69,6 +69,10 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #harmful: ReleaseNumbers | undefined;
   /** Only the last wait for new keys goes on. */
   #keyWaits = 0;
+  /** What the local copy is to hold once it is stable. A fallback is older than the stable release, which it has replaced. */
+  #unsaved: { readonly state: SavedState; readonly numbers: ReleaseNumbers; readonly isFallback: boolean } | undefined;
+  /** Whether the program has ever given evidence of running a release. */
+  #hasConfirmed = false;
   #isHealthy = true;
   #closing: Promise<void> | undefined;
 
@@ -206,6 +210,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   changed(): void {
     const { source } = this;
     const { wanted } = source;
+    if (this.#unsaved !== undefined) void this.#saveIfStable();
     if (wanted === undefined || source.isSame(this.#judged, wanted)) return;
     if (!source.isSame(this.#judging, wanted)) this.#applier?.supersede();
     this.#schedule.want();
@@ -272,12 +277,28 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       const isTaken = await this.#take(accepted.snapshot, rejected);
       if (this.#current === accepted.snapshot) this.#served = accepted.releases;
       if (!isTaken || this.#copy === undefined) return;
-      this.#copy.save(() => ({ state: accepted.state, savedAtMs: this.#settings.clock.nowMs() }));
-      await this.#copy.flush();
+      // A program may ignore a bad file at a reload, and fail on it at its next start. For one that never gives evidence, the
+      // release that was delivered last is the best that is known.
+      if (this.#isUnconfirmed && this.#hasConfirmed) return;
+      this.#unsaved = { state: accepted.state, numbers: accepted.snapshot, isFallback: rejected !== undefined };
+      await this.#saveIfStable();
     } else if (rejected !== undefined) {
       this.#fail(rejected, rejected.error);
       if (this.#current === undefined) void this.#endStart(rejections, releases);
     }
+  }
+
+  /** A staged release may yet be withdrawn, and a start during an outage would bring it back. */
+  async #saveIfStable(): Promise<void> {
+    const unsaved = this.#unsaved!;
+    const { isFallback, numbers, state } = unsaved;
+    const stable = await this.source.stable();
+    if (stable === undefined || this.#unsaved !== unsaved || this.#isRefused(numbers)) return;
+    const isEarlier = numbers.release <= stable.release && numbers.defaultsRelease <= stable.defaultsRelease;
+    if (!(isFallback ? isEarlier : isSame(numbers, stable))) return;
+    this.#unsaved = undefined;
+    this.#copy!.save(() => ({ state, savedAtMs: this.#settings.clock.nowMs() }));
+    await this.#copy!.flush();
   }
 
   #isRefused(numbers: ReleaseNumbers): boolean {
@@ -399,6 +420,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #show(snapshot: ConfigSnapshot, rejected: SubscriptionFailure | undefined): void {
     this.#applied = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease };
     this.#isUnconfirmed = this.#applier?.isUnconfirmed(snapshot) === true;
+    this.#hasConfirmed ||= !this.#isUnconfirmed;
     this.#failure = rejected;
     this.stream.push(snapshot);
   }

@@ -1,18 +1,19 @@
 import type { SnapshotValidator } from '@corral/live-config';
-import { Inject, Injectable, type OnModuleInit, Optional } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleInit, Optional } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { StartGuard } from '../lifecycle/start-guard.js';
 import { declaredValuesOf } from './config-value.decorator.js';
 import { asDeclared, typeFault } from './declared-type.js';
 import { LiveConfigService } from './live-config.service.js';
 import { LiveValues } from './live-values.js';
+import { Namespaces } from './namespaces.js';
 import { changeMethods } from './on-config-change.decorator.js';
-import { TypedConfig } from './typed-config.js';
+import { declarationOf, TypedConfig } from './typed-config.js';
 import type { DeclaredValue } from './typed-configs.js';
 
 /** Connects the methods with `@OnConfigChange` to the configuration, once all providers and controllers exist. */
 @Injectable()
-export class ConfigExplorer implements OnModuleInit {
+export class ConfigExplorer implements OnApplicationBootstrap, OnModuleInit {
   constructor(
     private readonly discovery: DiscoveryService,
     private readonly config: LiveConfigService,
@@ -28,9 +29,15 @@ export class ConfigExplorer implements OnModuleInit {
     }
   }
 
+  /** Background work begins from here on, and reads its values each time. */
+  onApplicationBootstrap(): void {
+    this.config.startReads.end();
+  }
+
   #connect(): void {
     for (const { name, mark, call } of changeMethods.in(this.discovery)) {
       const { what, type } = mark;
+      this.config.startReads.follow(typeof what === 'string' ? what : declarationOf(what).path);
       const read = (snapshot = this.config.snapshot): unknown =>
         typeof what === 'string' ? snapshot.get(what) : this.config.typed(what, snapshot);
       const typed = (value: unknown): unknown => (typeof what === 'string' ? asDeclared(value, type, what) : value);
@@ -63,7 +70,9 @@ export function declaredValues(discovery: DiscoveryService): DeclaredValue[] {
 
 /** What `withLiveValues` requires of a release. */
 export function liveValueValidators(discovery: DiscoveryService): SnapshotValidator[] {
-  return discovery
-    .getProviders()
-    .flatMap(({ instance }) => (instance instanceof LiveValues ? [instance.validate] : []));
+  const providers = discovery.getProviders();
+  const namespaces = new Namespaces(providers.map(({ metatype }): unknown => metatype));
+  return providers.flatMap(({ instance }): SnapshotValidator[] =>
+    instance instanceof LiveValues ? [(snapshot) => instance.validate(snapshot, namespaces)] : [],
+  );
 }

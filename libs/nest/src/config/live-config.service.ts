@@ -12,6 +12,7 @@ import { Subject } from 'rxjs';
 import { ChangeHandlers } from './change-handlers.js';
 import { ConfigUsageError, ConfigValueMissingError } from './config-errors.js';
 import { ConfigStream } from './config-stream.js';
+import { StartReads } from './start-reads.js';
 import type { TypedConfig } from './typed-config.js';
 import type { TypedConfigs } from './typed-configs.js';
 
@@ -51,13 +52,17 @@ export interface ConfigSource {
 export class LiveConfigService {
   /** The methods with `@OnConfigChange`; the module adds them at start. */
   readonly handlers = new ChangeHandlers();
+  /** @internal */
+  readonly startReads: StartReads;
   readonly #given: ConfigSource | undefined;
   readonly #typed: TypedConfigs;
   readonly #changes = new Subject<ConfigSnapshot>();
   readonly #forget: (() => void) | undefined;
 
   /** Without a source, every read throws a `ConfigUsageError`. */
-  constructor(source: ConfigSource | undefined, typed: TypedConfigs) {
+  constructor(source: ConfigSource | undefined, typed: TypedConfigs, startReads = new StartReads()) {
+    this.startReads = startReads;
+    if (source !== undefined) startReads.begin(() => source.current);
     this.#given = source;
     this.#typed = typed;
     this.#forget = source?.onChange(async (snapshot, previous) => {
@@ -72,12 +77,13 @@ export class LiveConfigService {
   get<T extends ConfigValue = ConfigValue>(path: string): T | undefined;
   get<T extends ConfigValue = ConfigValue>(path: string, fallback: T): T;
   get<T extends ConfigValue>(path: string, fallback?: T): T | undefined {
+    if (this.startReads.isStarting) this.startReads.note(path, (snapshot) => snapshot.get(path) ?? fallback);
     return this.#source.current.get<T>(path) ?? fallback;
   }
 
   /** The value at a dotted path. @throws ConfigValueMissingError */
   getOrThrow<T extends ConfigValue = ConfigValue>(path: string): T {
-    const value = this.#source.current.get<T>(path);
+    const value = this.get<T>(path);
     if (value === undefined) throw new ConfigValueMissingError(path, this.release);
     return value;
   }
@@ -87,6 +93,7 @@ export class LiveConfigService {
     path: string,
     { signal }: { readonly signal?: AbortSignal } = {},
   ): ConfigStream<T | undefined> {
+    this.startReads.follow(path);
     return new ConfigStream((subscriber) => {
       if (signal?.aborted) return subscriber.complete();
       let shown = this.#source.current.get<T>(path);

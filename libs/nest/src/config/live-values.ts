@@ -4,6 +4,7 @@ import { valueAt } from '@corral/live-config/internal';
 import type { ConfigIssue } from './config-errors.js';
 import { convert, typeFault, typeOfValue } from './declared-type.js';
 import type { LiveConfigService } from './live-config.service.js';
+import type { Namespaces } from './namespaces.js';
 
 /** The part of `ConfigService` through which all its reads go. Corral does not depend on @nestjs/config. */
 export interface Readable {
@@ -18,31 +19,42 @@ export class LiveValues {
   /** What `ConfigService` itself answered for each path that was read. The caller was written for that type. */
   readonly #reads = new Map<string, unknown>();
   readonly #validated = new WeakMap<ConfigTree, ConfigTree>();
+  /** What the factories of `registerAs` have made of each release. */
+  readonly #derived = new WeakMap<ConfigTree, ConfigTree>();
+  readonly #overlaid = new WeakSet<Readable>();
   #config: LiveConfigService | undefined;
 
   /** `validation` is the application's own. It converts the values of a release, or throws. */
   constructor(private readonly validation: ((values: ConfigTree) => Promise<ConfigTree>) | undefined) {}
 
   overlay(service: Readable, config: LiveConfigService): Readable {
+    if (this.#overlaid.has(service)) return service;
+    this.#overlaid.add(service);
     const get = service.get.bind(service);
     this.#config = config;
     service.get = (path, ...rest) => {
       const own = get(path, ...rest);
       if (typeof path !== 'string') return own;
       if (own !== undefined && this.#reads.size < READS_MAX) this.#reads.set(path, own);
-      return merged(this.#liveAt(config.snapshot, path), own);
+      if (config.startReads.isStarting) config.startReads.note(path, (snapshot) => this.#answer(snapshot, path, own));
+      return this.#answer(config.snapshot, path, own);
     };
     return service;
   }
 
   /** @throws what the application's validation throws */
-  readonly validate = async (snapshot: ConfigSnapshot): Promise<ConfigIssue[]> => {
+  async validate(snapshot: ConfigSnapshot, namespaces: Namespaces): Promise<ConfigIssue[]> {
     if (this.validation) this.#validated.set(snapshot.values, await this.validation(snapshot.values));
+    this.#derived.set(snapshot.values, await namespaces.derive(snapshot.values));
     const running = this.#config?.snapshot;
     return [...this.#reads].flatMap(([path, own]) =>
       typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
     );
-  };
+  }
+
+  #answer(snapshot: ConfigSnapshot, path: string, own: unknown): unknown {
+    return merged(this.#liveAt(snapshot, path), valueAt(this.#derived.get(snapshot.values), path) ?? own);
+  }
 
   #liveAt({ values }: ConfigSnapshot, path: string): unknown {
     return valueAt(this.#validated.get(values) ?? values, path);

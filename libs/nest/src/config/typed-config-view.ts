@@ -6,7 +6,7 @@ import type { Type } from '@nestjs/common';
  * With a proxy all fields change at once, so code between two awaits never sees a mix of releases. Methods run on the proxy, which has no
  * `#private` fields; getters run on the instance.
  */
-export function typedConfigView<T extends object>(type: Type<T>, present: () => T): T {
+export function typedConfigView<T extends object>(type: Type<T>, present: () => T, onRead?: (field: string) => void): T {
   const refuse = (_target: T, property: string | symbol): never => {
     throw new TypeError(
       `${type.name}.${String(property)} comes from the configuration: publish a release to change it`,
@@ -17,6 +17,7 @@ export function typedConfigView<T extends object>(type: Type<T>, present: () => 
       // Nest asks every provider for hooks, and a promise for `then`, possibly before there is a configuration.
       if (property === 'then' || property in Object.prototype) return Reflect.get(target, property);
       const instance = present();
+      if (typeof property === 'string' && Object.hasOwn(instance, property)) onRead?.(property);
       return Reflect.get(instance, property, instance);
     },
     has: (_target, property) => property in present(),

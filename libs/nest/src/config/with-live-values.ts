@@ -2,6 +2,7 @@ import type { DynamicModule, FactoryProvider, Provider } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { MODULE_OPTIONS_TOKEN } from '../corral-options.js';
 import { ConfigUsageError } from './config-errors.js';
+import { OVERLAY, type Overlay, overlayInHost } from './config-host.js';
 import { type ConfigModuleClass, environmentOf, type EnvValidationOptions, validatedValues } from './env-validation.js';
 import { LiveConfigService } from './live-config.service.js';
 import { LiveValues, type Readable } from './live-values.js';
@@ -20,8 +21,9 @@ import { LiveValues, type Readable } from './live-values.js';
  *   returns the converted values. `withLiveValues(ConfigModule.forRoot(options))` also works, but cannot see that validation.
  * - A live value is converted to the type of the value or default that it replaces. Once the application has read a path, a release that
  *   changes it to something inconvertible is rejected. `process.env` and objects injected by a `registerAs` key do not change.
- * - Providers that inject `ConfigService` wait for the first release. With `@nestjs/config` 4, those that get it through a bare `imports:
- *   [ConfigModule]` or `forFeature` do not wait: rely on `isGlobal` instead.
+ * - A factory of `registerAs` runs again with the variables that a release sets, such as `DATABASE_PORT`, in `process.env`. An error
+ *   rejects the release, and `get` returns what the factory has made of them.
+ * - Providers that inject `ConfigService` wait for the first release, however they have imported `ConfigModule`.
  * - `CorralModule.forRootAsync` therefore cannot inject `ConfigService`. Read `process.env` in its factory.
  *
  * @throws ConfigUsageError for another module
@@ -50,14 +52,22 @@ export async function withLiveValues(
     throw new ConfigUsageError('withLiveValues requires ConfigModule, or the result of ConfigModule.forRoot()');
   const live: FactoryProvider = {
     provide: original.provide,
-    inject: [LiveConfigService, ...(original.inject ?? [])],
-    useFactory: (config: LiveConfigService, ...rest: unknown[]) => {
-      if (!config.isUsed) throw new ConfigUsageError('withLiveValues requires the option config of CorralModule');
+    inject: [OVERLAY, ...(original.inject ?? [])],
+    useFactory: (overlay: Overlay, ...rest: unknown[]) => {
       const service = original.useFactory(...rest) as Readable | Promise<Readable>;
       // Not awaited without need: the original factory releases other consumers of the same instance.
-      return 'then' in service ? service.then((made) => values.overlay(made, config)) : values.overlay(service, config);
+      return 'then' in service ? service.then(overlay) : overlay(service);
     },
   };
+  const provider: FactoryProvider<Overlay> = {
+    provide: OVERLAY,
+    inject: [LiveConfigService],
+    useFactory: (config: LiveConfigService) => {
+      if (!config.isUsed) throw new ConfigUsageError('withLiveValues requires the option config of CorralModule');
+      return (service) => values.overlay(service, config);
+    },
+  };
+  overlayInHost(definition.module);
   const check: FactoryProvider = {
     provide: Symbol('corral:no-config-cycle'),
     inject: [ModulesContainer],
@@ -67,9 +77,12 @@ export async function withLiveValues(
   const validator = { provide: LiveValues, useValue: values };
   return {
     ...definition,
+    imports: [...(definition.imports ?? []), { module: LiveValuesModule, global: true, providers: [provider], exports: [OVERLAY] }],
     providers: [...providers.map((each) => (each === original ? live : each)), check, validator],
   };
 }
+
+class LiveValuesModule {}
 
 function isConfigService(provider: Provider): provider is FactoryProvider {
   return (

@@ -13,6 +13,7 @@ import {
   rolloutOf,
 } from './document-options.js';
 import { readText } from './read-text.js';
+import { isSectionOf, springSections } from './spring-sections.js';
 import { documentIfAny, warnIfSimilar, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
@@ -38,18 +39,29 @@ export function definePublish(parent: Command): void {
         );
       }
       const key = keyOf(name, profile);
+      let isSplit = false;
       const result = await withWritableStore(options, scope, async (store) => {
-        await warnIfSimilar(store, await store.status(checkScope(scope)));
+        const status = await store.status(checkScope(scope));
+        await warnIfSimilar(store, status);
         if (given === undefined && format === 'text') checkIsText(file, await documentIfAny(store, scope, key));
+        const sections = (format === 'yaml' ? springSections(content, file, key) : undefined) ?? [{ ...key, content }];
+        isSplit = sections.length > 1;
+        const written = new Set(sections.map(documentId));
+        const stored = status.release === 0 ? [] : (await store.documents(checkScope(scope))).documents;
+        const outdated = stored.filter((each) => isSectionOf(key, each) && !written.has(documentId(each)));
         return store.publish({
           ...checkScope(scope),
-          changes: [{ ...key, format, content }],
+          changes: [
+            ...sections.map((section) => ({ ...section, format })),
+            ...outdated.map((each) => ({ name: each.name, profile: each.profile, delete: true })),
+          ],
           comment,
           emergency: options.emergency,
           ...rolloutOf(options),
         });
       });
-      warnOfDoubts(format, content, file);
+      // The sections have been rewritten to what Spring reads in them.
+      if (!isSplit) warnOfDoubts(format, content, file);
       await printRelease(options, scope, result);
     });
 }

@@ -14,20 +14,23 @@ import { type Step, yamlEdits } from './yaml-edits.js';
 
 export type SettableFormat = Exclude<DocumentFormat, 'text'>;
 
+/** What a value that looks like a number is meant to be. */
+export type NumberType = 'number' | 'string';
+
 const EDIT = 'use "corral config edit"';
 
 /**
  * `server.port` with the value 8080; a value that is not JSON is text. Several edits may be plausible, so each is parsed, and the first
- * that changes exactly this value is taken. @throws RangeError if there is none
+ * that changes exactly this value is taken. `type` decides what a number becomes. @throws RangeError if there is none
  */
-export function setValue(content: string, name: string, given: string, format: SettableFormat = 'yaml'): string {
+export function setValue(content: string, name: string, given: string, format: SettableFormat = 'yaml', type?: NumberType): string {
   const before = parseContent(format, content, 'the document');
   if (!isBranch(before) || Array.isArray(before)) throw new RangeError('the document is no map of names and values');
   const steps = stepsOf(name, before);
   const old = valueAt(before, name);
   if (isBranch(old) && Object.keys(old).length > 0)
     throw new RangeError(`${name} has several values; name one of them, or edit the document`);
-  const json = jsonOf(given, format, typeof old === 'string' && isEncrypted(old));
+  const json = jsonOf(given, format, typeof old === 'string' && isEncrypted(old), type);
   const value = (parseContent('json', `[${json}]`, name) as readonly ConfigValue[])[0]!;
   const expected = leavesWith(before, steps, value);
   const edits =
@@ -50,21 +53,24 @@ function stepsOf(name: string, document: ConfigValue): Step[] {
   return steps;
 }
 
+export const isNumeral = (text: string): boolean => /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?$/iu.test(text.trim());
+
 /** Whether it is a number that a program would get in another spelling, such as the version 1.10 or the commit 12e3. */
 export const isRespelled = (given: string): boolean =>
-  /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?$/iu.test(given.trim()) &&
+  isNumeral(given) &&
   /\.\d*0$|e|^-0$/iu.test(given.trim()) &&
   String(Number(given)) !== given.trim();
 
 /** The value as JSON. Properties and secrets are always strings. */
-function jsonOf(given: string, format: SettableFormat, isSecret: boolean): string {
+function jsonOf(given: string, format: SettableFormat, isSecret: boolean, type: NumberType | undefined): string {
   let parsed: unknown = given;
   try {
     parsed = JSON.parse(given);
   } catch {
     // It is a string.
   }
-  if (typeof parsed !== 'string' && !isRespelled(given) && format !== 'properties' && !isSecret) return given.trim();
+  const isText = typeof parsed === 'string' || (typeof parsed === 'number' && (type ?? (isRespelled(given) && 'string')) === 'string');
+  if (!isText && format !== 'properties' && !isSecret) return given.trim();
   const text = typeof parsed === 'string' ? parsed : given;
   const needsMark = isSecret && !text.startsWith(ENCRYPT_MARK) && !isEncrypted(text);
   return JSON.stringify(needsMark ? ENCRYPT_MARK + text : text);

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import { checkScope } from '@corral/live-config/internal';
+import { checkScope, parseContent, valueAt } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import {
@@ -11,13 +11,15 @@ import {
   releasing,
   rolloutOf,
 } from './document-options.js';
+import { numberTypeOf } from './number-type.js';
 import { warnIfOverridden } from './overridden-values.js';
-import { isRespelled, type SettableFormat, setValue } from './set-value.js';
+import { isRespelled, type NumberType, type SettableFormat, setValue } from './set-value.js';
 import { editableDocument, warnIfSimilar, withWritableStore } from './with-store.js';
 
 const DESCRIPTION = `Set values in a document and publish it. Other values and comments are kept. A
-value is parsed as JSON if possible, and is otherwise a string, as is a number that
-would lose its spelling, such as 1.10. A value that is encrypted stays encrypted.`;
+value is parsed as JSON if possible, and is otherwise a string. A number gets the
+type that the schema or the replaced value has. Without either, one that would lose its
+spelling, such as 1.10, is a string. A value that is encrypted stays encrypted.`;
 
 export function defineSet(parent: Command): void {
   releasing(ofScope(parent, 'set', 'set values in a document'))
@@ -42,8 +44,14 @@ export function defineSet(parent: Command): void {
             `${name} is a document of format ${format}; run: corral config edit ${scope} ${name}`,
           );
         }
-        for (const one of values.filter(({ value }) => format !== 'properties' && isRespelled(value))) {
-          console.error(`corral: ${one.name} is set to a string; write a number without trailing zeros or an exponent`);
+        const before = parseContent(format, content, 'the document');
+        let edited = content;
+        for (const one of values) {
+          const place = { scope: checkScope(scope), key, own: valueAt(before, one.name) };
+          const type = format === 'properties' ? 'string' : await numberTypeOf(store, place, one);
+          if (type === undefined && isRespelled(one.value))
+            console.error(`corral: ${one.name} is set to a string; write a number without trailing zeros or an exponent`);
+          edited = withValue(edited, one, format, type);
         }
         if (status.release > 0)
           await warnIfOverridden(
@@ -52,9 +60,7 @@ export function defineSet(parent: Command): void {
             key,
             values.map((one) => one.name),
           );
-        const changes = [
-          { ...key, format, content: values.reduce((text, one) => withValue(text, one, format), content) },
-        ];
+        const changes = [{ ...key, format, content: edited }];
         return store.publish({
           ...checkScope(scope),
           changes,
@@ -79,9 +85,9 @@ function assignments(text: string, before: readonly Assignment[] = []): readonly
   return [...before, { name, value }];
 }
 
-function withValue(content: string, { name, value }: Assignment, format: SettableFormat): string {
+function withValue(content: string, { name, value }: Assignment, format: SettableFormat, type: NumberType | undefined): string {
   try {
-    return setValue(content, name, value, format);
+    return setValue(content, name, value, format, type);
   } catch (error) {
     if (error instanceof RangeError) throw new CommandFailedError(error.message, { cause: error });
     throw error;

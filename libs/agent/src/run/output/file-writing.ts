@@ -5,6 +5,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  existsSync,
   fchmodSync,
   fchownSync,
   fstatSync,
@@ -12,11 +13,13 @@ import {
   ftruncateSync,
   mkdirSync,
   openSync,
+  realpathSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { messageOf } from '../errors.js';
 import type { FileOwner } from '../options.js';
 
 const NEW_FILE_MODE = 0o600;
@@ -102,3 +105,14 @@ export function succeeds(run: () => unknown, codes: readonly string[]): boolean 
 }
 
 export const hasCode = (error: unknown, codes: readonly string[]): boolean => codes.includes(errorCodeOf(error) ?? '');
+
+/** Finds out whether the file can be written now, and leaves it as it is. @throws the error that a write would meet, such as a full disk */
+export function rehearseWrite(file: FileContent): void {
+  const path = existsSync(file.path) ? realpathSync(file.path) : file.path;
+  try {
+    rmSync(stage(file, dirname(path), { isDurable: false }).path);
+  } catch (cause) {
+    if (hasCode(cause, UNWRITABLE) && mayOverwrite(path)) return;
+    throw new Error(`cannot write ${file.path}: ${messageOf(cause)}`, { cause });
+  }
+}

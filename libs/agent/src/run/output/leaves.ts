@@ -19,7 +19,7 @@ export function* leavesOf(value: ConfigValue, path: Leaf['path'] = []): Generato
 
 /** As Spring names it: `servers[0].port`. */
 export const propertyName = (path: Leaf['path']): string =>
-  path.reduce<string>((name, key) => {
+  path.reduce<string>((name, key, index) => {
     if (typeof key === 'number') return `${name}[${key}]`;
-    return name === '' || key.startsWith('[') ? name + key : `${name}.${key}`;
+    return index === 0 || key.startsWith('[') ? name + key : `${name}.${key}`;
   }, '');

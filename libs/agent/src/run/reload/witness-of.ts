@@ -32,9 +32,11 @@ export function witnessOf(confirm: Confirm, host: RunHost, ownPid: () => number 
     case 'haproxy':
     case 'nginx': {
       const { kind, pidFile } = confirm;
+      // Each worker of gunicorn has a heartbeat file. Other children of the master, such as helpers, outlive a reload.
+      const workerFile = kind === 'gunicorn' ? '/wgunicorn-' : undefined;
       const inspect = (): ProcessState => {
         const pid = pidFile === undefined ? ownPid() : Number.parseInt(readFileSync(pidFile, 'utf8'), 10);
-        const state = pid === undefined ? undefined : host.processes.inspect(pid, RELOAD_SIGNALS[kind]);
+        const state = pid === undefined ? undefined : host.processes.inspect(pid, RELOAD_SIGNALS[kind], workerFile);
         if (state === undefined) throw new Error(`the process of ${pidFile ?? kind} is not visible`);
         return state;
       };

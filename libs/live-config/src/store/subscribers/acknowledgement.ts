@@ -1,5 +1,6 @@
 import { isKeyMissingText } from '../../encryption/key-missing.js';
 import { describeScope, type Scope } from '../../names.js';
+import { needsRestart } from '../../subscription/needs-restart.js';
 import type { Withdrawals } from '../reading/withdrawals.js';
 import type { AcknowledgementReport, SubscriberInfo } from '../types.js';
 
@@ -62,7 +63,9 @@ export function reportOf(
   if (delivered.length > 0) parts.push(deliveredInWords(delivered));
   if (superseded > 0) parts.push(`${superseded} run a later release`);
   if (lagging.length > 0) parts.push(`no answer from ${listed(lagging)}`);
-  if (failed.length > 0) {
+  if (failed.length > 0 && failed.every(({ error }) => needsRestart(error))) {
+    parts.push(listed(failed.map(({ instanceId, error }) => `${instanceId} ${error}`)));
+  } else if (failed.length > 0) {
     parts.push(`rejected by ${listed(failed.map(({ instanceId, error }) => `${instanceId} (${error})`))}`);
     const remedy = failed.every(({ error }) => isKeyMissingText(error))
       ? 'give them the key'

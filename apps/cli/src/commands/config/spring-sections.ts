@@ -1,0 +1,50 @@
+/** A Spring `application.yml` has sections, divided by `---`, and each may be for some profiles only. Each becomes a document. */
+import type { DocumentKey } from '@corral/live-config';
+import { NAME_PATTERN } from '@corral/live-config/internal';
+import { basename } from 'node:path';
+import { CommandFailedError } from '../../command.js';
+import { mergedValues } from '../../config-import/effective-values.js';
+import { type SpringDocument, springDocuments } from '../../config-import/spring-documents.js';
+
+const SPRING_FILE = /^(?:application|bootstrap)\b/u;
+const IMPORT = 'corral config import spring takes such files';
+
+export interface Section extends DocumentKey {
+  readonly content: string;
+}
+
+/** Whether the document has come from a section of the file that is published under this key. */
+export const isSectionOf = ({ name, profile }: DocumentKey, document: DocumentKey): boolean =>
+  document.name.startsWith(`${name}.section-`) && (profile === undefined ? !document.name.includes('-of-') : document.name.endsWith(`-of-${profile}`));
+
+/** Returns nothing for YAML that is no Spring file with sections. @throws CommandFailedError if Corral would merge them differently */
+export function springSections(content: string, file: string, key: DocumentKey): Section[] | undefined {
+  if (!/\S[^]*^---/mu.test(content)) return undefined;
+  const documents = springDocuments('yaml', content, file);
+  const hasProfiles = documents.some(({ activation }) => activation !== undefined);
+  if (documents.length < 2 || !(hasProfiles || SPRING_FILE.test(basename(file)))) return undefined;
+  if (hasProfiles && key.profile !== undefined)
+    throw new CommandFailedError(`${file} names its own profiles; publish it without --profile`);
+  checkMergesAlike(documents, file);
+  const sections = documents.flatMap(({ activation = [key.profile], content: text }, index) => {
+    // Documents are merged in the order of their names.
+    const section = `${key.name}.section-${String(index + 1).padStart(3, '0')}${key.profile === undefined ? '' : `-of-${key.profile}`}`;
+    return activation.map((profile) => ({ name: index === 0 && profile === key.profile ? key.name : section, profile, content: text }));
+  });
+  return documents[0]!.activation === undefined ? sections : [{ ...key, content: '{}\n' }, ...sections];
+}
+
+/** In Corral, a profile's value always wins over a general one. In Spring, the later section does. */
+function checkMergesAlike(documents: readonly SpringDocument[], file: string): void {
+  const ofProfiles = new Set<string>();
+  for (const document of documents) {
+    const expression = document.activation?.find((each) => each === 'default' || !NAME_PATTERN.test(each));
+    if (expression !== undefined)
+      throw new CommandFailedError(`${file} has a section for "${expression}", which is no plain profile; ${IMPORT}`);
+    for (const name of mergedValues([document]).keys()) {
+      if (document.activation !== undefined) ofProfiles.add(name);
+      else if (ofProfiles.has(name))
+        throw new CommandFailedError(`${file} sets ${name} for all profiles after it has set it for one; ${IMPORT}`);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import type { ConfigSnapshot } from '@corral/live-config';
+import { restartReason } from '@corral/live-config/internal';
+import { isDeepStrictEqual } from 'node:util';
+import type { ConfigIssue } from './config-errors.js';
+
+/** Paths may be built in a loop, so there is a limit to how many are remembered. */
+const READS_MAX = 10_000;
+
+type Read = (snapshot: ConfigSnapshot) => unknown;
+
+const covers = (outer: string, path: string): boolean => outer === '' || `${path}.`.startsWith(`${outer}.`);
+
+/**
+ * Knows which values the application has read while it was being created. Whoever read one has probably kept it, so a release that
+ * changes it would reach only the other readers, and the two parts of the program would disagree.
+ */
+export class StartReads {
+  readonly #reads = new Map<string, Read>();
+  /** The paths whose changes the application handles, with all that is below them. */
+  readonly #followed: Set<string>;
+  #running: (() => ConfigSnapshot) | undefined;
+  #isOver = false;
+
+  constructor(ignored: boolean | readonly string[] = false) {
+    this.#followed = new Set(ignored === true ? [''] : ignored || []);
+  }
+
+  get isStarting(): boolean {
+    return !this.#isOver;
+  }
+
+  /** `running` returns the snapshot that is in force. */
+  begin(running: () => ConfigSnapshot): void {
+    this.#running = running;
+  }
+
+  /** `read` returns what the reader of the path would have got from a snapshot. */
+  note(path: string, read: Read): void {
+    if (!this.#isOver && this.#reads.size < READS_MAX) this.#reads.set(path, read);
+  }
+
+  follow(path: string): void {
+    if (!this.#isOver) this.#followed.add(path);
+  }
+
+  end(): void {
+    this.#isOver = true;
+  }
+
+  /** It must be the last validator, because a restart does not help against the objections of the others. */
+  readonly validate = (snapshot: ConfigSnapshot): ConfigIssue[] => {
+    const running = this.#running?.();
+    const changed = [...this.#reads]
+      .filter(([path]) => ![...this.#followed].some((outer) => covers(outer, path)))
+      .filter(([, read]) => running !== undefined && !isDeepStrictEqual(read(snapshot), read(running)))
+      .map(([path]) => path);
+    return changed.length === 0 ? [] : [{ path: '', message: restartReason(changed.sort()) }];
+  };
+}
