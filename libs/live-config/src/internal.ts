@@ -75,3 +75,6 @@ export { type Ack, cutError, decodeAck } from './layout/ack.js';
 export type { ProcessFinder, RegisteredProcess } from './rollout/groups.js';
 export { isReached, lostInDoubt, WAIT_SHARE, withLosses } from './store/subscribers/losses.js';
 export { restartReason } from './subscription/needs-restart.js';
+export type { CountQuestion } from './rollout/requests/request-counter.js';
+export { comparisonInWords } from './rollout/requests/requests-gate.js';
+export { surveyOf } from './rollout/requests/survey.js';

@@ -50,6 +50,8 @@ export interface ConfigOptions extends Omit<
   readonly localCopyAfterMs?: number;
   /** How long a start waits for a valid configuration before it fails. Default: 30 s. */
   readonly readyTimeoutMs?: number;
+  /** Which HTTP statuses the gate `requests` counts as failures. Default: 500 and above. */
+  readonly isFailedStatus?: (status: number) => boolean;
   /**
    * A release that changes a value which was read during the start waits for a restart. List the paths that nothing keeps, such as
    * one that is only logged, or give `true` for all. A path includes those below it.
@@ -86,6 +88,7 @@ const CONFIG_OPTIONS: OptionNames<ConfigOptions> = {
   application: true,
   localCopyAfterMs: true,
   readyTimeoutMs: true,
+  isFailedStatus: true,
   ignoreStartReads: true,
   ...SUBSCRIPTION,
 };

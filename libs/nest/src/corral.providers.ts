@@ -89,7 +89,7 @@ export const providers: Provider[] = [
       const startReads = new StartReads(config?.ignoreStartReads);
       const checks = { typed, validators: [...liveValueValidators(discovery), startReads.validate] };
       const source = config && (await subscribe(client, config, health.identity, checks, guard.signal));
-      if (source !== undefined) health.reportTo(source);
+      if (source !== undefined) health.reportTo(source, config?.isFailedStatus);
       const service = new LiveConfigService(source, typed, startReads);
       guard.own({ close: () => service.close({ isFailure: true }) });
       return service;

@@ -325,6 +325,14 @@ export interface components {
     };
     readonly PromoteDto: { readonly release?: number; readonly stage?: number };
     readonly AbortDto: { readonly reason: string };
+    readonly RequestCountsDto: { readonly total: number; readonly failed: number };
+    readonly CountAnswerDto: {
+      readonly total: number;
+      readonly failed: number;
+      readonly key: string;
+      readonly round: number;
+      readonly before?: components['schemas']['RequestCountsDto'];
+    };
     readonly PreflightAnswerDto: { readonly id: string; readonly error?: string };
     readonly AcknowledgementDto: {
       readonly revision: string;
@@ -335,6 +343,7 @@ export interface components {
       readonly harmful?: boolean;
       readonly unconfirmed?: boolean;
       readonly soaked?: readonly string[];
+      readonly counts?: readonly components['schemas']['CountAnswerDto'][];
       readonly preflight?: components['schemas']['PreflightAnswerDto'];
     };
     readonly SpringImportDto: {
@@ -1226,6 +1235,16 @@ export interface components {
       readonly canaries?: readonly string[];
       readonly untraced?: readonly string[];
       readonly rollCall?: number;
+      readonly requests?: {
+        readonly stage: number;
+        readonly groups: readonly {
+          readonly group: string;
+          readonly canaries: { readonly total: number; readonly failed: number };
+          readonly others: { readonly total: number; readonly failed: number };
+          readonly before?: { readonly total: number; readonly failed: number };
+          readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
+        }[];
+      };
       readonly stageStartedAtMs: number;
       readonly startedAtMs: number;
     };
@@ -1527,6 +1546,7 @@ export interface components {
         readonly release: number;
         readonly soakMs: number;
       }[];
+      readonly counts?: readonly { readonly key: string; readonly round: number }[];
     };
     readonly PreflightQuestion: {
       readonly id: string;

@@ -151,9 +151,12 @@ export class SubscriptionReports {
         incarnation,
         unconfirmed: isUnconfirmed || undefined,
         soaked: this.#timers.soaked,
+        counts: this.#subscriber.requests.answers,
         preflight: this.#preflight,
       });
     } catch (error) {
+      // A platform of release 263d0b71 takes no counts, and must still learn what the process runs.
+      if (isProblem(remoteProblem(error), 'invalid-input')) this.#subscriber.requests.ask([]);
       if (!rejectsIncarnation(remoteProblem(error))) throw error;
       // What runs is said first, because saying that clears a rejection.
       for (const part of [accepted, rejection]) if (part !== undefined) await this.#post(part);

@@ -204,6 +204,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     for await (const message of events) {
       if (message.event === 'config') this.#received(message.data as EffectiveState);
       if (message.event === 'soak') this.#reports?.followSoaks(message.data.soaks);
+      if (message.event === 'soak' && this.#subscriber.requests.ask(message.data.counts ?? [])) this.report();
       // A rollout that completes changes the soak times, and not the configuration.
       if (message.event === 'soak') this.#subscriber.changed();
       if (message.event === 'preflight') void this.#preflight(message.data.id, message.data.config as EffectiveState);

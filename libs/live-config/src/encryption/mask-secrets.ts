@@ -105,7 +105,9 @@ function viewsOf(text: string): Set<View> {
   const quoted = [plain, unescaped, decode(unescaped, JSON_ESCAPE, jsonDecoded)];
   const views = [...new Set(quoted)].flatMap((view) => [
     view,
-    decode(view, BACKSLASH_ESCAPE, (escaped) => (/^\\(?:[nrt]|u.{4})$/.test(escaped) ? jsonDecoded(escaped) : escaped.slice(1))),
+    decode(view, BACKSLASH_ESCAPE, (escaped) =>
+      /^\\(?:[nrt]|u.{4})$/.test(escaped) ? jsonDecoded(escaped) : escaped.slice(1),
+    ),
     decode(view, QUOTED_QUOTE, () => "'"),
     decode(view, XML_ESCAPE, xmlDecoded),
   ]);

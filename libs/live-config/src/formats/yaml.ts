@@ -57,7 +57,11 @@ export function readYaml(given: string, document: string): YamlDocument {
   for (const { errors } of all) if (errors[0] !== undefined) fail(errors[0].pos[0], errors[0].message);
   // A separator at the beginning or the end makes a document without content.
   const [parsed = all[0]!, other] = all.filter((each) => !isEmpty(each));
-  if (other !== undefined) fail(other.range[0], 'another document begins here; publish each by itself, or a Spring file with corral config publish or corral config import spring');
+  if (other !== undefined)
+    fail(
+      other.range[0],
+      'another document begins here; publish each by itself, or a Spring file with corral config publish or corral config import spring',
+    );
   checkKeys(parsed, fail);
   endLastBlock(parsed, text);
   return parsed;

@@ -1,4 +1,5 @@
 import { limits } from '../limits.js';
+import type { CountAnswer } from '../rollout/requests/request-counter.js';
 import type { SubscriberInfo } from '../store/types.js';
 import { partsOfAckName } from './paths.js';
 
@@ -15,6 +16,8 @@ export interface AckDetails {
   readonly isHarmed?: boolean | undefined;
   /** The stages, as `soakKey` names them, whose soak time it has survived on their release. */
   readonly soaked?: readonly string[] | undefined;
+  /** Its answers to the gate `requests`. */
+  readonly counts?: readonly CountAnswer[] | undefined;
   /** ACLs prevent it from recording its ending. */
   readonly isUntraced?: boolean | undefined;
   /** Its answer to the last preflight. */

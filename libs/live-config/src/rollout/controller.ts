@@ -13,8 +13,10 @@ import { Rollouts } from '../store/publishing/rollouts.js';
 import { ScopePasses } from '../store/maintenance/scope-passes.js';
 import { Subscribers } from '../store/subscribers/subscribers.js';
 import type { GateAnswer } from './gate-watch.js';
-import type { ProcessFinder } from './groups.js';
+import { groupsOf, type ProcessFinder } from './groups.js';
 import { type AudienceSources, readAudience } from './read-audience.js';
+import { requestsGate } from './requests/requests-gate.js';
+import { nextSurvey, periodMsOf } from './requests/survey.js';
 import type { StageSpec } from './spec.js';
 import { StageJudge } from './stage-judge.js';
 import { type RolloutState, stageOf } from './state.js';
@@ -76,6 +78,8 @@ export class RolloutController {
   readonly #collections: ScopePasses;
   /** By scope, release and stage. */
   #judges = new Map<string, StageJudge>();
+  /** When the last round of the gate `requests` began in each stage. */
+  readonly #surveyedAtMs = new WeakMap<StageJudge, number>();
   #repairedCount = 0;
 
   /** @throws InvalidInputError */
@@ -155,8 +159,16 @@ export class RolloutController {
     const neighbours = active.filter(({ namespace }) => namespace === scope.namespace);
     const rollingApplications = new Set(neighbours.map(({ application }) => application));
     const facts = { rollingApplications, fleet, audience, endings, verdict, nowMs, wallClockMs: this.#clock.nowMs() };
-    const step = judge.step({ level: levelOf(scope), state }, facts);
-    if (step.kind === 'stay') return;
+    const trial = { level: levelOf(scope), state };
+    const step = judge.step(trial, facts);
+    if (step.kind === 'stay') {
+      if (this.#gates[stageOf(state).gate ?? ''] !== requestsGate) return;
+      const groups = groupsOf(fleet, audience);
+      if (nowMs - (this.#surveyedAtMs.get(judge) ?? -Infinity) < periodMsOf(state, groups)) return;
+      this.#surveyedAtMs.set(judge, nowMs);
+      const surveyed = { ...state, requests: nextSurvey(trial, groups) };
+      return void (await this.#rollouts.carryOut(scope, from, { kind: 'change', state: surveyed }, signal));
+    }
     const done = await this.#rollouts.carryOut(scope, from, step, signal);
     if (done === undefined) return;
     const fields = { scope: describeScope(scope), release: state.release, stage: done.rollout?.state.stage };

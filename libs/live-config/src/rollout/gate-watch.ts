@@ -2,7 +2,7 @@ import type { GateVerdict, RolloutState } from './state.js';
 import { stageOf } from './state.js';
 
 /** A program may answer badly for this long after it has got a release, while it reconnects or fills its caches. */
-const WARM_UP_MS = 10_000;
+export const WARM_UP_MS = 10_000;
 /** Queries of metrics rarely look further back than this, so a repair shows in them by then. */
 const RECOVERY_MS_MAX = 300_000;
 

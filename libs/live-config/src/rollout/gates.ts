@@ -4,6 +4,7 @@ import { needsRestart } from '../subscription/needs-restart.js';
 import { APPLIED, CONFIRMED } from './canaries.js';
 import type { Gate, GateQuestion } from './controller.js';
 import type { GateReading } from './gate-watch.js';
+import { REQUESTS, requestsGate } from './requests/requests-gate.js';
 import { isRejecting } from './soak-evidence.js';
 
 /** A gate by its specification, as a configuration file names it. */
@@ -39,13 +40,18 @@ export interface GateSources {
 
 /** The names that stages may use. */
 export function gateNames(specs: ReadonlyMap<string, GateSpec>): string[] {
-  return [...new Set([APPLIED, CONFIRMED, ...specs.keys()])];
+  return [...new Set([APPLIED, CONFIRMED, REQUESTS, ...specs.keys()])];
 }
 
-/** A gate for each specification, `applied` and `confirmed`. A request that fails rejects, which leaves the gate undecided. */
+/** A gate for each specification, and the built-in ones that no specification replaces. A request that fails rejects, which leaves the gate undecided. */
 export function createGates(specs: ReadonlyMap<string, GateSpec>, sources: GateSources): Record<string, Gate> {
   const named = Object.fromEntries([...specs].map(([name, spec]) => [name, createGate(spec, sources)]));
-  return { [APPLIED]: subscribersGate(sources, true), [CONFIRMED]: subscribersGate(sources, false), ...named };
+  return {
+    [APPLIED]: subscribersGate(sources, true),
+    [CONFIRMED]: subscribersGate(sources, false),
+    [REQUESTS]: requestsGate,
+    ...named,
+  };
 }
 
 /** Fails when an instance rejects the release, and passes once those of the stage have applied it. */
@@ -61,7 +67,10 @@ function subscribersGate({ store }: GateSources, acceptsDelivered: boolean): Gat
       laggingCount,
       subscribers,
     } = await store.acknowledgement(scope, state.release, { signal });
-    const [first] = scope.application === undefined && failed.length > 0 ? await rejectionsOfDefaults() : failed.filter(({ error }) => !needsRestart(error));
+    const [first] =
+      scope.application === undefined && failed.length > 0
+        ? await rejectionsOfDefaults()
+        : failed.filter(({ error }) => !needsRestart(error));
     if (first !== undefined) return { failure: `${first.instanceId} rejected it (${first.error})` };
     if (delivered > 0 && !acceptsDelivered)
       return { failure: `${delivered} of ${subscribers} subscribers gave no evidence of a reload` };

@@ -2,6 +2,8 @@ import { type Clock, pause, systemClock } from '../clock.js';
 import type { Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ScopeStatus } from '../store/types.js';
+import { comparisonInWords } from './requests/requests-gate.js';
+import { surveyOf } from './requests/survey.js';
 
 const POLL_MS = 500;
 
@@ -18,6 +20,8 @@ export interface RolloutProgress {
   readonly applied: number;
   /** Those of `applied` whose programs have given no evidence of loading it. Absent if there are none. */
   readonly delivered?: number | undefined;
+  /** What the gate `requests` has counted in this stage, in one sentence for each group. */
+  readonly requests?: readonly string[] | undefined;
   /** Why it ended, or who rejects it. */
   readonly reason: string;
 }
@@ -42,6 +46,7 @@ export async function* followRollout(
       return;
     }
     const { acknowledged, delivered, failed, subscribers } = await store.acknowledgement(scope, release, { signal });
+    const survey = surveyOf(status.rollout);
     const progress: RolloutProgress = {
       release,
       status: status.rollout.status,
@@ -50,6 +55,7 @@ export async function* followRollout(
       selected: subscribers,
       applied: acknowledged,
       ...(delivered !== undefined && { delivered }),
+      ...(survey !== undefined && { requests: survey.groups.map(comparisonInWords) }),
       reason: failed[0] === undefined ? '' : `${failed[0].instanceId} rejected it (${failed[0].error})`,
     };
     if (JSON.stringify(progress) !== last) yield progress;

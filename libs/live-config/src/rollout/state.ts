@@ -1,3 +1,4 @@
+import type { RequestSurvey } from './requests/survey.js';
 import { GATE_TIMEOUT_MS_DEFAULT, type StageSpec } from './spec.js';
 
 /** What a gate says of a stage now. */
@@ -24,6 +25,8 @@ export interface RolloutState {
   readonly untracedGroups?: readonly string[] | undefined;
   /** Raised to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;
+  /** What the gate `requests` has counted. */
+  readonly requests?: RequestSurvey | undefined;
   /** When the stage began, wall clock. */
   readonly stageStartedAtMs: number;
   readonly startedAtMs: number;

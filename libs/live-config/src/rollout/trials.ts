@@ -1,6 +1,7 @@
 /** The running rollouts, as a subscriber and its platform see them. */
 import type { CurrentRelease } from '../layout/current-release.js';
 import type { ReleaseNumbers } from '../subscription/types.js';
+import type { CountQuestion } from './requests/request-counter.js';
 import { seesCandidate } from './select.js';
 import type { InstanceIdentity } from './spec.js';
 import { type RolloutState, stageOf } from './state.js';
@@ -30,6 +31,18 @@ export function trialsOf(current: Partial<Record<Level, CurrentRelease>>, instan
   return (['defaults', 'own'] as const).flatMap((level) => {
     const state = current[level]?.rollout?.state;
     return state !== undefined && seesCandidate(state, instance) ? [{ level, state }] : [];
+  });
+}
+
+/** What the gate `requests` asks of an instance, which need not be a canary. */
+export function countQuestionsOf(
+  current: Partial<Record<Level, CurrentRelease>>,
+  { instanceId }: InstanceIdentity,
+): CountQuestion[] {
+  return (['defaults', 'own'] as const).flatMap((level) => {
+    const state = current[level]?.rollout?.state;
+    if (state?.requests?.asked.includes(instanceId) !== true) return [];
+    return [{ key: trialKey({ level, state }), round: state.requests.round }];
   });
 }
 

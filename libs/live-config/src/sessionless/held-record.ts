@@ -4,8 +4,9 @@ import { monotonicMs, pause } from '../clock.js';
 import { decodeAck, encodeAck } from '../layout/ack.js';
 import type { PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';
+import type { CountQuestion } from '../rollout/requests/request-counter.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
-import { type Soak, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
+import { countQuestionsOf, type Soak, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
 import type { ReleaseNumbers } from '../subscription/types.js';
 import type { ApplicationWatch } from './application-watch.js';
 import { holderOf, type HostingParts, isHeldBy, recordEnding } from './end-record.js';
@@ -28,6 +29,7 @@ export interface Tenant extends InstanceIdentity {
 /** What a subscriber that confirms is asked. */
 export interface Questions {
   readonly soaks: readonly Soak[];
+  readonly counts: readonly CountQuestion[];
   readonly preflight: PreflightRequest | undefined;
 }
 
@@ -127,7 +129,8 @@ export class HeldRecord {
     const trials = trialsOf(current, this.tenant);
     const isReached = this.isConnected || monotonicMs(this.#parts.clock) - this.#connectedUntilMs < WATCH_LAG_MS;
     if (isReached) this.#trials = trials.map(trialKey);
-    for (const listener of this.#listeners ?? []) listener({ soaks: trials.map(soakOf), preflight });
+    for (const listener of this.#listeners ?? [])
+      listener({ soaks: trials.map(soakOf), counts: countQuestionsOf(current, this.tenant), preflight });
     const called = trials.filter(({ state }) => state.rollCall !== undefined);
     if (called.length === 0 || !this.isConnected || this.#run === undefined) return;
     void this.#answer(Object.fromEntries(called.map((trial) => [trialKey(trial), trial.state.rollCall!])));

@@ -32,7 +32,8 @@ export interface Arrival extends SessionlessSubscriber, InstanceIdentity {
 }
 
 /** What a subscriber makes of a release. */
-export interface Acknowledgement extends ReleaseNumbers, Pick<AckDetails, 'isHarmed' | 'preflight' | 'soaked'> {
+export interface Acknowledgement
+  extends ReleaseNumbers, Pick<AckDetails, 'counts' | 'isHarmed' | 'preflight' | 'soaked'> {
   /** Why it does not take the release; it goes on with what it had. */
   readonly error?: string | undefined;
   /** Whether what it runs is only delivered to its program. */
@@ -66,7 +67,7 @@ export function arrived(known: Ack | undefined, arrival: Arrival, holder: string
 }
 
 export function acknowledged(known: Ack, said: Acknowledgement): AckData {
-  const { defaultsRelease, error, isHarmed, preflight, release, running, soaked } = said;
+  const { counts, defaultsRelease, error, isHarmed, preflight, release, running, soaked } = said;
   const runs = error === undefined ? said : (running ?? known);
   return {
     ...known,
@@ -74,7 +75,7 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
     defaultsRelease: runs.defaultsRelease,
     unconfirmed: runs === known ? known.unconfirmed : said.unconfirmed === true || undefined,
     failed: error === undefined ? undefined : { release, defaultsRelease, error },
-    details: known.details && { soaked, preflight, isHarmed },
+    details: known.details && { soaked, preflight, isHarmed, counts },
   };
 }
 

@@ -161,6 +161,11 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     this.#machine.setHealthy(isHealthy);
   }
 
+  /** Counts a request that the process has served, for the gate `requests`. It only adds to two numbers, so call it for each. */
+  countRequest(isFailure: boolean): void {
+    this.#machine.countRequest(isFailure);
+  }
+
   /** Validates the newest release again, if the validators have rejected it. Call it when the cause may have passed. */
   retry(): void {
     this.#machine.retry();

@@ -9,7 +9,7 @@ import { type AckDetails, cutError } from '../layout/ack.js';
 import { ackName } from '../layout/paths.js';
 import type { Scope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
-import { soakOf, trialKey, trialsOf } from '../rollout/trials.js';
+import { countQuestionsOf, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
 import type { Removal } from '../store/types.js';
 import { AckWriter } from './ack-writer.js';
 import { CatchUp } from './catch-up.js';
@@ -142,7 +142,11 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     const current = this.#currentReleases as CurrentReleases;
     // A start must first see the record of its predecessor, which its own replaces.
     const isNew = !hasNothingToKeep && this.#beginTrials(current);
+    // The option `apply` may take long, so it can wait for one more write. Handlers must not, so their crash leaves a doubt.
+    const isAnnounced = this.#settings.apply !== undefined && this.#ending !== undefined;
+    if (isAnnounced) this.#ending.setGiven(numbersOf(wanted));
     if (isNew) await this.#recordTrials();
+    else if (isAnnounced && !hasNothingToKeep) await this.#awaitRecord(this.#ending.write(this.#subscriber.closed));
     const choice = await this.#chooser.choose(current, wanted, hasNothingToKeep);
     if (hasNothingToKeep && this.#beginTrials(current)) await this.#recordTrials();
     return choice;
@@ -178,6 +182,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       isDeferring: isDeferring || undefined,
       isHarmed: isHarmed || undefined,
       soaked: this.#soaks!.soaked,
+      counts: this.#subscriber.requests.answers,
       preflight: this.#preflight,
     };
     const { identity, process } = this.#settings;
@@ -267,6 +272,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     if (current === undefined) return this.#subscriber.unreadable();
     this.#currentReleases = { ...this.#currentReleases, [which]: current };
     this.#followSoaks();
+    if (this.#subscriber.requests.ask(countQuestionsOf(this.#currentReleases, this.#settings.identity))) this.report();
     this.#subscriber.changed();
   }
 
@@ -283,9 +289,13 @@ export class EnsembleSource implements ReleaseSource<Releases> {
 
   /** Before the process gets a candidate, so that a crash counts against it however soon that comes. */
   async #recordTrials(): Promise<void> {
-    const recorded = new AbortController();
     this.report();
-    void this.#acks!.flush().then(() => recorded.abort());
+    await this.#awaitRecord(this.#acks!.flush());
+  }
+
+  async #awaitRecord(writing: Promise<void>): Promise<void> {
+    const recorded = new AbortController();
+    void writing.catch(() => undefined).then(() => recorded.abort());
     await pause(this.#settings.clock, TRIAL_RECORD_MS_MAX, recorded.signal);
   }
 

@@ -29,7 +29,11 @@ export class OwnEnding {
   readonly #name: string;
   #trials: readonly string[] = [];
   /** The session and the trials of the last write. An ending may be pruned between two sessions. */
-  #written: { readonly session: bigint; readonly trials: readonly string[] } | undefined;
+  #written:
+    | { readonly session: bigint; readonly trials: readonly string[]; readonly given: ReleaseNumbers | undefined }
+    | undefined;
+  /** What the ending names in advance. */
+  #given: ReleaseNumbers | undefined;
   #isDenied = false;
   #isFinal = false;
 
@@ -50,13 +54,18 @@ export class OwnEnding {
     return true;
   }
 
+  /** The next `write` names these releases, so that a crash from then on counts against them. */
+  setGiven(numbers: ReleaseNumbers): void {
+    this.#given = numbers;
+  }
+
   /** Call it only while the subscriber's record exists: without that, the ending counts. */
   async write(signal: AbortSignal): Promise<void> {
     const { client, host, paths, random } = this.#in;
-    const [before, session, trials] = [this.#written, client.sessionId, this.#trials];
-    if (this.#isFinal || (before?.session === session && before.trials === trials)) return;
+    const [before, session, trials, given] = [this.#written, client.sessionId, this.#trials, this.#given];
+    if (this.#isFinal || (before?.session === session && before.trials === trials && before.given === given)) return;
     try {
-      await writeEnding(client, paths, this.#name, { ending: 'lost', host, trials }, signal);
+      await writeEnding(client, paths, this.#name, { ending: 'lost', host, trials, given }, signal);
       this.#isDenied = false;
       if (before === undefined && random() < 1 / PRUNE_EVERY)
         pruneEndings(client, paths, signal).catch(() => undefined);
@@ -64,7 +73,7 @@ export class OwnEnding {
       if (!hasCode(error, ErrorCode.noAuth)) throw error;
       this.#isDenied = true;
     }
-    this.#written = { session, trials };
+    this.#written = { session, trials, given };
   }
 
   /** The next `write` restores the ending, which another process may have overwritten. */

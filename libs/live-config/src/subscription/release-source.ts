@@ -1,4 +1,5 @@
 /** The port between the rules of a subscription and where its releases come from: the ensemble, or platforms. */
+import type { RequestCounter } from '../rollout/requests/request-counter.js';
 import type { Listeners } from './listeners.js';
 import type { SavedState } from './local-copy.js';
 import type { Origin, SubscriberState } from './snapshot.js';
@@ -71,6 +72,7 @@ export interface ReleaseSource<Releases> {
 export interface Subscriber {
   readonly status: SubscriberStatus;
   readonly listeners: Pick<Listeners, 'hasValidators' | 'refusal'>;
+  readonly requests: Pick<RequestCounter, 'answers' | 'ask'>;
   /** Aborts when the subscription is closed. */
   readonly closed: AbortSignal;
   /** Aborts when there is a first configuration, or none is wanted any more. */

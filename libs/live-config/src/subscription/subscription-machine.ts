@@ -2,6 +2,7 @@ import { Backoff } from '@corral/primitives';
 import { LocalCopy } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { pause } from '../clock.js';
+import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { Applier } from './applier.js';
 import { effectiveSnapshot } from './effective-snapshot.js';
 import { errorText, Listeners } from './listeners.js';
@@ -39,6 +40,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
 {
   readonly source: Source;
   readonly listeners: Listeners;
+  readonly requests: RequestCounter;
   readonly stream = new SnapshotStream();
   readonly #settings: SubscriptionSettings;
   readonly #schedule: ReloadSchedule;
@@ -79,6 +81,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   constructor(settings: SubscriptionSettings, createSource: (subscriber: Subscriber) => Source) {
     const { apply, clock, keys, localCopy, logger, scope } = settings;
     this.#settings = settings;
+    this.requests = new RequestCounter(clock);
     this.#backoff = new Backoff(RETRY_LIMITS, settings.random);
     this.#schedule = new ReloadSchedule(() => this.#inTurn(() => this.#reload()), settings.debounceMs, clock);
     this.listeners = new Listeners(
@@ -182,6 +185,10 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (isHealthy === this.#isHealthy || this.#abort.signal.aborted) return;
     this.#isHealthy = isHealthy;
     this.source.healthChanged();
+  }
+
+  countRequest(isFailure: boolean): void {
+    this.requests.count(isFailure);
   }
 
   retry(): void {
@@ -422,6 +429,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#isUnconfirmed = this.#applier?.isUnconfirmed(snapshot) === true;
     this.#hasConfirmed ||= !this.#isUnconfirmed;
     this.#failure = rejected;
+    this.requests.releaseChanged();
     this.stream.push(snapshot);
   }
 

@@ -20,7 +20,11 @@ export function overlayInHost(configModule: object): void {
   for (const host of metadataOf<object>('imports', configModule)) {
     const providers = metadataOf<Provider>('providers', host);
     if (!providers.some(isConfigService)) continue;
-    Reflect.defineMetadata('providers', providers.map((each) => (isConfigService(each) ? waiting(each) : each)), host);
+    Reflect.defineMetadata(
+      'providers',
+      providers.map((each) => (isConfigService(each) ? waiting(each) : each)),
+      host,
+    );
   }
 }
 

@@ -30,7 +30,8 @@ export class Namespaces {
     const live: Variables = Object.fromEntries(given.map(([key, value]) => [key, `${value as string}`]));
     const derived: Record<string, unknown> = {};
     for (const [factory, last] of given.length === 0 ? [] : this.#runs) {
-      const isCurrent = last !== undefined && Object.entries(last.inputs).every(([key, value]) => inputOf(live, key) === value);
+      const isCurrent =
+        last !== undefined && Object.entries(last.inputs).every(([key, value]) => inputOf(live, key) === value);
       const run = isCurrent ? last : await runWith(factory, live);
       this.#runs.set(factory, run);
       if (Object.values(run.inputs).some((value) => value !== undefined)) derived[factory[NAME]] = run.result;

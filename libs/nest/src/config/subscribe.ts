@@ -19,7 +19,16 @@ import type { TypedConfigs } from './typed-configs.js';
  */
 export async function subscribe(
   client: Client,
-  { namespace, application, ignoreStartReads: _ignored, localCopy, localCopyAfterMs, readyTimeoutMs, ...options }: ConfigOptions,
+  {
+    namespace,
+    application,
+    ignoreStartReads: _ignored,
+    isFailedStatus: _isFailed,
+    localCopy,
+    localCopyAfterMs,
+    readyTimeoutMs,
+    ...options
+  }: ConfigOptions,
   { host, incarnation, name }: ProcessIdentity,
   { typed, validators }: { readonly typed: TypedConfigs; readonly validators: readonly SnapshotValidator[] },
   signal: AbortSignal,

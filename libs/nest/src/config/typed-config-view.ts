@@ -6,7 +6,11 @@ import type { Type } from '@nestjs/common';
  * With a proxy all fields change at once, so code between two awaits never sees a mix of releases. Methods run on the proxy, which has no
  * `#private` fields; getters run on the instance.
  */
-export function typedConfigView<T extends object>(type: Type<T>, present: () => T, onRead?: (field: string) => void): T {
+export function typedConfigView<T extends object>(
+  type: Type<T>,
+  present: () => T,
+  onRead?: (field: string) => void,
+): T {
   const refuse = (_target: T, property: string | symbol): never => {
     throw new TypeError(
       `${type.name}.${String(property)} comes from the configuration: publish a release to change it`,

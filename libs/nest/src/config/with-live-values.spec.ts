@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type DynamicModule, type INestApplicationContext, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { TestCorral } from '../../testing/index.js';
+import { LiveConfigService } from './live-config.service.js';
 import { withLiveValues } from './with-live-values.js';
 
 type Env = Record<string, unknown>;
@@ -46,6 +47,59 @@ beforeEach(() => {
 afterEach(async () => {
   await app.close();
   await corral.close();
+});
+
+describe('a value that a provider has read in its constructor', () => {
+  async function startReader(config: object = {}, follows = false) {
+    const reader = {
+      provide: 'kept',
+      inject: [ConfigService, LiveConfigService],
+      useFactory: (service: ConfigService, live: LiveConfigService) => {
+        if (follows) live.observe('auth').subscribe();
+        return service.get('auth.secret', 'none');
+      },
+    };
+    const corralModule = corral.module({ config: { namespace: 'shop', application: 'web', ...config } });
+    @Module({ imports: [withLiveValues(ConfigModule.forRoot()), corralModule], providers: [reader] })
+    class Application {}
+    const started = await NestFactory.createApplicationContext(Application, { logger: false, abortOnError: false });
+    await corral.settle();
+    return started;
+  }
+
+  beforeEach(() => corral.publish('shop/web', { auth: { secret: 'first' }, limit: 1 }));
+
+  it('holds back the whole release that changes it, until a restart', async () => {
+    app = await startReader();
+    expect(await rejectionOf({ auth: { secret: 'first' }, limit: 2 })).toBeUndefined();
+    expect(await rejectionOf({ auth: { secret: 'second' }, limit: 3 })).toBe('needs a restart to apply auth.secret');
+    expect(['auth.secret', 'limit'].map((path) => app.get(ConfigService).get(path))).toEqual(['first', 2]);
+    const restarted = await startReader();
+    expect(restarted.get('kept')).toBe('second');
+    await restarted.close();
+  });
+
+  it.each([
+    [{}, true],
+    [{ ignoreStartReads: ['auth'] }, false],
+  ])('changes live with %j, or if it is followed', async (config, follows) => {
+    app = await startReader(config, follows);
+    expect(await rejectionOf({ auth: { secret: 'second' } })).toBeUndefined();
+  });
+});
+
+it('a factory of registerAs validates and converts the variables of a release', async () => {
+  const database = (): object => {
+    const port = Number(process.env['DATABASE_PORT'] ?? 5432);
+    if (!(port < 65_536)) throw new Error('the port is too high');
+    return { port };
+  };
+  const factory = { provide: 'database', useFactory: Object.assign(database, { PARTIAL_CONFIGURATION_KEY: 'db' }) };
+  const definition = ConfigModule.forRoot();
+  const config = await start(withLiveValues({ ...definition, providers: [...definition.providers!, factory] }));
+  expect(await rejectionOf({ DATABASE_PORT: '6432' })).toBeUndefined();
+  expect(await rejectionOf({ DATABASE_PORT: '64320000' })).toBe('the port is too high');
+  expect([config.get('db.port'), process.env['DATABASE_PORT']]).toEqual([6432, undefined]);
 });
 
 describe('a release', () => {

@@ -77,7 +77,10 @@ export async function withLiveValues(
   const validator = { provide: LiveValues, useValue: values };
   return {
     ...definition,
-    imports: [...(definition.imports ?? []), { module: LiveValuesModule, global: true, providers: [provider], exports: [OVERLAY] }],
+    imports: [
+      ...(definition.imports ?? []),
+      { module: LiveValuesModule, global: true, providers: [provider], exports: [OVERLAY] },
+    ],
     providers: [...providers.map((each) => (each === original ? live : each)), check, validator],
   };
 }

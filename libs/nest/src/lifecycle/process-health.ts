@@ -1,8 +1,9 @@
 import { errorMonitor, type EventEmitter } from 'node:events';
-import type { Server } from 'node:net';
+import type { Server } from 'node:http';
 import type { ConfigSubscription } from '@corral/live-config';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
+import { countRequests } from '../config/request-counting.js';
 import { CorralProcess } from './corral-process.js';
 
 /** A shutdown that begins so soon after an uncaught exception counts as caused by it. */
@@ -16,7 +17,8 @@ const noteUncaught = (): void => void (lastUncaughtAtMs = performance.now());
 @Injectable()
 export class ProcessHealth implements OnModuleInit {
   readonly #createdAtMs = performance.now();
-  #subscription: Pick<ConfigSubscription, 'setHealthy'> | undefined;
+  #subscription: Pick<ConfigSubscription, 'countRequest' | 'setHealthy'> | undefined;
+  #isFailedStatus: ((status: number) => boolean) | undefined;
   #state: 'starting' | 'running' | 'stopping' | 'failed' = 'starting';
 
   constructor(
@@ -29,7 +31,11 @@ export class ProcessHealth implements OnModuleInit {
     return this.#state !== 'stopping';
   }
 
-  reportTo(subscription: Pick<ConfigSubscription, 'setHealthy'>): void {
+  reportTo(
+    subscription: Pick<ConfigSubscription, 'countRequest' | 'setHealthy'>,
+    isFailedStatus?: (status: number) => boolean,
+  ): void {
+    this.#isFailedStatus = isFailedStatus;
     this.#subscription = subscription;
     subscription.setHealthy(this.#state === 'running');
     if (!process.listeners('uncaughtExceptionMonitor').includes(noteUncaught)) {
@@ -41,6 +47,7 @@ export class ProcessHealth implements OnModuleInit {
   onModuleInit(): void {
     const server = this.http.httpAdapter?.getHttpServer() as Server | undefined;
     if (typeof server?.on !== 'function') return;
+    if (this.#subscription !== undefined) countRequests(server, this.#subscription, this.#isFailedStatus);
     (server as EventEmitter).on(errorMonitor, () => {
       if (!server.listening && this.#state === 'running') this.#become('failed');
     });

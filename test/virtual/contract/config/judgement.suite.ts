@@ -1,5 +1,6 @@
 /** Whose word a rollout takes, whom a wait counts, and how a repair gets out. */
 import { awaitRelease, remoteApi } from '@corral/api';
+import { subscribe } from '@corral/live-config';
 import { clockOn } from '@corral/live-config/internal';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { TwoPlatforms } from '../support/two-platforms.js';
@@ -114,6 +115,44 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     ]);
   });
 
+  describe('the gate requests', () => {
+    const stage = { ...BY_LABEL, soakMs: 20_000, gate: 'requests' };
+    /** Each replica serves 100 requests a second. Of those, `failed` returns how many fail on a value of `limit`. */
+    async function serve(replicas: readonly Replica[], failed: (limit: unknown) => number): Promise<string> {
+      for (const { handle } of replicas) for (let i = 0; i < 300; i += 1) handle.countRequest(i < 3);
+      await fleet.publish(2, { stage });
+      for (let second = 0; second < 45; second += 1) {
+        await sleep(1000);
+        for (const { handle, seen } of replicas)
+          for (let i = 0; i < 100; i += 1) handle.countRequest(i < failed(seen.at(-1)));
+      }
+      return fleet.outcome();
+    }
+    const startTwo = async () => [await fleet.start('a', { labels: CANARY }), await fleet.start('b')];
+
+    it('stops a release that makes requests fail, and shows both sides', async () => {
+      const replicas = await startTwo();
+      expect(await serve(replicas, (limit) => (limit === 2 ? 10 : 1))).toMatch(
+        /gate requests failed \(the canaries of cart failed 10.0 % of \d+ requests, the others 1.0 % of \d+ requests\)/,
+      );
+      expect(replicas[1]!.seen).toEqual([1]);
+    });
+
+    it('passes a harmless release while a dependency fails for all', async () => {
+      expect(await serve(await startTwo(), () => 20)).toBe(COMPLETED);
+    });
+
+    it('compares a single replica with its own past', async () => {
+      const outcome = await serve([await fleet.start('a', { labels: CANARY })], (limit) => (limit === 2 ? 10 : 1));
+      expect(outcome).toContain('before the release 1.0 % of 300 requests');
+    });
+
+    it('is undecided without traffic, and says so', async () => {
+      await startTwo();
+      expect(await serve([], () => 0)).toContain('gate requests did not decide in time (cart has no traffic)');
+    });
+  });
+
   it('every wait counts those that the release has killed', async () => {
     await fleet.start('a');
     await startAll('b c d', { crashesOn: 2 });
@@ -152,6 +191,23 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     });
     await sleep(10_000);
     expect(await fleet.names()).toEqual(['a']);
+  });
+});
+
+describe('a subscriber of the library that crashes in a handler', () => {
+  const two = new TwoPlatforms();
+  const fleet = new Replicas(two, 'direct');
+
+  it('counts against the release in a wait, although it has left no record', async () => {
+    const { cluster } = two.stage;
+    await fleet.publish(1);
+    await fleet.start('a');
+    const host = cluster.host();
+    const subscription = await two.stage.wait(subscribe(cluster.client({}, host), 'shop/cart', { instanceId: 'b' }));
+    subscription.onChange(() => cluster.crash(host));
+    await two.stage.sleep(1000);
+    const { acknowledgement } = await fleet.publish(2, { wait: { timeoutMs: 20_000 } });
+    expect(acknowledgement).toMatchObject({ reached: false, acknowledged: 1, lost: ['b'] });
   });
 });
 

@@ -40,6 +40,17 @@ export function canarySuite(stage: CliStage): void {
   }
 
   describe.each(VIAS)('through the %s', (via) => {
+    it('does not run a job again that fails on a staged release', async () => {
+      const replicas = new Replicas(stage);
+      stage.programs.set('job', () => undefined);
+      await replicas.release({ state: 'one' });
+      await replicas.release({ state: 'two' }, { rollout });
+      const job = stage.start(via, `run --id job --label track=canary --config ${replicas.scope} --env -- job`);
+      await stage.pass(5000);
+      job.process.exitWith(7);
+      expect([await stage.result(job.exited), job.processes.length]).toEqual([7, 1]);
+    });
+
     it('soaks from zero after one failed check', async () => {
       const [replicas, canary] = await startSoaking(via);
       await stage.pass(SOAK_MS - 5000);

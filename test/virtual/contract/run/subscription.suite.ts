@@ -99,6 +99,27 @@ export function subscriptionSuite(stage: CliStage): void {
     await reports();
   }
 
+  it.each(VIAS)('keeps neither a staged nor a merely delivered release in the local copy (%s)', async (via) => {
+    const store = new ConfigStore(stage.client);
+    const release = async (state: string, options = {}): Promise<void> => {
+      await stage.result(publish(stage.client, scope, { state }, options));
+      await stage.pass(1000);
+    };
+    const copied = (): string | undefined =>
+      /one|staged|ignored/.exec(readFileSync(join(directory, readdirSync(directory)[0]!), 'utf8'))?.[0];
+    await release('one');
+    const apply = async ({ values }: SubscribedConfig) => (values['state'] === 'ignored' ? 'delivered' : 'applied');
+    const { handle } = await subscribe(via, { localCopy: { directory }, labels: LABELS, apply });
+    await stage.pass(1000);
+    await release('staged', { rollout: CANARY });
+    expect(copied()).toBe('one');
+    await stage.result(store.promote(scope));
+    await stage.until('the completed release is saved', () => copied() === 'staged');
+    await release('ignored');
+    expect(copied()).toBe('staged');
+    await stage.result(handle.close());
+  });
+
   async function startWithoutServers(via: Via, more: ConfigSubscribeOptions = {}): Promise<SubscribedConfig> {
     let config!: SubscribedConfig;
     await stage.withoutServers(via, async () => {

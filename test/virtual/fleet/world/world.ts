@@ -45,9 +45,10 @@ export class World {
   onViolation: (violation: Violation) => void = (violation) => this.fail(violation);
   readonly #startMs: number;
 
-  constructor(seed: number) {
+  /** `change` is for a measurement, which needs a fleet of its own. */
+  constructor(seed: number, change: (plan: Plan) => Plan = (plan) => plan) {
     this.dice = new Dice(seed);
-    this.plan = drawPlan(workloadOf(seed), this.dice.fork());
+    this.plan = change(drawPlan(workloadOf(seed), this.dice.fork()));
     this.truth = new Truth(this.plan.applications, this.plan.stages);
     const { members } = this.plan;
     this.machines = Array.from({ length: MACHINE_COUNT }, (_, index) => ({

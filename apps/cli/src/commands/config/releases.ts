@@ -10,6 +10,7 @@ import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 import { keyFileOption, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
 import { describeRejections, type Rejection, rejectionsIn } from './rejections.js';
+import { defineRolloutStatus } from './rollout-status.js';
 import { defineSubscribers } from './subscribers.js';
 import { requireReleases, withStore } from './with-store.js';
 
@@ -97,6 +98,7 @@ const marksOf = ({ approvedBy, emergency, rejectedBy, rollbackOf, source, withdr
 
 /** Gradual releases, and who runs with what. */
 function defineRollout(parent: Command): void {
+  defineRolloutStatus(parent);
   ofScope(parent, 'promote', 'advance a rollout to its next stage')
     .addHelpText('after', notes({ examples: ['corral config promote shop/web'] }))
     .action((scope, options) => withStore(options, async (store) => void (await store.promote(checkScope(scope)))));

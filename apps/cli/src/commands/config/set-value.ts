@@ -23,7 +23,13 @@ const EDIT = 'use "corral config edit"';
  * `server.port` with the value 8080; a value that is not JSON is text. Several edits may be plausible, so each is parsed, and the first
  * that changes exactly this value is taken. `type` decides what a number becomes. @throws RangeError if there is none
  */
-export function setValue(content: string, name: string, given: string, format: SettableFormat = 'yaml', type?: NumberType): string {
+export function setValue(
+  content: string,
+  name: string,
+  given: string,
+  format: SettableFormat = 'yaml',
+  type?: NumberType,
+): string {
   const before = parseContent(format, content, 'the document');
   if (!isBranch(before) || Array.isArray(before)) throw new RangeError('the document is no map of names and values');
   const steps = stepsOf(name, before);
@@ -57,9 +63,7 @@ export const isNumeral = (text: string): boolean => /^-?(?:0|[1-9]\d*)(?:\.\d+)?
 
 /** Whether it is a number that a program would get in another spelling, such as the version 1.10 or the commit 12e3. */
 export const isRespelled = (given: string): boolean =>
-  isNumeral(given) &&
-  /\.\d*0$|e|^-0$/iu.test(given.trim()) &&
-  String(Number(given)) !== given.trim();
+  isNumeral(given) && /\.\d*0$|e|^-0$/iu.test(given.trim()) && String(Number(given)) !== given.trim();
 
 /** The value as JSON. Properties and secrets are always strings. */
 function jsonOf(given: string, format: SettableFormat, isSecret: boolean, type: NumberType | undefined): string {
@@ -69,7 +73,9 @@ function jsonOf(given: string, format: SettableFormat, isSecret: boolean, type: 
   } catch {
     // It is a string.
   }
-  const isText = typeof parsed === 'string' || (typeof parsed === 'number' && (type ?? (isRespelled(given) && 'string')) === 'string');
+  const isText =
+    typeof parsed === 'string' ||
+    (typeof parsed === 'number' && (type ?? (isRespelled(given) && 'string')) === 'string');
   if (!isText && format !== 'properties' && !isSecret) return given.trim();
   const text = typeof parsed === 'string' ? parsed : given;
   const needsMark = isSecret && !text.startsWith(ENCRYPT_MARK) && !isEncrypted(text);

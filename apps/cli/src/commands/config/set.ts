@@ -50,7 +50,9 @@ export function defineSet(parent: Command): void {
           const place = { scope: checkScope(scope), key, own: valueAt(before, one.name) };
           const type = format === 'properties' ? 'string' : await numberTypeOf(store, place, one);
           if (type === undefined && isRespelled(one.value))
-            console.error(`corral: ${one.name} is set to a string; write a number without trailing zeros or an exponent`);
+            console.error(
+              `corral: ${one.name} is set to a string; write a number without trailing zeros or an exponent`,
+            );
           edited = withValue(edited, one, format, type);
         }
         if (status.release > 0)
@@ -85,7 +87,12 @@ function assignments(text: string, before: readonly Assignment[] = []): readonly
   return [...before, { name, value }];
 }
 
-function withValue(content: string, { name, value }: Assignment, format: SettableFormat, type: NumberType | undefined): string {
+function withValue(
+  content: string,
+  { name, value }: Assignment,
+  format: SettableFormat,
+  type: NumberType | undefined,
+): string {
   try {
     return setValue(content, name, value, format, type);
   } catch (error) {

@@ -15,7 +15,8 @@ export interface Section extends DocumentKey {
 
 /** Whether the document has come from a section of the file that is published under this key. */
 export const isSectionOf = ({ name, profile }: DocumentKey, document: DocumentKey): boolean =>
-  document.name.startsWith(`${name}.section-`) && (profile === undefined ? !document.name.includes('-of-') : document.name.endsWith(`-of-${profile}`));
+  document.name.startsWith(`${name}.section-`) &&
+  (profile === undefined ? !document.name.includes('-of-') : document.name.endsWith(`-of-${profile}`));
 
 /** Returns nothing for YAML that is no Spring file with sections. @throws CommandFailedError if Corral would merge them differently */
 export function springSections(content: string, file: string, key: DocumentKey): Section[] | undefined {
@@ -29,7 +30,11 @@ export function springSections(content: string, file: string, key: DocumentKey):
   const sections = documents.flatMap(({ activation = [key.profile], content: text }, index) => {
     // Documents are merged in the order of their names.
     const section = `${key.name}.section-${String(index + 1).padStart(3, '0')}${key.profile === undefined ? '' : `-of-${key.profile}`}`;
-    return activation.map((profile) => ({ name: index === 0 && profile === key.profile ? key.name : section, profile, content: text }));
+    return activation.map((profile) => ({
+      name: index === 0 && profile === key.profile ? key.name : section,
+      profile,
+      content: text,
+    }));
   });
   return documents[0]!.activation === undefined ? sections : [{ ...key, content: '{}\n' }, ...sections];
 }

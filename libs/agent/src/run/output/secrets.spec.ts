@@ -3,7 +3,25 @@ import { formatValues } from './formats.js';
 import { withoutSecrets } from './secrets.js';
 import { parseTemplate } from './template.js';
 
-const FILTERS = ['escape', 'escape_once', 'xml_escape', 'url_encode', 'cgi_escape', 'uri_escape', 'json', 'shell', 'nginx', 'properties', "dotenv: 'shell'", "dotenv: 'python'", 'upcase', 'downcase', 'capitalize', 'slugify', 'escape | json'];
+const FILTERS = [
+  'escape',
+  'escape_once',
+  'xml_escape',
+  'url_encode',
+  'cgi_escape',
+  'uri_escape',
+  'json',
+  'shell',
+  'nginx',
+  'properties',
+  "dotenv: 'shell'",
+  "dotenv: 'python'",
+  'upcase',
+  'downcase',
+  'capitalize',
+  'slugify',
+  'escape | json',
+];
 /** Its words are too short to be recognized by themselves. */
 const PASSWORD = `Kp4&v8R<tWx'2mQ"z9é=Lr7:Bn5`;
 const release = { revision: '1.0', values: { password: PASSWORD }, documents: {} };

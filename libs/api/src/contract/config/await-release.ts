@@ -149,7 +149,8 @@ class ReleaseWait {
       const { failedCount, laggingCount, subscribers, summary } = report;
       const failure = (error: string): WaitOutcome => ({ error, acknowledgement: { ...report, reached: false } });
       // The release may be what has ended them.
-      if (subscribers === 0 && listed > 0 && report.reached) return failure(`${summary}; all ended during the wait`);
+      if (subscribers === 0 && listed > 0 && (report.reached || report.lostCount !== undefined))
+        return failure(`${summary}; all ended during the wait`);
       if (isReached(report, wait)) return { acknowledgement: { ...report, reached: true } };
       listed = subscribers;
       const answers = subscribers - laggingCount;
@@ -226,7 +227,7 @@ const reachInWords = (all: string, acknowledged: number, delivered = 0): string 
 
 function progressInWords(
   scope: string,
-  { applied, delivered, reason, selected, stage, stages, status }: RolloutProgress,
+  { applied, delivered, reason, requests = [], selected, stage, stages, status }: RolloutProgress,
 ): string {
   if (stages === 0) return `${status.replace('-', ' ')}: ${reason}`;
   const idle =
@@ -234,5 +235,5 @@ function progressInWords(
       ? `the stage needs a subscriber that it selects; to give up: corral config abort ${scope} REASON`
       : '';
   const next = status === 'awaiting-promotion' ? `waiting for: corral config promote ${scope}` : reason || idle;
-  return `stage ${stage} of ${stages}, ${reachInWords(`${selected} selected`, applied, delivered)}${next && `; ${next}`}`;
+  return `stage ${stage} of ${stages}, ${reachInWords(`${selected} selected`, applied, delivered)}${[...requests, next].map((part) => part && `; ${part}`).join('')}`;
 }

@@ -7,7 +7,7 @@ import type {
   ReleaseInfo,
   ScopeStatus,
 } from '@corral/live-config';
-import type { DocumentInfo, Soak, SubscriberInfo } from '@corral/live-config/internal';
+import type { CountQuestion, DocumentInfo, Soak, SubscriberInfo } from '@corral/live-config/internal';
 
 /** An effective configuration as JSON. */
 export interface EffectiveDocument {
@@ -32,6 +32,8 @@ export interface EffectiveDocument {
 /** The soak times that a subscriber is asked to confirm. It replaces the list before it; a key that stays keeps its time. */
 export interface SoakQuestion {
   readonly soaks: readonly Soak[];
+  /** Set while the gate `requests` asks this subscriber for its counts. */
+  readonly counts?: readonly CountQuestion[] | undefined;
 }
 
 /** A configuration that a subscriber is asked to validate, and not to apply. */

@@ -51,7 +51,10 @@ export class StageDto {
   })
   readonly soakMs!: number;
 
-  @NameField({ description: 'A gate that must pass: `applied`, or one that the platform names', optional: true })
+  @NameField({
+    description: 'A gate that must pass: `applied`, `confirmed`, `requests`, or one that the platform names',
+    optional: true,
+  })
   readonly gate?: string;
 
   @IntegerField({

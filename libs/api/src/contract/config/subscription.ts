@@ -44,6 +44,8 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
   rejectCandidate(error: string): Promise<void>;
   /** Says whether the process passes its checks, as it does by default. The soak time of a rollout starts from zero after each `false`. */
   setHealthy(isHealthy: boolean): void;
+  /** Counts a request that the process has served, for the gate `requests`. It only adds to two numbers, so call it for each. */
+  countRequest(isFailure: boolean): void;
   /** Validates the newest release again, if `validate` has rejected it. Call it when the cause may have passed. */
   retry(): void;
   /** The newest release, if it was rejected. */

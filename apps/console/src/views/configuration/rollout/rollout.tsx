@@ -2,6 +2,7 @@ import { Group, Paper, Progress, Stack, Text } from '@mantine/core';
 import { Ago, useNowMs } from '../../../common/ui/ago.js';
 import { describeDuration } from '../../../common/ui/time.js';
 import type { Scope } from '../scope.js';
+import { RequestComparison } from './request-comparison.js';
 import { RolloutButtons, type RolloutState } from './rollout-buttons.js';
 
 /** A gradual release that is on its way, with its stages. */
@@ -37,6 +38,7 @@ export function Rollout({
         <Text size="sm" c="dimmed">
           {describeStage(rollout, nowMs)} All other instances have release {base}.
         </Text>
+        <RequestComparison rollout={rollout} />
       </Stack>
     </Paper>
   );

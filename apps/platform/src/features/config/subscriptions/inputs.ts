@@ -10,6 +10,7 @@ import {
   NameField,
   NamesField,
   PartField,
+  PartsField,
   RevisionField,
   TextField,
   TextMapField,
@@ -134,6 +135,28 @@ export class PreflightAnswerDto {
   readonly error?: string;
 }
 
+@FastPath()
+export class RequestCountsDto {
+  @IntegerField({ description: 'Requests that it has served', min: 0, max: Number.MAX_SAFE_INTEGER, example: 500 })
+  readonly total!: number;
+
+  @IntegerField({ description: 'Those of them that failed', min: 0, max: Number.MAX_SAFE_INTEGER, example: 2 })
+  readonly failed!: number;
+}
+
+/** The requests between two rounds of the gate `requests`. */
+@FastPath()
+export class CountAnswerDto extends RequestCountsDto {
+  @TextField({ description: 'The key in the soak event', min: 1, max: 64, example: 'own:12' })
+  readonly key!: string;
+
+  @IntegerField({ description: 'The round that has ended the period', min: 0, max: Number.MAX_SAFE_INTEGER })
+  readonly round!: number;
+
+  @PartField(() => RequestCountsDto, { description: 'Its requests on the previous release', optional: true })
+  readonly before?: RequestCountsDto;
+}
+
 /** A single read may also go back in the history. */
 export class EffectiveReadQuery extends EffectiveQuery {
   @FromDigits()
@@ -199,6 +222,13 @@ export class AcknowledgementDto {
     lengthMax: 64,
   })
   readonly soaked?: string[];
+
+  @PartsField(() => CountAnswerDto, {
+    description: 'Its answers to the counts of the last soak event',
+    optional: true,
+    max: 2,
+  })
+  readonly counts?: CountAnswerDto[];
 
   @PartField(() => PreflightAnswerDto, { description: 'Its answer to the last preflight event', optional: true })
   readonly preflight?: PreflightAnswerDto;

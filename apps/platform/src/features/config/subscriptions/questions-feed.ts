@@ -52,8 +52,8 @@ export class QuestionsFeed implements Feed {
     };
   }
 
-  #ask({ preflight, soaks }: Questions): void {
-    const text = JSON.stringify({ soaks } satisfies SoakQuestion);
+  #ask({ counts, preflight, soaks }: Questions): void {
+    const text = JSON.stringify({ soaks, ...(counts.length > 0 && { counts }) } satisfies SoakQuestion);
     if (text !== this.#soaks) this.#send('soak', (this.#soaks = text));
     if (preflight === undefined || preflight.id === this.#preflightId) return;
     const id = (this.#preflightId = preflight.id);

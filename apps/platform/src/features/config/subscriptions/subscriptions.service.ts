@@ -130,6 +130,7 @@ export class SubscriptionsService {
       error,
       preflight,
       soaked,
+      counts: input.counts,
       unconfirmed,
       isHarmed: harmful,
       running: running === undefined ? undefined : numbersOf(running),

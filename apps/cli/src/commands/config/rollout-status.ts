@@ -1,0 +1,46 @@
+import type { Command } from '@commander-js/extra-typings';
+import type { ScopeStatus } from '@corral/live-config';
+import { checkScope, surveyOf } from '@corral/live-config/internal';
+import { notes } from '../../command-line/help-text.js';
+import { outputOption, show } from '../../output/output-option.js';
+import { tableOf } from '../../table.js';
+import { printable } from './as-code/plan-lines.js';
+import { ofScope } from './document-options.js';
+import { requireReleases, withStore } from './with-store.js';
+
+const VERDICTS = { fail: 'worse', idle: 'no traffic', pass: 'no worse', unknown: 'too few requests' };
+
+export function defineRolloutStatus(parent: Command): void {
+  ofScope(parent, 'rollout', 'show the running rollout, or how the last one ended')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral config rollout shop/web'] }))
+    .action(async (scope, options) => {
+      const status = await withStore(options, async (store) => {
+        await requireReleases(store, scope);
+        return store.status(checkScope(scope));
+      });
+      await show(options, status, () => statusLines(status).map(printable));
+    });
+}
+
+function statusLines({ lastRollout, rollout }: ScopeStatus): string[] {
+  if (rollout === undefined) {
+    if (lastRollout === undefined) return ['there has been no rollout'];
+    return [`release ${lastRollout.release} was ${lastRollout.outcome.replace('-', ' ')}: ${lastRollout.reason}`];
+  }
+  const { canaries = [], release, stage, stages, status } = rollout;
+  const lines = [`release ${release} is ${status.replace('-', ' ')} in stage ${stage + 1} of ${stages.length}`];
+  if (canaries.length > 0) lines.push(`named canaries: ${canaries.join(', ')}`);
+  const rows = (surveyOf(rollout)?.groups ?? []).map(({ before, canaries: own, group, others, result }) => [
+    group,
+    failures(own),
+    before === undefined ? failures(others) : `${failures(before)}, before the release`,
+    VERDICTS[result],
+  ]);
+  return rows.length === 0
+    ? lines
+    : [...lines, ...tableOf([['group', 'canaries failed', 'others failed', 'verdict'], ...rows])];
+}
+
+const failures = ({ failed, total }: { readonly failed: number; readonly total: number }): string =>
+  total === 0 ? 'no requests' : `${failed} of ${total} (${((100 * failed) / total).toFixed(1)} %)`;

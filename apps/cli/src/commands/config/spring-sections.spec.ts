@@ -1,0 +1,34 @@
+import { expect, it } from '@jest/globals';
+import { isSectionOf, springSections } from './spring-sections.js';
+
+const MAIN = { name: 'main' };
+const section = (profiles: string, values: string): string =>
+  `---\nspring.config.activate.on-profile: "${profiles}"\n${values}\n`;
+
+it('each section of a Spring file becomes a document of its profiles', () => {
+  const sections = springSections(`port: 8080\n${section('eu,us', 'port: 80')}---\nname: web\n`, 'web.yml', MAIN)!;
+  expect(sections).toEqual([
+    { name: 'main', profile: undefined, content: 'port: 8080\n' },
+    { name: 'main.section-002', profile: 'eu', content: 'port: 80\n' },
+    { name: 'main.section-002', profile: 'us', content: 'port: 80\n' },
+    { name: 'main.section-003', profile: undefined, content: 'name: web\n' },
+  ]);
+  expect([...sections, { name: 'main', profile: 'eu' }].map((each) => isSectionOf(MAIN, each))).toEqual([
+    false,
+    true,
+    true,
+    true,
+    false,
+  ]);
+});
+
+it.each([
+  ['an expression', `port: 1\n${section('!eu', 'port: 2')}`],
+  ['a general value after that of a profile', `a: 1\n${section('eu', 'port: 2')}---\nport: 3\n`],
+])('a file with %s is refused with the command that takes it', (_title, content) => {
+  expect(() => springSections(content, 'application.yml', MAIN)).toThrow('import spring');
+});
+
+it('other YAML is not split', () => {
+  expect(springSections('kind: A\n---\nkind: B\n', 'manifests.yaml', MAIN)).toBeUndefined();
+});

@@ -1,0 +1,67 @@
+import { Badge, Table, Text } from '@mantine/core';
+import type { RolloutState } from './rollout-buttons.js';
+
+type Comparison = NonNullable<RolloutState['requests']>['groups'][number];
+
+const VERDICTS: Record<Comparison['result'], { readonly color: string; readonly text: string }> = {
+  fail: { color: 'red', text: 'worse' },
+  idle: { color: 'gray', text: 'no traffic' },
+  pass: { color: 'teal', text: 'no worse' },
+  unknown: { color: 'gray', text: 'too few requests' },
+};
+
+/** Shows the failed requests of the canaries beside those of their peers, while the gate `requests` counts them. */
+export function RequestComparison({ rollout }: { readonly rollout: RolloutState }): React.JSX.Element | null {
+  const { requests, stage } = rollout;
+  if (requests?.stage !== stage || requests.groups.length === 0) return null;
+  return (
+    <Table.ScrollContainer minWidth={520}>
+      <Table aria-label="Failed requests">
+        <Table.Thead>
+          <Table.Tr>
+            <Table.Th>Group</Table.Th>
+            <Table.Th>Canaries failed</Table.Th>
+            <Table.Th>Others failed</Table.Th>
+            <Table.Th>Verdict</Table.Th>
+          </Table.Tr>
+        </Table.Thead>
+        <Table.Tbody>
+          {requests.groups.map(({ before, canaries, group, others, result }) => (
+            <Table.Tr key={group}>
+              <Table.Td>{group}</Table.Td>
+              <Table.Td>
+                <Failures counts={canaries} />
+              </Table.Td>
+              <Table.Td>
+                <Failures counts={before ?? others} note={before && ' before the release'} />
+              </Table.Td>
+              <Table.Td>
+                <Badge color={VERDICTS[result].color} variant="light" tt="none">
+                  {VERDICTS[result].text}
+                </Badge>
+              </Table.Td>
+            </Table.Tr>
+          ))}
+        </Table.Tbody>
+      </Table>
+    </Table.ScrollContainer>
+  );
+}
+
+function Failures({
+  counts: { failed, total },
+  note,
+}: {
+  readonly counts: Comparison['canaries'];
+  readonly note?: string | undefined;
+}): React.JSX.Element {
+  return (
+    <>
+      {total > 0 && `${((100 * failed) / total).toFixed(1)} % `}
+      <Text component="span" size="sm" c="dimmed">
+        {total === 0 ? 'no requests' : `of ${total.toLocaleString('en')} requests`}
+        {note}
+      </Text>
+    </>
+  );
+}

@@ -1,0 +1,81 @@
+/**
+ * The statistics of the gate `requests`. Canaries are compared with their peers period by period, so a dependency that fails for both
+ * does not count against the release. The gate looks at the result after every period, so both of its rules must allow for that.
+ */
+
+export interface RequestCounts {
+  readonly total: number;
+  readonly failed: number;
+}
+
+/** The evidence of all periods so far. */
+export interface Evidence {
+  /** For each of `WORSE_ODDS`, the logarithm of how much better it explains the failures than `TOLERATED_ODDS` does. */
+  readonly logRatios: readonly number[];
+  /** How many requests the canaries would have answered well with the share of their peers, and how many they have. */
+  readonly expected: number;
+  readonly succeeded: number;
+  /** The variance of the difference between those two. */
+  readonly variance: number;
+}
+
+/** Replicas are never quite alike, and with enough requests any difference is significant. So odds of failing may be this much higher. */
+const TOLERATED_ODDS = 1.25;
+const WORSE_ODDS = [2, 4, 16];
+/** The chance that tolerated odds ever reach this likelihood ratio is at most its reciprocal, however often the gate looks. */
+const RATIO_MIN = 2000;
+/** Canaries pass when they have answered so many requests well, and lose less than this share of them by this many standard errors. */
+export const REQUESTS_MIN = 200;
+const LOSS_MAX = 0.05;
+const STANDARD_ERRORS = 3;
+
+export const NO_EVIDENCE: Evidence = { logRatios: WORSE_ODDS.map(() => 0), expected: 0, succeeded: 0, variance: 0 };
+export const NO_REQUESTS: RequestCounts = { total: 0, failed: 0 };
+
+export const sumOf = (counts: readonly RequestCounts[]): RequestCounts =>
+  counts.reduce((a, b) => ({ total: a.total + b.total, failed: a.failed + b.failed }), NO_REQUESTS);
+
+/** Adds one period. Without requests of `others`, the canaries are measured against no failures at all, which can only pass them. */
+export function withPeriod(evidence: Evidence, canaries: RequestCounts, others: RequestCounts): Evidence {
+  if (canaries.total === 0) return evidence;
+  const isCompared = others.total > 0;
+  const share = (canaries.failed + others.failed) / (canaries.total + others.total);
+  // The canaries' own share counts if it is nearer to a half: the common one would understate how much a bad release varies.
+  const own = canaries.failed / canaries.total;
+  const spread = Math.max(share * (1 - share), own * (1 - own));
+  const tolerated = isCompared ? logLikelihood(TOLERATED_ODDS, canaries, others) : 0;
+  return {
+    logRatios: evidence.logRatios.map(
+      (sum, i) => sum + (isCompared ? logLikelihood(WORSE_ODDS[i]!, canaries, others) - tolerated : 0),
+    ),
+    expected: evidence.expected + canaries.total * (isCompared ? 1 - others.failed / others.total : 1),
+    succeeded: evidence.succeeded + canaries.total - canaries.failed,
+    variance:
+      evidence.variance +
+      canaries.total * spread +
+      (isCompared ? (canaries.total ** 2 * share * (1 - share)) / others.total : 0),
+  };
+}
+
+export function resultOf({ expected, logRatios, succeeded, variance }: Evidence): 'fail' | 'pass' | 'unknown' {
+  if (logRatios.reduce((sum, each) => sum + Math.exp(each), 0) >= RATIO_MIN * logRatios.length) return 'fail';
+  const lostMax = expected - succeeded + STANDARD_ERRORS * Math.sqrt(variance);
+  return succeeded >= REQUESTS_MIN && lostMax < LOSS_MAX * expected ? 'pass' : 'unknown';
+}
+
+/**
+ * How likely it is that so many of a period's failures have fallen on the canaries, if their odds are higher by this factor. That is
+ * Fisher's noncentral hypergeometric distribution, in which the failure rate of the period itself cancels out.
+ */
+function logLikelihood(odds: number, canaries: RequestCounts, others: RequestCounts): number {
+  const failed = canaries.failed + others.failed;
+  let [logWeight, logSum, logSeen] = [0, 0, 0];
+  for (let count = Math.max(0, failed - others.total); count < Math.min(failed, canaries.total); count += 1) {
+    logWeight += Math.log(
+      (odds * (canaries.total - count) * (failed - count)) / ((count + 1) * (others.total - failed + count + 1)),
+    );
+    logSum = Math.max(logSum, logWeight) + Math.log1p(Math.exp(-Math.abs(logSum - logWeight)));
+    if (count + 1 === canaries.failed) logSeen = logWeight;
+  }
+  return logSeen - logSum;
+}

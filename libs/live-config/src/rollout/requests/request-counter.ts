@@ -1,0 +1,67 @@
+import { type Clock, monotonicMs } from '../../clock.js';
+import { WARM_UP_MS } from '../gate-watch.js';
+import { NO_REQUESTS, type RequestCounts } from './comparison.js';
+
+/** Asks a subscriber for the requests that it has served since the round before. */
+export interface CountQuestion {
+  /** Names the rollout. */
+  readonly key: string;
+  readonly round: number;
+}
+
+/** The requests of the period that has ended with a round. */
+export interface CountAnswer extends CountQuestion, RequestCounts {
+  /** The requests that the process has served on its previous release. */
+  readonly before?: RequestCounts | undefined;
+}
+
+interface Mark extends RequestCounts {
+  readonly round: number;
+  readonly atMs: number;
+}
+
+/** Counts the requests of one process. All processes that are asked end a period at the same moment, so their counts are comparable. */
+export class RequestCounter {
+  readonly #clock: Clock;
+  #total = 0;
+  #failed = 0;
+  #before: RequestCounts | undefined;
+  #releaseSinceMs = Infinity;
+  #marks = new Map<string, Mark>();
+  #answers: readonly CountAnswer[] = [];
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get answers(): readonly CountAnswer[] | undefined {
+    return this.#answers.length === 0 ? undefined : this.#answers;
+  }
+
+  count(isFailure: boolean): void {
+    this.#total += 1;
+    if (isFailure) this.#failed += 1;
+  }
+
+  releaseChanged(): void {
+    if (this.#total > 0) this.#before = { total: this.#total, failed: this.#failed };
+    ({ total: this.#total, failed: this.#failed } = NO_REQUESTS);
+    this.#releaseSinceMs = monotonicMs(this.#clock);
+    this.#answers = [];
+  }
+
+  /** Takes all open questions. Returns whether there is a new answer. A period counts only if it began after the warm-up. */
+  ask(questions: readonly CountQuestion[]): boolean {
+    const [before, marks] = [this.#answers, this.#marks];
+    this.#marks = new Map();
+    this.#answers = questions.flatMap(({ key, round }): CountAnswer[] => {
+      const last = marks.get(key);
+      const now = { round, total: this.#total, failed: this.#failed, atMs: monotonicMs(this.#clock) };
+      this.#marks.set(key, last?.round === round ? last : now);
+      if (last?.round === round) return before.filter((each) => each.key === key);
+      if (last?.round !== round - 1 || last.atMs < this.#releaseSinceMs + WARM_UP_MS) return [];
+      return [{ key, round, total: now.total - last.total, failed: now.failed - last.failed, before: this.#before }];
+    });
+    return this.#answers.some((each) => !before.includes(each));
+  }
+}
