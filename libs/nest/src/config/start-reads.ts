@@ -11,7 +11,7 @@ type Read = (snapshot: ConfigSnapshot) => unknown;
 const covers = (outer: string, path: string): boolean => outer === '' || `${path}.`.startsWith(`${outer}.`);
 
 /**
- * Knows which values the application has read while it was being created. Whoever read one has probably kept it, so a release that
+ * Knows which values the application has read while it was being created. A provider that has read one has probably kept it, so a release that
  * changes it would reach only the other readers, and the two parts of the program would disagree.
  */
 export class StartReads {

@@ -81,7 +81,7 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
   it('a canary that is drained during its stage is joined by another, which soaks in full', async () => {
     const replicas = await startAll('a b c', { registers: true });
     await fleet.publish(2, { stage: SMALL });
-    await drain((await two.apis[0].get(`${CART}/status`)).body.rollout.canaries[0]);
+    await drain((await two.apis[0].get(`${CART}/status`)).body.rollout.canaries[0] as string);
     await sleep(2 * SOAK_MS - 1000);
     expect([await fleet.outcome(), countOn(2, replicas)]).toEqual(['soaking', 2]);
     await sleep(SOAK_MS);

@@ -69,7 +69,9 @@ export class Replicas {
   async publish(limit: number, { profile, stage, ...more }: { profile?: string; stage?: object; wait?: object } = {}) {
     const changes = [{ name: 'main', profile, format: 'yaml', content: `limit: ${limit}` }];
     const rollout = stage && { stages: [stage] };
-    return (await this.two.apis[1].send('POST', `${CART}/releases`, { changes, rollout, ...more })).body;
+    return (await this.two.apis[1].send('POST', `${CART}/releases`, { changes, rollout, ...more })).body as {
+      acknowledgement?: unknown;
+    };
   }
 
   /** The status of the running rollout, or how the last one ended. */

@@ -59,6 +59,9 @@ export async function playReleases(fleet: Fleet): Promise<void> {
   world.log('the faults have stopped');
   await settle(fleet, ada);
 
+  if (plan.replicas.some(({ transport }) => transport === 'stream') && dice.chance(0.5)) {
+    for (const platform of [0, 1]) await forceBesideFrozen(fleet, dice, platform);
+  }
   const hasProfiles = plan.replicas.some(({ hasProfile }) => hasProfile);
   const isStaged = plan.stages.length > 0;
   await dice.weighted([
@@ -72,11 +75,7 @@ export async function playReleases(fleet: Fleet): Promise<void> {
     [isStaged && hasProfiles ? 4 : 0, () => releaseBad(fleet, ada, { flaw: ada.drawFlaw('web'), isForProfile: true })],
     [hasProfiles ? 0 : isStaged ? 1 : 6, () => releaseInPipeline(fleet, ada, reader, dice)],
     [isStaged && canComplete(plan, 'web') ? 1 : 0, () => releaseDefaultsBesideBad(fleet, ada)],
-    [
-      plan.replicas.some(({ transport }) => ['poll', 'stream'].includes(transport)) ? 3 : 0,
-      () => forceBesideFrozen(fleet, dice),
-    ],
-    [plan.skewMsMax > 0 && !plan.replicas.some(isRaw) ? 1 : 0, () => restartOnRejected(fleet, ada)],
+    [plan.skewMsMax > 0 && !plan.replicas.some(isRaw) ? 2 : 0, () => restartOnRejected(fleet, ada)],
   ])();
   await fleet.close();
 }
@@ -195,10 +194,10 @@ async function releaseDefaultsBesideBad(fleet: Fleet, publisher: Publisher): Pro
 }
 
 /** A frozen platform reads the acknowledgements of the first release only after their senders have acknowledged the second elsewhere. */
-async function forceBesideFrozen(fleet: Fleet, dice: Dice): Promise<void> {
+async function forceBesideFrozen(fleet: Fleet, dice: Dice, platform: number): Promise<void> {
   const { serverFaults, servers, world } = fleet;
   const publisher = new Publisher(servers, 'publisher 3', servers.directApi(world.newHost(dice)));
-  const frozen = serverFaults.failPlatform(dice.between(0, 1), 'is frozen', 8000);
+  const frozen = serverFaults.failPlatform(platform, 'is frozen', 8000);
   for (let count = 0; count < 3; count += 1) {
     await publisher.publish('web', { isForced: true });
     await world.sleep(300);

@@ -35,7 +35,7 @@ export class RawSubscriber implements Launched {
   /** Whether a load balancer sends each of its requests to the next platform. */
   readonly #isBalanced: boolean;
   #attempt = 0;
-  #requestCount = 0;
+  #verdictCount = 0;
   #lastSeen: string | undefined;
   /** What it has applied and not taken back, oldest first. */
   readonly #applied: Received[] = [];
@@ -70,18 +70,17 @@ export class RawSubscriber implements Launched {
     return urls[this.#attempt % urls.length]!;
   }
 
-  #nextUrl(): string {
+  #urlOf(requestCount: number): string {
     const { urls } = this.#start;
-    return this.#isBalanced ? urls[this.#requestCount++ % urls.length]! : this.#url;
+    return this.#isBalanced ? urls[requestCount % urls.length]! : this.#url;
   }
 
   async #keepPresent(): Promise<void> {
-    for (
+    for (let count = 0; ; count += 1) {
       await this.#start.host.clock.sleep(HEARTBEAT_MS);
-      this.#isActive;
-      await this.#start.host.clock.sleep(HEARTBEAT_MS)
-    )
-      this.#protocol.heartbeat!(this.#nextUrl()).catch(() => undefined);
+      if (!this.#isActive) return;
+      this.#protocol.heartbeat!(this.#urlOf(count)).catch(() => undefined);
+    }
   }
 
   get #running(): Received | undefined {
@@ -140,9 +139,9 @@ export class RawSubscriber implements Launched {
       const rejection = this.#rejection;
       try {
         if (revision !== undefined)
-          await this.#protocol.acknowledge(this.#nextUrl(), { revision, ...(!isHealthy && FAILING) });
+          await this.#protocol.acknowledge(this.#urlOf(this.#verdictCount++), { revision, ...(!isHealthy && FAILING) });
         if (rejection !== undefined && isHealthy && this.#isActive)
-          await this.#protocol.acknowledge(this.#nextUrl(), rejection);
+          await this.#protocol.acknowledge(this.#urlOf(this.#verdictCount++), rejection);
       } catch {
         this.#isReportDue = true;
         await this.#start.host.clock.sleep(RETRY_MS);
