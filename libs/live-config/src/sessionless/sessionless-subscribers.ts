@@ -142,7 +142,9 @@ export class SessionlessSubscribers {
     const path = this.#path(scope, subscriber);
     let found = await this.#locate(path, incarnation);
     if (!isOwnRecord(found.known, incarnation)) found = await this.#locateSynced(path, incarnation);
-    const { hosting } = this.#ownRecord(path, scope, subscriber, found);
+    // A heartbeat without an incarnation says nothing about a process that has one.
+    const isOthers = found.known?.incarnation !== incarnation;
+    const { hosting } = this.#ownRecord(path, scope, subscriber, isOthers ? { path } : found);
     if (hosting?.holder === holderOf(this.#client.sessionId)) return this.#records.heard(path, incarnation);
     // A new connection is a sign of life too.
     if (!this.#sessions.relayed.heard(keyOf({ path, incarnation }), monotonicMs(this.#parts.clock)))
