@@ -45,6 +45,14 @@ describe('the state of a service', () => {
     expect(state.instances.get('a')?.health).toBe('failing');
   });
 
+  it('does not keep an instance whose verdict it has read before its loss', () => {
+    const state = stateOf('a', 'b', 'c');
+    state.vanishedRecord('c', { instance: instanceOf('c'), votes: {}, verdict: 'dead' }, 0);
+    for (const id of ['a', 'b', 'c']) state.unregistered(id, 0);
+    state.settle();
+    expect([...state.instances.keys()]).toEqual(['a', 'b']);
+  });
+
   it('never shows the loss of many, not even for a moment', () => {
     const state = stateOf('a', 'b', 'c');
     for (const id of ['a', 'b', 'c']) state.unregistered(id, 0);

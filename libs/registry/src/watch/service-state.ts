@@ -23,6 +23,8 @@ export class ServiceState {
   readonly #touched = new Set<string>();
   /** Those that deregister, and are still registered. */
   readonly #leaving = new Set<string>();
+  /** Those that platforms have found dead, and that are still registered here. After an outage, the verdict may be read before the loss. */
+  readonly #foundDead = new Set<string>();
   readonly #digest = new Digest();
   /** The local copy. While it is set, consumers see it instead of the incomplete state. */
   #copy: ReadonlyMap<string, ServiceInstance> | undefined;
@@ -65,6 +67,7 @@ export class ServiceState {
   registered(instance: RegisteredInstance): void {
     this.#registered.set(instance.id, withHealth(instance, 'unknown'));
     this.#touched.add(instance.id);
+    this.#foundDead.delete(instance.id);
     this.#settlePreserved(instance.id);
   }
 
@@ -75,6 +78,7 @@ export class ServiceState {
     this.#registered.delete(id);
     this.#touched.add(id);
     if (!this.#leaving.delete(id)) this.#preservation.vanished(last, this.#registered.size, nowMs);
+    if (this.#foundDead.delete(id)) this.#settlePreserved(id);
     this.#touchKept();
   }
 
@@ -97,7 +101,10 @@ export class ServiceState {
 
   /** The platforms have a record of an instance that vanished. */
   vanishedRecord(id: string, record: VanishedRecord, nowMs: number): void {
-    if (this.#registered.has(id)) return;
+    const registered = this.#registered.get(id);
+    if (record.verdict === 'dead' && registered?.registeredAtMs === record.instance.registeredAtMs)
+      this.#foundDead.add(id);
+    if (registered !== undefined) return;
     if (record.verdict === 'dead') this.#settlePreserved(id);
     else this.#preservation.reported(record.instance, nowMs);
     this.#touchKept();
@@ -105,6 +112,7 @@ export class ServiceState {
 
   /** The platforms have finished with an instance that vanished. */
   vanishedRecordRemoved(id: string): void {
+    this.#foundDead.delete(id);
     if (!this.#registered.has(id)) this.#settlePreserved(id);
   }
 
