@@ -170,7 +170,7 @@ export function handedBack(
   const isNewSystem = isOtherSystem(primary, recorded);
   const isContinued = !isNewSystem && timeline === recorded.timeline;
   const timelineMax = Math.max(timeline, isNewSystem ? 0 : recorded.timelineMax);
-  // A database that streams on another timeline, or that nobody has seen, may belong to a primary that nobody has seen either.
+  // A database that streams on another timeline, or that no agent has seen, may belong to a primary that no agent has seen either.
   const departed = candidates.filter(
     (each) =>
       (stateOf(each) ?? 'unknown') !== 'unknown' &&
