@@ -1,17 +1,25 @@
 import type { CandidateReport, GroupRecord, GroupState } from './group-state.js';
 
+/** The primaries that an operator has promoted. A standby of some databases, such as Redis, also comes up as a primary when it is merely restarted. */
+export function promotedByHand({ candidates }: GroupState, { lastActive }: GroupRecord): CandidateReport[] {
+  return candidates.filter(
+    ({ id, replication }) =>
+      replication?.role === 'primary' &&
+      id !== lastActive?.id &&
+      (lastActive === undefined || (replication.watched?.history?.length ?? 0) > 0),
+  );
+}
+
 /**
- * The database that clients are led to in maintenance mode, when no candidate holds the grant. The last active keeps its clients for as long as it
- * runs as a primary. Another one gets them only if it is the only primary and was promoted, because a standby of some databases, such as Redis, comes up
- * as a primary when it is merely restarted.
+ * The database that clients are led to in maintenance mode, when no candidate holds the grant. The last active keeps its clients until another server
+ * is promoted. If it then still runs as a primary on the group's timeline, either may have the newest writes, so clients are led to neither.
  */
-export function primaryInMaintenance(
-  { candidates }: GroupState,
-  { lastActive }: GroupRecord,
-): CandidateReport | undefined {
-  const primaries = candidates.filter(({ replication }) => replication?.role === 'primary');
-  const former = primaries.find(({ id }) => id === lastActive?.id);
-  if (former !== undefined || primaries.length !== 1) return former;
-  const wasPromoted = (primaries[0]!.replication?.watched?.history?.length ?? 0) > 0;
-  return wasPromoted || lastActive === undefined ? primaries[0] : undefined;
+export function primaryInMaintenance(group: GroupState, record: GroupRecord): CandidateReport | undefined {
+  const former = group.candidates.find(
+    ({ id, replication }) => id === record.lastActive?.id && replication?.role === 'primary',
+  );
+  const [promoted, another] = promotedByHand(group, record);
+  if (promoted === undefined) return former;
+  const isContested = former !== undefined && former.replication?.position?.timeline === record.replication?.timeline;
+  return isContested || another !== undefined ? undefined : promoted;
 }

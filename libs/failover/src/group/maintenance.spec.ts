@@ -199,3 +199,25 @@ it('refuses a primary that was put back to an older copy and has overtaken its s
   await end(stage, { acceptDataLoss: true });
   await expectReady(stage, 'a');
 });
+
+it('does not lead clients back to a former primary that is started beside the promoted one', async () => {
+  const stage = await inMaintenance();
+  stop(stage, 'a');
+  stage.promoteByHand('b');
+  await stage.pass(2500);
+  Object.assign(stage.node('a'), { isUp: true, isPrimary: true });
+  await stage.pass(2500);
+  expect([(await stage.status()).active, stage.node('a').group.isPrimary]).toEqual([undefined, false]);
+});
+
+it('takes the primary back if an older copy was in its place but never ran', async () => {
+  const stage = await inMaintenance();
+  const { log } = stage.node('a');
+  stop(stage, 'a');
+  for (const data of [log, log.slice(0, 3), log]) {
+    stage.node('a').log = data;
+    await stage.pass(1500);
+  }
+  Object.assign(stage.node('a'), { isUp: true, isPrimary: true });
+  expect(await end(stage)).toMatchObject({ primary: 'a', risks: [] });
+});

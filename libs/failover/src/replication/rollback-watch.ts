@@ -23,6 +23,9 @@ export class RollbackWatch {
       other?.timeline === position.timeline && position.offset + margin <= other.offset;
     // The operator has restored it once more, which has undone the writes in question.
     if (state !== 'primary' && isAtMost(this.#restored, 0n)) this.#hasReusedTimeline = false;
+    // The newest data was put back before the older copy had run.
+    const isNewest = this.#highest?.timeline === position.timeline && !isAtMost(this.#highest, 1n);
+    if (state === 'stopped' && isNewest && !this.#hasReusedTimeline) this.#restored = undefined;
     if (state === 'standby') return this.#hasReusedTimeline;
     if (isAtMost(this.#highest, 1n) && (this.#restored === undefined || isAtMost(this.#restored, 0n)))
       this.#restored = position;

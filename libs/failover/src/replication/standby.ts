@@ -1,6 +1,6 @@
 import { ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
-import { primaryInMaintenance } from '../decision/maintenance-route.js';
+import { primaryInMaintenance, promotedByHand } from '../decision/maintenance-route.js';
 import { messageOf } from '../message-of.js';
 import { DetachDelay } from './detach-delay.js';
 import { claimOf, standingOf } from './history.js';
@@ -170,7 +170,9 @@ export class Standby {
   get #mayServeInMaintenance(): boolean {
     const { settings, view } = this.#context;
     const { state } = view;
-    if (view.isStale || state.record === 'damaged' || state.record.lastActive?.id === settings.id) return true;
+    if (view.isStale || state.record === 'damaged') return true;
+    // The view may not show this candidate's own report yet.
+    if (state.record.lastActive?.id === settings.id) return promotedByHand(state, state.record).length === 0;
     return primaryInMaintenance(state, state.record)?.id === settings.id;
   }
 
