@@ -1,6 +1,6 @@
 import type { AcknowledgementReport, ScopeStatus } from '@corral/live-config';
 import { Alert, Button, Group, List, Text } from '@mantine/core';
-import { mdiCheckCircle, mdiProgressClock } from '@mdi/js';
+import { mdiAlertCircle, mdiCheckCircle, mdiProgressClock } from '@mdi/js';
 import { useMay } from '../../common/access/identity.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { countOf } from '../../common/ui/count-of.js';
@@ -25,13 +25,19 @@ export function Acknowledgement({ scope, status }: AcknowledgementProps): React.
     release === 0 ? undefined : `${apiOf(scope)}/releases/${release}/acknowledgement`,
     { refreshMs: REFRESH_MS },
   );
-  if (report === undefined || (report.subscribers === 0 && status.rollout === undefined)) return null;
+  if (report === undefined) return null;
+  const hasLosses = report.lostCount !== undefined;
+  if (report.subscribers === 0 && status.rollout === undefined && !hasLosses) return null;
   if (report.failedCount > 0) return <Refusals scope={scope} status={status} report={report} />;
   const isDone = isAppliedByAll(report);
   return (
     <Group gap={6} role="status">
-      <Text c={isDone && report.delivered === undefined ? 'teal' : 'blue'} component="span" lh={0}>
-        <Icon path={isDone ? mdiCheckCircle : mdiProgressClock} />
+      <Text
+        c={hasLosses ? 'orange' : isDone && report.delivered === undefined ? 'teal' : 'blue'}
+        component="span"
+        lh={0}
+      >
+        <Icon path={hasLosses ? mdiAlertCircle : isDone ? mdiCheckCircle : mdiProgressClock} />
       </Text>
       <Text size="sm">{describe(report)}</Text>
     </Group>
@@ -43,14 +49,16 @@ function describe({
   delivered = 0,
   lagging,
   laggingCount,
+  lostCount = 0,
   release,
   subscribers,
   superseded = 0,
 }: AcknowledgementReport): string {
-  if (subscribers === 0) return `No instance belongs to this stage of release ${release}`;
+  if (subscribers + lostCount === 0) return `No instance belongs to this stage of release ${release}`;
   const later = superseded === 0 ? '' : `; ${superseded} on a later release`;
   const unconfirmed = delivered === 0 ? '' : `; delivered to ${delivered} without evidence of a reload`;
-  const applied = `Release ${release} is applied by ${acknowledged - delivered} of ${countOf(subscribers, 'instance')}${unconfirmed}${later}`;
+  const lost = lostCount === 0 ? '' : `; ${lostCount} ended abruptly after getting it`;
+  const applied = `Release ${release} is applied by ${acknowledged - delivered} of ${countOf(subscribers, 'instance')}${unconfirmed}${later}${lost}`;
   if (laggingCount === 0) return applied;
   const names = lagging.slice(0, SHOWN_MAX).map(shortenIds).join(', ');
   return `${applied}; not yet by ${names}${laggingCount > SHOWN_MAX ? ` and ${laggingCount - SHOWN_MAX} more` : ''}`;
