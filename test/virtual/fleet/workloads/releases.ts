@@ -197,7 +197,7 @@ async function releaseDefaultsBesideBad(fleet: Fleet, publisher: Publisher): Pro
 async function forceBesideFrozen(fleet: Fleet, dice: Dice, platform: number): Promise<void> {
   const { serverFaults, servers, world } = fleet;
   const publisher = new Publisher(servers, 'publisher 3', servers.directApi(world.newHost(dice)));
-  const frozen = serverFaults.failPlatform(platform, 'is frozen', 8000);
+  const frozen = serverFaults.failPlatform(platform, 'is frozen', 3200);
   for (let count = 0; count < 3; count += 1) {
     await publisher.publish('web', { isForced: true });
     await world.sleep(300);

@@ -7,6 +7,8 @@ import type { RawProtocol, Received, Verdict } from './raw.js';
 import type { ConnectedStart } from './start.js';
 
 const ANSWER_MS_MAX = 5000;
+/** A client gives an acknowledgement up sooner than a frozen platform loses its connection to the ensemble. */
+const VERDICT_MS_MAX = 1000;
 const POLL_WAIT_MS = 20_000;
 /** A platform sends a heartbeat every 25 s. */
 const STREAM_SILENCE_MS_MAX = 30_000;
@@ -40,6 +42,7 @@ export class HttpProtocol implements RawProtocol {
     const { hasProfile, incarnation, name } = this.#start.process;
     return this.#send(url, `subscribers/${name}/acknowledgement`, {
       method: 'POST',
+      silenceMsMax: VERDICT_MS_MAX,
       body: { ...verdict, incarnation, ...(hasProfile && { profiles: [PROFILE] }) },
     });
   }
