@@ -10,7 +10,7 @@ export interface ProcessState {
 
 /**
  * `undefined` if there is no such process, or the system does not list processes. With `workerFile`, a child is left out if it is known
- * to have no open file with that in its name, while another child has one.
+ * to have no open file with that in its name, or to handle the signal itself as a second master does, unless that leaves no child.
  */
 export function inspectProcess(pid: number, signal: NodeJS.Signals, workerFile?: string): ProcessState | undefined {
   // First, so that a receptive process has already started all the children of its last signal.
@@ -18,7 +18,10 @@ export function inspectProcess(pid: number, signal: NodeJS.Signals, workerFile?:
   const table = liveProcesses();
   if (table?.some((entry) => entry.pid === pid) !== true) return undefined;
   const children = table.flatMap((entry) => (entry.parent === pid ? entry.pid : []));
-  const workers = workerFile === undefined ? [] : children.filter((child) => mayHaveOpen(child, workerFile));
+  const workers =
+    workerFile === undefined
+      ? []
+      : children.filter((child) => mayHaveOpen(child, workerFile) && !handles(child, signal));
   return {
     children: workers.length > 0 ? workers : children,
     isReceptive: status === undefined || isReceptive(status, constants.signals[signal]),
@@ -32,6 +35,11 @@ export function isReceptive(status: string, signalNumber: number): boolean {
     return hex === undefined ? undefined : ((BigInt(`0x${hex}`) >> BigInt(signalNumber - 1)) & 1n) === 1n;
   };
   return isIn('SigCgt') !== false && !['SigBlk', 'SigPnd', 'ShdPnd'].some(isIn);
+}
+
+function handles(pid: number, signal: NodeJS.Signals): boolean {
+  const [, hex = '0'] = /^SigCgt:\s*([\da-f]+)$/m.exec(statusOf(pid) ?? '') ?? [];
+  return ((BigInt(`0x${hex}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
 
 function mayHaveOpen(pid: number, name: string): boolean {
