@@ -11,7 +11,12 @@ const judge = (periods: readonly Period[]): string =>
 describe('canaries', () => {
   it.each<[string, Period[], string]>([
     ['that fail as often as their peers pass', times(5, of(1, 100), of(9, 900)), 'pass'],
-    ['that fail ten times as often fail', times(2, of(10, 100), of(9, 900)), 'fail'],
+    ['that fail ten times as often fail', times(3, of(10, 100), of(9, 900)), 'fail'],
+    [
+      'that have met an outage a moment before their peers are undecided',
+      times(1, of(100, 500), of(5, 500)),
+      'unknown',
+    ],
     ['that fail twice as often fail, given enough requests', times(10, of(200, 1000), of(100, 1000)), 'fail'],
     [
       'that differ slightly pass, however many requests they serve',

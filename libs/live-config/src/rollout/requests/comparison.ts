@@ -24,6 +24,11 @@ const TOLERATED_ODDS = 1.25;
 const WORSE_ODDS = [2, 4, 16];
 /** The chance that tolerated odds ever reach this likelihood ratio is at most its reciprocal, however often the gate looks. */
 const RATIO_MIN = 2000;
+/**
+ * The periods of two processes never end at quite the same moment, so the first failures of an outage may fall into the period of
+ * only one. A period therefore adds at most this to a logarithm, and it takes three to fail a release.
+ */
+const PERIOD_LOG_RATIO_MAX = 3.5;
 /** Canaries pass when they have answered so many requests well, and lose less than this share of them by this many standard errors. */
 export const REQUESTS_MIN = 200;
 const LOSS_MAX = 0.05;
@@ -36,7 +41,12 @@ export const sumOf = (counts: readonly RequestCounts[]): RequestCounts =>
   counts.reduce((a, b) => ({ total: a.total + b.total, failed: a.failed + b.failed }), NO_REQUESTS);
 
 /** Adds one period. Without requests of `others`, the canaries are measured against no failures at all, which can only pass them. */
-export function withPeriod(evidence: Evidence, canaries: RequestCounts, others: RequestCounts): Evidence {
+export function withPeriod(
+  evidence: Evidence,
+  canaries: RequestCounts,
+  others: RequestCounts,
+  logRatioMax = PERIOD_LOG_RATIO_MAX,
+): Evidence {
   if (canaries.total === 0) return evidence;
   const isCompared = others.total > 0;
   const share = (canaries.failed + others.failed) / (canaries.total + others.total);
@@ -46,7 +56,8 @@ export function withPeriod(evidence: Evidence, canaries: RequestCounts, others: 
   const tolerated = isCompared ? logLikelihood(TOLERATED_ODDS, canaries, others) : 0;
   return {
     logRatios: evidence.logRatios.map(
-      (sum, i) => sum + (isCompared ? logLikelihood(WORSE_ODDS[i]!, canaries, others) - tolerated : 0),
+      (sum, i) =>
+        sum + (isCompared ? Math.min(logRatioMax, logLikelihood(WORSE_ODDS[i]!, canaries, others) - tolerated) : 0),
     ),
     expected: evidence.expected + canaries.total * (isCompared ? 1 - others.failed / others.total : 1),
     succeeded: evidence.succeeded + canaries.total - canaries.failed,

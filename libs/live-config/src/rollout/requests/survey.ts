@@ -152,6 +152,7 @@ function withAnswers(
       evidence,
       scaledTo(PERIOD_REQUESTS_MAX, sums.canaries),
       scaledTo(PERIOD_REQUESTS_MAX, before ?? NO_REQUESTS),
+      Infinity,
     );
   const result = sums.canaries.total + sums.others.total === 0 ? 'idle' : resultOf(evidence);
   return { group: known.group, ...sums, ...(before && { before }), result, evidence };
