@@ -98,7 +98,10 @@ export class LeaseEndings {
 
   async #cutShortIfRevoked(leaseId: string): Promise<void> {
     const { presence, records } = this.#parts;
-    if (this.#isRevoked(leaseId, (await records.read(leaseId))?.record.owner)) presence.cutShort(leaseId);
+    if (!this.#isRevoked(leaseId, (await records.read(leaseId))?.record.owner)) return;
+    presence.cutShort(leaseId);
+    // The lease gets its time again if a platform leaves before the roll call is over.
+    this.suspect(leaseId);
   }
 
   #isRevoked(leaseId: string, owner: string | undefined): boolean {

@@ -132,6 +132,9 @@ export class LeaseKeeper {
     await this.#writes.grant(leaseId, record, { mayReplace, onCreated }).finally(onCreated);
     presence.hear(leaseId, ttlMs);
     earlierKeepers.saw(leaseId, record);
+    // The request has waited, as through an outage, and would now pass for a renewal with another token.
+    if (record.owner !== undefined && this.#parts.revokedOwners().has(record.owner))
+      await this.#writes.end(leaseId, record, 0, true, true);
     if (override.isEvacuated) await this.#verifyEvacuation(instance);
     return leaseOf(leaseId, record);
   }

@@ -190,6 +190,25 @@ describe('the lease of a revoked token', () => {
     await stage.ensemble.pass(7000);
     expect(await stage.running(first)).toBe(isRenewed ? 8 : 0);
   });
+
+  it('ends although a platform vanishes before it has answered', async () => {
+    const stage = new CountingStage();
+    const revocations = { names: new Set<string>() };
+    const [first, second] = [await platformOn(stage, { revocations }), await platformOn(stage, { revocations })];
+    await stage.grant(first, 8, HOUR_MS, 'leaked');
+    revocations.names = new Set(['leaked']);
+    await stage.ensemble.pass(24_000);
+    stage.ensemble.cut(second.client);
+    await stage.ensemble.pass(30_000);
+    expect(await stage.running(first)).toBe(0);
+  });
+
+  it('ends at once if it is granted after the revocation', async () => {
+    const stage = new CountingStage();
+    const platform = await platformOn(stage, { revocations: { names: new Set(['leaked']) } });
+    await stage.grant(platform, 1, HOUR_MS, 'leaked');
+    expect(await stage.running(platform)).toBe(0);
+  });
 });
 
 describe('beside a platform of release 263d0b71', () => {
