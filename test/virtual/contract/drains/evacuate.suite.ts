@@ -159,6 +159,16 @@ export function evacuateSuite(stage: CliStage): void {
       expect(await scene.statuses()).toBe('a DRAINING, b UP, c DRAINING, d DRAINING');
     });
 
+    it('doubts a container at the address of a host that no process names any more', async () => {
+      const named = await scene.register('a', { address: '127.0.9.17' });
+      await scene.register('c', { address: '127.0.9.17', port: 81 });
+      await scene.register('b', { address: '127.0.9.18' });
+      await stage.pass(3000);
+      await stage.result(named.leave());
+      await stage.pass(3000);
+      expect(await evacuate('a')).toEqual(saying(1, 'has had is used by c'));
+    });
+
     it('counts the stops that may-stop has approved, and the other way round', async () => {
       const [a, b] = [`${scene.name}a`, `${scene.name}b`];
       for (const id of [a, b]) await scene.register(id);

@@ -61,6 +61,16 @@ export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
   ];
 }
 
+/** No process names the host any more, but containers with names of their own may still run at its address. */
+export function doubtsAtFormerAddresses(fleet: Fleet, host: string, addresses: readonly string[]): PlannedStep[] {
+  const former = new Set(addresses.filter((address) => !LOCAL_NAMES.has(address)));
+  return [...fleet.services].flatMap(([name, instances]): PlannedStep[] => {
+    const ids = idsOf(instances.filter(({ address, status }) => status === 'UP' && former.has(address)));
+    const detail = `an address that ${host} has had is used by ${ids.slice(0, IDS_MAX).join(', ')}`;
+    return ids.length === 0 ? [] : [{ kind: 'service', name, ids, state: 'blocked', detail, isDoubt: true }];
+  });
+}
+
 /**
  * Apache ZooKeeper and earlier releases do not report their host. A host may have more addresses and names than Corral knows, so such a
  * member is also doubtful under a foreign address or name, if the quorum would not survive its loss.

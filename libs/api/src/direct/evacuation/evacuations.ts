@@ -8,10 +8,10 @@ import type { EvacuateDto, HostRef } from '../../contract/hosts/hosts.js';
 import type { Evacuation, EvacuationList } from '../../contract/hosts/responses.js';
 import { ProblemError } from '../../contract/problem.js';
 import type { DirectParts } from '../calls.js';
-import { doubtsOf, warningsOf } from './doubts.js';
+import { doubtsAtFormerAddresses, doubtsOf, warningsOf } from './doubts.js';
 import { EnsembleClock } from './ensemble-clock.js';
 import { readFleet } from './fleet.js';
-import { hasHistory } from './host-history.js';
+import { formerAddressesOf } from './host-history.js';
 import { Moves } from './moves.js';
 import { checkedSteps, type Look, withConfirmations } from './observe.js';
 import { learnNames } from './place.js';
@@ -146,7 +146,10 @@ export class Evacuations {
     const record = { ...base, ...learned, givenNames, minHealthy: minHealthy ?? base.minHealthy, forcedBy };
     const look = await this.#lookAt(record, stored, seen, call);
     const isKnown = known !== undefined || force || look.steps.some(({ isDoubt }) => isDoubt !== true);
-    if (isKnown || (await hasHistory(this.#client, host, call))) return look;
+    if (isKnown) return look;
+    const former = await formerAddressesOf(this.#client, host, call);
+    if (former !== undefined)
+      return { ...look, steps: [...look.steps, ...doubtsAtFormerAddresses(seen.fleet, host, former)] };
     // A mistyped name must not be reported as safe.
     throw new ProblemError(
       'not-found',

@@ -4,20 +4,21 @@ import type { Call } from './records.js';
 
 const PAGES_MAX = 10;
 
-/** Whether the timeline remembers the host. That tells a host that is down from a mistyped name. */
-export async function hasHistory(client: Client, host: string, call: Call): Promise<boolean> {
+/** The addresses that the host's instances have had lately. `undefined`: the timeline does not know the host, so its name may be mistyped. */
+export async function formerAddressesOf(client: Client, host: string, call: Call): Promise<string[] | undefined> {
   const log = new EventLog(client);
   // A refused evacuation has an event too, and says nothing about the name.
   const query = { host, order: 'newest', kinds: ['instance', 'failover', 'shards', 'server'] } as const;
   try {
     for (let count = 0, cursor: number | undefined; count < PAGES_MAX; count += 1) {
       const page = await log.page({ ...query, cursor }, call);
-      if (page.events.some(({ kind }) => kind !== 'timeline.gap')) return true;
+      const events = page.events.filter(({ kind }) => kind !== 'timeline.gap');
+      if (events.length > 0) return events.flatMap(({ address }) => address ?? []);
       if (!page.hasMore) break;
       cursor = page.cursor;
     }
   } catch (error) {
     if (!(error instanceof NoAuthError)) throw error;
   }
-  return false;
+  return undefined;
 }
