@@ -5,6 +5,7 @@ import type { CallerPlan, Plan } from '../world/plan.js';
 import { describeProcess, type Process } from '../world/process.js';
 import type { Truth } from '../world/truth.js';
 import { type Circumstance, circumstancesOf, Violation } from '../world/violation.js';
+import { keyOf } from '../world/world.js';
 import { circumstancesOfProgram } from './circumstances.js';
 
 /** After a fault of the servers, every caller has caught up within this time. */
@@ -41,8 +42,9 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   if (serverFaults.some((each) => overlaps({ ...each, toMs: each.toMs + SERVER_RECOVERY_MS }, call))) return;
   const all = truth.instancesOf(caller.application);
   const usable = all.filter(({ version }) => (caller.version ?? version) === version);
-  // A balancer that has been refused has tried the other instances too.
-  const involved = process === undefined || answer === 'refused' ? usable : [process];
+  // A balancer that has been refused has tried the other instances too. A call may be meant for a killed process at the same endpoint.
+  const involved =
+    process === undefined || answer === 'refused' ? usable : all.filter((each) => keyOf(each) === keyOf(process));
   // Calls do not belong on a drained instance, so its troubles excuse none.
   const isDrained = ({ drains }: Process): boolean =>
     drains.some(({ doneAtMs, liftAskedAtMs }) => doneAtMs + DRAIN_MS < call.fromMs && call.toMs < liftAskedAtMs);

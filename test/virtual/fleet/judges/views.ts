@@ -144,9 +144,14 @@ function mustServeFromMs(truth: Truth, process: Process, nowMs: number): number 
     ...cutOffs,
     ...truth.outages.filter((each) => each.mayEndSessions === true && each.toMs > life.fromMs),
   ];
+  const readyAtMs = hasRecovered ? verdictAtMs(truth, process, fit!.fromMs, ({ rise }) => rise) : fit!.fromMs;
+  // A supervisor reports through a platform, and tries the other only after its request to a failed one has timed out.
+  const isReportDelayed =
+    process.transport === 'run-remote' &&
+    truth.platformFaults.flat().some((each) => overlaps(each, { fromMs: fit!.fromMs, toMs: readyAtMs + LATENCY_MS }));
   return Math.max(
     registeredAtMs,
-    hasRecovered ? verdictAtMs(truth, process, fit!.fromMs, ({ rise }) => rise) : fit!.fromMs,
+    readyAtMs + (isReportDelayed ? TAKEOVER_MS : 0),
     ...absences.map(({ toMs }) => toMs + RETURN_MS - LATENCY_MS),
     ...drainsOf(process).map(({ liftedAtMs }) => liftedAtMs),
   );
@@ -176,7 +181,7 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
   const deadTogether = truth
     .instancesOf(application)
     .filter((each) => Math.abs(each.life.toMs - life.toMs) <= ttlMs + PRESERVATION_MS);
-  // Nobody can know what a failed platform has confirmed until its session has expired, and a short time to live leaves no room for that.
+  // The heartbeats that a failed platform has confirmed are unknown until its session has expired, and a short time to live leaves no room for that.
   const isTakenOver = truth.platformFaults
     .flat()
     .some((each) => overlaps(each, { fromMs: life.toMs, toMs: life.toMs + ttlMs }));
@@ -213,7 +218,12 @@ function outagesOf({ outages, platformFaults: [first, second] }: Truth): Interva
 
 /** Renewals are not stored, so after the loss of a platform the others must again allow for one with a rotated token. */
 function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
-  return lastOfChain([...outagesOf(truth), ...takeoversOf(truth)], revokedAtMs, REVOCATION_MS);
+  // The time of a frozen platform has stood still, so it goes on with its own allowance when it returns.
+  const returns = truth.platformFaults
+    .flat()
+    .map(({ toMs }) => ({ fromMs: toMs, toMs }))
+    .filter(({ toMs }) => toMs < Infinity);
+  return lastOfChain([...outagesOf(truth), ...takeoversOf(truth), ...returns], revokedAtMs, REVOCATION_MS);
 }
 
 /** When the work of a failed platform had not yet moved to the other. */

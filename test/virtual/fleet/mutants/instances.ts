@@ -29,7 +29,7 @@ export const instanceMutants: readonly Mutant[] = [
   {
     name: 'a drain ends with its registration',
     violates: ['Drain'],
-    // The record of the drain is stored, but whoever registers the instance again finds none.
+    // The record of the drain is stored, but the next registration of the instance finds none.
     apply: replacing(
       Client.prototype,
       'getOrUndefined',
@@ -57,7 +57,7 @@ export const instanceMutants: readonly Mutant[] = [
     apply: replacing(Presence.prototype, 'hear', () => () => undefined),
   },
   {
-    name: 'nobody times the leases of a dead platform',
+    name: 'the leases of a dead platform are no longer timed',
     violates: ['DeadInstance', 'RightService'],
     apply: replacing(Presence.prototype, 'notice', () => () => undefined),
   },
