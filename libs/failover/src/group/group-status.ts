@@ -50,7 +50,7 @@ export interface GroupStatus {
   readonly transitions: readonly Transition[];
   /** Set while automatic failover is paused. */
   readonly paused?: Pause;
-  /** Set in maintenance mode. The active is then the last one while it runs as a primary, or else the only one that was promoted by hand, and keeps the last active's token. */
+  /** Set in maintenance mode. The active is then the only server that was promoted by hand, or else the last active while it runs as a primary, and keeps the last active's token. */
   readonly maintenance?: Maintenance;
   /** Set once a candidate with a life cycle was promoted. */
   readonly replication?: ReplicationStatus;

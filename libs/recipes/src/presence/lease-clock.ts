@@ -7,7 +7,7 @@
  *
  * | Stage     | Meaning                                                                       |
  * | --------- | ----------------------------------------------------------------------------- |
- * | `running` | Nobody has been asked since the last sign of life                             |
+ * | `running` | No platform has been asked since the last sign of life                        |
  * | `asked`   | A roll call is under way. The time of the lease stands still until it is over |
  * | `silent`  | No platform had a later sign of life, and none confirms one without a write   |
  * | `lost`    | The time is over, and the lease is being ended                                |

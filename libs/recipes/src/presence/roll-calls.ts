@@ -110,7 +110,7 @@ export class RollCalls {
     this.#withdraw();
   }
 
-  /** Begins the next roll call if one is due. A platform that is alone asks nobody, and publishes nothing. */
+  /** Begins the next roll call if one is due. A platform that is alone settles it at once, and publishes nothing. */
   ask(isAlone: boolean, now: Moment, patienceMs: number): void {
     if (this.#open !== undefined) return;
     const absences = isAlone ? this.#clock.settleAlone(now, patienceMs) : this.#clock.ask(now, patienceMs, largeFleet);
