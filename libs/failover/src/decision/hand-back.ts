@@ -130,7 +130,10 @@ function obstaclesTo(
   if (position === undefined)
     return [`${id} cannot tell its position; make it a standby again, and let the group promote one`];
   if (record.lastActive === undefined || isOtherSystem(primary, recorded)) return [];
-  if (replication?.watched?.hasReusedTimeline === true && others.some((other) => stateOf(other) !== 'empty')) {
+  // A copy that has never reached this timeline finds its branch as usual, as after a point-in-time recovery that was repeated.
+  const mayShareTimeline = (other: CandidateReport): boolean =>
+    stateOf(other) !== 'empty' && (other.replication?.position?.timeline ?? Infinity) >= position.timeline;
+  if (replication?.watched?.hasReusedTimeline === true && others.some(mayShareTimeline)) {
     return [
       `${id} was put back to an older copy and has written on the same timeline again, so its standbys cannot tell where they differ from it; ` +
         'stop and empty them, or restore it once more, start it as a standby and promote it, so that it begins a new timeline',

@@ -200,6 +200,28 @@ it('refuses a primary that was put back to an older copy and has overtaken its s
   await expectReady(stage, 'a');
 });
 
+it('accepts a recovery that was repeated on a timeline that no other server has reached', async () => {
+  const stage = await inMaintenance();
+  for (const id of 'ac') stop(stage, id);
+  await stage.pass(1500);
+  stage.promoteByHand('b');
+  await stage.pass(2000);
+  const copy = [...stage.node('b').log];
+  stage.node('b').log = [...copy, ...copy.slice(-3)];
+  await stage.pass(3000);
+  stop(stage, 'b');
+  await stage.pass(1500);
+  stage.node('b').log = copy;
+  await stage.pass(1500);
+  Object.assign(stage.node('b'), { isUp: true, isPrimary: true });
+  await stage.pass(6000);
+  // This driver does not start a stopped database by itself.
+  for (const id of 'ac') Object.assign(stage.node(id), { isUp: true, isPrimary: false });
+  await expect(end(stage)).rejects.toThrow('was put back to an older copy, and lacks');
+  await end(stage, { acceptDataLoss: true });
+  await expectReady(stage, 'b');
+});
+
 it('does not lead clients back to a former primary that is started beside the promoted one', async () => {
   const stage = await inMaintenance();
   stop(stage, 'a');
