@@ -58,9 +58,11 @@ import {
   AcknowledgementDto,
   AppliedInput,
   ConfigWatchInput,
+  CountAnswerDto,
   EffectiveQuery,
   EffectiveReadQuery,
   PreflightAnswerDto,
+  RequestCountsDto,
   TargetInput,
 } from './features/config/subscriptions/inputs.js';
 import { AcquireInput, HoldersInput, LeaseInput } from './features/coordination/dto/coordination.input.js';
@@ -167,10 +169,18 @@ const shardKeys = { kind: 'range', from: 'g', to: 'n' };
 const heldShard = { shard: '7', role: 'online', epoch: 4_294_967_310, keys: shardKeys };
 const report = { ...workerFields, revision: '3.0123456789abcdef', shards: [heldShard], problems: { 7: 'late' } };
 
+const counts = { key: 'own:12', round: 1, total: 500, failed: 2, before: { total: 400, failed: 1 } };
+
 /** All of them. */
 export const everyInput: readonly InputCase[] = [
   { inputClass: ChangeDto, samples: [written, deleted] },
-  { inputClass: PublishDto, samples: [{ ...publish, fence, ...origin }] },
+  {
+    inputClass: PublishDto,
+    samples: [
+      { ...publish, fence, ...origin },
+      { changes: publish.changes, emergency: 'the database has moved' },
+    ],
+  },
   { inputClass: CheckReleaseDto, samples: [{ changes: publish.changes, schemas }] },
   {
     inputClass: PreflightDto,
@@ -184,22 +194,25 @@ export const everyInput: readonly InputCase[] = [
     inputClass: SpringImportDto,
     samples: [{ applications: ['cart'], defaults: true, document: 'spring', author: 'ada', comment: 'why' }],
   },
-  { inputClass: WaitDto, samples: [wait] },
+  { inputClass: WaitDto, samples: [{ ...wait, confirmed: true }] },
   {
     inputClass: AcknowledgementDto,
     samples: [
       { revision: '12.3', error: 'too large', profiles: ['a', 'b'], running: '11.3', harmful: true, unconfirmed: true },
       { revision: '12.3', incarnation: 'k2x9fq', soaked: ['12.0'], preflight: { id: 'p1', error: 'too large' } },
+      { revision: '12.3', counts: [counts] },
     ],
   },
+  { inputClass: CountAnswerDto, samples: [counts] },
+  { inputClass: RequestCountsDto, samples: [counts.before] },
   { inputClass: PreflightAnswerDto, samples: [{ id: 'p1', error: 'too large' }] },
   { inputClass: RolloutDto, samples: [rollout] },
   { inputClass: StageDto, samples: [stage] },
   { inputClass: StageSelectDto, samples: [{ percent: 10 }, { labels: { zone: 'eu' }, percent: 50 }] },
   { inputClass: PromoteDto, samples: [{ release: 7, stage: 0 }] },
   { inputClass: AbortDto, samples: [{ reason: 'errors' }] },
-  { inputClass: EffectiveQuery, samples: effective },
-  { inputClass: EffectiveReadQuery, samples: [...effective, { earlier: '2' }] },
+  { inputClass: EffectiveQuery, samples: [...effective, { heartbeats: 'true' }] },
+  { inputClass: EffectiveReadQuery, samples: [...effective, { earlier: '2', heartbeats: 'true' }] },
   { inputClass: ApplicationsQuery, samples: [{ withRemoved: 'true' }] },
   { inputClass: HistoryQuery, samples: [{ limit: '10', before: '5' }] },
   { inputClass: DiffQuery, samples: [{ from: '0', to: '2' }] },

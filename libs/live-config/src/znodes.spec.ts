@@ -25,6 +25,7 @@ let client: Client;
 let store: ConfigStore;
 let subscription: ConfigSubscription;
 let silent: ConfigSubscription;
+let namesakes: ConfigSubscription[];
 let controller: RolloutController;
 let mirror: SpringMirror;
 let host: SessionlessSubscribers;
@@ -48,10 +49,15 @@ beforeEach(async () => {
   const gone = { namespace: 'shop', application: 'gone' };
   await stage.run(store.publish({ scope: gone, changes: yaml('g: 1\n') }));
   await stage.run(store.remove(gone));
-  await stage.run(store.setPolicy('bank', { requireApproval: true }));
+  await stage.run(store.setPolicy('bank', { requireApproval: true, emergencyRequiresAdmin: true }));
   const proposal = { scope: 'bank/safe', changes: yaml('s: 1\n'), [CALLER]: 'ada' };
   await expect(stage.run(store.publish(proposal))).rejects.toThrow('awaits approval');
   subscription = stage.subscribe(client, { instanceId: 'one' });
+  namesakes = [];
+  for (const each of [await stage.client(), await stage.client()]) {
+    namesakes.push(stage.subscribe(each, { instanceId: 'twin' }, { namespace: 'shop', application: 'kiosk' }));
+    await stage.pass(500);
+  }
   const { clock } = stage;
   controller = new RolloutController(client, store, { clock });
   mirror = new SpringMirror(client, store, { namespace: 'shop', clock });
@@ -74,7 +80,8 @@ beforeEach(async () => {
 
 afterEach(async () => {
   host.close();
-  await stage.runFor(100, Promise.all([controller.stop(), mirror.stop(), subscription.close(), silent.close()]));
+  const closed = [subscription, silent, ...namesakes].map((each) => each.close());
+  await stage.runFor(100, Promise.all([controller.stop(), mirror.stop(), ...closed]));
 });
 
 it('every znode is listed, and every one listed is kept', async () => {

@@ -8,7 +8,7 @@ const WITHOUT_OUTPUT = {
   'prints nothing on success': [
     ...['set', 'delete', 'acl set', 'queue put', 'session close'],
     ...['failover confirm', 'failover pause', 'failover resume', 'failover maintenance start', 'failover reseed'],
-    ...['failover restart', 'config promote', 'config abort'],
+    ...['failover restart', 'config promote', 'config abort', 'config remove-subscriber'],
     ...['create', 'apply', 'enable', 'move', 'pin', 'unpin', 'pause', 'resume', 'split', 'merge'].map(
       (name) => `shard ${name}`,
     ),
