@@ -1,7 +1,6 @@
 import type { Client } from '@corral/client';
 import type { ProcessFinder, RegisteredProcess } from '@corral/live-config/internal';
-import { servingOf } from '@corral/probes';
-import type { Registry, ServiceInstance } from '@corral/registry';
+import { type Registry, type ServiceInstance, servingOf } from '@corral/registry';
 
 /** One request lists so many services. */
 const LISTS_MAX = 32;

@@ -1,5 +1,5 @@
 import { limits } from '../limits.js';
-import type { CountAnswer } from '../rollout/requests/request-counter.js';
+import type { CountAnswer } from '../rollout/requests/records.js';
 import type { SubscriberInfo } from '../store/types.js';
 import { partsOfAckName } from './paths.js';
 

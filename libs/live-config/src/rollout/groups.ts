@@ -1,22 +1,9 @@
 /** Sorts subscribers by the effective configuration that they run, because a canary proves something only about its own. */
 import type { Ack } from '../layout/ack.js';
+import type { RegisteredProcess } from './registered-process.js';
 
 /** The present subscribers of each application that has any. */
 export type Fleet = ReadonlyMap<string, readonly Ack[]>;
-
-/** What the registry says about an instance that may be the process of a subscriber. */
-export interface RegisteredProcess {
-  readonly id: string;
-  readonly host?: string | undefined;
-  readonly incarnation?: string | undefined;
-  /** An `ailing` instance is not ready or fails its checks, which a release may repair. An operator keeps calls from a `withheld` one. */
-  readonly duty: 'serving' | 'ailing' | 'withheld';
-  /** Why the instance gets no calls. */
-  readonly reason?: string | undefined;
-}
-
-/** Finds the registered instances that have one of these ids, in any service. */
-export type ProcessFinder = (ids: ReadonlySet<string>, signal?: AbortSignal) => Promise<readonly RegisteredProcess[]>;
 
 /** Whether a subscriber does the work of its group. An `unregistered` one has registered peers, so it may be a read-only copy. */
 export interface Duty {

@@ -1,7 +1,8 @@
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import type { Scope } from '../names.js';
-import type { Audience, Fleet, ProcessFinder } from './groups.js';
+import type { Audience, Fleet } from './groups.js';
+import type { ProcessFinder } from './registered-process.js';
 
 export interface AudienceSources {
   readonly reader: ScopeReader;

@@ -1,4 +1,4 @@
-import type { RequestSurvey } from './requests/survey.js';
+import type { RequestSurvey } from './requests/records.js';
 import { GATE_TIMEOUT_MS_DEFAULT, type StageSpec } from './spec.js';
 
 /** What a gate says of a stage now. */

@@ -1,7 +1,7 @@
 /** The running rollouts, as a subscriber and its platform see them. */
 import type { CurrentRelease } from '../layout/current-release.js';
 import type { ReleaseNumbers } from '../subscription/types.js';
-import type { CountQuestion } from './requests/request-counter.js';
+import type { CountQuestion } from './requests/records.js';
 import { seesCandidate } from './select.js';
 import type { InstanceIdentity } from './spec.js';
 import { type RolloutState, stageOf } from './state.js';

@@ -4,7 +4,7 @@ import { monotonicMs, pause } from '../clock.js';
 import { decodeAck, encodeAck } from '../layout/ack.js';
 import type { PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';
-import type { CountQuestion } from '../rollout/requests/request-counter.js';
+import type { CountQuestion } from '../rollout/requests/records.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { countQuestionsOf, type Soak, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
 import type { ReleaseNumbers } from '../subscription/types.js';

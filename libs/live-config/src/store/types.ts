@@ -4,7 +4,7 @@ import type { Clock, WallClock } from '../clock.js';
 import type { DocumentChange, DocumentFormat } from '../documents.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { DocumentKey, Scope } from '../names.js';
-import type { ProcessFinder } from '../rollout/groups.js';
+import type { ProcessFinder } from '../rollout/registered-process.js';
 import type { RolloutSpec } from '../rollout/spec.js';
 import type { RolloutOutcome, RolloutState } from '../rollout/state.js';
 import type { ConfigValidator } from '../validation/validate.js';

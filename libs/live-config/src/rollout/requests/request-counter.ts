@@ -1,19 +1,7 @@
 import { type Clock, monotonicMs } from '../../clock.js';
 import { WARM_UP_MS } from '../gate-watch.js';
 import { NO_REQUESTS, type RequestCounts } from './comparison.js';
-
-/** Asks a subscriber for the requests that it has served since the round before. */
-export interface CountQuestion {
-  /** Names the rollout. */
-  readonly key: string;
-  readonly round: number;
-}
-
-/** The requests of the period that has ended with a round. */
-export interface CountAnswer extends CountQuestion, RequestCounts {
-  /** The requests that the process has served on its previous release. */
-  readonly before?: RequestCounts | undefined;
-}
+import type { CountAnswer, CountQuestion } from './records.js';
 
 interface Mark extends RequestCounts {
   readonly round: number;

@@ -1,7 +1,8 @@
 import type { GateAnswer } from '../gate-watch.js';
 import type { RolloutState } from '../state.js';
 import type { RequestCounts } from './comparison.js';
-import { type RequestComparison, surveyOf } from './survey.js';
+import type { RequestComparison } from './records.js';
+import { surveyOf } from './survey.js';
 
 export const REQUESTS = 'requests';
 

@@ -7,7 +7,6 @@ import { isRunning } from '../soak-evidence.js';
 import { type RolloutState, stageOf } from '../state.js';
 import { releaseAt, type Trial, trialKey } from '../trials.js';
 import {
-  type Evidence,
   NO_EVIDENCE,
   NO_REQUESTS,
   type RequestCounts,
@@ -16,7 +15,7 @@ import {
   sumOf,
   withPeriod,
 } from './comparison.js';
-import type { CountAnswer } from './request-counter.js';
+import type { CountAnswer, RequestComparison, RequestSurvey } from './records.js';
 
 /** So many subscribers are asked on each side, over all groups. Each answer is a write, so a large fleet is only sampled. */
 const ASKED_MAX = 24;
@@ -28,31 +27,6 @@ const PERIOD_MS_MAX = 15_000;
 const PERIODS_PER_SOAK = 12;
 /** The work of a comparison grows with the failures, and subscribers report their counts themselves. */
 const PERIOD_REQUESTS_MAX = 100_000;
-
-/** The requests of one group's canaries in the current stage, beside those of its other members in the same periods. */
-export interface RequestComparison {
-  readonly group: string;
-  readonly canaries: RequestCounts;
-  readonly others: RequestCounts;
-  /** Set if no other member has served a request: what the canaries had served on their previous release. */
-  readonly before?: RequestCounts | undefined;
-  /** `idle`: the canaries report counts, but the group has had no request. */
-  readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
-  /** @hidden */
-  readonly evidence: Evidence;
-}
-
-export interface RequestSurvey {
-  /** The stage that it is about, from 0. */
-  readonly stage: number;
-  readonly groups: readonly RequestComparison[];
-  /** Each new round ends a period. @hidden */
-  readonly round: number;
-  /** The names of the subscribers that are to answer. @hidden */
-  readonly asked: readonly string[];
-  /** How many canaries were named when the round began. A group that got its canary later is not in the survey yet. @hidden */
-  readonly namedCount: number;
-}
 
 /** A survey of an earlier stage stays in the state until the next one replaces it. */
 export const surveyOf = ({ requests, stage }: Pick<RolloutState, 'requests' | 'stage'>): RequestSurvey | undefined =>
