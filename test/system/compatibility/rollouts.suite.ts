@@ -60,10 +60,12 @@ export function rolloutsSuite(built: () => BuiltRelease): void {
 
       await publish({ workers: 1 });
       writeFileSync(join(cwd, 'workers.tpl'), '{{ config.workers }}');
+      // A canary counts only if it serves, because another subscriber is a registered instance.
+      const service = `--service web --address 127.0.0.1 --port ${server.clientPort}`;
       const ways = {
-        remote: `--url ${platform.url} --label track=canary`,
-        direct: `--server ${hosts} --label track=canary`,
-        other: `--url ${platform.url} --service web --address 127.0.0.1 --port ${server.clientPort}`,
+        remote: `--url ${platform.url} --label track=canary ${service}`,
+        direct: `--server ${hosts} --label track=canary ${service}`,
+        other: `--url ${platform.url} ${service}`,
       };
       const runs = Object.entries(ways).map(([id, flags]) => {
         const line = `run ${flags} --config shop/web --id ${id} --template workers.tpl:${id}.txt`;
