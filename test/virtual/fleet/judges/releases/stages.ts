@@ -4,22 +4,26 @@ import { OUTSIDE_GATE } from '../../world/plan.js';
 import { describeProcess, isRaw, type Process } from '../../world/process.js';
 import { describeRelease, holds, type Release } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
-import { Violation } from '../../world/violation.js';
+import { type Circumstance, circumstancesOf, Violation } from '../../world/violation.js';
 import { disturbances, mustBePresent, mustBePresentThroughout } from './presence.js';
 import { hasReceived, isNewsTo, mustSelect } from './selection.js';
 
 export function checkPassedStage(truth: Truth, release: Release, index: number): void {
   const stage = release.stages[index]!;
   const { gate, soakMs } = truth.stages[index]!;
-  const violation = (invariant: string, what: string): Error =>
-    new Violation(invariant, `${describeRelease(release)} passed stage ${index + 1}, although ${what}`);
+  const violation = (invariant: string, what: string, circumstances?: Circumstance[]): Error =>
+    new Violation(invariant, `${describeRelease(release)} passed stage ${index + 1}, although ${what}`, circumstances);
   const hasSoaked = (process: Process, during: Interval, ms: number): boolean =>
     healthySpans(truth, process, release).some(
       ({ fromMs, toMs }) => Math.min(toMs, during.toMs) - Math.max(fromMs, during.fromMs) >= ms,
     );
   const processes = truth.subscribersOf(release.scope);
   if (!processes.some((process) => hasSoaked(process, stage, soakMs))) {
-    throw violation('SoakTime', `no incarnation has run it healthily for ${soakMs} ms of the stage`);
+    const isLate = processes.some(
+      (each) => each.death === 'vanished' && isRaw(each) && hasSoaked(each, stage, 0.9 * soakMs),
+    );
+    const what = `no incarnation has run it healthily for ${soakMs} ms of the stage`;
+    throw violation('SoakTime', what, circumstancesOf({ 'canary vanished at the end of its soak': isLate }));
   }
   const lastAnswer = truth.gateAnswers.findLast(({ atMs }) => atMs >= stage.fromMs);
   if (gate === OUTSIDE_GATE && lastAnswer?.isOk !== true) throw violation('Gate', 'its gate has not said yes');
