@@ -172,7 +172,7 @@ export interface GroupState {
 /** An operator's request to one standby. */
 export interface StandbyRequest {
   readonly id: string;
-  /** It grows with each request. */
+  /** The token grows with each request. */
   readonly token: number;
 }
 

@@ -36,7 +36,7 @@ export class FakeNode {
   isUp = true;
   /** Cut off from the other nodes, for replication and for failsafe requests. */
   isIsolated = false;
-  /** As a standby, it takes its connection for open although nothing arrives. */
+  /** As a standby, the node takes its connection for open although nothing arrives. */
   hidesLostLink = false;
   upstream: string | undefined;
   standbys: Standbys = { synchronousCount: 0, acknowledging: [] };
@@ -47,7 +47,7 @@ export class FakeNode {
   answerMs = 10;
   /** It answers inspections, but writes nothing. */
   isDiskHung = false;
-  /** It answers inspections, but as a standby it loses its connection whenever it receives a write. */
+  /** The node answers inspections, but as a standby it loses its connection whenever it receives a write. */
   isDiskFull = false;
   /** Its writes take effect only at every tenth tick. */
   isDiskSlow = false;

@@ -47,7 +47,7 @@ export interface ReplicaState {
 export interface ReplicaReport extends ReplicaState {
   /** The last timeline that the group gave it. */
   readonly mark?: TimelineMark;
-  /** It receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
+  /** The standby receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
   /** It accepts nothing more from the active with this token, and has acknowledged nothing beyond this position. Its replay may still be running. */
   readonly received?: { readonly token: number; readonly position: ReportedPosition };
@@ -74,7 +74,7 @@ export interface WatchedDatabase {
   readonly state: Observation['state'] | 'unknown';
   readonly system?: string;
   readonly history?: readonly ReportedPosition[];
-  /** It was put back to an older copy, and has then run as a primary without beginning a new timeline. */
+  /** The database was put back to an older copy, and has then run as a primary without beginning a new timeline. */
   readonly hasReusedTimeline?: boolean;
 }
 
@@ -91,7 +91,7 @@ export interface Reservation {
 /** A former primary that may still be committing, because a failover was forced before enough of its standbys had detached. */
 export interface Rival {
   readonly id: string;
-  /** Its standbys that are not known to have left it. */
+  /** The standbys of the former primary that are not known to have left it. */
   readonly standbys: readonly string[];
   /** It stops committing when fewer standbys are left. */
   readonly requiredCount: number;
