@@ -42,9 +42,11 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   if (serverFaults.some((each) => overlaps({ ...each, toMs: each.toMs + SERVER_RECOVERY_MS }, call))) return;
   const all = truth.instancesOf(caller.application);
   const usable = all.filter(({ version }) => (caller.version ?? version) === version);
-  // A balancer that has been refused has tried the other instances too. A call may be meant for a killed process at the same endpoint.
-  const involved =
-    process === undefined || answer === 'refused' ? usable : all.filter((each) => keyOf(each) === keyOf(process));
+  // A call that finds a process still starting may be meant for a killed one at the same endpoint.
+  const wasMeant = (each: Process): boolean =>
+    each === process || (answer === 'not ready' && each.death === 'killed' && keyOf(each) === keyOf(process!));
+  // A balancer that has been refused has tried the other instances too.
+  const involved = process === undefined || answer === 'refused' ? usable : all.filter(wasMeant);
   // Calls do not belong on a drained instance, so its troubles excuse none.
   const isDrained = ({ drains }: Process): boolean =>
     drains.some(({ doneAtMs, liftAskedAtMs }) => doneAtMs + DRAIN_MS < call.fromMs && call.toMs < liftAskedAtMs);
