@@ -18,8 +18,8 @@ import { covers, EVACUATED } from './evacuated.js';
 
 /** The znodes of a group, kept current. The last known state remains while the ensemble is not reachable. */
 export class GroupView {
+  readonly layout: Layout;
   readonly #client: Client;
-  readonly #layout: Layout;
   readonly #cache: TreeCache;
   readonly #listeners = new Set<() => void>();
   /** The newest record that could be read: an operator may delete or damage the znode. */
@@ -30,7 +30,7 @@ export class GroupView {
 
   constructor(client: Client, layout: Layout) {
     this.#client = client;
-    this.#layout = layout;
+    this.layout = layout;
     this.#cache = new TreeCache(client, layout.group);
     this.#cache.onChange((change) => {
       if (change.path === layout.record) {
@@ -72,7 +72,7 @@ export class GroupView {
 
   /** Whether the record is missing or cannot be read, although it was there. */
   get isRecordDamaged(): boolean {
-    const znode = this.#cache.get(this.#layout.record);
+    const znode = this.#cache.get(this.layout.record);
     return this.#lastRecord !== undefined && (znode === undefined || readRecord(znode) === undefined);
   }
 
@@ -83,13 +83,13 @@ export class GroupView {
 
   /** The last active is exempt until another one has taken over, so that a failed switchover can return to it. */
   isEvacuated({ host, id }: { readonly id: string; readonly host?: string | undefined }): boolean {
-    const { evacuated } = this.#layout;
+    const { evacuated } = this.layout;
     if (id === this.#lastRecord?.lastActive?.id) return false;
     return this.#cache.children(evacuated).some((name) => covers(this.find(`${evacuated}/${name}`)?.data, id, host));
   }
 
   get state(): GroupState {
-    const { candidates, election, maintenance, pause, record, request, reseed, restart } = this.#layout;
+    const { candidates, election, maintenance, pause, record, request, reseed, restart } = this.layout;
     const cache = this.#cache;
     const requestZnode = cache.get(request);
     const pauseZnode = cache.get(pause);
@@ -119,7 +119,7 @@ export class GroupView {
 
   /** Resolves when the view has everything that was acknowledged to any client before the call. */
   async refresh({ signal }: Pick<CallOptions, 'signal'> = {}): Promise<void> {
-    const { group, record } = this.#layout;
+    const { group, record } = this.layout;
     await this.#cache.ready({ signal });
     await this.#client.sync(group, { signal });
     // Events come before the reply to the sync. In the next turn the cache has asked for what they are about, and replies come in order.
@@ -146,7 +146,7 @@ export class GroupView {
    * @throws FencedError if the grant of the fence has passed on
    */
   async writeRecord(record: GroupRecord, options: FencedCallOptions = {}): Promise<boolean> {
-    const path = this.#layout.record;
+    const path = this.layout.record;
     const znode = this.#cache.get(path);
     if (this.#newerRecord !== undefined) throw this.#newerRecord;
     const data = encodeRecord(record);

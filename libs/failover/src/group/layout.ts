@@ -27,6 +27,15 @@ export class Layout {
     return `${this.group}/maintenance`;
   }
 
+  /** Below it, each candidate keeps what it has seen of its database during a maintenance. */
+  get sightings(): string {
+    return `${this.group}/sightings`;
+  }
+
+  sightingsOf(id: string): string {
+    return `${this.sightings}/${id}`;
+  }
+
   /** An ephemeral of the operator who asks a standby for a new copy. It holds the standby's id. */
   get reseed(): string {
     return `${this.group}/reseed`;

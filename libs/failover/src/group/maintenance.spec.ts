@@ -200,6 +200,42 @@ it('refuses a primary that was put back to an older copy and has overtaken its s
   await expectReady(stage, 'a');
 });
 
+it.each(['after the refusal', 'together with the restore'])(
+  'still refuses a primary that was put back to an older copy if its agent restarts %s',
+  async (when) => {
+    const stage = await inMaintenance();
+    const copy = [...stage.node('a').log];
+    await stage.pass(8000);
+    for (const id of 'bc') stop(stage, id);
+    if (when === 'after the refusal') {
+      stage.node('a').log = copy;
+      await stage.pass(10_000);
+    }
+    stage.killProcess('a');
+    await stage.pass(EXPIRY_MS);
+    if (when === 'together with the restore') stage.node('a').log = copy;
+    stage.launch('a');
+    await stage.pass(20_000);
+    await expect(end(stage, { acceptDataLoss: true })).rejects.toThrow('a was put back to an older copy');
+  },
+);
+
+it('forgets a restore when the next maintenance begins', async () => {
+  const stage = await inMaintenance();
+  const copy = [...stage.node('a').log];
+  await stage.pass(2000);
+  for (const id of 'bc') Object.assign(stage.node(id), { log: [], timeline: 0, upstream: undefined });
+  stage.node('a').log = copy;
+  await stage.pass(3000);
+  await expect(end(stage)).rejects.toThrow('a was put back to an older copy');
+  await end(stage, { acceptDataLoss: true });
+  await stage.pass(3000);
+  const started = stage.failover.startMaintenance(GROUP);
+  await stage.pass(1000);
+  await started;
+  expect(await end(stage)).toMatchObject({ primary: 'a', risks: [] });
+});
+
 it('accepts a recovery that was repeated on a timeline that no other server has reached', async () => {
   const stage = await inMaintenance();
   for (const id of 'ac') stop(stage, id);

@@ -85,6 +85,8 @@ export async function endMaintenance(
     const next = primary && handedBack(state, record, primary, askedBy, client.lifetime.host.clock.wallClockMs());
     if (next !== undefined && next !== record && !(await view.writeRecord(next, { signal }))) continue;
     await client.delete(layout.maintenance, { signal }).catch(undefinedIfMissing);
+    // The next maintenance ignores sightings that stay behind, so a failure to delete them is harmless.
+    await client.deleteRecursive(layout.sightings, { signal }).catch(() => undefined);
     if (primary !== undefined) await view.until((now) => activeIn(now) !== undefined, signal);
     return plan;
   }

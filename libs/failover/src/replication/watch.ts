@@ -4,7 +4,8 @@ import type { Observation } from './lifecycle.js';
 import { reported } from './position.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext } from './replica-context.js';
 import type { ReplicaRole } from './replica-state.js';
-import { RollbackWatch } from './rollback-watch.js';
+import { SightingStore } from './sighting-store.js';
+import { type Sightings, withObservation } from './sightings.js';
 
 const PROBLEMS: Partial<Record<Observation['state'], string>> = {
   stopped: 'its database is not running',
@@ -20,13 +21,17 @@ export async function watchDatabase(
   const { lifecycle, znode } = context;
   await lifecycle.letGo?.({});
   context.log('warn', 'only watching the database: the group is in maintenance mode', {});
-  const rollbacks = new RollbackWatch();
+  const store = new SightingStore(context);
+  let sightings: Sightings | undefined;
   for (;;) {
     let seen: Observation | undefined;
     let problem: string | undefined;
     try {
       seen = await context.bounded(context.inspectTimeoutMs, signal, async (limit) => lifecycle.observe?.(limit));
       problem = seen && PROBLEMS[seen.state];
+      sightings ??= await context.bounded(context.inspectTimeoutMs, signal, (limit) => store.read(limit));
+      if (seen !== undefined) sightings = withObservation(sightings, seen);
+      store.save(sightings, signal);
     } catch (error) {
       problem = `failed to observe its database: ${messageOf(error)}`;
     }
@@ -34,8 +39,10 @@ export async function watchDatabase(
     const role = roleOf(seen);
     onRole(role);
     const history = seen?.history?.slice(-TIMELINES_MAX).map(reported);
-    const hasReusedTimeline = (seen && rollbacks.note(seen)) || undefined;
-    const watched = { state: seen?.state ?? 'unknown', system: seen?.system, history, hasReusedTimeline } as const;
+    const hasReusedTimeline = sightings?.hasReusedTimeline;
+    // A database whose earlier sightings could not be read must not be handed back unchecked.
+    const state = seen !== undefined && sightings !== undefined ? seen.state : 'unknown';
+    const watched = { state, system: seen?.system, history, hasReusedTimeline } as const;
     context.report({ role, position: seen?.position && reported(seen.position), watched });
     znode.update({ databaseProblem: problem });
     await context.pause(REPORT_INTERVAL_MS, signal);
