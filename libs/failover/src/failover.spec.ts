@@ -201,6 +201,21 @@ it('a group that fails over again and again is in quarantine, until an operator 
   expect(stage.takeEvents()).toEqual(['db-5 fences db-4', 'db-5 acts']);
 });
 
+it('ends a quarantine on time although the wall clocks of the candidates disagree', async () => {
+  const flapping = { failoversMax: 1, quarantineMs: 20_000 };
+  const offBy = (skewMs: number) => ({ flapping, wallClockMs: () => stage.wallClockMs() + skewMs });
+  const first = await stage.candidate('db-1', offBy(0));
+  const second = await stage.candidate('db-2', offBy(300_000));
+  await stage.candidate('db-3', offBy(-300_000));
+  for (const actor of [first, second]) {
+    stage.kill(actor);
+    await stage.ensemble.pass(SESSION_TIMEOUT_MS + 200);
+  }
+  expect(stage.takeEvents().at(-1)).toBe('db-2 acts');
+  await stage.ensemble.pass(20_000);
+  expect(stage.takeEvents()).toEqual(['db-3 fences db-2', 'db-3 acts']);
+});
+
 it('a candidate is for a client, and not for its promise', () => {
   const promise = Promise.resolve() as never;
   expect(() => new FailoverGroup(promise, GROUP, { id: 'a' })).toThrow('client: is the promise of a client');

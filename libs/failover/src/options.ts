@@ -11,6 +11,7 @@ import { pathFault } from '@corral/model';
 import type { ProcessReference } from '@corral/recipes';
 import { checkProcessReference, PROCESS_REFERENCE_OPTIONS } from '@corral/recipes/internal';
 import type { FailoverPolicy } from './decision/decide.js';
+import { GroupClock } from './candidate/group-clock.js';
 import type { FlappingPolicy } from './decision/quarantine.js';
 import type { FenceHook } from './fencing/fences.js';
 import { Layout } from './group/layout.js';
@@ -72,7 +73,7 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly replication?: ReplicationOptions;
   /** Default: warnings and errors go to standard error. */
   readonly logger?: Logger;
-  /** Milliseconds since 1970, for the times of transitions. */
+  /** The host's milliseconds since 1970. If they differ from the ensemble's by more than a second, the candidate goes by the ensemble's. */
   readonly wallClockMs?: () => number;
 }
 
@@ -138,6 +139,8 @@ export type CandidateSettings = Pick<CandidateOptions, 'id' | 'incarnation' | 'h
   readonly policy: FailoverPolicy;
   readonly replication: ReplicationSettings | undefined;
   readonly logger: Logger;
+  readonly clock: GroupClock;
+  /** The time of `clock`. */
   readonly wallClockMs: () => number;
 };
 
@@ -156,6 +159,7 @@ export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () 
     quarantineMsMax = 3_600_000,
     windowMs = 600_000,
   } = checkOptionNames(options.flapping ?? {}, FLAPPING);
+  const clock = new GroupClock(wallClockMs);
   checkOneOf('fencing.onFailure', onFailure, ['wait', 'manual', 'proceed']);
   if (address !== undefined && typeof address !== 'string') throw new InvalidOptionError('address', 'must be a string');
   if (fence !== undefined) checkFunction('fence', fence);
@@ -188,7 +192,8 @@ export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () 
     },
     replication: resolveReplication(options),
     logger,
-    wallClockMs,
+    clock,
+    wallClockMs: clock.nowMs,
   };
 }
 

@@ -40,7 +40,7 @@ export class CandidateZnode {
   #condition: CandidateCondition;
   #writing: Promise<void> | undefined;
   #isClosed = false;
-  /** Position reports keep changing the znode, so its own time does not tell how long the candidate has been healthy. */
+  /** Position reports keep changing the znode, so its own time does not tell how long the candidate has been healthy. This is the host's time. */
   #changedAtMs: number;
   #reportedOwner: SessionId | undefined;
 
@@ -53,7 +53,7 @@ export class CandidateZnode {
     this.#condition = settings.healthCheck === undefined ? {} : { healthProblem: HEALTH_UNKNOWN };
     const { replication } = settings;
     if (replication) this.#condition = { ...this.#condition, replication: { role: 'starting', ...replication.traits } };
-    this.#changedAtMs = settings.wallClockMs();
+    this.#changedAtMs = settings.clock.hostMs();
     this.#stopWatching = view.onChange(this.#check);
     this.#check();
   }
@@ -72,7 +72,7 @@ export class CandidateZnode {
   update(change: CandidateCondition): void {
     const before = this.#problem;
     this.#condition = { ...this.#condition, ...change };
-    if (this.#problem !== before) this.#changedAtMs = this.#settings.wallClockMs();
+    if (this.#problem !== before) this.#changedAtMs = this.#settings.clock.hostMs();
     this.#check();
   }
 
@@ -92,7 +92,7 @@ export class CandidateZnode {
     const evacuated = this.#view.isEvacuated(this.#settings) ? EVACUATED : undefined;
     // Earlier releases know only `problem`, and would wait for this candidate to take over.
     const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated);
-    const changedAtMs = replication && this.#changedAtMs;
+    const changedAtMs = replication && this.#changedAtMs + this.#settings.clock.offsetMs;
     const data: CandidateData = {
       priority,
       address,
@@ -150,10 +150,13 @@ export class CandidateZnode {
   async #write(): Promise<void> {
     const znode = await this.#client.getOrUndefined(this.#path);
     const data = this.#data;
+    const { clock } = this.#settings;
+    const sentAtMs = clock.hostMs();
     if (znode === undefined) {
-      await this.#client.create(this.#path, data, { mode: 'ephemeral', createParents: true });
+      const { stat } = await this.#client.createWithStat(this.#path, data, { mode: 'ephemeral', createParents: true });
+      clock.noteWrite(sentAtMs, stat.mtimeMs);
     } else if (znode.stat.ephemeralOwner === this.#client.sessionId && znode.data.toString('utf8') !== data) {
-      await this.#client.set(this.#path, data);
+      clock.noteWrite(sentAtMs, (await this.#client.set(this.#path, data)).mtimeMs);
     }
   }
 

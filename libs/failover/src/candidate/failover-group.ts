@@ -56,7 +56,7 @@ export interface ActiveTerm {
  *
  * - A candidate never fences its own id. Anything its previous process started must have ended with it.
  * - A candidate that cannot fence keeps trying until the old active returns. Force a failover to let another candidate try.
- * - Fail-back and quarantine use wall clocks. Exclusivity does not.
+ * - Fail-back and quarantine use the ensemble's wall clock. Exclusivity does not.
  * - Every candidate watches the whole group, which suits a few candidates, not hundreds.
  *
  * @example

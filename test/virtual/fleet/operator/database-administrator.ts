@@ -69,7 +69,13 @@ export class DatabaseAdministrator {
       throw new Violation('Recovery', `nothing is broken, but the group is not whole: ${states.join(', ')}`);
     }
     if (servers.length - 2 < synchronousCount) return;
-    for (const endMs = world.nowMs + RECOVERY_MS; !(await this.isReady()); await world.sleep(2000)) {
+    // As the manual says, the third failover in a row is followed by a minute of quarantine, and each further one doubles that.
+    const furtherFailovers = Math.max(0, this.group.promotions.length - 4);
+    for (
+      const endMs = world.nowMs + RECOVERY_MS + 60_000 * (2 ** furtherFailovers - 1);
+      !(await this.isReady());
+      await world.sleep(2000)
+    ) {
       if (world.nowMs > endMs)
         throw new Violation('Recovery', 'the group is whole, but its status does not say "ready"');
     }
