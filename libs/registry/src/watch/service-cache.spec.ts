@@ -30,3 +30,30 @@ it('a consumer never misses an instance that gets a new session after a long out
   expect(updates.flat().flatMap((update) => (update.kind === 'full' ? [] : update.removed))).toEqual([]);
   expect(updates.map((seen) => seen.at(-1)?.stale)).toEqual([false, false]);
 });
+
+it('a consumer that was cut off does not take the leases that have ended meanwhile for a mass loss', async () => {
+  const stage = new RegistryStage();
+  const [consumer, platform] = [await stage.actor(), await stage.actor()];
+  const paths = ['a', 'b', 'c', 'd'].map((id) => `/services/web/${id}`);
+  for (const [index, path] of paths.entries()) {
+    const instance = {
+      name: 'web',
+      id: path.slice(-1),
+      address: '127.0.0.1',
+      port: 80 + index,
+      serviceType: 'DYNAMIC',
+    };
+    await stage.result(platform.client.create(path, JSON.stringify(instance), { createParents: true }));
+  }
+  const view = consumer.registry.view('web');
+  await stage.result(view.ready());
+  expect(view.instances).toHaveLength(4);
+  stage.ensemble.cut(consumer.client);
+  for (const path of paths.slice(1)) {
+    await stage.result(platform.client.delete(path));
+    await stage.ensemble.pass(20_000);
+  }
+  stage.ensemble.heal(consumer.client);
+  await stage.ensemble.pass(20_000);
+  expect([view.isStale, view.instances.map(({ id }) => id)]).toEqual([false, ['a']]);
+});

@@ -30,6 +30,16 @@ export interface CacheParts {
   readonly localCopy?: { readonly copies: InstanceCopies; waitMs(): number } | undefined;
 }
 
+interface Deletion {
+  isAwaited: boolean;
+  readonly listedUntilMs: number;
+  /**
+   * A platform has ended the lease while this cache was cut off. All endings of an outage arrive together and look like one mass loss, so
+   * the judgement belongs to the platforms, which have seen when and why each lease ended.
+   */
+  readonly isLeftToPlatforms: boolean;
+}
+
 /** Without a reason, each abort would create an exception. */
 const NO_COPY_NEEDED = 'no copy is needed';
 
@@ -43,7 +53,7 @@ export class ServiceCache {
   readonly #listeners = new Set<(change: ServiceChange) => void>();
   readonly #end = new AbortController();
   /** Instances whose znode was deleted, and that consumers still see. `isAwaited`: a flush follows the reading of its path. */
-  readonly #deleted = new Map<string, { isAwaited: boolean; readonly listedUntilMs: number }>();
+  readonly #deleted = new Map<string, Deletion>();
   readonly #renewals = new SessionRenewals();
   #isReady = false;
   #isStale = false;
@@ -221,7 +231,8 @@ export class ServiceCache {
   #znodeDeleted(id: string, { ephemeralOwner }: Stat): void {
     const nowMs = this.#parts.timers.nowMs();
     const patienceMs = ephemeralOwner === NO_SESSION ? 0 : this.#renewals.patienceMs(nowMs);
-    this.#deleted.set(id, { isAwaited: false, listedUntilMs: nowMs + patienceMs });
+    const isLeftToPlatforms = ephemeralOwner === NO_SESSION && this.#instances.isStale;
+    this.#deleted.set(id, { isAwaited: false, listedUntilMs: nowMs + patienceMs, isLeftToPlatforms });
   }
 
   /**
@@ -248,8 +259,8 @@ export class ServiceCache {
   }
 
   #unregister(id: string): void {
+    this.#state.unregistered(id, this.#parts.timers.nowMs(), this.#deleted.get(id)?.isLeftToPlatforms);
     this.#deleted.delete(id);
-    this.#state.unregistered(id, this.#parts.timers.nowMs());
   }
 
   /** A damaged znode is reported. An instance that was known before stays as it was; one that was not is left out. */

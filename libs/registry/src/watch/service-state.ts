@@ -71,13 +71,15 @@ export class ServiceState {
     this.#settlePreserved(instance.id);
   }
 
-  unregistered(id: string, nowMs: number): void {
+  /** With `isLeftToPlatforms`, the loss does not count for self-preservation here. The instance is then kept only if platforms have a record of it. */
+  unregistered(id: string, nowMs: number, isLeftToPlatforms = false): void {
     const registered = this.#registered.get(id);
     if (registered === undefined) return;
     const last = this.#seen(registered);
     this.#registered.delete(id);
     this.#touched.add(id);
-    if (!this.#leaving.delete(id)) this.#preservation.vanished(last, this.#registered.size, nowMs);
+    if (!this.#leaving.delete(id) && !isLeftToPlatforms)
+      this.#preservation.vanished(last, this.#registered.size, nowMs);
     if (this.#foundDead.delete(id)) this.#settlePreserved(id);
     this.#touchKept();
   }
