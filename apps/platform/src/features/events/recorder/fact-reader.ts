@@ -24,6 +24,8 @@ export class FactReader {
   readonly #paths: SourcePaths;
   /** Changed, and not read since: with the zxid of the change. Only the recorder reads these. */
   readonly #deferred = new Map<string, number>();
+  /** Changed, and not read since, if the source has a `lastChange`. */
+  readonly #unreadChanges = new Map<string, number>();
   /** Created, and not read since. */
   readonly #unread = new Map<string, number>();
   readonly #reads = new Set<Promise<unknown>>();
@@ -62,6 +64,7 @@ export class FactReader {
       const known = this.backlog.latest.get(path);
       if (known?.fact !== undefined && known.zxid >= zxid) return;
       if (type === 'created' && source.unread !== undefined) this.#unread.set(path, zxid);
+      if (type === 'changed' && source.lastChange !== undefined) this.#unreadChanges.set(path, zxid);
     }
     const isDeferred = source.reading === 'budgeted' ? --this.#budget < 0 : source.isShared?.(names) === true;
     if (isDeferred) this.#deferred.set(path, zxid ?? 0);
@@ -75,6 +78,7 @@ export class FactReader {
     this.#highestReadZxid = Math.max(this.#highestReadZxid, zxid);
     this.highestZxid = Math.max(this.highestZxid, zxid);
     if (zxid >= (this.#deferred.get(path) ?? Infinity)) this.#deferred.delete(path);
+    if (zxid >= (this.#unreadChanges.get(path) ?? Infinity)) this.#unreadChanges.delete(path);
     this.#unread.delete(path);
     this.backlog.add(this.#observation(place, fact, zxid, this.isWitness, atMs));
   }
@@ -82,6 +86,7 @@ export class FactReader {
   /** Finds what changed while no notifications arrived. */
   async scan(): Promise<void> {
     this.#unread.clear();
+    this.#unreadChanges.clear();
     const { latest } = this.backlog;
     const listed = new Set(await this.#paths.list(this.client));
     await inBatches([...new Set([...listed, ...latest.keys()])], async (path) => {
@@ -133,7 +138,11 @@ export class FactReader {
     const createdZxid = this.#unread.get(path);
     this.#deferred.delete(path);
     this.#unread.delete(path);
+    const [changedZxid, before] = [this.#unreadChanges.get(path), this.backlog.latest.get(path)?.fact];
+    this.#unreadChanges.delete(path);
     if (source.outlivesZnode) return;
+    if (changedZxid !== undefined && before !== undefined)
+      this.backlog.add(this.#observation(place, source.lastChange?.(JSON.parse(before)), changedZxid, true));
     if (createdZxid !== undefined) this.backlog.add(this.#observation(place, source.unread, createdZxid, true));
     if (source.isShared !== undefined || this.backlog.latest.get(path)?.fact !== undefined)
       this.backlog.add(this.#observation(place, undefined, zxid, true), true);

@@ -14,6 +14,8 @@ export const platformSource: Source<PlatformFact> = {
   pattern: `${EVENT_PATHS.observers}/*`,
   // With the zxid, each announcement moves the head of the log past it. See `TreeObserver.sinceZxid`.
   factOf: ({ data, stat }) => ({ ...intact(decodeRecord<PlatformFact>(data.toString('utf8'))), zxid: stat.mzxid }),
+  // The znode of a lost platform outlives its last write by a session timeout, so only a stop is deleted this soon.
+  lastChange: (before) => ({ ...before, state: 'stopped' }),
   describe({ after, before, isWitnessed }) {
     const { host, name, state } = (after ?? before)!;
     const event = (kind: EventDraft['kind'], what: string): EventDraft[] => [

@@ -34,6 +34,8 @@ export interface Source<Fact = unknown> {
   isShared?(names: readonly string[]): boolean;
   /** Stands in for a znode that was deleted before it could be read. */
   readonly unread?: Fact;
+  /** Stands in for a change of a known znode that was deleted before the change could be read. */
+  lastChange?(before: Fact): Fact;
   /** The fact stays when the znode is deleted. */
   readonly outlivesZnode?: true;
   /** If it throws, the former fact stays. */
