@@ -5,6 +5,7 @@ import { StartGuard } from '../lifecycle/start-guard.js';
 import { declaredValuesOf } from './config-value.decorator.js';
 import { asDeclared, typeFault } from './declared-type.js';
 import { LiveConfigService } from './live-config.service.js';
+import { injectedNamespaces } from './injected-namespaces.js';
 import { LiveValues } from './live-values.js';
 import { Namespaces } from './namespaces.js';
 import { changeMethods } from './on-config-change.decorator.js';
@@ -72,7 +73,8 @@ export function declaredValues(discovery: DiscoveryService): DeclaredValue[] {
 export function liveValueValidators(discovery: DiscoveryService): SnapshotValidator[] {
   const providers = discovery.getProviders();
   const namespaces = new Namespaces(providers.map(({ metatype }): unknown => metatype));
+  const injected = injectedNamespaces(discovery);
   return providers.flatMap(({ instance }): SnapshotValidator[] =>
-    instance instanceof LiveValues ? [(snapshot) => instance.validate(snapshot, namespaces)] : [],
+    instance instanceof LiveValues ? [(snapshot) => instance.validate(snapshot, namespaces, injected)] : [],
   );
 }

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigSnapshot, ConfigTree } from '@corral/live-config';
 import { valueAt } from '@corral/live-config/internal';
+import { log } from '../nest-logging.js';
 import type { ConfigIssue } from './config-errors.js';
 import { convert, typeFault, typeOfValue } from './declared-type.js';
+import type { InjectedNamespace } from './injected-namespaces.js';
 import type { LiveConfigService } from './live-config.service.js';
 import type { Namespaces } from './namespaces.js';
 
@@ -43,13 +45,32 @@ export class LiveValues {
   }
 
   /** @throws what the application's validation throws */
-  async validate(snapshot: ConfigSnapshot, namespaces: Namespaces): Promise<ConfigIssue[]> {
+  async validate(
+    snapshot: ConfigSnapshot,
+    namespaces: Namespaces,
+    injected: readonly InjectedNamespace[],
+  ): Promise<ConfigIssue[]> {
     if (this.validation) this.#validated.set(snapshot.values, await this.validation(snapshot.values));
     this.#derived.set(snapshot.values, await namespaces.derive(snapshot.values));
     const running = this.#config?.snapshot;
-    return [...this.#reads].flatMap(([path, own]) =>
-      typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
-    );
+    return [
+      ...[...this.#reads].flatMap(([path, own]) =>
+        typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
+      ),
+      ...injected.flatMap((namespace) => this.#injectionIssues(namespace, snapshot, running)),
+    ];
+  }
+
+  /** A start is not refused, because the application has always started like that. Only a change is, which would be applied in part. */
+  #injectionIssues(namespace: InjectedNamespace, snapshot: ConfigSnapshot, running?: ConfigSnapshot): ConfigIssue[] {
+    const { consumer, name } = namespace;
+    const injected = namespace.value();
+    const wanted = this.#answer(snapshot, name, injected);
+    if (isDeepStrictEqual(wanted, injected) || this.#config?.startReads.isFollowed(name) === true) return [];
+    const message = `cannot reach ${consumer}, which injects it by its registerAs key; read it through ConfigService instead`;
+    if (running === undefined) log('warn', `the live configuration of ${name} ${message}`, {});
+    const isChange = running !== undefined && !isDeepStrictEqual(wanted, this.#answer(running, name, injected));
+    return isChange ? [{ path: name, message }] : [];
   }
 
   #answer(snapshot: ConfigSnapshot, path: string, own: unknown): unknown {

@@ -1,7 +1,7 @@
 import type { ConfigTree } from '@corral/live-config';
 
 /** `registerAs` of @nestjs/config puts the name of the namespace into this property of the factory. */
-const NAME = 'PARTIAL_CONFIGURATION_KEY';
+export const NAME = 'PARTIAL_CONFIGURATION_KEY';
 const VARIABLE = /^[A-Z][A-Z\d_]*$/u;
 
 type Factory = (() => unknown) & { readonly [NAME]: string };

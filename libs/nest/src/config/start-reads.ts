@@ -43,6 +43,10 @@ export class StartReads {
     if (!this.#isOver) this.#followed.add(path);
   }
 
+  isFollowed(path: string): boolean {
+    return [...this.#followed].some((outer) => covers(outer, path));
+  }
+
   end(): void {
     this.#isOver = true;
   }
@@ -51,7 +55,7 @@ export class StartReads {
   readonly validate = (snapshot: ConfigSnapshot): ConfigIssue[] => {
     const running = this.#running?.();
     const changed = [...this.#reads]
-      .filter(([path]) => ![...this.#followed].some((outer) => covers(outer, path)))
+      .filter(([path]) => !this.isFollowed(path))
       .filter(([, read]) => running !== undefined && !isDeepStrictEqual(read(snapshot), read(running)))
       .map(([path]) => path);
     return changed.length === 0 ? [] : [{ path: '', message: restartReason(changed.sort()) }];

@@ -102,6 +102,22 @@ it('a factory of registerAs validates and converts the variables of a release', 
   expect([config.get('db.port'), process.env['DATABASE_PORT']]).toEqual([6432, undefined]);
 });
 
+it('rejects a change of a namespace that a provider has injected by its key, because that provider would not get it', async () => {
+  const database = (): object => ({ port: Number(process.env['DATABASE_PORT'] ?? 5432) });
+  const factory = { provide: 'database', useFactory: Object.assign(database, { PARTIAL_CONFIGURATION_KEY: 'db' }) };
+  const definition = ConfigModule.forRoot();
+  const consumer = { provide: 'Pool', inject: ['database'], useFactory: (db: object) => ({ ...db }) };
+  const live = withLiveValues({
+    ...definition,
+    providers: [...definition.providers!, factory],
+    exports: [...definition.exports!, 'database'],
+  });
+  await start(Promise.resolve({ module: class PoolModule {}, imports: [live], providers: [consumer] }));
+  expect(await rejectionOf({ DATABASE_PORT: '5432', other: 1 })).toBeUndefined();
+  for (const values of [{ DATABASE_PORT: '6432' }, { db: { port: 6432 } }] as Parameters<typeof rejectionOf>[0][])
+    expect(await rejectionOf(values)).toContain('db: cannot reach Pool, which injects it by its registerAs key');
+});
+
 describe('a release', () => {
   it('is rejected if a value that was read has no equivalent in its type', async () => {
     const config = await start(withLiveValues(ConfigModule.forRoot()));

@@ -20,7 +20,9 @@ import { LiveValues, type Readable } from './live-values.js';
  * - Each release goes through your `validate` or `validationSchema`, as text on top of the environment. An error rejects it, and `get`
  *   returns the converted values. `withLiveValues(ConfigModule.forRoot(options))` also works, but cannot see that validation.
  * - A live value is converted to the type of the value or default that it replaces. Once the application has read a path, a release that
- *   changes it to something inconvertible is rejected. `process.env` and objects injected by a `registerAs` key do not change.
+ *   changes it to something inconvertible is rejected. `process.env` does not change.
+ * - An object that is injected by its `registerAs` key keeps the values of the environment. A release that changes its namespace is
+ *   therefore rejected, unless `ignoreStartReads` names that namespace. Read it through `ConfigService` instead.
  * - A factory of `registerAs` runs again with the variables that a release sets, such as `DATABASE_PORT`, in `process.env`. An error
  *   rejects the release, and `get` returns what the factory has made of them.
  * - Providers that inject `ConfigService` wait for the first release, however they have imported `ConfigModule`.
