@@ -268,6 +268,20 @@ describe('an emergency release', () => {
     );
   });
 
+  it('is made over gRPC too', async () => {
+    await setPolicy({});
+    const grpc = two.stage.grpc(
+      two.platforms[0].grpcAddress,
+      'corral/config/v1/config.proto',
+      'corral.config.v1.Config',
+      'team',
+    );
+    const request = { namespace: 'shop', application: 'cart', changes, emergency: 'the database has moved' };
+    await grpc.call('Publish', request);
+    grpc.close();
+    expect((await two.apis[0].get(`${CART}/releases`)).body.releases[0]).toMatchObject({ release: 2, emergency: true });
+  });
+
   it.each([{ emergencyRequiresAdmin: true }, { requireApproval: true }])('is for admins under %j', async (rules) => {
     await setPolicy(rules);
     expect((await two.apis[0].get(`${NAMESPACE}/policy`)).body).toMatchObject(rules);

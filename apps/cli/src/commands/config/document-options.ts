@@ -47,11 +47,8 @@ export const waitOption = () =>
     'wait until 95 % of the subscribers have applied it; by default, while there is progress',
   ).argParser(durationMs);
 
-export const emergencyOption = () =>
-  new Option('--emergency <reason>', 'skip approval and strategy, and abort a running rollout').conflicts([
-    'comment',
-    'rollout',
-  ]);
+export const emergencyOption = (description = 'skip approval and strategy, and abort a running rollout') =>
+  new Option('--emergency <reason>', description).conflicts(['comment', 'rollout']);
 
 export const confirmedOption = () =>
   new Option('--confirmed', 'wait, and do not count subscribers to which it is only delivered').implies({ wait: true });

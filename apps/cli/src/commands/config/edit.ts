@@ -7,7 +7,15 @@ import { colouredDiff } from '../../output/coloured-diff.js';
 import { show } from '../../output/output-option.js';
 import { problemIn } from '../../platform/with-api.js';
 import { printLines } from '../../print-lines.js';
-import { keyFileOption, keyOf, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
+import {
+  emergencyOption,
+  keyFileOption,
+  keyOf,
+  ofScope,
+  printRelease,
+  releasing,
+  rolloutOf,
+} from './document-options.js';
 import { EditedFile } from './edited-file.js';
 import { editableDocument, isRejection, withStore, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
@@ -21,6 +29,7 @@ export function defineEdit(parent: Command): void {
     .description(DESCRIPTION)
     .argument('[document]', 'document name; created if missing', 'main')
     .option('--profile <name>', 'the document of a profile')
+    .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config edit shop/web', 'corral config edit shop/web logging'] }))
     .action(async (scope, name, { comment, profile, ...options }) => {
@@ -55,6 +64,7 @@ export function defineEdit(parent: Command): void {
               ...checkScope(scope),
               changes,
               comment,
+              emergency: options.emergency,
               expectedRelease,
               ...rolloutOf(options),
             }),

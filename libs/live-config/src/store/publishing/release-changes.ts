@@ -88,7 +88,8 @@ function emergencyOf({ comment, emergency, rollout, strategy }: ReleaseRequest):
 } {
   if (emergency === undefined) return {};
   if (checkText('emergency', emergency).trim() === '') throw new InvalidInputError('emergency', 'must give a reason');
-  if ((comment ?? rollout ?? strategy) !== undefined)
+  // gRPC cannot tell an empty comment from none.
+  if ((comment ?? '') !== '' || (rollout ?? strategy) !== undefined)
     throw new InvalidInputError('emergency', 'cannot be combined with a comment, a rollout or a strategy');
   return { comment: emergency, isEmergency: true };
 }

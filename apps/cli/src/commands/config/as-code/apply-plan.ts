@@ -18,7 +18,7 @@ export interface Applied {
 }
 
 export interface ApplyOptions extends Waiting {
-  readonly note: Pick<ReleaseRequest, 'comment' | 'rollout' | 'source' | 'strategy'>;
+  readonly note: Pick<ReleaseRequest, 'comment' | 'emergency' | 'rollout' | 'source' | 'strategy'>;
 }
 
 /**

@@ -6,7 +6,7 @@ import { notes } from '../../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
-import { keyFileOption, releasing, rolloutOf } from '../document-options.js';
+import { emergencyOption, keyFileOption, releasing, rolloutOf } from '../document-options.js';
 import { withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
@@ -51,6 +51,7 @@ export function definePlanAndApply(parent: Command): void {
       'Validate the whole folder, then make one release for each application that differs. After an interruption, run the same command again.',
     )
     .option('--plan <hash>', 'fail if this plan is stale')
+    .addOption(emergencyOption('skip approval and strategy; a running rollout must be aborted first'))
     .option('--commit <id>', "recorded in the history; the folder's git commit by default")
     .addHelpText(
       'after',
@@ -59,7 +60,7 @@ export function definePlanAndApply(parent: Command): void {
     .action(
       async (folder, { comment, commit, namespace, plan: expected, preflight = false, prune, wait, ...options }) => {
         const request: PlanRequest = { namespace, scopes: readFolder(folder), prune, resumes: expected };
-        const note = { comment, ...rolloutOf(options) };
+        const note = { comment, emergency: options.emergency, ...rolloutOf(options) };
         await withWritableStore(options, namespace, async (store) => {
           const plan = await checkedPlan(store, request, preflight);
           await reviewPlan(options, plan);
