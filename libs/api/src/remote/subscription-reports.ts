@@ -18,6 +18,8 @@ const RETRY_MS = 1000;
 const LEAVE_MS_MAX = 2500;
 const LEAVE_RETRY_MS = 250;
 
+const NO_RELEASE: ReleaseNumbers = { release: 0, defaultsRelease: 0 };
+
 const revisionOf = ({ defaultsRelease, release }: ReleaseNumbers): string => `${release}.${defaultsRelease}`;
 
 /** Keeps the platforms informed of what a subscriber runs, rejects and has survived, and of its end. */
@@ -25,8 +27,6 @@ export class SubscriptionReports {
   readonly #platform: Pick<PlatformClient, 'request'>;
   readonly #subscriber: Subscriber;
   readonly #settings: SubscriptionSettings;
-  /** What to report as running while the running release is rejected after all. */
-  readonly #stable: () => ReleaseNumbers | undefined;
   readonly #timers: SoakTimers;
   readonly #path: { readonly namespace: string; readonly application: string; readonly instance: string };
   readonly #profiles: string[] | undefined;
@@ -35,17 +35,11 @@ export class SubscriptionReports {
   #isDue = false;
   #isReporting = false;
 
-  constructor(
-    platform: Pick<PlatformClient, 'request'>,
-    subscriber: Subscriber,
-    settings: SubscriptionSettings,
-    stable: () => ReleaseNumbers | undefined,
-  ) {
+  constructor(platform: Pick<PlatformClient, 'request'>, subscriber: Subscriber, settings: SubscriptionSettings) {
     const { application, namespace, profiles } = settings.scope;
     this.#platform = platform;
     this.#subscriber = subscriber;
     this.#settings = settings;
-    this.#stable = stable;
     this.#timers = new SoakTimers(settings.clock, () => this.report());
     this.#path = { namespace, application, instance: settings.identity.instanceId };
     this.#profiles = profiles.length === 0 ? undefined : [...profiles];
@@ -136,9 +130,10 @@ export class SubscriptionReports {
   }
 
   async #send(): Promise<void> {
-    const { failure, isHarmed, isUnconfirmed, retracted, running } = this.#subscriber.status;
-    // A platform counts a release that runs as acknowledged.
-    const shown = retracted === undefined ? running : this.#stable();
+    const { failure, isHarmed, isUnconfirmed, replaced, retracted, running } = this.#subscriber.status;
+    // A platform counts a release that runs as acknowledged, so a retraction names the one before it. That also shows which level is
+    // at fault when an application and its defaults are on trial together.
+    const shown = retracted === undefined ? running : (replaced ?? NO_RELEASE);
     const rejected = retracted ?? failure;
     const accepted = shown && { revision: revisionOf(shown) };
     const rejection = rejected && { revision: revisionOf(rejected), error: cutError(rejected.error) };

@@ -70,7 +70,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     this.#profiles = scope.profiles.length === 0 ? undefined : [...scope.profiles];
     if (!acknowledge) return;
     this.#identity = { instance: identity.instanceId, labels: labels.length === 0 ? undefined : labels };
-    this.#reports = new SubscriptionReports(parts.platform, subscriber, parts.settings, () => this.#stable);
+    this.#reports = new SubscriptionReports(parts.platform, subscriber, parts.settings);
   }
 
   get isStale(): boolean {

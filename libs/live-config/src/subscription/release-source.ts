@@ -25,6 +25,8 @@ export interface SubscriberStatus {
   readonly failure: SubscriptionFailure | undefined;
   /** Set while the running release is rejected after all, and the one before it is not in force yet. */
   readonly retracted: SubscriptionFailure | undefined;
+  /** The last release before the running one that did no harm. It is absent if the process has started on the running one. */
+  readonly replaced: ReleaseNumbers | undefined;
   /** Whether the rejected release failed in the process, and not only in its validation. */
   readonly isHarmed: boolean;
   readonly isDeferring: boolean;

@@ -62,6 +62,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #served: Releases | undefined;
   /** Unlike `#current`, it changes only when the handlers have accepted a snapshot. */
   #applied: ReleaseNumbers | undefined;
+  /** What `#applied` has replaced, leaving out a release that was rejected after all. */
+  #replaced: ReleaseNumbers | undefined;
   #isUnconfirmed = false;
   #current: ConfigSnapshot | undefined;
   #failure: SubscriptionFailure | undefined;
@@ -133,6 +135,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       isUnconfirmed: this.#isUnconfirmed,
       failure: this.#failure,
       retracted,
+      replaced: this.#replaced,
       isHarmed: rejected !== undefined && this.#harmful !== undefined && isSame(rejected, this.#harmful),
       isDeferring: this.#deferred !== undefined,
       isHealthy: this.#isHealthy,
@@ -425,6 +428,9 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   }
 
   #show(snapshot: ConfigSnapshot, rejected: SubscriptionFailure | undefined): void {
+    const wasHarmful =
+      this.#applied !== undefined && this.#harmful !== undefined && isSame(this.#applied, this.#harmful);
+    if (!wasHarmful) this.#replaced = this.#applied;
     this.#applied = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease };
     this.#isUnconfirmed = this.#applier?.isUnconfirmed(snapshot) === true;
     this.#hasConfirmed ||= !this.#isUnconfirmed;

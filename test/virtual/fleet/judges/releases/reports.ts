@@ -2,7 +2,7 @@
 import type { Subscriber, SubscriberList } from '@corral/api';
 import type { AcknowledgementReport, ReleaseInfo, ReleaseResult, ScopeStatus } from '@corral/live-config';
 import { type Interval, overlaps } from '../../world/interval.js';
-import { describeProcess, isSupervised, type Process } from '../../world/process.js';
+import { describeProcess, isSupervised, type Process, type Run } from '../../world/process.js';
 import { DEFAULTS, describeRelease, holds, isBad, type Release } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
 import { Violation } from '../../world/violation.js';
@@ -46,7 +46,16 @@ function checkSubscribers(truth: Truth, asked: Report, list: SubscriberList): vo
     const { application } = present[0]!;
     const claims = [truth.release(application, release), truth.release(DEFAULTS, defaultsRelease)];
     const claimed = claims.filter((each) => each !== undefined);
-    if (release + defaultsRelease > 0 && !present.some((process) => mayReport(truth, process, claimed, asked))) {
+    const isTrue = (process: Process): boolean =>
+      mayReport(truth, process, claimed, asked) ||
+      (failed !== undefined &&
+        isRetracting(
+          process,
+          [truth.release(application, failed.release), truth.release(DEFAULTS, failed.defaultsRelease)],
+          claimed,
+          asked,
+        ));
+    if (release + defaultsRelease > 0 && !present.some(isTrue)) {
       const what = `${instanceId} is listed with ${claimed.map(describeRelease).join(' and ')}, which it does not run`;
       throw new Violation('Applied', what);
     }
@@ -204,6 +213,24 @@ function mayReport(truth: Truth, process: Process, releases: readonly Release[],
   const recent = { fromMs: isCalm(truth, { fromMs, toMs: asked.toMs }, process) ? fromMs : 0, toMs: asked.toMs };
   return process.runs.some(
     (run) => overlaps(run, recent) && releases.every((release) => holds(run.config, release, process)),
+  );
+}
+
+/** While a supervisor stops a program that has failed after its trial, it is listed as rejecting those releases, and with the ones before them. */
+function isRetracting(
+  process: Process,
+  rejected: readonly (Release | undefined)[],
+  claimed: readonly Release[],
+  asked: Interval,
+): boolean {
+  const hasAll = ({ config }: Run, releases: readonly (Release | undefined)[]): boolean =>
+    releases.every((release) => release === undefined || holds(config, release, process));
+  const recent = { fromMs: asked.fromMs - LATENCY_MS, toMs: asked.toMs };
+  return (
+    isSupervised(process) &&
+    process.runs.some(
+      (run, at) => at > 0 && overlaps(run, recent) && hasAll(run, rejected) && hasAll(process.runs[at - 1]!, claimed),
+    )
   );
 }
 
