@@ -17,7 +17,15 @@ export { isCurrentRelease, lastReleaseIn, releaseCounterPaths, withLastRelease }
 export { releasePath, scopePaths, springWritersPath } from './layout/paths.js';
 export { decodeRecordZnode } from './layout/record.js';
 export { limits } from './limits.js';
-export { checkProfiledScope, checkScope, describeScope, documentId, NAME_PATTERN } from './names.js';
+export {
+  checkLabels,
+  checkName,
+  checkProfiledScope,
+  checkScope,
+  describeScope,
+  documentId,
+  NAME_PATTERN,
+} from './names.js';
 export { plannedRelease } from './plan/planned-release.js';
 export { hasChanges } from './plan/planner.js';
 export { CALLER } from './policy/identity.js';
@@ -27,7 +35,7 @@ export { RolloutController } from './rollout/controller.js';
 export { createGates, gateNames, type GateSpec } from './rollout/gates.js';
 export { SoakEvidence } from './rollout/soak-evidence.js';
 export { StageJudge } from './rollout/stage-judge.js';
-export type { StageSpec } from './rollout/spec.js';
+export type { InstanceIdentity, StageSpec } from './rollout/spec.js';
 export { leaveStage, type RolloutOutcome, type RolloutState } from './rollout/state.js';
 export { reportOf } from './store/subscribers/acknowledgement.js';
 export { Subscribers } from './store/subscribers/subscribers.js';
@@ -78,3 +86,10 @@ export { restartReason } from './subscription/needs-restart.js';
 export type { CountQuestion } from './rollout/requests/records.js';
 export { comparisonInWords } from './rollout/requests/requests-gate.js';
 export { surveyOf } from './rollout/requests/survey.js';
+export {
+  type Candidates,
+  choiceFor,
+  type CurrentReleases,
+  type InstanceChoice,
+  type SharedView,
+} from './subscription/candidates.js';

@@ -1234,6 +1234,7 @@ export interface components {
       readonly hasSelected?: boolean;
       readonly canaries?: readonly string[];
       readonly untraced?: readonly string[];
+      readonly untracedGroups?: readonly string[];
       readonly rollCall?: number;
       readonly requests?: {
         readonly stage: number;

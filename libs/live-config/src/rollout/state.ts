@@ -21,7 +21,7 @@ export interface RolloutState {
   readonly canaries?: readonly string[] | undefined;
   /** Applications with a canary whose ending is not recorded. Such a canary gets no successor. */
   readonly untraced?: readonly string[] | undefined;
-  /** The groups within those applications that have had such a canary. @hidden */
+  /** The groups within those applications that have had such a canary. */
   readonly untracedGroups?: readonly string[] | undefined;
   /** Raised to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;

@@ -53,6 +53,8 @@ export class HeldRecord {
   #run: string | undefined;
   #answered = '';
   #listeners: Set<(questions: Questions) => void> | undefined;
+  /** Present once the subscriber has polled in a way that can be ended early. */
+  #polls: Set<() => void> | undefined;
   #ending: Promise<unknown> | undefined;
 
   constructor(parts: HostingParts, tenant: Tenant, session: bigint, watch: ApplicationWatch) {
@@ -105,7 +107,7 @@ export class HeldRecord {
     this.isClaimed = true;
     if (run !== this.#run) this.#answered = '';
     this.#run = run;
-    this.asked();
+    this.asked(true);
   }
 
   /** Returns true at most once in a while. */
@@ -123,8 +125,14 @@ export class HeldRecord {
     return () => this.#listeners?.delete(listener);
   }
 
-  /** The rollouts or the preflight of its application may have changed. */
-  asked(): void {
+  /** Calls the listener when a poll must end, so that the subscriber proves with its next one that it is alive. Returns a function that removes it. */
+  onRollCall(listener: () => void): () => void {
+    (this.#polls ??= new Set()).add(listener);
+    return () => this.#polls?.delete(listener);
+  }
+
+  /** The rollouts or the preflight of its application may have changed, or the subscriber has just connected. */
+  asked(hasArrived = false): void {
     const { current, preflight } = this.#watch;
     const trials = trialsOf(current, this.tenant);
     const isReached = this.isConnected || monotonicMs(this.#parts.clock) - this.#connectedUntilMs < WATCH_LAG_MS;
@@ -133,7 +141,11 @@ export class HeldRecord {
       listener({ soaks: trials.map(soakOf), counts: countQuestionsOf(current, this.tenant), preflight });
     const called = trials.filter(({ state }) => state.rollCall !== undefined);
     if (called.length === 0 || !this.isConnected || this.#run === undefined) return;
-    void this.#answer(Object.fromEntries(called.map((trial) => [trialKey(trial), trial.state.rollCall!])));
+    const answers = Object.fromEntries(called.map((trial) => [trialKey(trial), trial.state.rollCall!]));
+    if (JSON.stringify(answers) === this.#answered) return;
+    // A poll stays open when its host vanishes. Only a stream has no way to give a better sign of life.
+    if (hasArrived || this.isStreaming || this.#polls === undefined) void this.#answer(answers);
+    else for (const endPoll of [...this.#polls]) endPoll();
   }
 
   /** Deletes the record, unless another platform or another incarnation has taken it. */
@@ -167,7 +179,6 @@ export class HeldRecord {
   async #answer(answers: Readonly<Record<string, number>>): Promise<void> {
     const { client, clock } = this.#parts;
     const [{ path }, run, text] = [this.tenant, this.#run, JSON.stringify(answers)];
-    if (text === this.#answered) return;
     this.#answered = text;
     const write = async (): Promise<void> => {
       const znode = await client.getOrUndefined(path);

@@ -103,14 +103,15 @@ export class SessionlessSubscribers {
     record.isStreaming = arrival.request?.isStream === true;
     record.claimed({ ...tenant, path: claimedPath }, known.details === undefined ? known.hosting!.run : undefined);
     const hasSaidNothing = known.release + known.defaultsRelease === 0 && known.failed === undefined;
-    let stopAsking: (() => void) | undefined;
+    const stops: (() => void)[] = [];
     return {
       known: withoutDetails(known),
       lost: record.lost,
       isResendDue: hasSaidNothing && record.takeResend(),
-      onQuestions: (listener) => void (stopAsking = record.onQuestions(listener)),
+      onQuestions: (listener) => void stops.push(record.onQuestions(listener)),
+      onRollCall: (listener) => void stops.push(record.onRollCall(listener)),
       end: (lingerMs = limits.presenceMs) => {
-        stopAsking?.();
+        for (const stop of stops.splice(0)) stop();
         end(lingerMs);
       },
     };

@@ -36,6 +36,8 @@ export interface SubscriberRegistration {
 export interface HostedConnection extends SubscriberRegistration {
   /** Calls the listener with what a subscriber that confirms is asked, now and after each change, until the connection is over. */
   onQuestions?(listener: (questions: Questions) => void): void;
+  /** Calls the listener when a poll should end without a change, because a rollout needs a new sign of life. */
+  onRollCall?(listener: () => void): void;
   /** Whether a poll should be answered at once, so that a subscriber without any acknowledgement repeats it. */
   readonly isResendDue?: boolean;
 }

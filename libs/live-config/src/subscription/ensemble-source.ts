@@ -12,6 +12,7 @@ import type { InstanceIdentity } from '../rollout/spec.js';
 import { countQuestionsOf, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
 import type { Removal } from '../store/types.js';
 import { AckWriter } from './ack-writer.js';
+import { candidateOrStable, type SharedView } from './candidates.js';
 import { CatchUp } from './catch-up.js';
 import { secretsOf } from './conceal.js';
 import { DamageTracker } from './damage-tracker.js';
@@ -43,7 +44,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   readonly #client: ConfigClient;
   readonly #subscriber: Subscriber;
   readonly #settings: SubscriptionSettings;
-  readonly #view: SubscriptionView | undefined;
+  readonly #view: (SubscriptionView & SharedView) | undefined;
   readonly #reader: ScopeReader;
   /** The znodes of the two current releases. */
   readonly #paths: Readonly<Record<Which, string>>;
@@ -94,7 +95,10 @@ export class EnsembleSource implements ReleaseSource<Releases> {
 
   get wanted(): Releases | undefined {
     const { defaults, own } = this.#currentReleases;
-    return defaults && own && releasesFor({ defaults, own }, this.#selectable);
+    if (defaults === undefined || own === undefined) return undefined;
+    const candidates = this.#view?.candidates;
+    if (candidates === undefined) return releasesFor({ defaults, own }, this.#selectable);
+    return { defaults: candidateOrStable(defaults, candidates.defaults), own: candidateOrStable(own, candidates.own) };
   }
 
   get isStale(): boolean {
@@ -270,7 +274,10 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     this.#reportedDamage = message;
     // The ensemble has lost what this subscriber follows.
     if (current === undefined) return this.#subscriber.unreadable();
-    this.#currentReleases = { ...this.#currentReleases, [which]: current };
+    const { defaults, own } = (this.#currentReleases = { ...this.#currentReleases, [which]: current });
+    if (defaults !== undefined && own !== undefined) this.#view?.onCurrent?.({ defaults, own });
+    // The listener may have had no further use for this subscription.
+    if (this.#subscriber.closed.aborted) return;
     this.#followSoaks();
     if (this.#subscriber.requests.ask(countQuestionsOf(this.#currentReleases, this.#settings.identity))) this.report();
     this.#subscriber.changed();

@@ -6,13 +6,10 @@ import { limits } from '../limits.js';
 import type { ProfiledScope, Scope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { readDocuments } from '../store/reading/levels.js';
+import type { CurrentReleases } from './candidates.js';
 import type { ScopeState, SubscriberState } from './snapshot.js';
 
-/** The two currentReleases that a subscriber follows, both as last seen. */
-export interface CurrentReleases {
-  readonly defaults: CurrentRelease;
-  readonly own: CurrentRelease;
-}
+export type { CurrentReleases };
 
 /** Which releases a subscriber is to see. Two that are equal need no reload. */
 export interface Releases {

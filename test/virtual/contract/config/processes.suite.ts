@@ -294,6 +294,23 @@ describe('a plain client of a platform', () => {
 
   beforeEach(() => publish(1));
 
+  it.each([
+    ['polls again', true, 'completed'],
+    ['vanishes during its last poll', false, 'rolled-back'],
+  ])('vouches for a candidate only with a new request, if it %s', async (_what, isAlive, expected) => {
+    const poll = async (index: string) =>
+      (await two.apis[0].get(`${CART}/effective?${QUERY}&index=${index}&wait=120s`)).body?.revision;
+    await acknowledge(await poll('0.0'));
+    await publish(2, { select: { labels: { track: 'canary' } }, soakMs: 5000, gateTimeoutMs: 60_000 });
+    await acknowledge(await poll('1.0'));
+    await poll('2.0');
+    if (isAlive) await two.apis[0].get(`${CART}/effective?${QUERY}&index=2.0&wait=1s`);
+    await sleep(40_000);
+    expect(await outcome()).toContain(isAlive ? expected : 'soaking');
+    await sleep(30_000);
+    expect(await outcome()).toContain(expected);
+  });
+
   it('is not set back by an acknowledgement that it has given up, and that arrives late', async () => {
     const stream = await watch();
     await stream.apply();

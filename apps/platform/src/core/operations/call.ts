@@ -26,9 +26,10 @@ export interface Call extends Requester {
 
 /**
  * A long poll: resolves when the feed is past the caller's revision, or when the caller's time is over. With `stateOf`, a change
- * answers the caller at once. Otherwise the first of a thousand callers waits until the promises of all have settled.
+ * answers the caller at once. Otherwise the first of a thousand callers waits until the promises of all have settled. `onWaiting`
+ * gets a function that ends the wait as if its time were over.
  */
-export type Wait = (feed: Feed, stateOf?: () => FeedState) => Promise<void>;
+export type Wait = (feed: Feed, stateOf?: () => FeedState, onWaiting?: (end: () => void) => void) => Promise<void>;
 
 /** A watch: sends the events of the feed until the caller is gone. */
 export type Follow = (feed: Feed) => Promise<void>;

@@ -96,9 +96,9 @@ export class HttpCall implements Call {
   longPoll(query: LongPollQuery): Wait | undefined {
     const { index } = query;
     if (index === undefined) return undefined;
-    return (feed, stateOf) => {
+    return (feed, stateOf, onWaiting) => {
       const answer = stateOf && ((): void => this.send(stateOf()));
-      return waitForChange(feed, { index, waitMs: waitMsOf(query), answer }, this.#reply, this.#streams);
+      return waitForChange(feed, { index, waitMs: waitMsOf(query), answer, onWaiting }, this.#reply, this.#streams);
     };
   }
 

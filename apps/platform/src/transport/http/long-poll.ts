@@ -11,12 +11,14 @@ export interface LongPoll {
   readonly waitMs: number;
   /** Called from within the change that ends the wait. */
   readonly answer: (() => void) | undefined;
+  /** Gets a function that ends the wait as if its time were over. */
+  readonly onWaiting?: ((end: () => void) => void) | undefined;
 }
 
 /** Waits until the feed, which is ready, is past the caller's index or the time is over. Rejects when the caller is gone. */
 export function waitForChange(
   feed: Feed,
-  { index, waitMs, answer }: LongPoll,
+  { index, waitMs, answer, onWaiting }: LongPoll,
   { call, raw }: HttpReply,
   streams: OpenStreams,
 ): Promise<void> {
@@ -45,5 +47,6 @@ export function waitForChange(
     let stop = (): void => undefined;
     raw.on('close', gone);
     stop = feed.onChange({ changed, ended: end });
+    onWaiting?.(end);
   });
 }

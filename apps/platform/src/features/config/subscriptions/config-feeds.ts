@@ -1,13 +1,17 @@
-import { ProblemError } from '@corral/api';
-import { ServerError } from '@corral/client';
 import type { KeyRing, Scope } from '@corral/live-config';
-import { ConfigSubscription, isKeyMissingText } from '@corral/live-config/internal';
+import {
+  type Candidates,
+  checkLabels,
+  checkName,
+  ConfigSubscription,
+  type SharedView,
+} from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';
-import type { FeedEvent } from '../../../core/feeds/feed.js';
 import { FeedPool } from '../../../core/feeds/feed-pool.js';
-import { ConfigFeed } from './config-feed.js';
+import { SubscribedFeed } from './subscribed-feed.js';
+import { type SharedFeed, SubscriberFeed } from './subscriber-feed.js';
 
 /** The reader of a configuration. */
 export interface FeedTarget extends Scope {
@@ -19,144 +23,67 @@ export interface FeedTarget extends Scope {
   readonly masksSecrets?: true | undefined;
 }
 
-/** A feed with the subscription that drives it. */
-export class SubscribedFeed extends ConfigFeed {
-  #subscription: ConfigSubscription | undefined;
-  /** How many writes of this platform it shows. */
-  #shownWrites: number;
-  /** Its first state, if the subscription had to start on an earlier release. */
-  #fallback: FeedEvent | undefined;
-  #catchingUp: { readonly writes: number; readonly done: Promise<void> } | undefined;
-
-  constructor(writes: number) {
-    super();
-    this.#shownWrites = writes;
-  }
-
-  /** Whether it shows so many writes of this platform. */
-  shows(writes: number): boolean {
-    return this.#shownWrites >= writes;
-  }
-
-  /** Resolves when it shows so many writes of this platform. All long polls return after a release, and share one read. */
-  catchUp(writes: number): Promise<void> {
-    if (this.#catchingUp?.writes === writes) return this.#catchingUp.done;
-    const done = this.#read(writes).finally(() => {
-      if (this.#catchingUp?.done === done) this.#catchingUp = undefined;
-    });
-    this.#catchingUp = { writes, done };
-    return done;
-  }
-
-  /** Resolves when it shows the releases that the platform's member has now. */
-  async reread(): Promise<void> {
-    await this.#subscription?.caughtUp();
-  }
-
-  async #read(writes: number): Promise<void> {
-    await this.reread();
-    this.#shownWrites = Math.max(this.#shownWrites, writes);
-  }
-
-  override get isStale(): boolean {
-    return this.#subscription?.isStale ?? false;
-  }
-
-  /** Whether a znode of the configuration is damaged. */
-  get isDamaged(): boolean {
-    return this.#subscription?.damage !== undefined;
-  }
-
-  /** Whether only time is missing for a first state: reading and parsing have not failed. */
-  get isLoading(): boolean {
-    return !this.isDamaged && this.#subscription?.lastFailure === undefined;
-  }
-
-  /** As `ready`, but does not wait once every release has failed, and names the cause instead of a timeout. @throws ProblemError */
-  async started(signal: AbortSignal): Promise<void> {
-    try {
-      await this.#subscription?.started({ signal });
-    } catch (error) {
-      const cause = error instanceof ServerError ? error : this.#problem();
-      if (cause !== undefined) throw cause;
-    }
-    await this.ready(signal);
-  }
-
-  /** An earlier release without secrets is no answer: nothing is wrong with the current one, and other platforms serve it. @throws ProblemError */
-  checkKey(): void {
-    const problem = this.event === this.#fallback ? this.#problem() : undefined;
-    if (problem?.kind === 'key-missing') throw problem;
-  }
-
-  #problem(): ProblemError | undefined {
-    const reason = this.#subscription?.lastFailure?.error ?? this.#subscription?.damage;
-    if (reason === undefined) return undefined;
-    if (!isKeyMissingText(reason))
-      return new ProblemError('ensemble-refused', `the configuration cannot be read: ${reason}`);
-    const remedy = 'give the platform the key that encrypted it, in platform.config.keyFile or CORRAL_CONFIG_KEYS';
-    return new ProblemError('key-missing', `the configuration cannot be decrypted: ${reason}; ${remedy}`);
-  }
-
-  drive(subscription: ConfigSubscription): void {
-    this.#subscription = subscription;
-    subscription.onChange((snapshot) => this.accept(snapshot));
-    subscription.ready().then(
-      (snapshot) => {
-        if (this.event === undefined) this.accept(snapshot);
-        if (subscription.lastFailure !== undefined) this.#fallback = this.event;
-      },
-      (error: unknown) => this.end(error),
-    );
-  }
-
-  close(): void {
-    this.end(new DOMException('the watch has ended', 'AbortError'));
-    void this.#subscription?.close();
-  }
-}
-
 /** Each subscriber that names its instance has a feed, so a higher limit on streams raises this one. */
 const FEEDS_MAX = 10_000;
 const IDLE_MS = 600_000;
 /** A read waits so long for the platform's own writes to show. */
 const SHOWN_MS_MAX = 2_000;
 
-/** The configurations that clients of this platform read or watch: one subscription for each, shared by all its readers. */
+interface FeedOptions {
+  readonly root: string;
+  readonly keys: KeyRing | undefined;
+  readonly logger: Logger;
+}
+
+/**
+ * The configurations that clients of this platform read or watch. All readers with the same application and profiles share one
+ * subscription, and the canaries of a rollout share another, so a further subscriber costs no request to the ensemble.
+ */
 export class ConfigFeeds {
-  readonly #pool: FeedPool<SubscribedFeed>;
+  readonly #pool: FeedPool<SubscriberFeed>;
+  readonly #shared = new Map<string, { readonly feed: SubscribedFeed; users: number }>();
   readonly #ensemble: Ensemble;
+  readonly #options: FeedOptions;
   #writes = 0;
 
-  constructor(
-    ensemble: Ensemble,
-    options: { root: string; keys: KeyRing | undefined; logger: Logger },
-    streamsMax = 0,
-  ) {
+  constructor(ensemble: Ensemble, options: FeedOptions, streamsMax = 0) {
     this.#ensemble = ensemble;
+    this.#options = options;
     this.#pool = new FeedPool(
       (key) => {
-        const { instanceId, labels, masksSecrets = false, profiles, ...scope } = JSON.parse(key) as FeedTarget;
-        const feed = new SubscribedFeed(this.#writes);
-        feed.drive(
-          new ConfigSubscription(
-            ensemble.client,
-            scope,
-            {
-              ...options,
-              profiles,
-              labels,
-              ...(instanceId === undefined ? {} : { instanceId }),
-              // A watcher over HTTP has not applied a configuration when it is sent.
-              acknowledge: false,
-            },
-            { isStableOnly: instanceId === undefined, masksSecrets },
-          ).start(),
-        );
-        return feed;
+        const { instanceId, labels, ...view } = JSON.parse(key) as FeedTarget;
+        const instance =
+          instanceId === undefined
+            ? undefined
+            : { instanceId: checkName('instanceId', instanceId), labels: checkLabels(labels) };
+        return new SubscriberFeed(instance, (candidates) => this.#share(view, candidates));
       },
       { feedsMax: Math.max(FEEDS_MAX, streamsMax), idleMs: IDLE_MS, clock: ensemble.clock },
     );
+  }
+
+  #share(view: Omit<FeedTarget, 'instanceId' | 'labels'>, candidates: Candidates): SharedFeed {
+    const { application, masksSecrets = false, namespace, profiles } = view;
+    const key = JSON.stringify([namespace, application, profiles, masksSecrets, candidates.own, candidates.defaults]);
+    let entry = this.#shared.get(key);
+    if (entry === undefined) {
+      const feed = new SubscribedFeed(this.#writes);
+      // A watcher over HTTP has not applied a configuration when it is sent, so the subscription acknowledges nothing.
+      const options = { ...this.#options, profiles, acknowledge: false };
+      const onCurrent = feed.noteCurrent.bind(feed);
+      const sharing: SharedView = { candidates, onCurrent };
+      const reading = { isStableOnly: true, masksSecrets, ...sharing };
+      feed.drive(new ConfigSubscription(this.#ensemble.client, { namespace, application }, options, reading).start());
+      this.#shared.set(key, (entry = { feed, users: 0 }));
+    }
+    const shared = entry;
+    shared.users += 1;
+    const release = (): void => {
+      if ((shared.users -= 1) > 0) return;
+      this.#shared.delete(key);
+      shared.feed.close();
+    };
+    return { feed: shared.feed, release };
   }
 
   get size(): number {
@@ -181,7 +108,7 @@ export class ConfigFeeds {
   }
 
   /** The target's feed while `use` runs, ready. */
-  during<T>(target: FeedTarget, ready: AbortSignal, use: (feed: SubscribedFeed) => Promise<T>): Promise<T> {
+  during<T>(target: FeedTarget, ready: AbortSignal, use: (feed: SubscriberFeed) => Promise<T>): Promise<T> {
     return this.#pool.during(JSON.stringify(target), async (feed) => {
       if (feed.event === undefined) {
         const isWorking = (): boolean => feed.isLoading;

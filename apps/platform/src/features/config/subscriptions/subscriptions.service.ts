@@ -59,6 +59,12 @@ export class SubscriptionsService {
   @Operation(READER)
   async effective(call: Call, target: FeedTarget, subscribing?: Subscribing, wait?: Wait): Promise<FeedState> {
     const registration = subscribing && (await this.#host(call, target, subscribing, false));
+    let isCalled = false;
+    let endWait: (() => void) | undefined;
+    registration?.onRollCall?.(() => {
+      isCalled = true;
+      endWait?.();
+    });
     try {
       return await this.feeds.during(asSeenBy(call, target), this.ensemble.deadline(), async (feed) => {
         const stateOf = (event = feed.event!): FeedState => ({
@@ -67,7 +73,7 @@ export class SubscriptionsService {
         });
         // A poller whose record has expired would otherwise be listed without a release until the next one.
         const isResent = registration?.isResendDue === true && feed.event!.revision !== '0.0';
-        if (wait !== undefined && !isResent) await wait(feed, stateOf);
+        if (wait !== undefined && !isResent && !isCalled) await wait(feed, stateOf, (end) => (endWait = end));
         const fallback =
           wait === undefined && runsNothing(registration) ? await this.#fallback(target, feed) : undefined;
         return stateOf(fallback && eventOf(fallback));

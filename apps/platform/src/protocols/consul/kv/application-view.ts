@@ -1,5 +1,6 @@
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { FeedTarget, SubscribedFeed } from '../../../features/config/subscriptions/config-feeds.js';
+import type { FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
+import type { SubscriberFeed } from '../../../features/config/subscriptions/subscriber-feed.js';
 import { sharedBarrier } from '../queries/barrier.js';
 import { IndexedView } from '../queries/indexed-view.js';
 import type { ReleaseKeys } from './release-keys.js';
@@ -15,7 +16,7 @@ export class ApplicationView extends IndexedView<ReleaseKeys> {
 
   constructor(
     private readonly ensemble: Ensemble,
-    private readonly feed: SubscribedFeed,
+    private readonly feed: SubscriberFeed,
     private readonly loader: ReleaseLoader,
     private readonly target: FeedTarget,
   ) {

@@ -1,0 +1,131 @@
+import { ProblemError } from '@corral/api';
+import { ServerError } from '@corral/client';
+import {
+  type ConfigSubscription,
+  type CurrentReleases,
+  type InstanceChoice,
+  type InstanceIdentity,
+  choiceFor,
+  isKeyMissingText,
+} from '@corral/live-config/internal';
+import type { FeedEvent } from '../../../core/feeds/feed.js';
+import { ConfigFeed } from './config-feed.js';
+
+/** A feed with the subscription that drives it. All readers who are to see the same releases share one. */
+export class SubscribedFeed extends ConfigFeed {
+  #subscription: ConfigSubscription | undefined;
+  /** How many writes of this platform it shows. */
+  #shownWrites: number;
+  /** Its first state, if the subscription had to start on an earlier release. */
+  #fallback: FeedEvent | undefined;
+  #catchingUp: { readonly writes: number; readonly done: Promise<void> } | undefined;
+  #current: CurrentReleases | undefined;
+  readonly #rolloutListeners = new Set<() => void>();
+
+  constructor(writes: number) {
+    super();
+    this.#shownWrites = writes;
+  }
+
+  /** Takes the current releases as the subscription has read them, before it has loaded them. */
+  noteCurrent(current: CurrentReleases): void {
+    const before = this.#current;
+    this.#current = current;
+    const isRolling = (each?: CurrentReleases): boolean => (each?.own.rollout ?? each?.defaults.rollout) !== undefined;
+    if (before !== undefined && !isRolling(before) && !isRolling(current)) return;
+    for (const listener of [...this.#rolloutListeners]) listener();
+  }
+
+  /** Calls the listener when `choiceFor` may name other candidates. The returned function removes it. */
+  onRollouts(listener: () => void): () => void {
+    this.#rolloutListeners.add(listener);
+    return () => void this.#rolloutListeners.delete(listener);
+  }
+
+  /** What an instance is to see; `undefined` until the current releases have been read. */
+  choiceFor(instance: InstanceIdentity): InstanceChoice | undefined {
+    return this.#current && choiceFor(this.#current, instance);
+  }
+
+  /** Whether it shows so many writes of this platform. */
+  shows(writes: number): boolean {
+    return this.#shownWrites >= writes;
+  }
+
+  /** Resolves when it shows so many writes of this platform. All long polls return after a release, and share one read. */
+  catchUp(writes: number): Promise<void> {
+    if (this.#catchingUp?.writes === writes) return this.#catchingUp.done;
+    const done = this.#read(writes).finally(() => {
+      if (this.#catchingUp?.done === done) this.#catchingUp = undefined;
+    });
+    this.#catchingUp = { writes, done };
+    return done;
+  }
+
+  /** Resolves when it shows the releases that the platform's member has now. */
+  async reread(): Promise<void> {
+    await this.#subscription?.caughtUp();
+  }
+
+  async #read(writes: number): Promise<void> {
+    await this.reread();
+    this.#shownWrites = Math.max(this.#shownWrites, writes);
+  }
+
+  override get isStale(): boolean {
+    return this.#subscription?.isStale ?? false;
+  }
+
+  /** Whether a znode of the configuration is damaged. */
+  get isDamaged(): boolean {
+    return this.#subscription?.damage !== undefined;
+  }
+
+  /** Whether only time is missing for a first state: reading and parsing have not failed. */
+  get isLoading(): boolean {
+    return !this.isDamaged && this.#subscription?.lastFailure === undefined;
+  }
+
+  /** As `ready`, but does not wait once every release has failed, and names the cause instead of a timeout. @throws ProblemError */
+  async started(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#subscription?.started({ signal });
+    } catch (error) {
+      const cause = error instanceof ServerError ? error : this.#problem();
+      if (cause !== undefined) throw cause;
+    }
+    await this.ready(signal);
+  }
+
+  /** An earlier release without secrets is no answer: nothing is wrong with the current one, and other platforms serve it. @throws ProblemError */
+  checkKey(): void {
+    const problem = this.event === this.#fallback ? this.#problem() : undefined;
+    if (problem?.kind === 'key-missing') throw problem;
+  }
+
+  #problem(): ProblemError | undefined {
+    const reason = this.#subscription?.lastFailure?.error ?? this.#subscription?.damage;
+    if (reason === undefined) return undefined;
+    if (!isKeyMissingText(reason))
+      return new ProblemError('ensemble-refused', `the configuration cannot be read: ${reason}`);
+    const remedy = 'give the platform the key that encrypted it, in platform.config.keyFile or CORRAL_CONFIG_KEYS';
+    return new ProblemError('key-missing', `the configuration cannot be decrypted: ${reason}; ${remedy}`);
+  }
+
+  drive(subscription: ConfigSubscription): void {
+    this.#subscription = subscription;
+    subscription.onChange((snapshot) => this.accept(snapshot));
+    subscription.ready().then(
+      (snapshot) => {
+        if (this.event === undefined) this.accept(snapshot);
+        if (subscription.lastFailure !== undefined) this.#fallback = this.event;
+      },
+      (error: unknown) => this.end(error),
+    );
+  }
+
+  close(): void {
+    this.end(new DOMException('the watch has ended', 'AbortError'));
+    void this.#subscription?.close();
+  }
+}
