@@ -20,26 +20,6 @@ export const knownFailures: readonly KnownFailure[] = [
     endsRun: true,
     seed: 5,
   },
-  {
-    name: 'vanished-poller-finishes-its-soak',
-    invariants: ['SoakTime'],
-    circumstances: ['canary vanished at the end of its soak'],
-    endsRun: true,
-    seed: 3168,
-  },
-  {
-    name: 'returning-platform-preserves-ended-instances',
-    invariants: ['DeadInstance', 'Revocation'],
-    circumstances: ['a platform has missed its end'],
-    seed: 3113,
-  },
-  {
-    name: 'stopped-platform-recorded-as-lost',
-    invariants: ['Exactly once'],
-    circumstances: ['a stop was recorded as a loss'],
-    endsRun: true,
-    seed: 3380,
-  },
 ];
 
 export function knownFailureOf({ circumstances, invariant }: Violation): KnownFailure | undefined {

@@ -35,11 +35,6 @@ export function checkTimelineOrder(views: readonly (readonly TimelineEvent[])[],
   const lines = events.filter(({ kind }) => !UNORDERED.test(kind)).map(lineOf);
   requireSameLines(expected, lines);
 
-  const countOf = (kind: string): number => events.filter((event) => event.kind === kind).length;
-  if (countOf('server.stopped') === stopCount - 1 && countOf('server.lost') > crashCount)
-    throw new Violation('Exactly once', 'a platform that has stopped is recorded as lost', [
-      'a stop was recorded as a loss',
-    ]);
   requireCount('Exactly once', 'server.stopped', stopCount, stopCount);
   requireCount('Exactly once', 'server.lost', crashCount, crashCount + pauseCount);
   requireCount('Gaps', 'timeline.gap', Math.min(1, blackoutCount), blackoutCount);

@@ -161,14 +161,7 @@ function mustServeFromMs(truth: Truth, process: Process, nowMs: number): number 
 function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objection | undefined {
   const { application, fitness, life, revokedAtMs, ttlMs } = process;
   const revokedForMs = seenFor(lastTakeoverMs(truth, revokedAtMs));
-  if (revokedForMs > REVOCATION_MS) {
-    const hasMissedEnd = ({ fromMs, toMs }: Interval): boolean =>
-      fromMs < revokedAtMs + REVOCATION_MS && revokedAtMs + REVOCATION_MS < toMs && seenFor(toMs) > 0;
-    const circumstances = circumstancesOf({
-      'a platform has missed its end': truth.platformFaults.flat().some(hasMissedEnd),
-    });
-    return ['Revocation', `whose token was revoked at ${inSeconds(revokedAtMs)}`, circumstances];
-  }
+  if (revokedForMs > REVOCATION_MS) return ['Revocation', `whose token was revoked at ${inSeconds(revokedAtMs)}`, []];
   // A drain ends with the program for which it was ordered, and a supervisor may start another.
   const programStartMs = isSupervised(process) ? (process.runs.at(-1)?.fromMs ?? 0) : 0;
   const drains = drainsOf(process).filter((each) => each.askedAtMs >= programStartMs || !process.drains.includes(each));
@@ -196,13 +189,8 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
   const lateMs = seenFor(sinceMs) - 2 * ttlMs - takeoverMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
   if (lateMs <= 0) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
-  const hasMissedDeath = ({ fromMs, toMs }: Interval): boolean =>
-    fromMs < life.toMs && life.toMs < toMs && seenFor(toMs) > 0 && seenFor(toMs) <= PRESERVATION_MS;
-  const circumstances = circumstancesOf({
-    'a platform has missed its end': deadTogether.length >= 3 && truth.platformFaults.flat().some(hasMissedDeath),
-  });
   return heir.application === application
-    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`, circumstances]
+    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`, []]
     : ['RightService', `which ended at ${inSeconds(life.toMs)}, and whose address belongs to ${heir.name}`];
 }
 

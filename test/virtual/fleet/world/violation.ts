@@ -33,10 +33,7 @@ export type Circumstance =
   | 'no instance'
   // Rollouts.
   | 'shared name without heartbeats'
-  | 'canary vanished at the end of its soak'
   // The servers.
-  | 'a platform has missed its end'
-  | 'a stop was recorded as a loss'
   | 'wall clocks differ'
   | 'member under another name'
   // Databases.

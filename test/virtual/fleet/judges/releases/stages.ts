@@ -4,7 +4,7 @@ import { OUTSIDE_GATE } from '../../world/plan.js';
 import { describeProcess, isRaw, type Process } from '../../world/process.js';
 import { describeRelease, holds, type Release } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
-import { type Circumstance, circumstancesOf, Violation } from '../../world/violation.js';
+import { type Circumstance, Violation } from '../../world/violation.js';
 import { disturbances, mustBePresent, mustBePresentThroughout } from './presence.js';
 import { hasReceived, isNewsTo, mustSelect } from './selection.js';
 
@@ -19,11 +19,7 @@ export function checkPassedStage(truth: Truth, release: Release, index: number):
     );
   const processes = truth.subscribersOf(release.scope);
   if (!processes.some((process) => hasSoaked(process, stage, soakMs))) {
-    const isLate = processes.some(
-      (each) => each.death === 'vanished' && isRaw(each) && hasSoaked(each, stage, 0.9 * soakMs),
-    );
-    const what = `no incarnation has run it healthily for ${soakMs} ms of the stage`;
-    throw violation('SoakTime', what, circumstancesOf({ 'canary vanished at the end of its soak': isLate }));
+    throw violation('SoakTime', `no incarnation has run it healthily for ${soakMs} ms of the stage`);
   }
   const lastAnswer = truth.gateAnswers.findLast(({ atMs }) => atMs >= stage.fromMs);
   if (gate === OUTSIDE_GATE && lastAnswer?.isOk !== true) throw violation('Gate', 'its gate has not said yes');
