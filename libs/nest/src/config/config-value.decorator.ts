@@ -4,6 +4,7 @@ import { Reflector } from '@nestjs/core';
 import { log } from '../nest-logging.js';
 import { ConfigUsageError } from './config-errors.js';
 import { asDeclared, type ScalarType, scalarTypeOf, typeOfValue } from './declared-type.js';
+import { isReadByFrameworkScan } from './framework-scan.js';
 import { LiveConfigService } from './live-config.service.js';
 import type { DeclaredValue } from './typed-configs.js';
 
@@ -70,12 +71,15 @@ function bindProperties(this: Decorated, service: LiveConfigService): void {
   bound.add(this);
   for (const { property, path, options } of this[PROPERTIES] ?? []) {
     const type = typeOf(this, property, options);
-    const get = (): Value | undefined =>
+    const read = (): Value | undefined =>
       asDeclared(
         options.default === undefined ? service.getOrThrow(path) : service.get(path, options.default),
         type,
         path,
       );
+    const { startReads } = service;
+    const get = (): Value | undefined =>
+      startReads.isStarting && isReadByFrameworkScan(get) ? startReads.unnoted(read) : read();
     Object.defineProperty(this, property, { get, enumerable: true, configurable: true });
   }
 }

@@ -39,6 +39,17 @@ export class StartReads {
     if (!this.#isOver && this.#reads.size < READS_MAX) this.#reads.set(path, read);
   }
 
+  /** Runs reads whose results are not kept. */
+  unnoted<T>(read: () => T): T {
+    const wasOver = this.#isOver;
+    this.#isOver = true;
+    try {
+      return read();
+    } finally {
+      this.#isOver = wasOver;
+    }
+  }
+
   follow(path: string): void {
     if (!this.#isOver) this.#followed.add(path);
   }

@@ -1,8 +1,10 @@
 import 'reflect-metadata';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { type DynamicModule, type INestApplicationContext, Module } from '@nestjs/common';
+import { type DynamicModule, type INestApplicationContext, Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { TestCorral } from '../../testing/index.js';
+import { ConfigValue } from './config-value.decorator.js';
 import { LiveConfigService } from './live-config.service.js';
 import { withLiveValues } from './with-live-values.js';
 
@@ -86,6 +88,25 @@ describe('a value that a provider has read in its constructor', () => {
     app = await startReader(config, follows);
     expect(await rejectionOf({ auth: { secret: 'second' } })).toBeUndefined();
   });
+});
+
+it('does not take the scan of an HTTP application by NestJS for a read at the start', async () => {
+  @Injectable()
+  class Prices {
+    @ConfigValue('discount', { default: 0 }) readonly discount!: number;
+    @ConfigValue('currency', { default: 'EUR' }) readonly currency!: string;
+    kept = '';
+    onModuleInit() {
+      this.kept = this.currency;
+    }
+  }
+  @Module({ imports: [corral.module({ config: { namespace: 'shop', application: 'web' } })], providers: [Prices] })
+  class Application {}
+  app = await NestFactory.create(Application, new FastifyAdapter(), { logger: false, abortOnError: false });
+  await app.init();
+  await corral.settle();
+  expect([await rejectionOf({ discount: 50 }), app.get(Prices).discount]).toEqual([undefined, 50]);
+  expect(await rejectionOf({ discount: 50, currency: 'USD' })).toBe('needs a restart to apply currency');
 });
 
 it('a factory of registerAs validates and converts the variables of a release', async () => {

@@ -1,0 +1,12 @@
+/** The functions of @nestjs/microservices and @nestjs/websockets that read every property of a class while they look for their decorators. */
+const SCANS = /\bscanFor(?:Client|Server)Hooks\b/u;
+
+/**
+ * Whether NestJS itself is the caller of a getter. Such a read keeps no value, so it must not count as a read at the start. Only the stack
+ * can tell it from a spread by the application, which does keep the value. It is slow, so ask only while the application starts.
+ */
+export function isReadByFrameworkScan(getter: () => unknown): boolean {
+  const trace: { stack?: string } = {};
+  Error.captureStackTrace(trace, getter);
+  return SCANS.test(trace.stack?.split('\n', 2)[1] ?? '');
+}
