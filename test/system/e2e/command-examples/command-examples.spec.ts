@@ -18,6 +18,11 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral export data zookeeper-data': 'test/ecosystem/programs/foreign/export.spec.ts',
   'corral failover check --driver postgres --config db-1.yaml': 'test/ecosystem/databases',
   'corral failover confirm orders-db': 'test/system/e2e/failover',
+  'corral failover maintenance start orders-db': 'test/ecosystem/databases/procedures.spec.ts',
+  'corral failover maintenance end orders-db --dry-run': 'test/ecosystem/databases/procedures.spec.ts',
+  'corral failover reseed orders-db db-2': 'test/ecosystem/databases/procedures.spec.ts',
+  'corral failover restart orders-db': 'test/ecosystem/databases',
+  'corral failover restart orders-db db-2': 'test/ecosystem/databases',
   'corral failover proxy orders-db --listen 127.0.0.1:6432': 'test/ecosystem/databases',
   'corral failover run orders-db --driver postgres --config db-1.yaml': 'test/ecosystem/databases',
   'corral health': 'apps/cli/src/commands/monitoring/health.spec.ts',
@@ -51,6 +56,7 @@ const BEFORE: Readonly<Record<string, (stage: Stage) => Promise<unknown>>> = {
     commands.run(['service', 'register', 'orders-db', '127.0.0.1:5432', '--static', '--id', 'primary']),
   'corral service report orders-db replica backup passing': () =>
     commands.run('service register orders-db 127.0.0.1:5433 --static --id replica --check-ttl backup=1h'.split(' ')),
+  'corral config remove-subscriber shop/web web-3': (stage) => stage.subscribe('web-3'),
   'corral config promote shop/web': (stage) => stage.publish('main', { gradual: true }),
   // Exit code 0 means that nothing would change.
   'corral config plan from-corral --namespace live': () =>

@@ -2,6 +2,7 @@
 import { Client } from '@corral/client';
 import { Failover, FailoverGroup } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
+import { SessionlessSubscribers } from '@corral/live-config/internal';
 import { formatSessionId } from '@corral/primitives';
 import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
@@ -97,6 +98,13 @@ export class Stage {
         },
       }),
     });
+  }
+
+  /** Leaves the record of a subscriber of `shop/web` whose host has vanished. */
+  async subscribe(instanceId: string): Promise<void> {
+    const hosted = new SessionlessSubscribers(this.client);
+    await hosted.host('shop/web', { instanceId, labels: {} });
+    hosted.close();
   }
 
   /** The id of a session that may be closed. */
