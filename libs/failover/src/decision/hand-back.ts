@@ -102,9 +102,11 @@ function lossesWith(
   if (replication?.watched?.hasReusedTimeline === true)
     return [`${id} was put back to an older copy, and lacks the writes since that`];
   if (replication?.position?.timeline === recorded.timeline) return [];
-  const before = maintenance?.position;
+  // The first is a report that may have been a second old, and says nothing about writes during the maintenance.
+  const reached = [maintenance?.position, replication?.watched?.left];
+  const isWhole = reached.every((position) => position === undefined || contains(primary, position));
   return [
-    ...(before === undefined || contains(primary, before) ? [] : [`${id} lacks writes from before the maintenance`]),
+    ...(isWhole ? [] : [`${id} lacks writes from before the maintenance, or from during it`]),
     ...others.flatMap((other) => {
       if (isAheadOf(primary, other)) return `${other.id} has writes that ${id} lacks`;
       // A standby that streams has its data from the only primary, whether or not it can tell its position.

@@ -119,6 +119,17 @@ it('never brings back what a recovery to an earlier time has undone', async () =
   );
 });
 
+it('names the loss of writes that were made after the maintenance began', async () => {
+  const stage = await inMaintenance();
+  const a = stage.node('a');
+  const copy = [...a.log];
+  await stage.pass(3000);
+  for (const id of 'abc') stop(stage, id);
+  Object.assign(a, { isUp: true, log: copy, isIsolated: true });
+  stage.promoteByHand('a');
+  await expect(end(stage)).rejects.toThrow('a lacks writes from before the maintenance, or from during it');
+});
+
 it('refuses an older copy that runs on the same timeline, even if the loss is accepted', async () => {
   const stage = await inMaintenance();
   Object.assign(stage.node('a'), { log: [], isIsolated: true, isDiskHung: true });

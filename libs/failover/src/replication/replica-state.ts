@@ -76,6 +76,8 @@ export interface WatchedDatabase {
   readonly history?: readonly ReportedPosition[];
   /** The database was put back to an older copy, and has then run as a primary without beginning a new timeline. */
   readonly hasReusedTimeline?: boolean;
+  /** How far the database had come before it changed its timeline in this maintenance. */
+  readonly left?: ReportedPosition;
 }
 
 /** The last active's database is still running as the primary, and its candidate is to adopt it. Standbys keep replicating from it meanwhile. */

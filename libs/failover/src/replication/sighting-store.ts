@@ -32,10 +32,11 @@ export class SightingStore {
     const znode = await this.#context.client.get(this.#path, { signal }).catch(undefinedIfMissing);
     const stored = decodeRecord<StoredSightings>(znode?.data.toString('utf8') ?? '');
     if (stored === undefined || stored.sinceMs !== this.#sinceMs) return {};
-    const { hasReusedTimeline, highest, restored, system } = stored;
+    const { hasReusedTimeline, highest, left, restored, system } = stored;
     return {
       system,
       highest: isPosition(highest) ? highest : undefined,
+      left: isPosition(left) ? left : undefined,
       restored: isPosition(restored) ? restored : undefined,
       hasReusedTimeline,
     };

@@ -9,6 +9,8 @@ import { comparePositions, reported, type ReportedPosition } from './position.js
 export interface Sightings {
   readonly system?: string;
   readonly highest?: ReportedPosition;
+  /** The highest position on the timeline on which the database was first seen, once it has left that. */
+  readonly left?: ReportedPosition;
   /** The lowest position at which the database was seen after a step backwards. */
   readonly restored?: ReportedPosition;
   /** Whether the database has run as a primary on positions that it had used before. */
@@ -19,7 +21,7 @@ export function withObservation(before: Sightings, { position: exact, state, sys
   // A database without a system identifier has no timelines of its own, and its standbys notice a restore by other means.
   if (exact === undefined || system === undefined) return before;
   const position = reported(exact);
-  let { hasReusedTimeline, highest, restored }: Sightings = system === before.system ? before : {};
+  let { hasReusedTimeline, highest, left, restored }: Sightings = system === before.system ? before : {};
   const isOnTimelineOf = (other: ReportedPosition | undefined): boolean => other?.timeline === position.timeline;
   const isBehind = (other: ReportedPosition | undefined): boolean =>
     isOnTimelineOf(other) && comparePositions(position, other) < 0;
@@ -34,7 +36,8 @@ export function withObservation(before: Sightings, { position: exact, state, sys
   if (state !== 'standby') {
     if (isBehind(highest) && (restored === undefined || isAtMost(restored))) restored = position;
     if (state === 'primary' && isOnTimelineOf(restored)) hasReusedTimeline = true;
+    if (!isOnTimelineOf(highest)) left ??= highest;
     if (!isAtMost(highest)) highest = position;
   }
-  return { system, highest, restored, hasReusedTimeline };
+  return { system, highest, left, restored, hasReusedTimeline };
 }

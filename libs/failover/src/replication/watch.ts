@@ -42,7 +42,7 @@ export async function watchDatabase(
     const hasReusedTimeline = sightings?.hasReusedTimeline;
     // A database whose earlier sightings could not be read must not be handed back unchecked.
     const state = seen !== undefined && sightings !== undefined ? seen.state : 'unknown';
-    const watched = { state, system: seen?.system, history, hasReusedTimeline } as const;
+    const watched = { state, system: seen?.system, history, hasReusedTimeline, left: sightings?.left } as const;
     context.report({ role, position: seen?.position && reported(seen.position), watched });
     znode.update({ databaseProblem: problem });
     await context.pause(REPORT_INTERVAL_MS, signal);
