@@ -6,7 +6,7 @@ import { setValue } from './set-value.js';
 const SCHEMA = { properties: { db: { properties: { share: { type: 'number' }, version: { type: 'string' } } } } };
 const store = {
   schema: () => Promise.resolve(SCHEMA),
-  effective: () => Promise.resolve({ values: { inherited: 0.25 } }),
+  effective: () => Promise.resolve({ values: { inherited: 0.25, account: '123456' } }),
 } as unknown as ConfigApi;
 
 it.each([
@@ -15,6 +15,7 @@ it.each([
   ['tag', '1.9', '2.1', '2.1'],
   ['workers', 'auto', '4', 4],
   ['inherited', undefined, '0.50', 0.5],
+  ['account', undefined, '654321', '654321'],
   ['db.share', '0.10', '0.50', 0.5],
   ['db.version', undefined, '15', '15'],
   ['unknown', undefined, '1.10', '1.10'],

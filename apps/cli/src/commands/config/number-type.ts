@@ -1,7 +1,7 @@
 /** A command line has only text, so `0.50` may be a ratio or a version. What the configuration already says decides. */
 import { type ConfigApi, unlessMissing } from '@corral/api';
 import type { ConfigValue, DocumentKey, Scope } from '@corral/live-config';
-import { valueAt } from '@corral/live-config/internal';
+import { parseContent, valueAt } from '@corral/live-config/internal';
 import { isNumeral, isRespelled, type NumberType } from './set-value.js';
 
 interface Schema {
@@ -22,9 +22,21 @@ export async function numberTypeOf(
     const type = typeInSchema((await store.schema({ ...scope, name: bound }).catch(unlessMissing)) as Schema, name);
     if (type !== undefined) return type;
   }
-  if (own !== undefined || !isRespelled(value) || scope.application === undefined) return typeOfValue(own);
-  const { values } = await store.effective({ ...scope, profiles: key.profile === undefined ? [] : [key.profile] });
-  return typeOfValue(valueAt(values, name));
+  // A caller who may not read the rest of the configuration can still set a value.
+  return typeOfValue(own ?? valueAt(await inheritedBy(store, scope, key).catch(() => undefined), name));
+}
+
+/** The defaults have no effective configuration, and there a profile inherits from the document of the same name. */
+async function inheritedBy(
+  store: ConfigApi,
+  scope: Scope,
+  { name, profile }: DocumentKey,
+): Promise<ConfigValue | undefined> {
+  if (scope.application !== undefined)
+    return (await store.effective({ ...scope, profiles: profile === undefined ? [] : [profile] })).values;
+  if (profile === undefined) return undefined;
+  const { content, format } = await store.document({ ...scope, name });
+  return parseContent(format, content, 'the document');
 }
 
 /** A word such as `auto` says nothing about the number that replaces it, but the string `1.9` does. */

@@ -35,6 +35,13 @@ export async function applyPlan(
   rolloutUnder(await store.policy({ namespace: request.namespace }), note);
   const releaseOf = releasesOf(request);
   const open = plan.scopes.filter((scope) => hasChanges(scope) || scope.rollingOut !== undefined);
+  const rolling = open.find(({ rollingOut }) => rollingOut !== undefined);
+  if (note.emergency !== undefined && rolling !== undefined) {
+    const name = describeScope(rolling.scope);
+    throw new CommandFailedError(
+      `nothing was released, because release ${rolling.rollingOut!} of ${name} is being rolled out; run "corral config abort ${name} REASON", and then this command again`,
+    );
+  }
   await checkSchemaRights(store, open.map(releaseOf));
   const results = new Map(
     open.map((one): [ScopePlan, Applied] => [one, { scope: describeScope(one.scope), outcome: 'skipped' }]),
