@@ -13,9 +13,9 @@ interface CheckTiming {
   readonly intervalMs?: number;
   /** How long one check may take. Default: 2,000. */
   readonly timeoutMs?: number;
-  /** Consecutive successes to become `passing`. Default: 2. */
+  /** Consecutive successes for a failing check to become `passing`. One is enough if it has never passed. Default: 2. */
   readonly rise?: number;
-  /** Consecutive failures to become `failing`. Default: 3. */
+  /** Consecutive failures for a passing check to become `failing`. The first probe of an instance decides at once. Default: 3. */
   readonly fall?: number;
   /** One of the instance's `ports`, in place of `port`. */
   readonly portName?: string;
