@@ -39,3 +39,4 @@ export { Evacuations } from './direct/evacuation/evacuations.js';
 export { hostOperations } from './direct/hosts.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/evacuation/may-stop.js';
 export { processFinder } from './direct/subscriber-processes.js';
+export { stuckInWords } from './contract/config/stuck-canaries.js';

@@ -82,7 +82,7 @@ export { isTree } from './values/tree.js';
 export { type Ack, cutError, decodeAck } from './layout/ack.js';
 export type { ProcessFinder, RegisteredProcess } from './rollout/registered-process.js';
 export { isReached, lostInDoubt, WAIT_SHARE, withLosses } from './store/subscribers/losses.js';
-export { restartReason } from './subscription/needs-restart.js';
+export { needsRestart, restartReason } from './subscription/needs-restart.js';
 export type { CountQuestion } from './rollout/requests/records.js';
 export { comparisonInWords } from './rollout/requests/requests-gate.js';
 export { surveyOf } from './rollout/requests/survey.js';

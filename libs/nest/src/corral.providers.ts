@@ -7,7 +7,12 @@ import { networkProbes } from '@corral/registry/internal';
 import type { Provider } from '@nestjs/common';
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server } from '@nestjs/microservices';
-import { declaredConfigs, declaredValues, liveValueValidators } from './config/config-explorer.js';
+import {
+  declaredConfigs,
+  declaredValues,
+  fillInjectedNamespaces,
+  liveValueValidators,
+} from './config/config-explorer.js';
 import { LiveConfigService } from './config/live-config.service.js';
 import { StartReads } from './config/start-reads.js';
 import { subscribe } from './config/subscribe.js';
@@ -31,6 +36,8 @@ import type { ServiceOptions } from './registration/service-options.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
 import { transportAddress, watchListening } from './registration/transport-address.js';
 import { checkServiceOptions } from './registration/check-service-options.js';
+
+type ConfigDependencies = [Client, CorralOptions, DiscoveryService, ModulesContainer, ProcessHealth, StartGuard];
 
 type RegistrarDependencies = [
   Registry,
@@ -75,23 +82,26 @@ export const providers: Provider[] = [
   { provide: Failover, inject: [Client], useFactory: (client: Client) => new Failover(client) },
   {
     provide: LiveConfigService,
-    inject: [Client, OPTIONS_IN_FORCE, DiscoveryService, ProcessHealth, StartGuard],
+    inject: [Client, OPTIONS_IN_FORCE, DiscoveryService, ModulesContainer, ProcessHealth, StartGuard],
     useFactory: async (
-      client: Client,
-      { config }: CorralOptions,
-      discovery: DiscoveryService,
-      health: ProcessHealth,
-      guard: StartGuard,
+      ...[client, { config, registerService }, discovery, modules, health, guard]: ConfigDependencies
     ) => {
       const declared = declaredConfigs(discovery);
       for (const one of declared) checkDecorators(one, log);
       const typed = new TypedConfigs(declared, declaredValues(discovery));
       const startReads = new StartReads(config?.ignoreStartReads);
       const checks = { typed, validators: [...liveValueValidators(discovery), startReads.validate] };
-      const source = config && (await subscribe(client, config, health.identity, checks, guard.signal));
-      if (source !== undefined) health.reportTo(source, config?.isFailedStatus);
+      const registeredAs = registerService && (registerService.id ?? health.identity.name);
+      const source =
+        config && (await subscribe(client, { registeredAs, ...config }, health.identity, checks, guard.signal));
+      if (source !== undefined)
+        health.reportTo(source, {
+          isFailedStatus: config?.isFailedStatus,
+          nowMs: () => client.lifetime.host.clock.nowMs(),
+        });
       const service = new LiveConfigService(source, typed, startReads);
       guard.own({ close: () => service.close({ isFailure: true }) });
+      fillInjectedNamespaces(discovery, modules, service);
       return service;
     },
   },

@@ -1235,6 +1235,7 @@ export interface components {
       readonly canaries?: readonly string[];
       readonly untraced?: readonly string[];
       readonly untracedGroups?: readonly string[];
+      readonly awaitsStart?: readonly string[];
       readonly rollCall?: number;
       readonly requests?: {
         readonly stage: number;

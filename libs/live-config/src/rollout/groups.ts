@@ -39,6 +39,8 @@ export const DUTY_RANKS: Readonly<Record<Duty['duty'], number>> = {
   unregistered: 3,
 };
 
+export const registryIdOf = ({ details, instanceId }: Ack): string => details?.registeredAs ?? instanceId;
+
 export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfiles }: Audience): Group[] {
   const byId = new Map<string, RegisteredProcess[]>();
   for (const process of processes) byId.set(process.id, [...(byId.get(process.id) ?? []), process]);
@@ -49,7 +51,7 @@ export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfile
       const key = profiles.length === 0 ? application : `${application} with profile ${profiles.join()}`;
       const isAffected = changedProfiles.some((profile) => profile === undefined || profiles.includes(profile));
       if (!groups.has(key)) groups.set(key, { key, application, profiles, isAffected, members: new Map() });
-      groups.get(key)!.members.set(one, dutyOf(one, byId.get(one.instanceId) ?? []));
+      groups.get(key)!.members.set(one, dutyOf(one, byId.get(registryIdOf(one)) ?? []));
     }
   }
   for (const { members } of groups.values()) {

@@ -2,6 +2,7 @@ import { type Clock, pause, systemClock } from '../clock.js';
 import type { Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ScopeStatus } from '../store/types.js';
+import { needsRestart } from '../subscription/needs-restart.js';
 import { comparisonInWords } from './requests/requests-gate.js';
 import { surveyOf } from './requests/survey.js';
 
@@ -56,12 +57,15 @@ export async function* followRollout(
       applied: acknowledged,
       ...(delivered !== undefined && { delivered }),
       ...(survey !== undefined && { requests: survey.groups.map(comparisonInWords) }),
-      reason: failed[0] === undefined ? '' : `${failed[0].instanceId} rejected it (${failed[0].error})`,
+      reason: failed[0] === undefined ? '' : rejectionInWords(failed[0]),
     };
     if (JSON.stringify(progress) !== last) yield progress;
     last = JSON.stringify(progress);
   }
 }
+
+const rejectionInWords = ({ error, instanceId }: { readonly error: string; readonly instanceId: string }): string =>
+  needsRestart(error) ? `${instanceId} ${error}` : `${instanceId} rejected it (${error})`;
 
 async function outcomeOf(
   store: Source,

@@ -1,7 +1,7 @@
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import type { Scope } from '../names.js';
-import type { Audience, Fleet } from './groups.js';
+import { type Audience, type Fleet, registryIdOf } from './groups.js';
 import type { ProcessFinder } from './registered-process.js';
 
 export interface AudienceSources {
@@ -31,7 +31,7 @@ export async function readAudience(
     const all = [...changedProfiles, ...shared, ...(await profilesIn({ namespace, application }))];
     usedProfiles.set(application, new Set(all.filter((profile) => profile !== undefined)));
   }
-  const ids = new Set([...fleet.values()].flat().map(({ instanceId }) => instanceId));
+  const ids = new Set([...fleet.values()].flat().map(registryIdOf));
   const processes = findProcesses === undefined || ids.size === 0 ? [] : await findProcesses(ids, signal);
   return { changedProfiles, usedProfiles, processes };
 }

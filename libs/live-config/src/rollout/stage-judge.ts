@@ -9,6 +9,7 @@ import { type GateAnswer, GateWatch, type Uptake } from './gate-watch.js';
 import { type Audience, type Fleet, type Group, groupsOf } from './groups.js';
 import { isEntangled, isRejecting, isRunning, type Proof, SoakEvidence } from './soak-evidence.js';
 import { GATE_TIMEOUT_MS_DEFAULT } from './spec.js';
+import { withStartingCanaries } from './starting-canaries.js';
 import { leaveStage, rollBack, type RolloutState, type RolloutStep, stageOf } from './state.js';
 import { type Trial, trialKey } from './trials.js';
 
@@ -59,7 +60,9 @@ export class StageJudge {
     const reading = this.#gate.judge(state, facts.verdict, this.#uptake(trial, groups), nowMs);
     const failure = failureOf(trial, groups, endings) ?? (reading.result === 'fail' ? reading.seen : undefined);
     if (failure !== undefined) return rollBack(state, failure, wallClockMs);
-    const reached = withCanaries(state, groups, (group, one) => this.#duties.isIdle(keyOf(group, one)));
+    const reached = withCanaries(withStartingCanaries(trial, groups), groups, (group, one) =>
+      this.#duties.isIdle(keyOf(group, one)),
+    );
     if (reached !== state) {
       const isFirst = state.hasSelected !== true;
       // The canary that replaces an idle one needs the whole soak time again.

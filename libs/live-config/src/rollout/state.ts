@@ -23,6 +23,8 @@ export interface RolloutState {
   readonly untraced?: readonly string[] | undefined;
   /** The groups within those applications that have had such a canary. */
   readonly untracedGroups?: readonly string[] | undefined;
+  /** Applications whose canaries need a restart for the release. Their new processes wait for a moment to be named a canary. */
+  readonly awaitsStart?: readonly string[] | undefined;
   /** Raised to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;
   /** What the gate `requests` has counted. */

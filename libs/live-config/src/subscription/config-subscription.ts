@@ -161,6 +161,11 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     this.#machine.setHealthy(isHealthy);
   }
 
+  /** Says that a part of the process may not have the values. From now on, every release is listed as delivered instead of applied. */
+  markUnconfirmed(): void {
+    this.#machine.markUnconfirmed();
+  }
+
   /** Counts a request that the process has served, for the gate `requests`. It only adds to two numbers, so call it for each. */
   countRequest(isFailure: boolean): void {
     this.#machine.countRequest(isFailure);

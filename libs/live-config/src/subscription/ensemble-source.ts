@@ -12,6 +12,7 @@ import type { InstanceIdentity } from '../rollout/spec.js';
 import { countQuestionsOf, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
 import type { Removal } from '../store/types.js';
 import { AckWriter } from './ack-writer.js';
+import { CanaryOffer } from './canary-offer.js';
 import { candidateOrStable, type SharedView } from './candidates.js';
 import { CatchUp } from './catch-up.js';
 import { secretsOf } from './conceal.js';
@@ -53,10 +54,11 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   readonly #damage: DamageTracker;
   /** The znodes that it has read before, and may no longer read. */
   readonly #denied = new Set<Which>();
-  /** All three are absent if the subscriber does not acknowledge. */
+  /** All four are absent if the subscriber does not acknowledge. */
   readonly #acks: AckWriter | undefined;
   readonly #ending: OwnEnding | undefined;
   readonly #soaks: SoakTimers | undefined;
+  readonly #offer: CanaryOffer | undefined;
   #preflight: AckDetails['preflight'];
   #currentReleases: Partial<CurrentReleases> = {};
   #reportedDamage: string | undefined;
@@ -91,11 +93,18 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     }));
     this.#acks = new AckWriter({ client, acks, name, ending, spreadMs, clock, random, logger });
     this.#soaks = new SoakTimers(clock, () => this.report());
+    this.#offer = new CanaryOffer({
+      application: scope.application,
+      identity,
+      clock,
+      announce: () => this.report(),
+      onOver: () => subscriber.changed(),
+    });
   }
 
   get wanted(): Releases | undefined {
     const { defaults, own } = this.#currentReleases;
-    if (defaults === undefined || own === undefined) return undefined;
+    if (defaults === undefined || own === undefined || this.#offer?.isOpen === true) return undefined;
     const candidates = this.#view?.candidates;
     if (candidates === undefined) return releasesFor({ defaults, own }, this.#selectable);
     return { defaults: candidateOrStable(defaults, candidates.defaults), own: candidateOrStable(own, candidates.own) };
@@ -181,15 +190,16 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     const { release, defaultsRelease } = running ?? NO_RELEASE;
     const { message } = this.#damage;
     const failed = failure ?? (message === undefined ? undefined : { release, defaultsRelease, error: message });
+    const { identity, process, registeredAs } = this.#settings;
     const details = {
       isServing: running !== undefined,
+      registeredAs: registeredAs === identity.instanceId ? undefined : registeredAs,
       isDeferring: isDeferring || undefined,
       isHarmed: isHarmed || undefined,
       soaked: this.#soaks!.soaked,
       counts: this.#subscriber.requests.answers,
       preflight: this.#preflight,
     };
-    const { identity, process } = this.#settings;
     const unconfirmed = isUnconfirmed || undefined;
     this.#acks.report({ release, defaultsRelease, unconfirmed, labels: identity.labels, ...process, failed, details });
   }
@@ -216,6 +226,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   async close(ending: 'left' | 'lost'): Promise<void> {
     this.#stopListening?.();
     this.#soaks?.close();
+    this.#offer?.close();
     await this.#acks?.close(ending);
   }
 
@@ -275,7 +286,10 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     // The ensemble has lost what this subscriber follows.
     if (current === undefined) return this.#subscriber.unreadable();
     const { defaults, own } = (this.#currentReleases = { ...this.#currentReleases, [which]: current });
-    if (defaults !== undefined && own !== undefined) this.#view?.onCurrent?.({ defaults, own });
+    if (defaults !== undefined && own !== undefined) {
+      this.#offer?.follow({ defaults, own });
+      this.#view?.onCurrent?.({ defaults, own });
+    }
     // The listener may have had no further use for this subscription.
     if (this.#subscriber.closed.aborted) return;
     this.#followSoaks();

@@ -65,6 +65,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   /** What `#applied` has replaced, leaving out a release that was rejected after all. */
   #replaced: ReleaseNumbers | undefined;
   #isUnconfirmed = false;
+  /** The program has said that it cannot vouch for any release. */
+  #isAlwaysUnconfirmed = false;
   #current: ConfigSnapshot | undefined;
   #failure: SubscriptionFailure | undefined;
   /** What the validators have rejected. Trying that again has no effect on the process, unless they accept it. */
@@ -132,7 +134,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const rejected = retracted ?? this.#failure;
     return {
       running,
-      isUnconfirmed: this.#isUnconfirmed,
+      isUnconfirmed: this.#isUnconfirmed || this.#isAlwaysUnconfirmed,
       failure: this.#failure,
       retracted,
       replaced: this.#replaced,
@@ -188,6 +190,11 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (isHealthy === this.#isHealthy || this.#abort.signal.aborted) return;
     this.#isHealthy = isHealthy;
     this.source.healthChanged();
+  }
+
+  markUnconfirmed(): void {
+    this.#isAlwaysUnconfirmed = true;
+    if (this.#judged !== undefined) this.source.report();
   }
 
   countRequest(isFailure: boolean): void {

@@ -21,6 +21,7 @@ export const SUBSCRIBE_OPTIONS: OptionNames<SubscribeOptions> = {
   localCopy: true,
   keys: true,
   instanceId: true,
+  registeredAs: true,
   incarnation: true,
   host: true,
   labels: true,
@@ -43,6 +44,7 @@ export interface SubscriptionSettings extends SubscriptionHost {
   readonly scope: ProfiledScope;
   readonly identity: InstanceIdentity;
   readonly process: { readonly incarnation: string; readonly host: string };
+  readonly registeredAs?: string | undefined;
   readonly debounceMs: number;
   readonly ackSpreadMs: number;
   readonly acknowledge: boolean;
@@ -89,6 +91,7 @@ export function subscriptionSettings(
       incarnation: checkName('incarnation', options.incarnation ?? newId()),
       host: checkText('host', options.host ?? hostname(), limits.hostLengthMax),
     },
+    registeredAs: options.registeredAs && checkText('registeredAs', options.registeredAs),
     debounceMs: checkMs('debounceMs', debounceMs),
     ackSpreadMs: checkMs('ackSpreadMs', ackSpreadMs),
     acknowledge: options.acknowledge ?? true,

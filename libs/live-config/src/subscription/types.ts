@@ -58,6 +58,8 @@ export interface SubscriptionOptions {
   readonly profiles?: readonly string[] | undefined;
   /** The name of this process. Unique among the subscribers of an application; a random one by default. */
   readonly instanceId?: string;
+  /** The id of this process in the registry, if it differs from `instanceId`. Rollouts look up there whether it serves. Not used through a platform. */
+  readonly registeredAs?: string | undefined;
   /** Identifies this run of the process, and is never reused. A random one by default. */
   readonly incarnation?: string;
   /** Shown to operators. The name of this machine by default. */

@@ -1,6 +1,6 @@
 import type { SnapshotValidator } from '@corral/live-config';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleInit, Optional } from '@nestjs/common';
-import { DiscoveryService } from '@nestjs/core';
+import { DiscoveryService, ModulesContainer } from '@nestjs/core';
 import { StartGuard } from '../lifecycle/start-guard.js';
 import { declaredValuesOf } from './config-value.decorator.js';
 import { asDeclared, typeFault } from './declared-type.js';
@@ -18,6 +18,7 @@ export class ConfigExplorer implements OnApplicationBootstrap, OnModuleInit {
   constructor(
     private readonly discovery: DiscoveryService,
     private readonly config: LiveConfigService,
+    private readonly modules: ModulesContainer,
     @Optional() @Inject(StartGuard) private readonly guard?: StartGuard,
   ) {}
 
@@ -32,6 +33,7 @@ export class ConfigExplorer implements OnApplicationBootstrap, OnModuleInit {
 
   /** Background work begins from here on, and reads its values each time. */
   onApplicationBootstrap(): void {
+    fillInjectedNamespaces(this.discovery, this.modules, this.config);
     this.config.startReads.end();
   }
 
@@ -72,9 +74,19 @@ export function declaredValues(discovery: DiscoveryService): DeclaredValue[] {
 /** What `withLiveValues` requires of a release. */
 export function liveValueValidators(discovery: DiscoveryService): SnapshotValidator[] {
   const providers = discovery.getProviders();
-  const namespaces = new Namespaces(providers.map(({ metatype }): unknown => metatype));
-  const injected = injectedNamespaces(discovery);
+  const namespaces = new Namespaces(providers);
   return providers.flatMap(({ instance }): SnapshotValidator[] =>
-    instance instanceof LiveValues ? [(snapshot) => instance.validate(snapshot, namespaces, injected)] : [],
+    instance instanceof LiveValues ? [(snapshot) => instance.validate(snapshot, namespaces)] : [],
   );
+}
+
+/** Call it as soon as there is a release, and again when all providers and middleware exist. */
+export function fillInjectedNamespaces(
+  discovery: DiscoveryService,
+  modules: ModulesContainer,
+  config: LiveConfigService,
+): void {
+  if (!config.isUsed) return;
+  for (const { instance } of discovery.getProviders())
+    if (instance instanceof LiveValues) instance.fill(injectedNamespaces(modules), config);
 }

@@ -26,6 +26,8 @@ export interface ConfigSource {
   readonly lastFailure: SubscriptionFailure | undefined;
   /** Calls the handler after each new snapshot. An error rejects the release. */
   onChange(handler: SnapshotHandler): () => void;
+  /** @internal */
+  markUnconfirmed?(): void;
   /** Ends the subscription. */
   close?(options?: CloseOptions): Promise<void>;
 }
@@ -143,6 +145,11 @@ export class LiveConfigService {
   /** Whether the application has a configuration; without one, every read throws. */
   get isUsed(): boolean {
     return this.#given !== undefined;
+  }
+
+  /** @internal Reports that a part of the application may not have the release. */
+  markUnconfirmed(): void {
+    this.#given?.markUnconfirmed?.();
   }
 
   /** Ends the subscription and all streams. The last values can still be read. */

@@ -24,6 +24,7 @@ export class LiveValues {
   /** What the factories of `registerAs` have made of each release. */
   readonly #derived = new WeakMap<ConfigTree, ConfigTree>();
   readonly #overlaid = new WeakSet<Readable>();
+  readonly #filled = new WeakSet<object>();
   #config: LiveConfigService | undefined;
 
   /** `validation` is the application's own. It converts the values of a release, or throws. */
@@ -45,41 +46,55 @@ export class LiveValues {
   }
 
   /** @throws what the application's validation throws */
-  async validate(
-    snapshot: ConfigSnapshot,
-    namespaces: Namespaces,
-    injected: readonly InjectedNamespace[],
-  ): Promise<ConfigIssue[]> {
-    if (this.validation) this.#validated.set(snapshot.values, await this.validation(snapshot.values));
-    this.#derived.set(snapshot.values, await namespaces.derive(snapshot.values));
+  async validate(snapshot: ConfigSnapshot, namespaces: Namespaces): Promise<ConfigIssue[]> {
     const running = this.#config?.snapshot;
-    return [
-      ...[...this.#reads].flatMap(([path, own]) =>
-        typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
-      ),
-      ...injected.flatMap((namespace) => this.#injectionIssues(namespace, snapshot, running)),
-    ];
+    if (this.validation) this.#validated.set(snapshot.values, await this.validation(snapshot.values));
+    this.#derived.set(snapshot.values, await namespaces.derive(snapshot.values, running?.values));
+    return [...this.#reads].flatMap(([path, own]) =>
+      typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
+    );
   }
 
-  /** A start is not refused, because the application has always started like that. Only a change is, which would be applied in part. */
-  #injectionIssues(namespace: InjectedNamespace, snapshot: ConfigSnapshot, running?: ConfigSnapshot): ConfigIssue[] {
-    const { consumer, name } = namespace;
-    const injected = namespace.value();
-    const wanted = this.#answer(snapshot, name, injected);
-    if (isDeepStrictEqual(wanted, injected) || this.#config?.startReads.isFollowed(name) === true) return [];
-    const message = `cannot reach ${consumer}, which injects it by its registerAs key; read it through ConfigService instead`;
-    if (running === undefined) log('warn', `the live configuration of ${name} ${message}`, {});
-    const isChange = running !== undefined && !isDeepStrictEqual(wanted, this.#answer(running, name, injected));
-    return isChange ? [{ path: name, message }] : [];
+  /**
+   * NestJS has created these objects from the environment, before any release arrived. Each gets the values of the first release, and counts as
+   * read at the start. A constructor may have copied a value out of it earlier, which cannot be seen, so the process no longer claims evidence.
+   */
+  fill(injected: readonly InjectedNamespace[], config: LiveConfigService): void {
+    for (const { consumer, name, object } of injected.filter((each) => !this.#filled.has(each.object))) {
+      this.#filled.add(object);
+      const original = { ...object };
+      const read = (snapshot: ConfigSnapshot): unknown => this.#answer(snapshot, name, original);
+      config.startReads.note(name, read);
+      const wanted = read(config.snapshot);
+      if (!isRecord(wanted) || isDeepStrictEqual(wanted, original)) continue;
+      for (const [key, value] of Object.entries(wanted)) Reflect.set(object, key, value);
+      if (config.startReads.isFollowed(name)) continue;
+      config.markUnconfirmed();
+      log(
+        'warn',
+        'a namespace was injected by its key before its release arrived, so a constructor may have its old values',
+        {
+          namespace: name,
+          consumer,
+          remedy:
+            'read it through ConfigService, or list it in config.ignoreStartReads if no constructor copies from it',
+        },
+      );
+    }
   }
 
   #answer(snapshot: ConfigSnapshot, path: string, own: unknown): unknown {
-    return merged(this.#liveAt(snapshot, path), valueAt(this.#derived.get(snapshot.values), path) ?? own);
+    return merged(this.#liveAt(snapshot, path), withDerived(valueAt(this.#derived.get(snapshot.values), path), own));
   }
 
   #liveAt({ values }: ConfigSnapshot, path: string): unknown {
     return valueAt(this.#validated.get(values) ?? values, path);
   }
+}
+
+/** Several factories may contribute to one object, and only those that read a live variable have run again. */
+function withDerived(derived: unknown, own: unknown): unknown {
+  return isRecord(derived) && isRecord(own) ? { ...own, ...derived } : (derived ?? own);
 }
 
 /** A live value takes the type of the value that it replaces. */

@@ -4,7 +4,7 @@ import type { ConfigTree } from '@corral/live-config';
 export const NAME = 'PARTIAL_CONFIGURATION_KEY';
 const VARIABLE = /^[A-Z][A-Z\d_]*$/u;
 
-type Factory = (() => unknown) & { readonly [NAME]: string };
+type Factory = (() => unknown) & { readonly [NAME]?: string };
 type Variables = Readonly<Record<string, string | undefined>>;
 
 interface Run {
@@ -13,29 +13,43 @@ interface Run {
   readonly result: unknown;
 }
 
-/** Runs the factories of `registerAs` on a release, because they hold the validation and the conversions of their variables. */
-export class Namespaces {
-  /** A factory may ask other systems, so it runs again only when a variable that it has read changes. */
-  readonly #runs: Map<Factory, Run | undefined>;
+/** @nestjs/config gives each factory of `load` and `forFeature` such a token, whether or not it has a name. */
+const FACTORY_TOKEN = /^CONFIGURATION\(/u;
 
-  /** Takes the classes and factories of all providers. */
-  constructor(candidates: readonly unknown[]) {
-    const factories = candidates.filter((each): each is Factory => typeof each === 'function' && NAME in each);
-    this.#runs = new Map(factories.map((factory) => [factory, undefined]));
+/** Runs the factories of `load` and `registerAs` on a release, because they hold the validation and the conversions of their variables. */
+export class Namespaces {
+  readonly #factories: readonly Factory[];
+  /** A factory may ask other systems, so it runs again only when a variable that it has read changes. */
+  readonly #lastRuns = new Map<Factory, Run>();
+  /** The runs behind each release. Another run would return new functions and class instances, which would look like a change. */
+  readonly #runsOf = new WeakMap<ConfigTree, ReadonlyMap<Factory, Run>>();
+
+  constructor(providers: readonly { readonly metatype: unknown; readonly token: unknown }[]) {
+    const factories = providers.flatMap(({ metatype, token }) =>
+      typeof metatype === 'function' && (NAME in metatype || (typeof token === 'string' && FACTORY_TOKEN.test(token)))
+        ? (metatype as Factory)
+        : [],
+    );
+    this.#factories = [...new Set(factories)];
   }
 
-  /** The namespaces that depend on a variable which the release sets. @throws what a factory throws */
-  async derive(values: ConfigTree): Promise<ConfigTree> {
+  /** What the factories that depend on a variable of the release make of it. @throws what a factory throws */
+  async derive(values: ConfigTree, running: ConfigTree | undefined): Promise<ConfigTree> {
     const given = Object.entries(values).filter(([key, value]) => VARIABLE.test(key) && typeof value !== 'object');
     const live: Variables = Object.fromEntries(given.map(([key, value]) => [key, `${value as string}`]));
+    const isCurrent = (run: Run | undefined): boolean =>
+      run !== undefined && Object.entries(run.inputs).every(([key, value]) => inputOf(live, key) === value);
+    const runs = new Map<Factory, Run>();
     const derived: Record<string, unknown> = {};
-    for (const [factory, last] of given.length === 0 ? [] : this.#runs) {
-      const isCurrent =
-        last !== undefined && Object.entries(last.inputs).every(([key, value]) => inputOf(live, key) === value);
-      const run = isCurrent ? last : await runWith(factory, live);
-      this.#runs.set(factory, run);
-      if (Object.values(run.inputs).some((value) => value !== undefined)) derived[factory[NAME]] = run.result;
+    for (const factory of given.length === 0 ? [] : this.#factories) {
+      const known = [running && this.#runsOf.get(running)?.get(factory), this.#lastRuns.get(factory)].find(isCurrent);
+      const run = known ?? (await runWith(factory, live));
+      for (const each of [runs, this.#lastRuns]) each.set(factory, run);
+      if (Object.values(run.inputs).every((value) => value === undefined)) continue;
+      const name = factory[NAME];
+      Object.assign(derived, name === undefined ? run.result : { [name]: run.result });
     }
+    this.#runsOf.set(values, runs);
     return derived as ConfigTree;
   }
 }

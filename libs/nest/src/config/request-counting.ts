@@ -4,18 +4,51 @@ import { CHECK_USER_AGENT } from '@corral/registry/internal';
 
 /** Checks would give a canary without users the traffic that it needs to pass. */
 const CHECKERS = /^(?:kube-probe\/|ELB-HealthChecker\/|GoogleHC\/|Envoy\/HC|Consul Health Check|Prometheus\/)/u;
+/** A request that has no answer after one to two such periods has failed. Its caller may wait for minutes, and the stage would be over by then. */
+const PATIENCE_MS = 5000;
 
-/** Counts the HTTP requests of the application for the gate `requests`. A request also fails if its caller gives up before the answer. */
+export interface CountingOptions {
+  /** Default: 500 and above. */
+  readonly isFailedStatus?: ((status: number) => boolean) | undefined;
+  /** Monotonic. */
+  readonly nowMs: () => number;
+}
+
+/** A client ends an event stream by leaving, so only other responses must be complete. */
+const isCutShort = (response: ServerResponse): boolean =>
+  !response.writableEnded && response.req.headers.accept?.includes('text/event-stream') !== true;
+
+/**
+ * Counts the HTTP requests of the application for the gate `requests`. A request also fails if its response breaks off, or does not begin in time.
+ * An endpoint that is slow by design does no harm, because the gate compares the canaries with their peers.
+ */
 export function countRequests(
   server: Server,
   subscription: Pick<ConfigSubscription, 'countRequest'>,
-  isFailedStatus: (status: number) => boolean = (status) => status >= 500,
+  { isFailedStatus = (status) => status >= 500, nowMs }: CountingOptions,
 ): void {
+  // The open requests of this period and of the one before. New requests end a period, so there is no timer for any of them.
+  let [recent, older] = [new Set<ServerResponse>(), new Set<ServerResponse>()];
+  let periodEndMs = -Infinity;
+  const counted = new WeakSet<ServerResponse>();
   function onClose(this: ServerResponse): void {
-    subscription.countRequest(!this.headersSent || isFailedStatus(this.statusCode));
+    if (!recent.delete(this) && !older.delete(this) && counted.has(this)) return;
+    subscription.countRequest(!this.headersSent || isFailedStatus(this.statusCode) || isCutShort(this));
+  }
+  function endPeriod(): void {
+    for (const response of older) {
+      if (response.headersSent) continue;
+      counted.add(response);
+      subscription.countRequest(true);
+    }
+    [recent, older] = [new Set(), recent];
+    periodEndMs = nowMs() + PATIENCE_MS;
   }
   server.prependListener('request', ({ headers }: IncomingMessage, response: ServerResponse) => {
+    if (nowMs() >= periodEndMs) endPeriod();
     const agent = headers['user-agent'] ?? '';
-    if (agent !== CHECK_USER_AGENT && !CHECKERS.test(agent)) response.on('close', onClose);
+    if (agent === CHECK_USER_AGENT || CHECKERS.test(agent)) return;
+    recent.add(response);
+    response.on('close', onClose);
   });
 }

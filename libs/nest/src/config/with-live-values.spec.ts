@@ -1,6 +1,14 @@
 import 'reflect-metadata';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { type DynamicModule, type INestApplicationContext, Injectable, Module } from '@nestjs/common';
+import {
+  Controller,
+  type DynamicModule,
+  type INestApplicationContext,
+  Inject,
+  Injectable,
+  Module,
+  UseGuards,
+} from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { TestCorral } from '../../testing/index.js';
@@ -123,20 +131,63 @@ it('a factory of registerAs validates and converts the variables of a release', 
   expect([config.get('db.port'), process.env['DATABASE_PORT']]).toEqual([6432, undefined]);
 });
 
-it('rejects a change of a namespace that a provider has injected by its key, because that provider would not get it', async () => {
-  const database = (): object => ({ port: Number(process.env['DATABASE_PORT'] ?? 5432) });
-  const factory = { provide: 'database', useFactory: Object.assign(database, { PARTIAL_CONFIGURATION_KEY: 'db' }) };
-  const definition = ConfigModule.forRoot();
-  const consumer = { provide: 'Pool', inject: ['database'], useFactory: (db: object) => ({ ...db }) };
-  const live = withLiveValues({
-    ...definition,
-    providers: [...definition.providers!, factory],
-    exports: [...definition.exports!, 'database'],
+describe('a namespace that a guard injects by its key', () => {
+  const jwt = Object.assign(() => ({ secret: process.env['JWT_SECRET'] ?? 'old' }), {
+    PARTIAL_CONFIGURATION_KEY: 'jwt',
   });
-  await start(Promise.resolve({ module: class PoolModule {}, imports: [live], providers: [consumer] }));
-  expect(await rejectionOf({ DATABASE_PORT: '5432', other: 1 })).toBeUndefined();
-  for (const values of [{ DATABASE_PORT: '6432' }, { db: { port: 6432 } }] as Parameters<typeof rejectionOf>[0][])
-    expect(await rejectionOf(values)).toContain('db: cannot reach Pool, which injects it by its registerAs key');
+  let kept: { secret: string };
+  async function startGuarded() {
+    @Injectable()
+    class Guard {
+      constructor(@Inject('jwt') injected: { secret: string }) {
+        kept = injected;
+      }
+      canActivate = () => true;
+    }
+    @Controller()
+    @UseGuards(Guard)
+    class Guarded {}
+    const definition = ConfigModule.forRoot();
+    const providers = [...definition.providers!, { provide: 'jwt', useFactory: jwt }];
+    const live = withLiveValues({ ...definition, providers, exports: [...definition.exports!, 'jwt'] });
+    return start(Promise.resolve({ module: class Auth {}, imports: [live], controllers: [Guarded] }));
+  }
+
+  it('needs a restart to change', async () => {
+    await startGuarded();
+    expect(await rejectionOf({ JWT_SECRET: 'old', other: 1 })).toBeUndefined();
+    expect(await rejectionOf({ JWT_SECRET: 'new' })).toBe('needs a restart to apply jwt');
+    expect(await rejectionOf({ jwt: { secret: 'new' } })).toBe('needs a restart to apply jwt');
+  });
+
+  it('has the release after that restart, without claiming that every constructor had it', async () => {
+    await corral.publish('shop/web', { JWT_SECRET: 'new' });
+    const config = await startGuarded();
+    expect([kept.secret, config.get('jwt.secret')]).toEqual(['new', 'new']);
+    const { acknowledgement } = await corral.publish('shop/web', { JWT_SECRET: 'new', other: 1 });
+    expect(acknowledgement).toMatchObject({ acknowledged: 1, delivered: 1 });
+  });
+});
+
+it('a factory of load without a name runs again too', async () => {
+  const factory = {
+    provide: 'CONFIGURATION(1f0c)',
+    useFactory: () => ({ jwt: { secret: process.env['JWT_SECRET'] } }),
+  };
+  const definition = ConfigModule.forRoot();
+  const config = await start(withLiveValues({ ...definition, providers: [...definition.providers!, factory] }));
+  expect([await rejectionOf({ JWT_SECRET: 'new' }), config.get('jwt.secret')]).toEqual([undefined, 'new']);
+});
+
+it('does not take a new closure of a factory for a change, after another release was tried', async () => {
+  const database = () => ({ host: process.env['DB_HOST'], retry: () => 1 });
+  const factory = { provide: 'database', useFactory: Object.assign(database, { PARTIAL_CONFIGURATION_KEY: 'db' }) };
+  const reader = { provide: 'pool', inject: [ConfigService], useFactory: (config: ConfigService) => config.get('db') };
+  const definition = ConfigModule.forRoot();
+  await corral.publish('shop/web', { DB_HOST: 'a' });
+  await start(withLiveValues({ ...definition, providers: [...definition.providers!, factory, reader] }));
+  expect(await rejectionOf({ DB_HOST: 'b' })).toBe('needs a restart to apply db');
+  expect(await rejectionOf({ DB_HOST: 'a', FLAG: 'on' })).toBeUndefined();
 });
 
 describe('a release', () => {

@@ -21,9 +21,9 @@ import { LiveValues, type Readable } from './live-values.js';
  *   returns the converted values. `withLiveValues(ConfigModule.forRoot(options))` also works, but cannot see that validation.
  * - A live value is converted to the type of the value or default that it replaces. Once the application has read a path, a release that
  *   changes it to something inconvertible is rejected. `process.env` does not change.
- * - An object that is injected by its `registerAs` key keeps the values of the environment. A release that changes its namespace is
- *   therefore rejected, unless `ignoreStartReads` names that namespace. Read it through `ConfigService` instead.
- * - A factory of `registerAs` runs again with the variables that a release sets, such as `DATABASE_PORT`, in `process.env`. An error
+ * - An object that is injected by its `registerAs` key gets the values of the first release, and a change of them needs a restart. It
+ *   exists before that release, so if they differ from the environment's, the process is listed as `unconfirmed`.
+ * - A factory of `load` or `registerAs` runs again with the variables that a release sets, such as `DATABASE_PORT`, in `process.env`. An error
  *   rejects the release, and `get` returns what the factory has made of them.
  * - Providers that inject `ConfigService` wait for the first release, however they have imported `ConfigModule`.
  * - `CorralModule.forRootAsync` therefore cannot inject `ConfigService`. Read `process.env` in its factory.

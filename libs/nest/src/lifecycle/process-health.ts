@@ -3,7 +3,7 @@ import type { Server } from 'node:http';
 import type { ConfigSubscription } from '@corral/live-config';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
-import { countRequests } from '../config/request-counting.js';
+import { type CountingOptions, countRequests } from '../config/request-counting.js';
 import { CorralProcess } from './corral-process.js';
 
 /** A shutdown that begins so soon after an uncaught exception counts as caused by it. */
@@ -18,7 +18,7 @@ const noteUncaught = (): void => void (lastUncaughtAtMs = performance.now());
 export class ProcessHealth implements OnModuleInit {
   readonly #createdAtMs = performance.now();
   #subscription: Pick<ConfigSubscription, 'countRequest' | 'setHealthy'> | undefined;
-  #isFailedStatus: ((status: number) => boolean) | undefined;
+  #counting: CountingOptions | undefined;
   #state: 'starting' | 'running' | 'stopping' | 'failed' = 'starting';
 
   constructor(
@@ -31,11 +31,8 @@ export class ProcessHealth implements OnModuleInit {
     return this.#state !== 'stopping';
   }
 
-  reportTo(
-    subscription: Pick<ConfigSubscription, 'countRequest' | 'setHealthy'>,
-    isFailedStatus?: (status: number) => boolean,
-  ): void {
-    this.#isFailedStatus = isFailedStatus;
+  reportTo(subscription: Pick<ConfigSubscription, 'countRequest' | 'setHealthy'>, counting: CountingOptions): void {
+    this.#counting = counting;
     this.#subscription = subscription;
     subscription.setHealthy(this.#state === 'running');
     if (!process.listeners('uncaughtExceptionMonitor').includes(noteUncaught)) {
@@ -47,7 +44,7 @@ export class ProcessHealth implements OnModuleInit {
   onModuleInit(): void {
     const server = this.http.httpAdapter?.getHttpServer() as Server | undefined;
     if (typeof server?.on !== 'function') return;
-    if (this.#subscription !== undefined) countRequests(server, this.#subscription, this.#isFailedStatus);
+    if (this.#subscription !== undefined) countRequests(server, this.#subscription, this.#counting!);
     (server as EventEmitter).on(errorMonitor, () => {
       if (!server.listening && this.#state === 'running') this.#become('failed');
     });

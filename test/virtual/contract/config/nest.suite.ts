@@ -1,6 +1,8 @@
 /** A NestJS application as the canary of a rollout. */
 import 'reflect-metadata';
-import { CorralModule } from '@corral/nest';
+import { awaitRelease, remoteApi } from '@corral/api';
+import { clockOn } from '@corral/live-config/internal';
+import { CorralModule, LiveConfigService } from '@corral/nest';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -51,6 +53,61 @@ describe('a NestJS application as a canary', () => {
     expect(await outcomeAfter(STAGE.soakMs - 100)).toBeUndefined();
     expect(await outcomeAfter(LATE_MS)).toBe('completed');
     await two.stage.wait(app.close());
+  });
+
+  it('passes no stage while it is drained, also if its id in the registry is not its name', async () => {
+    const config = { namespace: 'shop', application: 'cart' };
+    const registerService = { name: 'shop-cart', id: 'cart-7', address: '127.0.0.1', port: 80 };
+    const client = two.stage.cluster.client();
+    @Module({ imports: [CorralModule.forRoot({ client, config, processName: 'pod-a', registerService })] })
+    class Root {}
+    const app = await two.stage.wait(NestFactory.createApplicationContext(Root, { logger: false }));
+    await two.stage.sleep(2000);
+    const availability = '/v1/registry/services/shop-cart/instances/cart-7/availability';
+    expect((await two.apis[0].send('PATCH', availability, { status: 'DRAINING' })).status).toBeLessThan(300);
+    await publish(2, { ...STAGE, gateTimeoutMs: 5000 });
+    expect(await outcomeAfter(STAGE.soakMs + 2 * LATE_MS)).toBe('rolled-back');
+    await two.stage.wait(app.close());
+  });
+
+  describe('that reads a value at its start', () => {
+    const SMALL = { select: { percent: 0.01 }, soakMs: 5000, gate: 'applied' };
+    async function replica(processName: string) {
+      const config = { namespace: 'shop', application: 'cart' };
+      const kept = {
+        provide: 'kept',
+        inject: [LiveConfigService],
+        useFactory: (live: LiveConfigService) => live.get('limit'),
+      };
+      const client = two.stage.cluster.client();
+      @Module({ imports: [CorralModule.forRoot({ client, config, processName })], providers: [kept] })
+      class Root {}
+      return two.stage.wait(NestFactory.createApplicationContext(Root, { logger: false }));
+    }
+
+    it('passes the stage with the next process that starts, under whichever name, and only with that one', async () => {
+      const apps = [await replica('pod-a'), await replica('pod-b')];
+      await publish(2, SMALL);
+      await two.stage.sleep(4000);
+      apps.push(await replica('pod-c'), await replica('pod-d'));
+      expect(apps.map((app) => app.get('kept'))).toEqual([1, 1, 2, 1]);
+      expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
+      for (const app of apps) await two.stage.wait(app.close());
+    });
+
+    it('is named by a wait if it keeps a release that was withdrawn', async () => {
+      await publish(2, { ...STAGE, promote: 'manual' });
+      const app = await replica('pod-a');
+      const api = remoteApi(
+        two.stage.platformClient({ urls: [two.platforms[0].url], token: 'team' }),
+        two.stage.cluster.caller,
+      );
+      const release = { namespace: 'shop', application: 'cart', release: 2 };
+      const waiting = awaitRelease(api.config, release, { clock: clockOn(two.stage.clock) });
+      await two.stage.wait(api.config.abort({ namespace: 'shop', application: 'cart', reason: 'errors' }));
+      expect((await two.stage.wait(waiting)).error).toContain('release 2 stays in force at pod-a until a restart');
+      await two.stage.wait(app.close());
+    });
   });
 
   type App = Awaited<ReturnType<typeof create>>;

@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import { stuckInWords } from '@corral/api/internal';
 import type { ScopeStatus } from '@corral/live-config';
 import { checkScope, surveyOf } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
@@ -15,11 +16,19 @@ export function defineRolloutStatus(parent: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral config rollout shop/web'] }))
     .action(async (scope, options) => {
-      const status = await withStore(options, async (store) => {
+      const [status, stuck] = await withStore(options, async (store) => {
         await requireReleases(store, scope);
-        return store.status(checkScope(scope));
+        const read = await store.status(checkScope(scope));
+        const { lastRollout } = read;
+        if (lastRollout === undefined || lastRollout.outcome === 'completed') return [read] as const;
+        const withdrawn = { ...checkScope(scope), release: lastRollout.release };
+        return [read, stuckInWords(await store.subscribers(checkScope(scope)), withdrawn)] as const;
       });
-      await show(options, status, () => statusLines(status).map(printable));
+      await show(options, status, () =>
+        statusLines(status)
+          .concat(stuck ?? [])
+          .map(printable),
+      );
     });
 }
 

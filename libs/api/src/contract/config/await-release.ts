@@ -16,6 +16,7 @@ import { isTransient } from '../problem.js';
 import type { ConfigOperations } from './config.js';
 import type { SubscriberList } from './responses.js';
 import type { ReleaseRef } from './scope.js';
+import { isStuck, runningOn, stuckInWords } from './stuck-canaries.js';
 
 /**
  * How long a wait lasts without progress. By default, a subscriber that died with its platform is listed for about 40 s, and a
@@ -26,6 +27,8 @@ const PATIENCE_MS = 180_000;
 const LAST_ANSWERS_MS = 5000;
 /** Even the shortest wait reads the state once. */
 const CALL_MS_MIN = 2000;
+/** A process that cannot return from a withdrawn release says so within this time. */
+const RETURN_MS = 2000;
 const POLL_MS = 250;
 const RETRY_MS = 1000;
 
@@ -97,7 +100,7 @@ class ReleaseWait {
   async toEnd(): Promise<WaitOutcome> {
     try {
       const error = await this.#followRollout();
-      return error === undefined ? await this.#followSubscribers() : { error };
+      return error === undefined ? await this.#followSubscribers() : { error: await this.#withStuck(error) };
     } catch (error) {
       if (!(error instanceof WaitOverError)) throw error;
       return { error: this.#named(error.message) };
@@ -134,6 +137,19 @@ class ReleaseWait {
       step = `${progress.stage} ${progress.status}`;
     }
     return undefined;
+  }
+
+  /** Gives the canaries a moment to return, and names those that cannot. The withdrawal is known, so a failed read does not hide it. */
+  async #withStuck(reason: string): Promise<string> {
+    const withdrawn = { ...checkScope(this.#scope), release: this.#release };
+    const endMs = monotonicMs(this.#clock) + RETURN_MS;
+    for (; ; await this.#pause(POLL_MS)) {
+      const list = await this.#subscribers().catch(() => undefined);
+      if (list === undefined) return reason;
+      if (!runningOn(list, withdrawn).every(isStuck) && monotonicMs(this.#clock) < endMs) continue;
+      const stuck = stuckInWords(list, withdrawn);
+      return stuck === undefined ? reason : `${reason}; ${stuck}`;
+    }
   }
 
   async #followSubscribers(): Promise<WaitOutcome> {

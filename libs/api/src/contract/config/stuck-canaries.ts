@@ -1,0 +1,20 @@
+import { needsRestart } from '@corral/live-config/internal';
+import type { Subscriber, SubscriberList } from './responses.js';
+import type { ReleaseRef } from './scope.js';
+
+/** The subscribers that still run a release. */
+export function runningOn({ subscribers }: SubscriberList, { application, release }: ReleaseRef): Subscriber[] {
+  return subscribers.filter((one) => (application === undefined ? one.defaultsRelease : one.release) === release);
+}
+
+export const isStuck = ({ failed }: Subscriber): boolean => failed != null && needsRestart(failed.error);
+
+/** A canary that has read a value of a withdrawn release at its start keeps it, so the withdrawal is not complete until it is restarted. */
+export function stuckInWords(list: SubscriberList, withdrawn: ReleaseRef): string | undefined {
+  const names = runningOn(list, withdrawn)
+    .filter(isStuck)
+    .map(({ instanceId }) => instanceId);
+  return names.length === 0
+    ? undefined
+    : `release ${withdrawn.release} stays in force at ${names.join(', ')} until a restart`;
+}
