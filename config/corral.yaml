@@ -1,7 +1,7 @@
 # The full form of the configuration: `corral serve config/corral.yaml`.
 # Every setting is listed with its default. In brackets: the key in zoo.cfg.
 
-# The unit of time; session timeouts are counted in it by default. [tickTime]
+# The length of a tick. The limits between members are counted in ticks, and by default so are session timeouts. [tickTime]
 tickMs: 2000
 
 data:
@@ -9,11 +9,12 @@ data:
   directory: ./data
   # A separate directory for the transaction log. Default: the data directory. [dataLogDir]
   # logDirectory: /var/lib/corral/log
-  # Pause between two scrubs, which verify every record of the tree's file; 0 for one scrub per start. [corral.treeScrubIntervalMs]
+  # A scrub verifies every record of the tree's file. This is the pause between two scrubs; with 0, the member scrubs only once
+  # after each start. [corral.treeScrubIntervalMs]
   scrubIntervalMs: 600000
-  # If false, a missing directory stops the start, which detects an unmounted disk. [datadir.autocreate]
+  # If false, the member refuses to start without its directories, so that you notice an unmounted disk. [datadir.autocreate]
   createDirectories: true
-  # A log sync that takes longer is logged and counted. [fsync.warningthresholdms]
+  # A sync of the transaction log that takes longer than this is logged and counted. [fsync.warningthresholdms]
   logSyncWarningMs: 1000
 
 clients:
@@ -29,16 +30,17 @@ clients:
   portUnification: false
   # If false, only the TLS port is open. [no clientPort beside secureClientPort]
   plainEnabled: true
-  # Connections from one address; 0 for no limit. [maxClientCnxns]
+  # How many connections one address may open; 0 means no limit. [maxClientCnxns]
   connectionsPerAddressMax: 60
-  # Total connections; 0 for no limit. [maxCnxns]
+  # How many connections the member accepts in all; 0 means no limit. [maxCnxns]
   connectionsMax: 0
   # Maximum request size, which also limits znode data. [jute.maxbuffer]
   frameBytesMax: 1048575
-  # Outstanding requests per connection before reading pauses. While a member has four times as many in all,
-  # each connection may have only 16 writes. [globalOutstandingLimit]
+  # The member stops reading from a connection that has this many unanswered requests. While the member has four times as many
+  # in all, each connection may have only 16 unanswered writes. [globalOutstandingLimit]
   outstandingRequestsMax: 1000
-  # Rate limits per user or anonymous session; 0 for no limit. Excess requests get ThrottledOp. [corral.requestsPerSecondMax, corral.bytesPerSecondMax]
+  # These rates apply to each user or anonymous session; 0 means no limit. Requests above them fail with ThrottledOp.
+  # [corral.requestsPerSecondMax, corral.bytesPerSecondMax]
   requestsPerSecondMax: 0
   bytesPerSecondMax: 0
 
@@ -58,16 +60,17 @@ tls:
   # crlFile: /etc/corral/revoked.pem
   # Refuse to start without crlFile. [ssl.crl]
   crlRequired: false
-  # Client certificates: need (required), want (optional) or none. [ssl.clientAuth]
+  # Whether clients must present a certificate: need (required), want (optional) or none. [ssl.clientAuth]
   clientAuth: need
-  # TLSv1.2, TLSv1.3, or TLS for both; or a list. [ssl.protocol, ssl.enabledProtocols]
+  # The protocol is TLSv1.2, TLSv1.3, or TLS for both. You can list the versions in enabledProtocols instead.
+  # [ssl.protocol, ssl.enabledProtocols]
   protocol: TLS
   enabledProtocols: []
-  # Java or OpenSSL names. Default: those of Node.js. [ssl.ciphersuites]
+  # The allowed cipher suites, by their Java or OpenSSL names. Default: those of Node.js. [ssl.ciphersuites]
   cipherSuites: []
 
 sessions:
-  # Bounds of the session timeout; -1 means 2 and 20 ticks. [minSessionTimeout, maxSessionTimeout]
+  # The shortest and the longest session timeout that a client can get; -1 means 2 and 20 ticks. [minSessionTimeout, maxSessionTimeout]
   timeoutMsMin: -1
   timeoutMsMax: -1
 
@@ -91,7 +94,8 @@ security:
   # The superuser, who bypasses all ACLs: super:<base64 of the SHA-1 of "super:<password>">.
   # [DigestAuthenticationProvider.superDigest]
   # superDigest: super:xQJmxLMiHGwaqBvst5y6rkB6HQs=
-  # Must match on all members. Prefer SHA-256 if no ACL contains a digest yet. [DigestAuthenticationProvider.digestAlg]
+  # The hash of passwords in digest ACLs. It must be the same on all members. Prefer SHA-256 if no ACL contains a digest yet.
+  # [DigestAuthenticationProvider.digestAlg]
   digestAlgorithm: SHA1
   digestEnabled: true
   # The users of SASL (DIGEST-MD5, SCRAM-SHA-256): lines of user:password, or a JAAS file with a section Server.
@@ -114,7 +118,8 @@ security:
   failedSaslAllowed: false
   # The certificate subject that bypasses all ACLs. [X509AuthenticationProvider.superUser]
   # x509SuperUser: CN=admin,O=Example
-  # The platform's token file: clients authenticate by the scheme token, and ACLs can name holders and roles. [corral.tokenFile]
+  # With the platforms' token file, clients can log in with the scheme token, and ACLs can name a token's holder or role.
+  # [corral.tokenFile]
   # tokenFile: /etc/corral/tokens.yaml
   # Require authentication with one of the listed schemes: digest, sasl, x509, token. [enforce.auth.enabled, enforce.auth.schemes]
   authenticationRequired: false
@@ -147,7 +152,7 @@ tracing:
 # Reject writes that exceed a quota, instead of only logging them. [enforceQuota]
 quotasEnforced: false
 
-# Znodes with a time to live. [extendedTypesEnabled]
+# Allow znodes with a time to live. [extendedTypesEnabled]
 extendedTypesEnabled: true
 
 # Serve possibly stale reads to clients that opt in, after two seconds (at least one tick) without a leader. [readonlymode.enabled]
@@ -165,24 +170,25 @@ ensemble:
   # How many ticks a follower may take to catch up with its leader, and how many a member may be silent. [initLimit, syncLimit]
   initLimitTicks: 10
   syncLimitTicks: 5
-  # A member without data may have lost its disk, so it waits until the others elect a leader. If true, it votes when they have none
-  # within initLimitTicks, which can lose acknowledged writes. [db.autocreate]
+  # A member without data may have lost its disk, so it waits until the others elect a leader. If true, it votes once they have had
+  # no leader for initLimitTicks, which can lose acknowledged writes. [db.autocreate]
   votesWithoutData: false
   # Timeout for connecting to another member. [cnxTimeout]
   connectTimeoutMs: 5000
   # Heartbeat interval; a member is dropped after syncLimitTicks missed heartbeats. 0 means half a tick.
   heartbeatMs: 0
-  # How often the members compare their trees; 0: never. A member that a quorum contradicts resynchronizes. [corral.treeCheckIntervalMs]
+  # How often the members compare their trees; 0 means never. A member whose tree differs from that of a quorum copies the
+  # leader's tree. [corral.treeCheckIntervalMs]
   treeCheckIntervalMs: 600000
   # Bind the peer ports to all interfaces instead of the member's own address. [quorumListenOnAllIPs]
   listenOnAllAddresses: false
-  # Attempts, one per second, to resolve and bind the member's own address; 0 for no limit. [electionPortBindRetry]
+  # How often the member tries to resolve and bind its own address, once a second; 0 means no limit. [electionPortBindRetry]
   ownAddressAttemptsMax: 3
   # If false, a single listed member is an ensemble of one that others can join. [standaloneEnabled]
   standaloneEnabled: true
   # Allow membership changes by clients that may write /zookeeper/config. Must match on all members. [reconfigEnabled]
   reconfigEnabled: false
-  # Hosts allowed on the peer ports: members, addresses or names, '*' for all.
+  # The hosts that may connect to the peer ports: addresses, names, the word members for all listed members, or '*' for all.
   peerAddresses: [members]
   # Use mutual TLS between members. [sslQuorum]
   tlsEnabled: false
@@ -212,9 +218,9 @@ ensemble:
   secretRequired: true
   # Whether the leader serves clients. [leaderServes]
   leaderServes: true
-  # Only 3 is supported. [electionAlg]
+  # ZooKeeper's number for the election algorithm. Only 3 is supported. [electionAlg]
   electionAlgorithm: 3
-  # participant or observer; the member's line takes precedence. [peerType]
+  # Whether this member is a participant, which votes, or an observer. Its line under members takes precedence. [peerType]
   # peerType: participant
 
 containers:

@@ -7,17 +7,18 @@ platform:
 
   # The ensemble, as host:port,host:port/chroot. Default: the embedded member, or 127.0.0.1:2181.
   # connect: zk1:2181,zk2:2181,zk3:2181
-  # TLS to the ensemble, with an optional client certificate.
+  # Connects to the ensemble over TLS. The client certificate is optional.
   # connectTls:
   #   caFile: /etc/corral/ca.pem
   #   certFile: /etc/corral/platform.pem
   #   keyFile: /etc/corral/platform.key
+  # The timeout of the platform's own session with the ensemble.
   sessionTimeoutMs: 10000
   # The region that this platform serves; see docs/regions.md.
   # region: eu
 
   http:
-    # Any address but loopback requires auth.tokenFile.
+    # To listen on any address but loopback, set auth.tokenFile, because the API is otherwise open to every caller.
     address: 127.0.0.1
     # 0 picks a free port.
     port: 8181
@@ -30,17 +31,17 @@ platform:
     address: 127.0.0.1
     port: 8182
 
-  # Consul's HTTP API, and names below .consul in DNS.
+  # Serves Consul's HTTP API, and answers DNS queries for names below .consul.
   consul:
     enabled: false
     # Default: http.address.
     # address: 127.0.0.1
     port: 8500
     datacenter: dc1
-    # yaml or properties adds the key "data" that Spring Cloud Consul reads in those formats.
+    # With yaml or properties, the platform adds the key "data", which Spring Cloud Consul reads in those formats.
     dataFormat: none
 
-  # Names of services and failover groups, over UDP and TCP.
+  # Answers DNS queries for services and failover groups, over UDP and TCP.
   dns:
     # DNS is unauthenticated, so by default it is enabled only without auth.tokenFile.
     # enabled: true
@@ -52,15 +53,15 @@ platform:
     ttlSeconds: 5
     # Upstream resolvers for other domains. If empty, such queries are refused.
     resolvers: []
-    # Per client address; 0 for no limit.
+    # The limit applies to each client address; 0 means no limit.
     queriesPerSecondMax: 2000
 
   # TLS for HTTP and gRPC. The files are PEM or PKCS#12, and are reloaded when they change.
   # tls:
   #   certFile: platform.pem
-  #   # Unless the same file has the private key.
+  #   # Omit this if certFile also contains the private key.
   #   keyFile: platform.key
-  #   # Its first line is the password of the files.
+  #   # The first line of this file is the password of the files above.
   #   passwordFile: password.txt
   #   # The CAs of client certificates. clientAuth is none, want or need.
   #   caFile: ca.pem
@@ -71,16 +72,20 @@ platform:
   # Tokens and roles; see config/tokens.yaml. Without a token file, every caller has every role.
   # auth:
   #   tokenFile: tokens.yaml
-  #   # An OpenID provider whose tokens (JWT) are accepted, too. The token file says what its groups may do.
+  #   # An OpenID provider whose tokens (JWT) are also accepted. The token file says what its groups may do.
   #   oidc:
   #     issuer: https://login.example.net
+  #     # A token is accepted only if it names this audience. The console sends the access token if that names it, and otherwise the
+  #     # ID token, which is issued to clientId. So keep both values equal, unless your access tokens name another audience.
   #     audience: corral
-  #     # May be a path, such as realm_access.roles. While the provider's keys are unavailable, its new tokens get 503.
+  #     # The claim that lists a user's groups. It may be a path, such as realm_access.roles. While the provider's keys are
+  #     # unavailable, its new tokens get status 503.
   #     groupsClaim: groups
   #     # A public client for the console's single sign-on (authorization code with PKCE). Its redirect URI is the console's URL with a
-  #     # trailing slash. Requires HTTPS or loopback, and a token endpoint on the issuer's origin. The console sends the access token if
-  #     # that names the audience, and otherwise the ID token, and renews it with the refresh token. Signing out is local to the console.
-  #     clientId: corral-console
+  #     # trailing slash. The provider must allow requests from the console's origin; in Keycloak, add that to the client's Web origins.
+  #     # The console must be served over HTTPS or on loopback, and the token endpoint must be on the issuer's origin. The console renews
+  #     # its token with the refresh token. Signing out of the console does not sign the user out of the provider.
+  #     clientId: corral
   #     scope: openid profile email
   #   # The platform's credentials for the ensemble, such as digest:platform:PASSWORD. See docs/security.md.
   #   credentialFile: platform.auth
@@ -97,21 +102,22 @@ platform:
 
   limits:
     bodyBytesMax: 10485760
-    # Per caller: a token, or an address while authentication is off. 0: no limit.
+    # These rates apply to each caller, which is a token, or an address while authentication is off. 0 means no limit.
     # Heartbeats have a separate limit of the same size as reads.
     readsPerSecondMax: 20000
     writesPerSecondMax: 2000
-    # Concurrent watches, streams and long polls.
+    # How many watches, streams and long polls may be open at once.
     streamsMax: 10000
-    # The same, per caller.
+    # How many of those one caller may have open.
     streamsPerCallerMax: 5000
     connectionsMax: 20000
-    # Reads that may wait while the platform is busy, and as many writes. Further ones get status 429. Heartbeats never wait.
+    # How many reads may wait while the platform is busy; as many writes may wait in a second queue. Beyond that, requests get
+    # status 429. Heartbeats are not queued. See docs/overload.md.
     queuedMax: 10000
-    # How long a request may wait.
+    # How long a request may wait in its queue before it is rejected.
     queuedMsMax: 5000
 
-  # The timeline. Give all platforms the same limits.
+  # Records the timeline. Any platform may become the recorder, so give all of them the same limits.
   events:
     enabled: true
     retentionMs: 604800000
@@ -124,9 +130,9 @@ platform:
     # group: edge
 
   registry:
-    # Curator's and Spring Cloud's default.
+    # The path below which instances are stored. Curator and Spring Cloud use the same default.
     root: /services
-    # none, or spring for Spring Cloud Zookeeper consumers. Plain Curator cannot read the spring payload.
+    # Use spring if consumers use Spring Cloud Zookeeper, and otherwise none. Plain Curator cannot read the spring payload.
     payload: none
     # Defaults for health checks.
     checks:
@@ -134,9 +140,10 @@ platform:
       timeoutMs: 2000
       # Networks that checks may not probe. Default: link-local, and loopback unless the platform listens only there.
       # deniedNetworks: [169.254.0.0/16, 'fe80::/10', 127.0.0.0/8, '::1']
-      # Exceptions to deniedNetworks.
+      # Networks that checks may probe even though deniedNetworks covers them.
       allowedNetworks: []
-    # Probes of preserved instances: interval, timeout, and consecutive failures before removal.
+    # When many instances vanish at once, consumers keep them listed and platforms probe them. An instance is removed after this
+    # many consecutive failures.
     selfPreservation:
       intervalMs: 2000
       timeoutMs: 1000
@@ -144,10 +151,11 @@ platform:
 
   config:
     root: /corral/config
-    # Keys for values that are encrypted at rest, as lines id:base64. CORRAL_CONFIG_KEYS holds them in the environment.
+    # The keys of encrypted values, one on each line as id:base64. You can also pass them in CORRAL_CONFIG_KEYS.
     # keyFile: keys.txt
 
-  # SPIFFE certificates for the mesh; see docs/mesh-security.md. Requires encryption keys, and must match on all platforms.
+  # Issues SPIFFE certificates for the mesh; see docs/mesh-security.md. This requires encryption keys, and the settings must be the
+  # same on all platforms.
   identity:
     enabled: false
     # A service's identity is spiffe://TRUST-DOMAIN/service/NAME.
@@ -155,14 +163,14 @@ platform:
     # Certificates are renewed before half of this time.
     lifetimeSeconds: 86400
 
-  # Mirrors one namespace in Spring Cloud Zookeeper's layout. Must match on all platforms.
+  # Mirrors one namespace in Spring Cloud Zookeeper's layout. The settings must be the same on all platforms.
   # spring:
   #   namespace: shop
   #   root: /config
   #   # Write encrypted values in plain text, instead of omitting them.
   #   decrypt: false
 
-  # Gates for rollout stages.
+  # The gates that rollout stages can name. Define the same gates on every platform; see docs/rollouts.md.
   # gates:
   #   checks-pass: { kind: registry, service: pricing }
   #   smoke-test: { kind: http, url: "http://10.0.0.5/smoke" }
