@@ -2,7 +2,7 @@
 import 'reflect-metadata';
 import { awaitRelease, remoteApi } from '@corral/api';
 import { clockOn } from '@corral/live-config/internal';
-import { CorralModule, LiveConfigService } from '@corral/nest';
+import { CorralModule, LiveConfigService, ServiceRegistrar } from '@corral/nest';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -62,7 +62,7 @@ describe('a NestJS application as a canary', () => {
     @Module({ imports: [CorralModule.forRoot({ client, config, processName: 'pod-a', registerService })] })
     class Root {}
     const app = await two.stage.wait(NestFactory.createApplicationContext(Root, { logger: false }));
-    await two.stage.sleep(2000);
+    await two.stage.wait(app.get(ServiceRegistrar).register());
     const availability = '/v1/registry/services/shop-cart/instances/cart-7/availability';
     expect((await two.apis[0].send('PATCH', availability, { status: 'DRAINING' })).status).toBeLessThan(300);
     await publish(2, { ...STAGE, gateTimeoutMs: 5000 });
