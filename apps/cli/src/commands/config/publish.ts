@@ -44,7 +44,9 @@ export function definePublish(parent: Command): void {
         const status = await store.status(checkScope(scope));
         await warnIfSimilar(store, status);
         if (given === undefined && format === 'text') checkIsText(file, await documentIfAny(store, scope, key));
-        const sections = (format === 'yaml' ? springSections(content, file, key) : undefined) ?? [{ ...key, content }];
+        const sections = (format === 'yaml' || format === 'properties'
+          ? springSections(content, file, key, format)
+          : undefined) ?? [{ ...key, content }];
         isSplit = sections.length > 1;
         const written = new Set(sections.map(documentId));
         const stored = status.release === 0 ? [] : (await store.documents(checkScope(scope))).documents;

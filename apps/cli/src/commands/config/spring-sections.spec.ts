@@ -32,3 +32,12 @@ it.each([
 it('other YAML is not split', () => {
   expect(springSections('kind: A\n---\nkind: B\n', 'manifests.yaml', MAIN)).toBeUndefined();
 });
+
+it('splits a properties file at #--- too', () => {
+  const text = 'db.url=local\n#---\nspring.config.activate.on-profile=prod\ndb.url=prod-db\n';
+  const sections = springSections(text, 'application.properties', { name: 'main' }, 'properties')!;
+  expect(sections.map(({ content, profile }) => [profile, content.match(/db\.url=.*/u)![0]])).toEqual([
+    [undefined, 'db.url=local'],
+    ['prod', 'db.url=prod-db'],
+  ]);
+});

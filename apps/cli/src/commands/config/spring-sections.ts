@@ -1,4 +1,4 @@
-/** A Spring `application.yml` has sections, divided by `---`, and each may be for some profiles only. Each becomes a document. */
+/** A Spring `application.yml` has sections, divided by `---` or in properties by `#---`, and each may be for some profiles only. Each becomes a document. */
 import type { DocumentKey } from '@corral/live-config';
 import { NAME_PATTERN } from '@corral/live-config/internal';
 import { basename } from 'node:path';
@@ -18,12 +18,19 @@ export const isSectionOf = ({ name, profile }: DocumentKey, document: DocumentKe
   document.name.startsWith(`${name}.section-`) &&
   (profile === undefined ? !document.name.includes('-of-') : document.name.endsWith(`-of-${profile}`));
 
-/** Returns nothing for YAML that is no Spring file with sections. @throws CommandFailedError if Corral would merge them differently */
-export function springSections(content: string, file: string, key: DocumentKey): Section[] | undefined {
-  if (!/\S[^]*^---/mu.test(content)) return undefined;
-  const documents = springDocuments('yaml', content, file);
+/** Returns nothing for a file that is no Spring file with sections. @throws CommandFailedError if Corral would merge them differently */
+export function springSections(
+  content: string,
+  file: string,
+  key: DocumentKey,
+  format: 'properties' | 'yaml' = 'yaml',
+): Section[] | undefined {
+  if (!/\S[^]*^[#!]?---/mu.test(content)) return undefined;
+  const documents = springDocuments(format, content, file);
   const hasProfiles = documents.some(({ activation }) => activation !== undefined);
-  if (documents.length < 2 || !(hasProfiles || SPRING_FILE.test(basename(file)))) return undefined;
+  // Without profiles, a properties file means the same whole as in sections.
+  if (documents.length < 2 || !(hasProfiles || (format === 'yaml' && SPRING_FILE.test(basename(file)))))
+    return undefined;
   if (hasProfiles && key.profile !== undefined)
     throw new CommandFailedError(`${file} names its own profiles; publish it without --profile`);
   checkMergesAlike(documents, file);
@@ -36,7 +43,9 @@ export function springSections(content: string, file: string, key: DocumentKey):
       content: text,
     }));
   });
-  return documents[0]!.activation === undefined ? sections : [{ ...key, content: '{}\n' }, ...sections];
+  return documents[0]!.activation === undefined
+    ? sections
+    : [{ ...key, content: format === 'yaml' ? '{}\n' : '' }, ...sections];
 }
 
 /** In Corral, a profile's value always wins over a general one. In Spring, the later section does. */
