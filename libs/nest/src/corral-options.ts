@@ -40,7 +40,7 @@ export interface CorralUses {
 /** Which configuration to follow, and how. */
 export interface ConfigOptions extends Omit<
   SubscriptionOptions,
-  'apply' | 'host' | 'incarnation' | 'localCopy' | 'target' | 'validators'
+  'apply' | 'host' | 'incarnation' | 'isHealthy' | 'localCopy' | 'target' | 'validators'
 > {
   readonly namespace: string;
   readonly application: string;
@@ -77,6 +77,7 @@ const {
   apply: _apply,
   host: _host,
   incarnation: _incarnation,
+  isHealthy: _isHealthy,
   target: _target,
   validators: _validators,
   signal: _signal,

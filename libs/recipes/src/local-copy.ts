@@ -33,6 +33,11 @@ export class LocalCopy<T> {
     this.#parts = parts;
   }
 
+  /** Whether the last write has failed. */
+  get isFailing(): boolean {
+    return this.#isFailing;
+  }
+
   /** `undefined` if it is missing or damaged. */
   async read(): Promise<T | undefined> {
     const { decode, logger, store, subject } = this.#parts;

@@ -289,6 +289,28 @@ describe('without the ensemble', () => {
     expect(report).toMatchObject({ subscribers: 1, acknowledged: 1 });
   });
 
+  it('the local copy does not get a release until the process has started on it', async () => {
+    const copy = new MemoryCopy();
+    await stage.publish(store, 'a: 1\n');
+    const subscription = stage.subscribe(reader, { localCopy: { store: copy }, isHealthy: false });
+    await stage.pass(1000);
+    expect(copy.bytes).toBeUndefined();
+    subscription.setHealthy(true);
+    await stage.pass(100);
+    expect(copy.bytes).toBeDefined();
+  });
+
+  it('the local copy is written again after a full disk', async () => {
+    const copy = new MemoryCopy();
+    copy.write = () => Promise.reject(new Error('ENOSPC'));
+    await stage.publish(store, 'a: 1\n');
+    stage.subscribe(reader, { localCopy: { store: copy } });
+    await stage.pass(25_000);
+    Reflect.deleteProperty(copy, 'write');
+    await stage.pass(11_000);
+    expect(copy.bytes).toBeDefined();
+  });
+
   it("a start shows the local copy, says so, and takes the ensemble's when it can", async () => {
     const copy = new MemoryCopy();
     const localCopy = { store: copy, afterMs: 1000 };

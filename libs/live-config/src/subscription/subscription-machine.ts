@@ -22,6 +22,7 @@ import {
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
 const LOCAL_COPY_AFTER_MS = 3000;
+const SAVE_RETRY_MS = 10_000;
 /** How often an instance that skipped a release looks whether the others still reject it. */
 const DEFERRAL_CHECK_MS = 5000;
 /** How often the key file is looked at while a release is rejected. */
@@ -79,12 +80,16 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #unsaved: { readonly state: SavedState; readonly numbers: ReleaseNumbers; readonly isFallback: boolean } | undefined;
   /** Whether the program has ever given evidence of running a release. */
   #hasConfirmed = false;
-  #isHealthy = true;
+  #isHealthy: boolean;
+  /** Whether the process has been healthy at some time. Until then, nothing says that it can start on its release. */
+  #hasStarted: boolean;
+  #cancelSaveRetry: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(settings: SubscriptionSettings, createSource: (subscriber: Subscriber) => Source) {
     const { apply, clock, keys, localCopy, logger, scope } = settings;
     this.#settings = settings;
+    this.#isHealthy = this.#hasStarted = settings.isHealthy !== false;
     this.requests = new RequestCounter(clock);
     this.#backoff = new Backoff(RETRY_LIMITS, settings.random);
     this.#schedule = new ReloadSchedule(() => this.#inTurn(() => this.#reload()), settings.debounceMs, clock);
@@ -190,6 +195,9 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (isHealthy === this.#isHealthy || this.#abort.signal.aborted) return;
     this.#isHealthy = isHealthy;
     this.source.healthChanged();
+    if (!isHealthy || this.#hasStarted) return;
+    this.#hasStarted = true;
+    if (this.#unsaved !== undefined) void this.#saveIfStable();
   }
 
   markUnconfirmed(): void {
@@ -216,6 +224,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#starting.abort(STARTED);
     this.#schedule.close();
     this.#cancelCopyTimer?.();
+    this.#cancelSaveRetry?.();
     this.stream.close();
     await this.source.close(ending);
   }
@@ -307,6 +316,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
 
   /** A staged release may yet be withdrawn, and a start during an outage would bring it back. */
   async #saveIfStable(): Promise<void> {
+    if (!this.#hasStarted) return;
     const unsaved = this.#unsaved!;
     const { isFallback, numbers, state } = unsaved;
     const stable = await this.source.stable();
@@ -316,6 +326,13 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#unsaved = undefined;
     this.#copy!.save(() => ({ state, savedAtMs: this.#settings.clock.nowMs() }));
     await this.#copy!.flush();
+    if (!this.#copy!.isFailing || this.#abort.signal.aborted) return;
+    // The cause may pass, as a full disk does, and the next release may be months away.
+    this.#unsaved ??= unsaved;
+    this.#cancelSaveRetry?.();
+    this.#cancelSaveRetry = this.#settings.clock.after(SAVE_RETRY_MS, () => {
+      if (this.#unsaved !== undefined) void this.#saveIfStable();
+    });
   }
 
   #isRefused(numbers: ReleaseNumbers): boolean {

@@ -22,6 +22,7 @@ export const SUBSCRIBE_OPTIONS: OptionNames<SubscribeOptions> = {
   keys: true,
   instanceId: true,
   registeredAs: true,
+  isHealthy: true,
   incarnation: true,
   host: true,
   labels: true,
@@ -45,6 +46,7 @@ export interface SubscriptionSettings extends SubscriptionHost {
   readonly identity: InstanceIdentity;
   readonly process: { readonly incarnation: string; readonly host: string };
   readonly registeredAs?: string | undefined;
+  readonly isHealthy?: boolean | undefined;
   readonly debounceMs: number;
   readonly ackSpreadMs: number;
   readonly acknowledge: boolean;
@@ -92,6 +94,7 @@ export function subscriptionSettings(
       host: checkText('host', options.host ?? hostname(), limits.hostLengthMax),
     },
     registeredAs: options.registeredAs && checkText('registeredAs', options.registeredAs),
+    isHealthy: options.isHealthy,
     debounceMs: checkMs('debounceMs', debounceMs),
     ackSpreadMs: checkMs('ackSpreadMs', ackSpreadMs),
     acknowledge: options.acknowledge ?? true,

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigSnapshot, ConfigTree } from '@corral/live-config';
 import { valueAt } from '@corral/live-config/internal';
-import { log } from '../nest-logging.js';
 import type { ConfigIssue } from './config-errors.js';
 import { convert, typeFault, typeOfValue } from './declared-type.js';
 import type { InjectedNamespace } from './injected-namespaces.js';
+import { InjectedObject } from './injected-object.js';
 import type { LiveConfigService } from './live-config.service.js';
 import type { Namespaces } from './namespaces.js';
 
@@ -24,7 +24,7 @@ export class LiveValues {
   /** What the factories of `registerAs` have made of each release. */
   readonly #derived = new WeakMap<ConfigTree, ConfigTree>();
   readonly #overlaid = new WeakSet<Readable>();
-  readonly #filled = new WeakSet<object>();
+  readonly #injected = new Map<object, InjectedObject>();
   #config: LiveConfigService | undefined;
 
   /** `validation` is the application's own. It converts the values of a release, or throws. */
@@ -50,51 +50,28 @@ export class LiveValues {
     const running = this.#config?.snapshot;
     if (this.validation) this.#validated.set(snapshot.values, await this.validation(snapshot.values));
     this.#derived.set(snapshot.values, await namespaces.derive(snapshot.values, running?.values));
-    return [...this.#reads].flatMap(([path, own]) =>
+    const wrongTypes = [...this.#reads].flatMap(([path, own]) =>
       typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
     );
+    return [...wrongTypes, ...[...this.#injected.values()].flatMap((each) => each.issuesWith(snapshot))];
   }
 
-  /**
-   * NestJS has created these objects from the environment, before any release arrived. Each gets the values of the first release, and counts as
-   * read at the start. A constructor may have copied a value out of it earlier, which cannot be seen, so the process no longer claims evidence.
-   */
+  /** Keeps the objects that the application has injected by their keys in step with `ConfigService`. See `InjectedObject`. */
   fill(injected: readonly InjectedNamespace[], config: LiveConfigService): void {
-    for (const { consumer, name, object } of injected.filter((each) => !this.#filled.has(each.object))) {
-      this.#filled.add(object);
-      const original = { ...object };
-      const read = (snapshot: ConfigSnapshot): unknown => this.#answer(snapshot, name, original);
-      config.startReads.note(name, read);
-      const wanted = read(config.snapshot);
-      if (!isRecord(wanted) || isDeepStrictEqual(wanted, original)) continue;
-      for (const [key, value] of Object.entries(wanted)) Reflect.set(object, key, value);
-      if (config.startReads.isFollowed(name)) continue;
-      config.markUnconfirmed();
-      log(
-        'warn',
-        'a namespace was injected by its key before its release arrived, so a constructor may have its old values',
-        {
-          namespace: name,
-          consumer,
-          remedy:
-            'read it through ConfigService, or list it in config.ignoreStartReads if no constructor copies from it',
-        },
-      );
+    for (const namespace of injected.filter(({ object }) => !this.#injected.has(object))) {
+      const original = { ...namespace.object };
+      const read = (snapshot: ConfigSnapshot): unknown => this.#answer(snapshot, namespace.name, original);
+      this.#injected.set(namespace.object, new InjectedObject(namespace, read, config));
     }
   }
 
   #answer(snapshot: ConfigSnapshot, path: string, own: unknown): unknown {
-    return merged(this.#liveAt(snapshot, path), withDerived(valueAt(this.#derived.get(snapshot.values), path), own));
+    return merged(this.#liveAt(snapshot, path), valueAt(this.#derived.get(snapshot.values), path) ?? own);
   }
 
   #liveAt({ values }: ConfigSnapshot, path: string): unknown {
     return valueAt(this.#validated.get(values) ?? values, path);
   }
-}
-
-/** Several factories may contribute to one object, and only those that read a live variable have run again. */
-function withDerived(derived: unknown, own: unknown): unknown {
-  return isRecord(derived) && isRecord(own) ? { ...own, ...derived } : (derived ?? own);
 }
 
 /** A live value takes the type of the value that it replaces. */

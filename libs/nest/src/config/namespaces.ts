@@ -40,17 +40,21 @@ export class Namespaces {
     const isCurrent = (run: Run | undefined): boolean =>
       run !== undefined && Object.entries(run.inputs).every(([key, value]) => inputOf(live, key) === value);
     const runs = new Map<Factory, Run>();
-    const derived: Record<string, unknown> = {};
+    const derived = new Map<string, unknown>();
     for (const factory of given.length === 0 ? [] : this.#factories) {
       const known = [running && this.#runsOf.get(running)?.get(factory), this.#lastRuns.get(factory)].find(isCurrent);
       const run = known ?? (await runWith(factory, live));
       for (const each of [runs, this.#lastRuns]) each.set(factory, run);
-      if (Object.values(run.inputs).every((value) => value === undefined)) continue;
+      const isLive = Object.values(run.inputs).some((value) => value !== undefined);
       const name = factory[NAME];
-      Object.assign(derived, name === undefined ? run.result : { [name]: run.result });
+      // As in `ConfigModule`, a later factory replaces the top-level keys of an earlier one, also if it reads nothing of the release.
+      for (const [key, value] of Object.entries(name === undefined ? (run.result ?? {}) : { [name]: run.result })) {
+        if (isLive) derived.set(key, value);
+        else derived.delete(key);
+      }
     }
     this.#runsOf.set(values, runs);
-    return derived as ConfigTree;
+    return Object.fromEntries(derived) as ConfigTree;
   }
 }
 

@@ -49,6 +49,7 @@ export async function subscribe(
       incarnation,
       host,
       ...options,
+      isHealthy: false,
       signal,
       timeoutMs: readyTimeoutMs,
       validators: [validate, ...validators],

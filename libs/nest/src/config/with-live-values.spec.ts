@@ -39,8 +39,8 @@ class ConfigModule {
 let corral: TestCorral;
 let app: INestApplicationContext;
 
-async function start(configModule: Promise<DynamicModule>): Promise<ConfigService> {
-  @Module({ imports: [configModule, corral.module({ config: { namespace: 'shop', application: 'web' } })] })
+async function start(configModule: Promise<DynamicModule>, options = {}): Promise<ConfigService> {
+  @Module({ imports: [configModule, corral.module({ config: { namespace: 'shop', application: 'web', ...options } })] })
   class Application {}
   app = await NestFactory.createApplicationContext(Application, { logger: false, abortOnError: false });
   await corral.settle();
@@ -136,7 +136,7 @@ describe('a namespace that a guard injects by its key', () => {
     PARTIAL_CONFIGURATION_KEY: 'jwt',
   });
   let kept: { secret: string };
-  async function startGuarded() {
+  async function startGuarded(options = {}) {
     @Injectable()
     class Guard {
       constructor(@Inject('jwt') injected: { secret: string }) {
@@ -150,17 +150,35 @@ describe('a namespace that a guard injects by its key', () => {
     const definition = ConfigModule.forRoot();
     const providers = [...definition.providers!, { provide: 'jwt', useFactory: jwt }];
     const live = withLiveValues({ ...definition, providers, exports: [...definition.exports!, 'jwt'] });
-    return start(Promise.resolve({ module: class Auth {}, imports: [live], controllers: [Guarded] }));
+    return start(Promise.resolve({ module: class Auth {}, imports: [live], controllers: [Guarded] }), options);
   }
 
-  it('needs a restart to change', async () => {
+  it('cannot be changed, because a restart would not reach a constructor either', async () => {
     await startGuarded();
     expect(await rejectionOf({ JWT_SECRET: 'old', other: 1 })).toBeUndefined();
-    expect(await rejectionOf({ JWT_SECRET: 'new' })).toBe('needs a restart to apply jwt');
-    expect(await rejectionOf({ jwt: { secret: 'new' } })).toBe('needs a restart to apply jwt');
+    expect(await rejectionOf({ JWT_SECRET: 'new' })).toContain(
+      'jwt: may not reach Guard, which injects it by its registerAs key',
+    );
+    expect(await rejectionOf({ jwt: { secret: 'new' } })).toContain(
+      'jwt: may not reach Guard, which injects it by its registerAs key',
+    );
   });
 
-  it('has the release after that restart, without claiming that every constructor had it', async () => {
+  it('follows each release if the application says that nothing copies from it', async () => {
+    const config = await startGuarded({ ignoreStartReads: ['jwt'] });
+    for (const [values, secret] of [
+      [{ JWT_SECRET: 'one' }, 'one'],
+      [{ JWT_SECRET: 'two' }, 'two'],
+      [{ other: 1 }, 'old'],
+    ] as const)
+      expect([await rejectionOf(values), kept.secret, config.get('jwt.secret') ?? 'old']).toEqual([
+        undefined,
+        secret,
+        secret,
+      ]);
+  });
+
+  it('has the release that the process starts on, without claiming that every constructor had it', async () => {
     await corral.publish('shop/web', { JWT_SECRET: 'new' });
     const config = await startGuarded();
     expect([kept.secret, config.get('jwt.secret')]).toEqual(['new', 'new']);
@@ -177,6 +195,16 @@ it('a factory of load without a name runs again too', async () => {
   const definition = ConfigModule.forRoot();
   const config = await start(withLiveValues({ ...definition, providers: [...definition.providers!, factory] }));
   expect([await rejectionOf({ JWT_SECRET: 'new' }), config.get('jwt.secret')]).toEqual([undefined, 'new']);
+});
+
+it('a factory that runs again does not replace what a later one has set', async () => {
+  const base = () => ({ level: process.env['LOG_LEVEL'], database: { pool: 1 } });
+  const production = () => ({ database: { pool: 5 } });
+  const factories = [base, production].map((useFactory, n) => ({ provide: `CONFIGURATION(${n})`, useFactory }));
+  const definition = ConfigModule.forRoot();
+  const config = await start(withLiveValues({ ...definition, providers: [...definition.providers!, ...factories] }));
+  expect(await rejectionOf({ LOG_LEVEL: 'debug' })).toBeUndefined();
+  expect([config.get('level'), config.get('database')]).toEqual(['debug', { pool: 5 }]);
 });
 
 it('does not take a new closure of a factory for a change, after another release was tried', async () => {
