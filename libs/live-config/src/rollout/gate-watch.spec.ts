@@ -41,3 +41,17 @@ it('a gate passes nothing while no canary runs the release', () => {
     ),
   ).toBe('unknown');
 });
+
+describe('a gate whose canaries take turns until second 60', () => {
+  it.each<[string, (second: number) => boolean, string]>([
+    ['gives each its warm-up', (second) => second > 65 || second % 15 > 3, 'pass'],
+    ['fails a release that outlasts one', (second) => second < 30, '40: gate smoke failed (status 503)'],
+  ])('%s', (_title, isOk, outcome) => {
+    expect(
+      run(
+        (second) => second === 0 || isOk(second),
+        (second) => (second < 60 ? 'some' : 'all'),
+      ),
+    ).toBe(outcome);
+  });
+});

@@ -25,6 +25,8 @@ export class GateWatch {
   #hasAlwaysFailed: boolean | undefined;
   #firstRunsSinceMs = Infinity;
   #allRunSinceMs = Infinity;
+  /** Since when the gate has failed without a good answer in between. */
+  #failsSinceMs = Infinity;
 
   /** A result of `fail` ends the rollout. `seen` is then the whole reason, and otherwise says why the gate is undecided. */
   judge(state: RolloutState, answer: GateAnswer, uptake: Uptake, nowMs: number): GateReading {
@@ -37,13 +39,15 @@ export class GateWatch {
     if (uptake !== 'none') this.#firstRunsSinceMs = Math.min(this.#firstRunsSinceMs, nowMs);
     if (uptake === 'all') this.#allRunSinceMs = Math.min(this.#allRunSinceMs, nowMs);
     if (result !== 'unknown') this.#hasAlwaysFailed = result === 'fail' && this.#hasAlwaysFailed !== false;
+    if (result !== 'unknown') this.#failsSinceMs = result === 'pass' ? Infinity : Math.min(this.#failsSinceMs, nowMs);
     if (result !== 'fail') return { result: hasBegun ? result : 'unknown', seen };
     const failure = `gate ${gate} failed${seen === undefined ? '' : ` (${seen})`}`;
     if (state.status === 'awaiting-promotion') return { result, seen: failure };
     // A gate that failed from the start shows an incident, which the release gets the time to repair.
     const countsFromMs = this.#hasAlwaysFailed
       ? this.#allRunSinceMs + Math.min(soakMs, RECOVERY_MS_MAX)
-      : this.#firstRunsSinceMs;
+      : // Replicas take turns, and each has a warm-up of its own. Until the last is over, a failure must outlast one.
+        Math.max(this.#firstRunsSinceMs, Math.min(this.#allRunSinceMs, this.#failsSinceMs));
     if (nowMs < countsFromMs + WARM_UP_MS) return { result: 'unknown', seen: seen ?? 'it fails' };
     return { result, seen: this.#hasAlwaysFailed ? `${failure} from the start` : failure };
   }

@@ -14,6 +14,7 @@ describe("a service's checks as a gate", () => {
     ['one fails', [one('a', 'passing'), one('b', 'failing')], [], 'fail'],
     ['one has not answered', [one('a', 'passing'), one('b', 'unknown')], [], 'unknown'],
     ['one has no check', [one('a', 'passing'), { id: 'b', health: 'unknown' }], [], 'pass'],
+    ['one says that it is down', [one('a', 'passing'), { id: 'b', health: 'unknown', status: 'DOWN' }], [], 'unknown'],
     ['there is none', [], [], 'unknown'],
     ['one fails that does not run the release', [one('a', 'passing'), one('b', 'failing')], ['a'], 'pass'],
     ['the one that runs the release fails', [one('a', 'passing'), one('b', 'failing')], ['b'], 'fail'],

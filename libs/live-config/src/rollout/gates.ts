@@ -9,7 +9,7 @@ import { isRejecting } from './soak-evidence.js';
 
 /** A gate by its specification, as a configuration file names it. */
 export type GateSpec =
-  /** Passes while every instance of the service that has a health check passes it, and there is one. */
+  /** Passes while the service has an instance, none fails a health check, and none reports that it is down. */
   | { readonly kind: 'registry'; readonly service: string }
   /** Passes on a status of 2xx, fails on any other. */
   | { readonly kind: 'http'; readonly url: string }
@@ -25,6 +25,9 @@ interface MetricBounds {
 export interface CheckedInstance {
   readonly id: string;
   readonly health: 'passing' | 'warning' | 'failing' | 'unknown';
+  /** `DOWN` without an `override` is the process's own word, as after a failure of the check that `corral run` makes. */
+  readonly status?: string;
+  readonly override?: unknown;
   readonly check?: unknown;
   readonly checks?: unknown;
 }
@@ -127,6 +130,9 @@ export function registryReading(instances: readonly CheckedInstance[], onRelease
   if (failing !== undefined) return { result: 'fail', seen: `${failing.id} fails its check` };
   const open = judged.find(({ health, check, checks }) => (check ?? checks) !== undefined && health === 'unknown');
   if (open !== undefined) return { result: 'unknown', seen: `the check of ${open.id} has no result` };
+  // A process is also down while it starts, so this keeps a stage from passing, but does not fail it.
+  const down = judged.find(({ override, status }) => status === 'DOWN' && override === undefined);
+  if (down !== undefined) return { result: 'unknown', seen: `${down.id} is down` };
   return judged.length === 0 ? { result: 'unknown', seen: 'the service has no instance' } : { result: 'pass' };
 }
 

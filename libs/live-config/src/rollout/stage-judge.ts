@@ -12,6 +12,7 @@ import { GATE_TIMEOUT_MS_DEFAULT } from './spec.js';
 import { withStartingCanaries } from './starting-canaries.js';
 import { leaveStage, rollBack, type RolloutState, type RolloutStep, stageOf } from './state.js';
 import { type Trial, trialKey } from './trials.js';
+import { Vacancies } from './vacancies.js';
 
 /** How often one process may restart, and how many successors a group gets, before the release is blamed for it. */
 const DEPARTURES_MAX = 3;
@@ -42,6 +43,7 @@ export class StageJudge {
   readonly #evidence = new SoakEvidence();
   readonly #duties = new DutyRecord();
   readonly #gate = new GateWatch();
+  readonly #vacancies = new Vacancies();
   /** When each group that must give evidence last had a subscriber. */
   readonly #groups = new Map<string, number>();
   /** The first selected subscribers. Later ones do not prolong the stage, or a fleet that keeps growing would never pass. */
@@ -58,7 +60,8 @@ export class StageJudge {
     const groups = groupsOf(fleet, facts.audience);
     const endings = facts.endings.filter(({ trials }) => trials.includes(trialKey(trial)));
     const reading = this.#gate.judge(state, facts.verdict, this.#uptake(trial, groups), nowMs);
-    const failure = failureOf(trial, groups, endings) ?? (reading.result === 'fail' ? reading.seen : undefined);
+    const failure =
+      failureOf(trial, groups, endings, this.#vacancies) ?? (reading.result === 'fail' ? reading.seen : undefined);
     if (failure !== undefined) return rollBack(state, failure, wallClockMs);
     const reached = withCanaries(withStartingCanaries(trial, groups), groups, (group, one) =>
       this.#duties.isIdle(keyOf(group, one)),
@@ -192,7 +195,12 @@ function isAwaited(trial: Trial, one: Ack): boolean {
 }
 
 /** What the canaries hold against the release. `endings` are those of processes that had been given it. */
-function failureOf(trial: Trial, groups: readonly Group[], endings: readonly Ending[]): string | undefined {
+function failureOf(
+  trial: Trial,
+  groups: readonly Group[],
+  endings: readonly Ending[],
+  vacancies: Vacancies,
+): string | undefined {
   const died = endings.findLast(isAbrupt);
   if (died?.ending === 'lost') return `${died.instanceId} was lost`;
   if (died !== undefined) return `${died.instanceId} was restarted after it had ended abruptly`;
@@ -214,7 +222,7 @@ function failureOf(trial: Trial, groups: readonly Group[], endings: readonly End
       .map(({ instanceId }) => instanceId);
     const looping = left.find((name) => left.filter((other) => other === name).length >= DEPARTURES_MAX);
     if (looping !== undefined) return `${looping} restarts in a loop`;
-    if (first === undefined && left.length > DEPARTURES_MAX)
+    if (first === undefined && vacancies.note(group.key, left.length) > DEPARTURES_MAX)
       return `${left.length} canaries left before the soak time ended`;
   }
   return undefined;

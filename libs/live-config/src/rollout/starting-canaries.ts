@@ -26,11 +26,20 @@ export function withStartingCanaries(trial: Trial, groups: readonly Group[]): Ro
         next = { ...next, awaitsStart: [...awaitsStart, group.application] };
       continue;
     }
-    const starter = eligible.find(isStarting);
-    if (starter === undefined || selected.some((one) => isStarting(one) || isRunning(trial, one))) continue;
-    // Those that it replaces have never run the release, so the stage keeps its size.
-    const kept = canaries.filter((name) => !selected.some(({ instanceId }) => instanceId === name));
-    next = { ...next, canaries: [...kept, starter.instanceId], requests: requests && { ...requests, namedCount: 0 } };
+    const hasCanary = selected.some((one) => isStarting(one) || isRunning(trial, one));
+    const starter = hasCanary ? undefined : eligible.find(isStarting);
+    if (!hasCanary && starter === undefined) continue;
+    // Those that lose their place have never run the release, so the stage keeps its size.
+    const replaced = selected
+      .filter((one) => !hasCanary || awaitsRestart(trial, one))
+      .map(({ instanceId }) => instanceId);
+    const kept = canaries.filter((name) => !replaced.includes(name));
+    if (starter === undefined && kept.length === canaries.length) continue;
+    next = {
+      ...next,
+      canaries: kept.concat(starter?.instanceId ?? []),
+      requests: requests && { ...requests, namedCount: 0 },
+    };
   }
   return next;
 }

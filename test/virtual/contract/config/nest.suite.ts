@@ -95,6 +95,21 @@ describe('a NestJS application as a canary', () => {
       for (const app of apps) await two.stage.wait(app.close());
     });
 
+    it('passes the stage after one restart under the same name, although a successor was named meanwhile', async () => {
+      const apps = new Map([
+        ['pod-a', await replica('pod-a')],
+        ['pod-b', await replica('pod-b')],
+      ]);
+      await publish(2, SMALL);
+      await two.stage.sleep(4000);
+      const [name] = (await two.apis[0].get(`${APP}/status`)).body.rollout.canaries as [string];
+      await two.stage.wait(apps.get(name)!.close());
+      await two.stage.sleep(3000);
+      apps.set(name, await replica(name));
+      expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
+      for (const app of apps.values()) await two.stage.wait(app.close());
+    });
+
     it('is named by a wait if it keeps a release that was withdrawn', async () => {
       await publish(2, { ...STAGE, promote: 'manual' });
       const app = await replica('pod-a');

@@ -161,6 +161,18 @@ describe.each(['direct', 'remote'] as const)('a process that subscribes (%s)', (
     expect([await outcome(), other.seen]).toEqual(['completed: all stages passed', [1, 2]]);
   });
 
+  it('gets a successor when a scale-in takes all canaries at once', async () => {
+    const canaries = [];
+    for (const name of ['a', 'b', 'c', 'd']) canaries.push(await start(name, { labels: CANARY }));
+    await publish(2, BY_LABEL);
+    await sleep(4000);
+    await two.stage.wait(Promise.all(canaries.map(({ handle }) => handle.close())));
+    await sleep(3000);
+    await start('e', { labels: CANARY });
+    await sleep(SOAK_MS + 5000);
+    expect(await outcome()).toBe('completed: all stages passed');
+  });
+
   it('gets at most three successors', async () => {
     const all = [];
     for (const name of NAMES.slice(0, 5)) all.push(await start(name));
