@@ -1,7 +1,8 @@
 # Who may do what at a platform: platform.auth.tokenFile names this file, and it is read again when it changes.
 # `corral token create NAME --role ROLE --namespace NAMESPACE --services PREFIX` makes an entry, and prints its token once.
 #
-# role: reader looks; writer also registers, publishes and holds locks; admin also changes schemas.
+# role: each role includes those before it. A viewer reads and watches, with secrets masked. A reader also sees secrets and
+#   acknowledges releases. A writer also registers, publishes and holds locks. An admin also changes schemas.
 # namespace: a namespace of the configuration, or "*". services, locks, failover, sharding: the beginning of names, or "*".
 tokens:
   - name: shop-team
