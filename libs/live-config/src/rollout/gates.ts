@@ -25,9 +25,9 @@ interface MetricBounds {
 export interface CheckedInstance {
   readonly id: string;
   readonly health: 'passing' | 'warning' | 'failing' | 'unknown';
-  /** `DOWN` without an `override` is the process's own word, as after a failure of the check that `corral run` makes. */
   readonly status?: string;
-  readonly override?: unknown;
+  /** What the process says of itself. `corral run` reports a failure of its own check as `DOWN` here. */
+  readonly ownStatus?: string | undefined;
   readonly check?: unknown;
   readonly checks?: unknown;
 }
@@ -131,7 +131,7 @@ export function registryReading(instances: readonly CheckedInstance[], onRelease
   const open = judged.find(({ health, check, checks }) => (check ?? checks) !== undefined && health === 'unknown');
   if (open !== undefined) return { result: 'unknown', seen: `the check of ${open.id} has no result` };
   // A process is also down while it starts, so this keeps a stage from passing, but does not fail it.
-  const down = judged.find(({ override, status }) => status === 'DOWN' && override === undefined);
+  const down = judged.find(({ ownStatus, status }) => status === 'DOWN' && ownStatus === 'DOWN');
   if (down !== undefined) return { result: 'unknown', seen: `${down.id} is down` };
   return judged.length === 0 ? { result: 'unknown', seen: 'the service has no instance' } : { result: 'pass' };
 }
