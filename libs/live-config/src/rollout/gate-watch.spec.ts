@@ -55,3 +55,12 @@ describe('a gate whose canaries take turns until second 60', () => {
     ).toBe(outcome);
   });
 });
+
+it('a canary that is named later gets a warm-up of its own', () => {
+  expect(
+    run(
+      (second) => second < 40 || second > 44,
+      (second) => (second === 40 ? 'some' : 'all'),
+    ),
+  ).toBe('pass');
+});

@@ -37,7 +37,7 @@ export class GateWatch {
     // The gate was asked before the subscribers were read, so the answer of this round may be older than their release.
     const hasBegun = this.#firstRunsSinceMs < Infinity;
     if (uptake !== 'none') this.#firstRunsSinceMs = Math.min(this.#firstRunsSinceMs, nowMs);
-    if (uptake === 'all') this.#allRunSinceMs = Math.min(this.#allRunSinceMs, nowMs);
+    this.#allRunSinceMs = uptake === 'all' ? Math.min(this.#allRunSinceMs, nowMs) : Infinity;
     if (result !== 'unknown') this.#hasAlwaysFailed = result === 'fail' && this.#hasAlwaysFailed !== false;
     if (result !== 'unknown') this.#failsSinceMs = result === 'pass' ? Infinity : Math.min(this.#failsSinceMs, nowMs);
     if (result !== 'fail') return { result: hasBegun ? result : 'unknown', seen };

@@ -44,6 +44,8 @@ export class StageJudge {
   readonly #duties = new DutyRecord();
   readonly #gate = new GateWatch();
   readonly #vacancies = new Vacancies();
+  /** The awaited canaries that have been seen running the release. */
+  readonly #warming = new Set<string>();
   /** When each group that must give evidence last had a subscriber. */
   readonly #groups = new Map<string, number>();
   /** The first selected subscribers. Later ones do not prolong the stage, or a fleet that keeps growing would never pass. */
@@ -63,9 +65,8 @@ export class StageJudge {
     const failure =
       failureOf(trial, groups, endings, this.#vacancies) ?? (reading.result === 'fail' ? reading.seen : undefined);
     if (failure !== undefined) return rollBack(state, failure, wallClockMs);
-    const reached = withCanaries(withStartingCanaries(trial, groups), groups, (group, one) =>
-      this.#duties.isIdle(keyOf(group, one)),
-    );
+    const isIdle = (group: Group, one: Ack): boolean => this.#duties.isIdle(keyOf(group, one));
+    const reached = withCanaries(withStartingCanaries(trial, groups, isIdle), groups, isIdle);
     if (reached !== state) {
       const isFirst = state.hasSelected !== true;
       // The canary that replaces an idle one needs the whole soak time again.
@@ -103,8 +104,14 @@ export class StageJudge {
     const selected = selectedByKey(trial.state, groups);
     const runs = (one: Ack): boolean => isRunning(trial, one);
     if (![...selected.values()].some(runs)) return 'none';
-    const awaited = [...selected].filter(([key, one]) => this.#roster?.has(key) !== false && isAwaited(trial, one));
-    return awaited.every(([, one]) => runs(one)) ? 'all' : 'some';
+    const isNamed = ({ instanceId }: Ack): boolean => trial.state.canaries?.includes(instanceId) === true;
+    const awaited = [...selected].filter(
+      ([key, one]) => (this.#roster?.has(key) !== false || isNamed(one)) && isAwaited(trial, one),
+    );
+    // A canary that was named later may have taken the release between two rounds, and needs its warm-up all the same.
+    const hasNewcomer = this.#warming.size > 0 && awaited.some(([key, one]) => runs(one) && !this.#warming.has(key));
+    for (const [key, one] of awaited) if (runs(one)) this.#warming.add(key);
+    return !hasNewcomer && awaited.every(([, one]) => runs(one)) ? 'all' : 'some';
   }
 
   /** Each group on trial needs one subscriber that has soaked while serving, and no subscriber of the roster may be unaccounted for. */
@@ -222,7 +229,8 @@ function failureOf(
       .map(({ instanceId }) => instanceId);
     const looping = left.find((name) => left.filter((other) => other === name).length >= DEPARTURES_MAX);
     if (looping !== undefined) return `${looping} restarts in a loop`;
-    if (first === undefined && vacancies.note(group.key, left.length) > DEPARTURES_MAX)
+    // One scale-in may take any number of canaries, but not their successor as well.
+    if (first === undefined && vacancies.note(group.key, left.length) > 1 && left.length > DEPARTURES_MAX)
       return `${left.length} canaries left before the soak time ended`;
   }
   return undefined;

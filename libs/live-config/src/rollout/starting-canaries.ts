@@ -16,7 +16,11 @@ const awaitsRestart = ({ level, state }: Trial, { failed }: Ack): boolean =>
   failed != null && releaseAt(level, failed) === state.release && needsRestart(failed.error);
 
 /** Returns the same state if nothing changes. */
-export function withStartingCanaries(trial: Trial, groups: readonly Group[]): RolloutState {
+export function withStartingCanaries(
+  trial: Trial,
+  groups: readonly Group[],
+  isKnownIdle: (group: Group, one: Ack) => boolean,
+): RolloutState {
   let next = trial.state;
   for (const [group, eligible] of groupsOnTrial(next, groups)) {
     const selected = selectedOf(next, group);
@@ -26,12 +30,12 @@ export function withStartingCanaries(trial: Trial, groups: readonly Group[]): Ro
         next = { ...next, awaitsStart: [...awaitsStart, group.application] };
       continue;
     }
-    const hasCanary = selected.some((one) => isStarting(one) || isRunning(trial, one));
+    const hasCanary = selected.some((one) => isStarting(one) || (isRunning(trial, one) && !isKnownIdle(group, one)));
     const starter = hasCanary ? undefined : eligible.find(isStarting);
     if (!hasCanary && starter === undefined) continue;
     // Those that lose their place have never run the release, so the stage keeps its size.
     const replaced = selected
-      .filter((one) => !hasCanary || awaitsRestart(trial, one))
+      .filter((one) => (hasCanary ? awaitsRestart(trial, one) : !isRunning(trial, one)))
       .map(({ instanceId }) => instanceId);
     const kept = canaries.filter((name) => !replaced.includes(name));
     if (starter === undefined && kept.length === canaries.length) continue;

@@ -186,7 +186,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   report(): void {
     if (this.#acks === undefined) return;
     this.#followSoaks();
-    const { failure, isDeferring, isHarmed, isUnconfirmed, running } = this.#subscriber.status;
+    const { failure, isDeferring, isHarmed, isStarting, isUnconfirmed, running } = this.#subscriber.status;
     const { release, defaultsRelease } = running ?? NO_RELEASE;
     const { message } = this.#damage;
     const failed = failure ?? (message === undefined ? undefined : { release, defaultsRelease, error: message });
@@ -194,6 +194,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     const details = {
       isServing: running !== undefined,
       registeredAs: registeredAs === identity.instanceId ? undefined : registeredAs,
+      isStarting: isStarting || undefined,
       isDeferring: isDeferring || undefined,
       isHarmed: isHarmed || undefined,
       soaked: this.#soaks!.soaked,

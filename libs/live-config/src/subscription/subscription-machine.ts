@@ -146,6 +146,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       isHarmed: rejected !== undefined && this.#harmful !== undefined && isSame(rejected, this.#harmful),
       isDeferring: this.#deferred !== undefined,
       isHealthy: this.#isHealthy,
+      isStarting: !this.#hasStarted && this.#replaced === undefined,
       hasJudged: this.#judged !== undefined,
     };
   }
@@ -197,6 +198,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.source.healthChanged();
     if (!isHealthy || this.#hasStarted) return;
     this.#hasStarted = true;
+    if (this.#judged !== undefined) this.source.report();
     if (this.#unsaved !== undefined) void this.#saveIfStable();
   }
 

@@ -60,7 +60,7 @@ export interface SubscriptionOptions {
   readonly instanceId?: string;
   /** The id of this process in the registry, if it differs from `instanceId`. Rollouts look up there whether it serves. Not used through a platform. */
   readonly registeredAs?: string | undefined;
-  /** With `false`, the process has yet to start on its first release. The local copy is not written until `setHealthy(true)`. */
+  /** With `false`, the process has yet to start on its first release. Until `setHealthy(true)`, waits do not count it and the local copy is not written. */
   readonly isHealthy?: boolean | undefined;
   /** Identifies this run of the process, and is never reused. A random one by default. */
   readonly incarnation?: string;

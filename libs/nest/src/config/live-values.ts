@@ -4,7 +4,7 @@ import { valueAt } from '@corral/live-config/internal';
 import type { ConfigIssue } from './config-errors.js';
 import { convert, typeFault, typeOfValue } from './declared-type.js';
 import type { InjectedNamespace } from './injected-namespaces.js';
-import { InjectedObject } from './injected-object.js';
+import { keepInjectedObject } from './injected-object.js';
 import type { LiveConfigService } from './live-config.service.js';
 import type { Namespaces } from './namespaces.js';
 
@@ -24,7 +24,7 @@ export class LiveValues {
   /** What the factories of `registerAs` have made of each release. */
   readonly #derived = new WeakMap<ConfigTree, ConfigTree>();
   readonly #overlaid = new WeakSet<Readable>();
-  readonly #injected = new Map<object, InjectedObject>();
+  readonly #injected = new WeakSet<object>();
   #config: LiveConfigService | undefined;
 
   /** `validation` is the application's own. It converts the values of a release, or throws. */
@@ -50,28 +50,33 @@ export class LiveValues {
     const running = this.#config?.snapshot;
     if (this.validation) this.#validated.set(snapshot.values, await this.validation(snapshot.values));
     this.#derived.set(snapshot.values, await namespaces.derive(snapshot.values, running?.values));
-    const wrongTypes = [...this.#reads].flatMap(([path, own]) =>
+    return [...this.#reads].flatMap(([path, own]) =>
       typeIssues(path, this.#liveAt(snapshot, path), own, running && this.#liveAt(running, path)),
     );
-    return [...wrongTypes, ...[...this.#injected.values()].flatMap((each) => each.issuesWith(snapshot))];
   }
 
-  /** Keeps the objects that the application has injected by their keys in step with `ConfigService`. See `InjectedObject`. */
+  /** Keeps the objects that the application has injected by their keys in step with `ConfigService`. */
   fill(injected: readonly InjectedNamespace[], config: LiveConfigService): void {
     for (const namespace of injected.filter(({ object }) => !this.#injected.has(object))) {
       const original = { ...namespace.object };
       const read = (snapshot: ConfigSnapshot): unknown => this.#answer(snapshot, namespace.name, original);
-      this.#injected.set(namespace.object, new InjectedObject(namespace, read, config));
+      this.#injected.add(namespace.object);
+      keepInjectedObject(namespace, read, config);
     }
   }
 
   #answer(snapshot: ConfigSnapshot, path: string, own: unknown): unknown {
-    return merged(this.#liveAt(snapshot, path), valueAt(this.#derived.get(snapshot.values), path) ?? own);
+    return merged(this.#liveAt(snapshot, path), withDerived(valueAt(this.#derived.get(snapshot.values), path), own));
   }
 
   #liveAt({ values }: ConfigSnapshot, path: string): unknown {
     return valueAt(this.#validated.get(values) ?? values, path);
   }
+}
+
+/** Namespaces such as `db.main` and `db.replica` share an object, and only those that read a live variable are derived. */
+function withDerived(derived: unknown, own: unknown): unknown {
+  return isRecord(derived) && isRecord(own) ? { ...own, ...derived } : (derived ?? own);
 }
 
 /** A live value takes the type of the value that it replaces. */

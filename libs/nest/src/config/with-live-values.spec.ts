@@ -153,15 +153,11 @@ describe('a namespace that a guard injects by its key', () => {
     return start(Promise.resolve({ module: class Auth {}, imports: [live], controllers: [Guarded] }), options);
   }
 
-  it('cannot be changed, because a restart would not reach a constructor either', async () => {
+  it('needs a restart to change, so that a rolling restart can rotate a secret', async () => {
     await startGuarded();
     expect(await rejectionOf({ JWT_SECRET: 'old', other: 1 })).toBeUndefined();
-    expect(await rejectionOf({ JWT_SECRET: 'new' })).toContain(
-      'jwt: may not reach Guard, which injects it by its registerAs key',
-    );
-    expect(await rejectionOf({ jwt: { secret: 'new' } })).toContain(
-      'jwt: may not reach Guard, which injects it by its registerAs key',
-    );
+    expect(await rejectionOf({ JWT_SECRET: 'new' })).toBe('needs a restart to apply jwt');
+    expect(await rejectionOf({ jwt: { secret: 'new' } })).toBe('needs a restart to apply jwt');
   });
 
   it('follows each release if the application says that nothing copies from it', async () => {
@@ -205,6 +201,17 @@ it('a factory that runs again does not replace what a later one has set', async 
   const config = await start(withLiveValues({ ...definition, providers: [...definition.providers!, ...factories] }));
   expect(await rejectionOf({ LOG_LEVEL: 'debug' })).toBeUndefined();
   expect([config.get('level'), config.get('database')]).toEqual(['debug', { pool: 5 }]);
+});
+
+it('a live namespace with a dotted name keeps its sibling', async () => {
+  const main = Object.assign(() => ({ host: process.env['MAIN_HOST'] }), {
+    PARTIAL_CONFIGURATION_KEY: 'database.main',
+  });
+  const definition = ConfigModule.forRoot();
+  const providers = [...definition.providers!, { provide: 'main', useFactory: main }];
+  const config = await start(withLiveValues({ ...definition, providers }));
+  await rejectionOf({ MAIN_HOST: 'm1' });
+  expect(config.get('database')).toEqual({ main: { host: 'm1' }, pool: 5 });
 });
 
 it('does not take a new closure of a factory for a change, after another release was tried', async () => {

@@ -21,8 +21,8 @@ import { LiveValues, type Readable } from './live-values.js';
  *   returns the converted values. `withLiveValues(ConfigModule.forRoot(options))` also works, but cannot see that validation.
  * - A live value is converted to the type of the value or default that it replaces. Once the application has read a path, a release that
  *   changes it to something inconvertible is rejected. `process.env` does not change.
- * - An object that is injected by its `registerAs` key exists before the first release, so a release that changes it is rejected. If
- *   `ignoreStartReads` names its namespace, the object is updated instead.
+ * - An object that is injected by its `registerAs` key gets the first release after its consumers were created, so the process is then
+ *   listed as `unconfirmed`. A change needs a restart, unless `ignoreStartReads` names the namespace.
  * - A factory of `load` or `registerAs` runs again with the variables that a release sets, such as `DATABASE_PORT`, in `process.env`. An error
  *   rejects the release, and `get` returns what the factory has made of them.
  * - Providers that inject `ConfigService` wait for the first release, however they have imported `ConfigModule`.

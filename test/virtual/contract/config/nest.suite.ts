@@ -142,6 +142,21 @@ describe('a NestJS application as a canary', () => {
     expect((await two.apis[0].get(`${APP}/subscribers`)).body.ended).toMatchObject([{ ending }]);
   });
 
+  it('is not counted by a wait until it has finished its start', async () => {
+    const config = { namespace: 'shop', application: 'cart' };
+    @Module({ imports: [CorralModule.forRoot({ client: two.stage.cluster.client(), config })] })
+    class Root {}
+    const app = await two.stage.wait(NestFactory.create(Root, new FastifyAdapter(), { logger: false }));
+    const laggingAfter = async (durationMs: number): Promise<unknown> => {
+      await two.stage.sleep(durationMs);
+      return (await two.apis[0].get(`${APP}/releases/1/acknowledgement`)).body.laggingCount;
+    };
+    expect(await laggingAfter(2000)).toBe(1);
+    await two.stage.wait(app.init());
+    expect(await laggingAfter(2000)).toBe(0);
+    await two.stage.wait(app.close());
+  });
+
   it('fails the stage if a provider cannot be created', async () => {
     let fail = (_error: Error): void => undefined;
     const database = { provide: 'database', useFactory: () => new Promise((_resolve, reject) => (fail = reject)) };

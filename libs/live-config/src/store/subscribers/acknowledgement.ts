@@ -1,4 +1,5 @@
 import { isKeyMissingText } from '../../encryption/key-missing.js';
+import type { Ack } from '../../layout/ack.js';
 import { describeScope, type Scope } from '../../names.js';
 import { needsRestart } from '../../subscription/needs-restart.js';
 import type { Withdrawals } from '../reading/withdrawals.js';
@@ -14,12 +15,13 @@ const SUMMARY_NAMES_MAX = 3;
 export type Answer = 'acknowledged' | 'failed' | 'lagging' | 'superseded';
 
 /** What a subscriber says of a release of a scope. A newer release supersedes it, unless that one was withdrawn. */
-export function answerOf(subscriber: SubscriberInfo, scope: Scope, release: number, withdrawals?: Withdrawals): Answer {
+export function answerOf(subscriber: Ack, scope: Scope, release: number, withdrawals?: Withdrawals): Answer {
   const running = releaseOf(scope, subscriber);
   const rejected = subscriber.failed && releaseOf(scope, subscriber.failed);
   const standsForIt = (other: number): boolean => other === release || (other > release && !withdrawals?.has(other));
   // It could not return from a later release.
   if (running > release && rejected === release) return 'failed';
+  if (standsForIt(running) && subscriber.details?.isStarting === true) return 'lagging';
   if (standsForIt(running)) return running === release ? 'acknowledged' : 'superseded';
   return rejected !== undefined && standsForIt(rejected) ? 'failed' : 'lagging';
 }
