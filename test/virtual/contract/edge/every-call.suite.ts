@@ -67,6 +67,7 @@ const samples = {
   PublishRequest: {
     ...{ namespace: 'shop', application: 'app', changes: [change], author: 'ada', comment: 'why', expectedRelease: 1 },
     ...{ wait: { share: 1, timeoutMs: 1 }, fence, rollout, strategy: '' },
+    emergency: '',
   },
   Rollout: rollout,
   Stage: rolloutStage,

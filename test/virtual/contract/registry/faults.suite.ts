@@ -82,7 +82,8 @@ describe('the registry under faults', () => {
   });
 
   it('does not preserve an instance that was drained while a platform was cut off', async () => {
-    for (const number of [1, 2, 3]) {
+    // Three undrained instances must vanish, or the platform that has seen it happen preserves none.
+    for (const number of [1, 2, 3, 4]) {
       const address = `127.0.2.${number}`;
       serve(address, () => 200);
       await two.apis[1].send('POST', WEB, spec(`i${number}`, { address, incarnation: `run-${number}` }));
@@ -92,7 +93,7 @@ describe('the registry under faults', () => {
     await two.stage.sleep(2 * TTL_MS);
     two.platforms[0].heal();
     await two.stage.sleep(15_000);
-    for (const at of [0, 1] as const) expect((await shown('id', at)).toSorted()).toEqual(['i2', 'i3']);
+    for (const at of [0, 1] as const) expect((await shown('id', at)).toSorted()).toEqual(['i2', 'i3', 'i4']);
   });
 
   it('does not preserve instances whose addresses another service has now', async () => {
