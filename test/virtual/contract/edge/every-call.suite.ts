@@ -133,6 +133,7 @@ const texts: Samples['texts'] = {
   ...{ namespace: 'name', application: 'name', profiles: 'name', profile: 'name', name: 'name', format: 'name' },
   ...{ service: 'name', id: 'name', leaseId: 'name', kind: 'name', status: 'name' },
   ...{ instance: 'text', author: 'text', comment: 'text', address: 'name', zone: 'text', version: 'text' },
+  emergency: 'text',
   ...{ gate: 'name', strategy: 'name', reason: 'text', incarnation: 'name', host: 'text' },
   ...{ group: 'name', to: 'name', askedBy: 'text', 'AcquireRequest.id': 'text' },
   ...{ tags: 'text', shard: 'text', role: 'text', key: 'text', 'ShardKeys.from': 'text', 'ShardKeys.to': 'text' },
