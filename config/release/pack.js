@@ -5,6 +5,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import ts from 'typescript';
 import { bundleCommand } from './bundle.js';
 import { sourceCommit } from './commit.js';
 import { buildLibraries } from './libraries.js';
@@ -31,10 +32,17 @@ export function packClient(into) {
       const file = join(folder, path);
       if (file.endsWith('.map')) rmSync(file);
       // Bundlers warn of a reference to a missing map.
-      else if (/\.[jt]s$/.test(file)) writeFileSync(file, readFileSync(file, 'utf8').replace(MAP_REFERENCE, ''));
+      else if (file.endsWith('.ts')) writeFileSync(file, readFileSync(file, 'utf8').replace(MAP_REFERENCE, ''));
+      // Editors show the comments of the declarations, so the code needs no second copy of them.
+      else if (file.endsWith('.js')) writeFileSync(file, withoutComments(readFileSync(file, 'utf8')));
     }
     return folder;
   });
+}
+
+function withoutComments(code) {
+  const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ESNext, removeComments: true };
+  return ts.transpileModule(code, { compilerOptions, fileName: 'module.js' }).outputText;
 }
 
 async function pack(names, into, stageOne) {
