@@ -83,6 +83,8 @@ function isTrueEnding(truth: Truth, process: Process, ending: string, asked: Int
   const isAtFault =
     process.hasGivenUp === true ||
     lastRun?.crashedBy !== undefined ||
+    // It reports a crash as a rejection only when the restored program has passed its trial.
+    process.runs.some(({ crashedBy, toMs }) => crashedBy !== undefined && toMs + TRIAL_MS >= process.leavingAtMs) ||
     process.rejections.some(({ atMs }) => atMs + TRIAL_MS >= process.leavingAtMs) ||
     process.illnesses.some(({ toMs }) => toMs >= process.leavingAtMs);
   if (ending === 'lost' && isSupervised(process) && isAtFault) return true;
