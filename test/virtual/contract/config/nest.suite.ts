@@ -90,7 +90,7 @@ describe('a NestJS application as a canary', () => {
       await publish(2, SMALL);
       await two.stage.sleep(4000);
       apps.push(await replica('pod-c'), await replica('pod-d'));
-      expect(apps.map((app) => app.get('kept'))).toEqual([1, 1, 2, 1]);
+      expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 1]);
       expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
       for (const app of apps) await two.stage.wait(app.close());
     });

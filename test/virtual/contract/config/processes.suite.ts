@@ -311,7 +311,7 @@ describe('a plain client of a platform', () => {
     ['vanishes during its last poll', false, 'rolled-back'],
   ])('vouches for a candidate only with a new request, if it %s', async (_what, isAlive, expected) => {
     const poll = async (index: string) =>
-      (await two.apis[0].get(`${CART}/effective?${QUERY}&index=${index}&wait=120s`)).body?.revision;
+      (await two.apis[0].get(`${CART}/effective?${QUERY}&index=${index}&wait=120s`)).body?.revision as string;
     await acknowledge(await poll('0.0'));
     await publish(2, { select: { labels: { track: 'canary' } }, soakMs: 5000, gateTimeoutMs: 60_000 });
     await acknowledge(await poll('1.0'));

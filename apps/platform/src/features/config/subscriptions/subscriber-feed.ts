@@ -5,7 +5,7 @@ import type { SubscribedFeed } from './subscribed-feed.js';
 /** A feed that several readers share. It is closed when the last of them has released it. */
 export interface SharedFeed {
   readonly feed: SubscribedFeed;
-  release(): void;
+  readonly release: () => void;
 }
 
 interface Followed {
