@@ -28,9 +28,13 @@ export interface ReleaseChooserInputs {
 
 type Choice = SourceChoice<Releases>;
 
+const CRASH = 'the previous process with this instance id ended abruptly during the rollout';
+
 /** Decides which releases a subscriber takes: those that it can decrypt, and that its validators accept. */
 export class ReleaseChooser {
   readonly #in: ReleaseChooserInputs;
+  /** What the start has skipped, because the previous process with this name died during its rollout. */
+  #crashedOn: Releases | undefined;
 
   constructor(inputs: ReleaseChooserInputs) {
     this.#in = inputs;
@@ -41,6 +45,8 @@ export class ReleaseChooser {
    * ran. @throws IntegrityError | errors of the client, when the current releases cannot be read
    */
   async choose(current: CurrentReleases, releases: Releases, isStart: boolean): Promise<Choice> {
+    if (!isStart && this.#hasCrashedOn(current, releases))
+      return { accepted: undefined, rejections: [{ ...numbersOf(releases), error: CRASH }], isRetriable: false };
     const rejections: SubscriptionFailure[] = [];
     const accepted = await this.#accepted(current, releases, rejections);
     if (!isStart) return { accepted, rejections };
@@ -97,7 +103,18 @@ export class ReleaseChooser {
   async #crashOn({ defaults, own }: CurrentReleases, releases: Releases, peers: Peers): Promise<Objection | undefined> {
     const stable = numbersOf({ defaults: defaults.stable, own: own.stable });
     if (isDeepStrictEqual(numbersOf(releases), stable) || !(await peers.hasPredecessorDied())) return undefined;
-    return { error: 'the previous process with this instance id ended abruptly during the rollout', running: stable };
+    this.#crashedOn = releases;
+    return { error: CRASH, running: stable };
+  }
+
+  /** A change at the other level must not bring back a candidate that the start has skipped. */
+  #hasCrashedOn(current: CurrentReleases, releases: Releases): boolean {
+    return (['defaults', 'own'] as const).some((level) => {
+      const candidate = current[level].rollout?.candidate.release;
+      return (
+        candidate !== undefined && [releases, this.#crashedOn].every((each) => each?.[level]?.release === candidate)
+      );
+    });
   }
 
   async #earlier(current: CurrentReleases, releases: Releases, rejections: SubscriptionFailure[]): Promise<Choice> {
