@@ -72,7 +72,8 @@ describe('a NestJS application as a canary', () => {
 
   describe('that reads a value at its start', () => {
     const SMALL = { select: { percent: 0.01 }, soakMs: 5000, gate: 'applied' };
-    async function replica(processName: string) {
+    async function replica(processName: string, registers = false) {
+      const registerService = registers ? { name: 'shop-cart', address: '127.0.0.1', port: 80 } : undefined;
       const config = { namespace: 'shop', application: 'cart' };
       const kept = {
         provide: 'kept',
@@ -80,9 +81,11 @@ describe('a NestJS application as a canary', () => {
         useFactory: (live: LiveConfigService) => live.get('limit'),
       };
       const client = two.stage.cluster.client();
-      @Module({ imports: [CorralModule.forRoot({ client, config, processName })], providers: [kept] })
+      @Module({ imports: [CorralModule.forRoot({ client, config, processName, registerService })], providers: [kept] })
       class Root {}
-      return two.stage.wait(NestFactory.createApplicationContext(Root, { logger: false }));
+      const app = await two.stage.wait(NestFactory.createApplicationContext(Root, { logger: false }));
+      await two.stage.wait(app.get(ServiceRegistrar).register());
+      return app;
     }
 
     it('passes the stage with the next process that starts, under whichever name, and only with that one', async () => {
@@ -108,6 +111,20 @@ describe('a NestJS application as a canary', () => {
       apps.set(name, await replica(name));
       expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
       for (const app of apps.values()) await two.stage.wait(app.close());
+    });
+
+    it('gives the place of a drained canary to the next process that starts', async () => {
+      const apps = [await replica('pod-a', true), await replica('pod-b', true)];
+      await publish(2, SMALL);
+      await two.stage.sleep(4000);
+      apps.push(await replica('pod-c', true));
+      const availability = '/v1/registry/services/shop-cart/instances/pod-c/availability';
+      await two.apis[0].send('PATCH', availability, { status: 'DRAINING' });
+      await two.stage.sleep(SMALL.soakMs + LATE_MS);
+      apps.push(await replica('pod-d', true));
+      expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 2]);
+      expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
+      for (const app of apps) await two.stage.wait(app.close());
     });
 
     it('is named by a wait if it keeps a release that was withdrawn', async () => {

@@ -162,6 +162,8 @@ describe.each(['direct', 'remote'] as const)('a process that subscribes (%s)', (
   });
 
   it('gets a successor when a scale-in takes all canaries at once', async () => {
+    // Without a peer that stays, the group would vanish with its canaries, and no departure would be counted.
+    await start('peer');
     const canaries = [];
     for (const name of ['a', 'b', 'c', 'd']) canaries.push(await start(name, { labels: CANARY }));
     await publish(2, BY_LABEL);
@@ -171,6 +173,22 @@ describe.each(['direct', 'remote'] as const)('a process that subscribes (%s)', (
     await start('e', { labels: CANARY });
     await sleep(SOAK_MS + 5000);
     expect(await outcome()).toBe('completed: all stages passed');
+  });
+
+  it('fails the stage when the successor of such a scale-in leaves too', async () => {
+    // Without a peer that stays, the group would vanish with its canaries, and no departure would be counted.
+    await start('peer');
+    const canaries = [];
+    for (const name of ['a', 'b', 'c', 'd']) canaries.push(await start(name, { labels: CANARY }));
+    await publish(2, BY_LABEL);
+    await sleep(4000);
+    await two.stage.wait(Promise.all(canaries.map(({ handle }) => handle.close())));
+    await sleep(3000);
+    const successor = await start('e', { labels: CANARY });
+    await sleep(3000);
+    await two.stage.wait(successor.handle.close());
+    await sleep(3000);
+    expect(await outcome()).toContain('5 canaries left');
   });
 
   it('gets at most three successors', async () => {
