@@ -161,7 +161,7 @@ function mustServeFromMs(truth: Truth, process: Process, nowMs: number): number 
 function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objection | undefined {
   const { application, fitness, life, revokedAtMs, ttlMs } = process;
   const revokedForMs = seenFor(lastTakeoverMs(truth, revokedAtMs));
-  if (revokedForMs > REVOCATION_MS) return ['Revocation', `whose token was revoked at ${inSeconds(revokedAtMs)}`, []];
+  if (revokedForMs > REVOCATION_MS) return ['Revocation', `whose token was revoked at ${inSeconds(revokedAtMs)}`];
   // A drain ends with the program for which it was ordered, and a supervisor may start another.
   const programStartMs = isSupervised(process) ? (process.runs.at(-1)?.fromMs ?? 0) : 0;
   const drains = drainsOf(process).filter((each) => each.askedAtMs >= programStartMs || !process.drains.includes(each));
@@ -190,7 +190,7 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
   if (lateMs <= 0) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
   return heir.application === application
-    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`, []]
+    ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`]
     : ['RightService', `which ended at ${inSeconds(life.toMs)}, and whose address belongs to ${heir.name}`];
 }
 

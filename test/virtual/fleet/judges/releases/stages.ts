@@ -4,15 +4,15 @@ import { OUTSIDE_GATE } from '../../world/plan.js';
 import { describeProcess, isRaw, type Process } from '../../world/process.js';
 import { describeRelease, holds, type Release } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
-import { type Circumstance, Violation } from '../../world/violation.js';
+import { Violation } from '../../world/violation.js';
 import { disturbances, mustBePresent, mustBePresentThroughout } from './presence.js';
 import { hasReceived, isNewsTo, mustSelect } from './selection.js';
 
 export function checkPassedStage(truth: Truth, release: Release, index: number): void {
   const stage = release.stages[index]!;
   const { gate, soakMs } = truth.stages[index]!;
-  const violation = (invariant: string, what: string, circumstances?: Circumstance[]): Error =>
-    new Violation(invariant, `${describeRelease(release)} passed stage ${index + 1}, although ${what}`, circumstances);
+  const violation = (invariant: string, what: string): Error =>
+    new Violation(invariant, `${describeRelease(release)} passed stage ${index + 1}, although ${what}`);
   const hasSoaked = (process: Process, during: Interval, ms: number): boolean =>
     healthySpans(truth, process, release).some(
       ({ fromMs, toMs }) => Math.min(toMs, during.toMs) - Math.max(fromMs, during.fromMs) >= ms,
