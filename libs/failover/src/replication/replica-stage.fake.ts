@@ -36,7 +36,7 @@ export class FakeNode {
   isUp = true;
   /** Cut off from the other nodes, for replication and for failsafe requests. */
   isIsolated = false;
-  /** As a standby, the node takes its connection for open although nothing arrives. */
+  /** The node, while it is a standby, takes its connection for open although nothing arrives. */
   hidesLostLink = false;
   upstream: string | undefined;
   standbys: Standbys = { synchronousCount: 0, acknowledging: [] };

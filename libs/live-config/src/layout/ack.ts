@@ -10,9 +10,9 @@ const ERROR_LENGTH_MAX = 1000;
 export interface AckDetails {
   /** Whether it serves a configuration. Release 0 alone does not say: an application may run without a release. */
   readonly isServing?: boolean | undefined;
-  /** It has yet to finish its start on the release that it names, so a wait does not count it. */
+  /** The subscriber has yet to finish its start on the release that it names, so a wait does not count it. */
   readonly isStarting?: boolean | undefined;
-  /** Its id in the registry, if that is not its name as a subscriber. */
+  /** The subscriber's id in the registry, if that differs from its name. */
   readonly registeredAs?: string | undefined;
   /** Its rejection is only that of other instances: it has not tried the release itself. */
   readonly isDeferring?: boolean | undefined;

@@ -45,7 +45,7 @@ export class StageJudge {
   readonly #gate = new GateWatch();
   readonly #vacancies = new Vacancies();
   /** The awaited canaries that have been seen running the release. */
-  readonly #warming = new Set<string>();
+  readonly #seenRunning = new Set<string>();
   /** When each group that must give evidence last had a subscriber. */
   readonly #groups = new Map<string, number>();
   /** The first selected subscribers. Later ones do not prolong the stage, or a fleet that keeps growing would never pass. */
@@ -109,8 +109,9 @@ export class StageJudge {
       ([key, one]) => (this.#roster?.has(key) !== false || isNamed(one)) && isAwaited(trial, one),
     );
     // A canary that was named later may have taken the release between two rounds, and needs its warm-up all the same.
-    const hasNewcomer = this.#warming.size > 0 && awaited.some(([key, one]) => runs(one) && !this.#warming.has(key));
-    for (const [key, one] of awaited) if (runs(one)) this.#warming.add(key);
+    const hasNewcomer =
+      this.#seenRunning.size > 0 && awaited.some(([key, one]) => runs(one) && !this.#seenRunning.has(key));
+    for (const [key, one] of awaited) if (runs(one)) this.#seenRunning.add(key);
     return !hasNewcomer && awaited.every(([, one]) => runs(one)) ? 'all' : 'some';
   }
 

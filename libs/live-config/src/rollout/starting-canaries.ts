@@ -33,7 +33,7 @@ export function withStartingCanaries(
     const hasCanary = selected.some((one) => isStarting(one) || (isRunning(trial, one) && !isKnownIdle(group, one)));
     const starter = hasCanary ? undefined : eligible.find(isStarting);
     if (!hasCanary && starter === undefined) continue;
-    // Those that lose their place have never run the release, so the stage keeps its size.
+    // The canaries that lose their place have never run the release, so the stage keeps its size.
     const replaced = selected
       .filter((one) => (hasCanary ? awaitsRestart(trial, one) : !isRunning(trial, one)))
       .map(({ instanceId }) => instanceId);

@@ -16,7 +16,7 @@ export class SubscribedFeed extends ConfigFeed {
   #subscription: ConfigSubscription | undefined;
   /** How many writes of this platform it shows. */
   #shownWrites: number;
-  /** Its first state, if the subscription had to start on an earlier release. */
+  /** The first state of the feed, if the subscription had to start on an earlier release. */
   #fallback: FeedEvent | undefined;
   #catchingUp: { readonly writes: number; readonly done: Promise<void> } | undefined;
   #current: CurrentReleases | undefined;
@@ -86,7 +86,7 @@ export class SubscribedFeed extends ConfigFeed {
     return !this.isDamaged && this.#subscription?.lastFailure === undefined;
   }
 
-  /** As `ready`, but does not wait once every release has failed, and names the cause instead of a timeout. @throws ProblemError */
+  /** Waits for the first state, but not once every release has failed. The error then names the cause instead of a timeout. @throws ProblemError */
   async started(signal: AbortSignal): Promise<void> {
     try {
       await this.#subscription?.started({ signal });
