@@ -1,6 +1,6 @@
 import type { Client } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
-import { type Logger, silentLogger } from '@corral/primitives';
+import { Listeners, type Logger, silentLogger } from '@corral/primitives';
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { AuthorityStore, type Cipher } from './authority-store.js';
 import { AuthorityUnavailableError, RotationConflictError } from './errors.js';
@@ -76,7 +76,7 @@ export class CertificateAuthority {
   readonly #clock: HostClock;
   readonly #nowMs: () => number;
   readonly #store: AuthorityStore;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
   readonly #stop = new AbortController();
   readonly #ready: Promise<void>;
   #signer: { readonly id: string; readonly sign: Promise<Signer> } | undefined;
@@ -121,8 +121,7 @@ export class CertificateAuthority {
 
   /** The listener is called whenever the bundle or the signer may have changed. Returns the function that removes it. */
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
   }
 
   /** The trusted authorities, oldest first. Empty until they are loaded. */
@@ -227,7 +226,7 @@ export class CertificateAuthority {
 
   #changed(): void {
     this.#awaitStep(nextStepMs(this.#store.authorities ?? [], this.#nowMs()));
-    for (const listener of [...this.#listeners]) listener();
+    this.#listeners.emit();
   }
 
   #awaitStep(stepMs: number): void {

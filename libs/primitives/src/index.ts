@@ -7,6 +7,7 @@ export { ConfigurationError, type ConfigurationProblem } from './configuration-e
 export { describeError, formatLogLine, type LogEntry } from './log-line.js';
 export { type LogFields, type Logger, type LogLevel, silentLogger } from './logger.js';
 export { type ClosableConnection, ConnectionRoom } from './connection-room.js';
+export { Listeners } from './listeners.js';
 export { nearest } from './nearest.js';
 export { decodeRecord, encodeRecord, NewerRecordError, newerRecordError } from './record-version.js';
 export { Queue } from './queue.js';

@@ -1,4 +1,4 @@
-import type { Logger } from '@corral/primitives';
+import { Listeners, type Logger } from '@corral/primitives';
 import { onAbort } from '../on-abort.js';
 import { AsyncQueue } from '../streams/async-queue.js';
 
@@ -27,14 +27,15 @@ type StateListener = (state: ConnectionState) => void;
 
 /** The current state, and its listeners. */
 export class ConnectionStates {
-  readonly #logger: Logger;
-  readonly #listeners = new Set<StateListener>();
+  readonly #listeners: Listeners<Parameters<StateListener>>;
   #current: ConnectionState = 'connecting';
   /** Changes that not all listeners know yet, oldest first. */
   readonly #unreported: ConnectionState[] = [];
 
   constructor(logger: Logger) {
-    this.#logger = logger;
+    this.#listeners = new Listeners((error) =>
+      logger('error', 'connection state listener threw', { state: this.#unreported[0], cause: String(error) }),
+    );
   }
 
   get current(): ConnectionState {
@@ -47,25 +48,12 @@ export class ConnectionStates {
     this.#current = state;
     this.#unreported.push(state);
     if (this.#unreported.length > 1) return;
-    for (; this.#unreported.length > 0; this.#unreported.shift()) this.#report(this.#unreported[0]!);
-  }
-
-  #report(state: ConnectionState): void {
-    for (const listener of [...this.#listeners]) {
-      try {
-        listener(state);
-      } catch (error) {
-        this.#logger('error', 'connection state listener threw', { state, cause: String(error) });
-      }
-    }
+    for (; this.#unreported.length > 0; this.#unreported.shift()) this.#listeners.emit(this.#unreported[0]!);
   }
 
   /** Calls the listener at every change. The returned function removes it. */
   listen(listener: StateListener): () => void {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
+    return this.#listeners.add(listener);
   }
 
   /** Streams the changes from now on, ending with `closed`. */

@@ -1,4 +1,5 @@
 import { ROOT_PATH } from '@corral/model';
+import { Listeners } from '@corral/primitives';
 import type { CallClient, CallOptions } from '../call-options.js';
 import type { UnreachedServer } from '../errors/connection-errors.js';
 import { sync } from '../operations/operations.js';
@@ -11,7 +12,7 @@ import type { SessionDriver } from './session-driver.js';
 /** A lower bound on the session's lifetime. The holder of a lock has to stop before that, so that no other client holds it at the same time. */
 export class SessionLifetime implements CallClient {
   readonly #driver: SessionDriver;
-  readonly #closingListeners = new Set<() => void>();
+  readonly #closingListeners = new Listeners();
 
   constructor(driver: SessionDriver) {
     this.#driver = driver;
@@ -61,15 +62,12 @@ export class SessionLifetime implements CallClient {
 
   /** Calls the listener when `close()` is called, before the session ends. The returned function removes it. */
   onClosing(listener: () => void): () => void {
-    this.#closingListeners.add(listener);
-    return () => {
-      this.#closingListeners.delete(listener);
-    };
+    return this.#closingListeners.add(listener);
   }
 
   /** Called by `Client.close`. */
   closing(): void {
-    for (const listener of [...this.#closingListeners]) listener();
+    this.#closingListeners.emit();
     this.#closingListeners.clear();
   }
 }

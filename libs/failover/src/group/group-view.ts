@@ -2,7 +2,7 @@ import type { CallOptions, Client, FencedCallOptions, Znode } from '@corral/clie
 import { unlessAborted } from '@corral/client/internal';
 import { TreeCache } from '@corral/recipes';
 import { isOvertaken } from '@corral/recipes/internal';
-import { encodeRecord, type NewerRecordError, newerRecordError } from '@corral/primitives';
+import { encodeRecord, Listeners, type NewerRecordError, newerRecordError } from '@corral/primitives';
 import type { Contender, GroupRecord, GroupState } from '../decision/group-state.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import type { Layout } from './layout.js';
@@ -21,7 +21,7 @@ export class GroupView {
   readonly layout: Layout;
   readonly #client: Client;
   readonly #cache: TreeCache;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
   /** The newest record that could be read: an operator may delete or damage the znode. */
   #lastRecord: GroupRecord | undefined;
   /** Set while a later release owns the record: this one can neither decide by it nor replace it. */
@@ -47,13 +47,12 @@ export class GroupView {
   }
 
   readonly #tell = (): void => {
-    for (const listener of [...this.#listeners]) listener();
+    this.#listeners.emit();
   };
 
   /** Calls the listener when the group may have changed. The returned function removes it. */
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
   }
 
   get isStale(): boolean {

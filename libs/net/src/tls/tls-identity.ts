@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import type { TLSSocket } from 'node:tls';
-import { describeError, type Logger } from '@corral/primitives';
+import { describeError, Listeners, type Logger } from '@corral/primitives';
 import { formatHostPort, plainAddress } from '../peers/peer-endpoint.js';
 import { subjectOf } from './certificate-subject.js';
 import { CertificateTrust } from './certificate-trust.js';
@@ -30,7 +30,7 @@ export class TlsIdentity {
   readonly name: string;
   readonly #files: TlsFiles;
   readonly #logger: Logger;
-  readonly #listeners = new Set<(credentials: TlsCredentials) => void>();
+  readonly #listeners = new Listeners<[TlsCredentials]>();
   /** Open connections whose other side has shown a certificate. */
   readonly #followed = new Map<
     TLSSocket,
@@ -123,7 +123,7 @@ export class TlsIdentity {
     this.#warnedAtMs = -Infinity;
     const { credentials, expiresAtMs } = this.#loaded;
     this.#logger('info', 'loaded changed certificates', { port, expires: new Date(expiresAtMs).toISOString() });
-    for (const listener of this.#listeners) listener(credentials);
+    this.#listeners.emit(credentials);
     // Checking thousands of certificates takes a while, and most reloads are for a new certificate of the server.
     if (trustOf(credentials) !== trustOf(before)) this.#closeRejected(credentials, before);
   }

@@ -1,6 +1,6 @@
 import { type Client, NodeExistsError, NoNodeError, type Znode } from '@corral/client';
 import { nodeName } from '@corral/model';
-import type { Logger } from '@corral/primitives';
+import { Listeners, type Logger } from '@corral/primitives';
 import { hash32 } from '../text-hash.js';
 import { TreeCache } from '../tree-cache/tree-cache.js';
 import { whileConnected } from '../while-connected.js';
@@ -31,8 +31,8 @@ export class PlatformMembership {
   readonly #client: Client;
   readonly #layout: Layout;
   readonly #logger: Logger;
-  readonly #listeners = new Set<() => void>();
-  readonly #reportListeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
+  readonly #reportListeners = new Listeners();
   #report: object | undefined;
   #users = 0;
   #cache: TreeCache | undefined;
@@ -92,7 +92,7 @@ export class PlatformMembership {
         // An operator deleted it, or it belonged to an earlier session.
         if (type === 'removed' && path === this.#path) void this.#announce();
         if (type !== 'updated') this.#tell();
-        else for (const listener of [...this.#reportListeners]) listener();
+        else this.#reportListeners.emit();
       });
       this.#cache.onState(() => {
         this.#tell();
@@ -131,8 +131,7 @@ export class PlatformMembership {
 
   /** Calls the listener when a platform's report changes; the function that comes back removes it. */
   onReport(listener: () => void): () => void {
-    this.#reportListeners.add(listener);
-    return () => void this.#reportListeners.delete(listener);
+    return this.#reportListeners.add(listener);
   }
 
   /** What a platform last reported; `undefined` if nothing readable. */
@@ -149,10 +148,7 @@ export class PlatformMembership {
 
   /** Calls the listener when platforms come or go; the function that comes back removes it. */
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
+    return this.#listeners.add(listener);
   }
 
   #entry(): string {
@@ -161,7 +157,7 @@ export class PlatformMembership {
 
   #tell(): void {
     this.#living = this.#earlier = undefined;
-    for (const listener of [...this.#listeners]) listener();
+    this.#listeners.emit();
   }
 
   async #announce(): Promise<void> {

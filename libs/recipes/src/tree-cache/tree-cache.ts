@@ -13,7 +13,7 @@ import {
 } from '@corral/client';
 import { checkClient, checkOptionNames, readChildrenStats, withinTimeout } from '@corral/client/internal';
 import { childPath, isSameOrBelow, type Stat } from '@corral/model';
-import { type Logger, type Zxid, ZXID_ZERO } from '@corral/primitives';
+import { Listeners, type Logger, type Zxid, ZXID_ZERO } from '@corral/primitives';
 import { AccessChecks } from './access-checks.js';
 import { BatchedReads } from './batched-reads.js';
 import { CachedTree, depthBelow, type TreeChange } from './cached-tree.js';
@@ -53,8 +53,8 @@ export class TreeCache {
   readonly #logger: Logger;
   readonly #tree: CachedTree;
   readonly #batches: BatchedReads;
-  readonly #listeners = new Set<(change: TreeChange) => void>();
-  readonly #stateListeners = new Set<(state: TreeCacheState) => void>();
+  readonly #listeners = new Listeners<[TreeChange]>((error) => this.#listenerFailed(error));
+  readonly #stateListeners = new Listeners<[TreeCacheState]>((error) => this.#listenerFailed(error));
   readonly #end = new AbortController();
   readonly #stopListening: () => void;
   #state: TreeCacheState = 'filling';
@@ -157,14 +157,12 @@ export class TreeCache {
 
   /** Calls the listener for every change from now on, the first filling included; the returned function removes it. */
   onChange(listener: (change: TreeChange) => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
   }
 
   /** Calls the listener at every change of state; the returned function removes it. */
   onState(listener: (state: TreeCacheState) => void): () => void {
-    this.#stateListeners.add(listener);
-    return () => void this.#stateListeners.delete(listener);
+    return this.#stateListeners.add(listener);
   }
 
   /** Ends the watch. What is kept can still be read. */
@@ -185,15 +183,11 @@ export class TreeCache {
   #become(state: TreeCacheState): void {
     if (this.#state === state || this.#state === 'closed') return;
     this.#state = state;
-    for (const listener of [...this.#stateListeners]) this.#tell(listener, state);
+    this.#stateListeners.emit(state);
   }
 
-  #tell<T>(listener: (news: T) => void, news: T): void {
-    try {
-      listener(news);
-    } catch (error) {
-      this.#logger('error', 'a listener of a tree cache has thrown', { root: this.root, cause: String(error) });
-    }
+  #listenerFailed(error: unknown): void {
+    this.#logger('error', 'a listener of a tree cache has thrown', { root: this.root, cause: String(error) });
   }
 
   async #follow(events: ReturnType<Client['watchEvents']>): Promise<void> {
@@ -364,7 +358,7 @@ export class TreeCache {
   }
 
   #emit(changes: readonly TreeChange[]): void {
-    for (const change of changes) for (const listener of [...this.#listeners]) this.#tell(listener, change);
+    for (const change of changes) this.#listeners.emit(change);
   }
 
   #saw(...zxids: readonly (Zxid | undefined)[]): void {

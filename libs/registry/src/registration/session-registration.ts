@@ -13,7 +13,7 @@ import {
   type Timers,
 } from '@corral/client';
 import { callSignal, pause, unlessAborted, linkSignals } from '@corral/client/internal';
-import { type Logger, NO_SESSION } from '@corral/primitives';
+import { Listeners, type Logger, NO_SESSION } from '@corral/primitives';
 import { compareAndSet, isOvertaken, whileConnected } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { hasChecks, ttlCheckOf } from '../checks/check-results.js';
@@ -79,7 +79,7 @@ export class SessionRegistration implements Registration {
   #hasSetWeight = false;
   /** What others have decided about the instance, as its znode showed it last. */
   #override: Override = {};
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
   /** The process's own data that was written last. */
   #written: string | undefined;
   #writes: Promise<void> = Promise.resolve();
@@ -99,14 +99,11 @@ export class SessionRegistration implements Registration {
   }
 
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    // What a listener throws is its own uncaught exception, and must not fail a write.
+    return this.#listeners.add(() => queueMicrotask(listener));
   }
 
-  /** What a listener throws is its own uncaught exception, and must not fail a write. */
-  readonly #changed = (): void => {
-    for (const listener of this.#listeners) queueMicrotask(listener);
-  };
+  readonly #changed = (): void => this.#listeners.emit();
 
   get isRegistered(): boolean {
     return this.#isRegistered;

@@ -1,6 +1,6 @@
 import { type CallOptions, type Client, type Timers, UnimplementedError, type Znode } from '@corral/client';
 import { nodeName, type Stat } from '@corral/model';
-import { formatZxid, type Logger, NO_SESSION } from '@corral/primitives';
+import { formatZxid, Listeners, type Logger, NO_SESSION } from '@corral/primitives';
 import { TreeCache, type TreeChange } from '@corral/recipes';
 import { RegistryClosedError } from '../errors.js';
 import type { SelfPreservationOptions } from '../self-preservation/self-preservation.js';
@@ -50,7 +50,9 @@ export class ServiceCache {
   readonly #instances: TreeCache;
   readonly #records: RecordCache;
   readonly #state: ServiceState;
-  readonly #listeners = new Set<(change: ServiceChange) => void>();
+  readonly #listeners = new Listeners<[ServiceChange]>((error) =>
+    this.#parts.logger('error', 'listener of a service failed', { service: this.service, cause: String(error) }),
+  );
   readonly #end = new AbortController();
   /** Instances whose znode was deleted, and that consumers still see. `isAwaited`: a flush follows the reading of its path. */
   readonly #deleted = new Map<string, Deletion>();
@@ -163,10 +165,7 @@ export class ServiceCache {
 
   /** Calls the listener after every change, and when the state becomes stale or current again (then the change is empty). */
   onChange(listener: (change: ServiceChange) => void): () => void {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
+    return this.#listeners.add(listener);
   }
 
   close(): void {
@@ -345,11 +344,7 @@ export class ServiceCache {
     if (!isStale && (isNews || !this.#isReady)) {
       this.#parts.localCopy?.copies.save(this.service, () => [...this.#state.instances.values()]);
     }
-    if (this.#isReady && isNews) {
-      for (const listener of [...this.#listeners]) {
-        this.#tell(listener, change ?? { added: [], updated: [], removed: [] });
-      }
-    }
+    if (this.#isReady && isNews) this.#listeners.emit(change ?? { added: [], updated: [], removed: [] });
     this.#isReady = true;
   }
 

@@ -1,7 +1,7 @@
 import type { CallOptions, Client } from '@corral/client';
 import { checkOptionNames, onAbort } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
-import { type Key, keyText } from '@corral/primitives';
+import { type Key, keyText, Listeners } from '@corral/primitives';
 import { TreeCache } from '@corral/recipes';
 import { keyPlaces } from '../keys/key-index.js';
 import { shardsOf } from '../keys/shards-of.js';
@@ -42,7 +42,7 @@ export class ShardMap implements Disposable {
   readonly #definition: TreeCache;
   readonly #orders: TreeCache;
   readonly #owners = new ShardOwners();
-  readonly #listeners = new Set<(shards: Iterable<string>) => void>();
+  readonly #listeners = new Listeners<[shards: Iterable<string>]>();
   #shards: readonly string[] = [];
   #placeOf: (key: string) => number = () => -1;
 
@@ -65,10 +65,10 @@ export class ShardMap implements Disposable {
       // A damaged order changes nothing.
       if (order === undefined && change.type !== 'removed') return;
       const shards = this.#owners.update(nodeName(change.path), order);
-      for (const listener of this.#listeners) listener(shards);
+      this.#listeners.emit(shards);
     });
     this.#orders.onState(() => {
-      for (const listener of this.#listeners) listener([]);
+      this.#listeners.emit([]);
     });
   }
 
@@ -119,7 +119,7 @@ export class ShardMap implements Disposable {
       for (const shard of shards) changed.add(shard);
       wake();
     };
-    this.#listeners.add(listener);
+    const stopListening = this.#listeners.add(listener);
     const stop = onAbort(signal, () => wake());
     try {
       while (signal?.aborted !== true && this.#orders.state !== 'closed') {
@@ -133,7 +133,7 @@ export class ShardMap implements Disposable {
       }
     } finally {
       stop();
-      this.#listeners.delete(listener);
+      stopListening();
     }
   }
 
