@@ -34,7 +34,7 @@ export { isCurrent } from './session/connection-state.js';
 export { parseCredentials } from './session/parse-credentials.js';
 export { withDeadline } from './deadline.js';
 export { readChildrenStats } from './operations/children-stats.js';
-export { linkSignals, onAbort, pause, unlessAborted } from './on-abort.js';
+export { linkSignals, onAbort, pause, pauseUnlessAborted, unlessAborted } from './on-abort.js';
 export { AsyncQueue } from './streams/async-queue.js';
 export { unpooled } from './unpooled.js';
 export { HostClock } from './ports/host-clock.js';

@@ -46,6 +46,23 @@ export async function pause(timers: Timers, delayMs: number, signal: AbortSignal
   }
 }
 
+/** Like `pause`, for a caller that looks at its signals afterwards: it resolves early when one of them aborts, and never throws. */
+export async function pauseUnlessAborted(
+  timers: Timers,
+  delayMs: number,
+  ...signals: readonly (AbortSignal | undefined)[]
+): Promise<void> {
+  if (signals.some((signal) => signal?.aborted === true)) return;
+  let timer: unknown;
+  let stops: (() => void)[] = [];
+  await new Promise<void>((resolve) => {
+    if (delayMs !== Infinity) timer = timers.setTimeout(resolve, delayMs);
+    stops = signals.map((signal) => onAbort(signal, resolve));
+  });
+  timers.clearTimeout(timer);
+  for (const stop of stops) stop();
+}
+
 /** A signal that follows others until it is released. */
 export interface LinkedSignal {
   readonly signal: AbortSignal;

@@ -1,4 +1,4 @@
-import type { Clock } from './clock.js';
+import type { Clock } from './legacy/clock-option.js';
 import type { Client, ClientOptions } from '@corral/client';
 import { TestEnsemble, type TestEnsembleOptions } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';

@@ -1,6 +1,6 @@
 /** Names of earlier releases. They keep working, and are not documented. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Clock, systemClock as clock, type WallClock } from './clock.js';
+import { type Clock, systemClock as clock, type WallClock } from './legacy/clock-option.js';
 import { limits as currentLimits } from './limits.js';
 import { checkProfiledScope, type Scope, type Target } from './names.js';
 import type { InstanceIdentity } from './rollout/spec.js';
@@ -13,7 +13,7 @@ export {
   type Clock as SubscriptionClock,
   /** @deprecated Not part of the documented API. */
   type WallClock,
-} from './clock.js';
+} from './legacy/clock-option.js';
 export {
   /** @deprecated Not part of the documented API. */
   type DocumentDiff,

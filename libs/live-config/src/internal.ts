@@ -1,5 +1,6 @@
 /** For Corral's own packages: it may change in any release. */
-export { type Clock, clockOn, monotonicMs, pause, systemClock } from './clock.js';
+export { type Clock, systemClock } from './legacy/clock-option.js';
+export { clockOn, monotonicMs, pause } from './legacy/clock-functions.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
 export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
@@ -58,7 +59,7 @@ export { withoutEncrypted } from './subscription/conceal.js';
 export { copyIn } from './subscription/copy-directory.js';
 export { effectiveSnapshot, type EffectiveState } from './subscription/effective-snapshot.js';
 export { EnsembleSource } from './subscription/ensemble-source.js';
-export { errorText } from './subscription/listeners.js';
+export { errorText } from './subscription/subscriber-callbacks.js';
 export type { Choice, ReleaseSource, Subscriber } from './subscription/release-source.js';
 export { type Origin, snapshotOf, type SubscriberState } from './subscription/snapshot.js';
 export { SoakTimers } from './subscription/soak-timers.js';

@@ -63,6 +63,12 @@ export class HostClock implements Timers {
     this.#source.defer(run);
   }
 
+  /** Calls `run` after `delayMs`, unless the returned function is called first. */
+  after(delayMs: number, run: () => void): () => void {
+    const timer = this.#source.setTimeout(run, delayMs);
+    return () => this.#source.clearTimeout(timer);
+  }
+
   /** Calls `run` at each interval until the returned function is called. Intervals that a frozen process missed are not made up. */
   every(intervalMs: number, run: () => void): () => void {
     const tick = (): void => {

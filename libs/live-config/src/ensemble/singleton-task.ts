@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { InvalidInputError } from '../errors.js';
 import { type ConfigClient, hasCode, withSignal } from './client-port.js';
@@ -13,7 +13,7 @@ export interface SingletonTaskOptions {
   /** How the owner is known among platforms. */
   readonly id: string;
   readonly intervalMs: number;
-  readonly clock: Clock;
+  readonly clock: HostClock;
   /** One round. The signal ends it when this process stops. */
   readonly round: (signal: AbortSignal) => Promise<void>;
   /** Called when this process no longer runs the task: a round failed, or it stops. */

@@ -1,6 +1,6 @@
 import type { CallOptions } from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
 import { diffInBackground } from '../background/offload.js';
-import type { Clock } from '../clock.js';
 import type { DocumentDiff } from '../diff/documents.js';
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
@@ -26,7 +26,7 @@ export interface ApprovalDetails extends Approval {
 export interface ApprovalsInputs {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
-  readonly clock: Clock;
+  readonly clock: HostClock;
   readonly proposals: ProposalStore;
   readonly publisher: Publisher;
   readonly remover: Remover;
@@ -139,7 +139,7 @@ export class Approvals {
   async #decider(call: Call): Promise<{ identities: string[]; decision: Decision }> {
     const identities = await identitiesOf(this.#in.client, call);
     if (identities.length === 0) throw new ForbiddenError('deciding on an approval requires an authenticated caller');
-    return { identities, decision: { by: identities.join(' '), atMs: this.#in.clock.nowMs() } };
+    return { identities, decision: { by: identities.join(' '), atMs: this.#in.clock.wallClockMs() } };
   }
 }
 

@@ -1,6 +1,5 @@
 import type { KeyRing } from '../encryption/key-ring.js';
-import { type Clock, clockOf, monotonicMs, timersOf } from '../clock.js';
-import { withDeadline } from '@corral/client/internal';
+import { type HostClock, withDeadline } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { SingletonTask } from '../ensemble/singleton-task.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
@@ -22,6 +21,8 @@ import type { StageSpec } from './spec.js';
 import { StageJudge } from './stage-judge.js';
 import { type RolloutState, stageOf } from './state.js';
 import { levelOf } from './trials.js';
+import { clockOf } from '../clock.js';
+import type { Clock } from '../legacy/clock-option.js';
 
 const INTERVAL_MS = 1000;
 /** A gate that does not answer within this is undecided. */
@@ -72,7 +73,7 @@ export class RolloutController {
   readonly #subscribers: Subscribers;
   readonly #gates: Readonly<Record<string, Gate>>;
   readonly #logger: Logger;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #rounds: SingletonTask;
   readonly #damages: DamageScan;
   readonly #repairs: ScopePasses;
@@ -90,7 +91,7 @@ export class RolloutController {
     this.#audience = { reader: this.#reader, findProcesses: options.findProcesses };
     this.#gates = options.gates ?? {};
     this.#logger = options.logger ?? (() => undefined);
-    this.#clock = options.clock ?? clockOf(client);
+    this.#clock = clockOf(client, options.clock);
     this.#rollouts = new Rollouts(client, this.#reader, this.#clock);
     this.#subscribers = new Subscribers(client, this.#reader, this.#clock, options.keys);
     this.#damages = new DamageScan(client, this.#reader, store);
@@ -152,14 +153,22 @@ export class RolloutController {
     const { endings, fleet } = await this.#subscribers.census(scope, signal);
     const { changes } = await this.#reader.record(scope, rollout.candidate, from.current.inline, signal);
     const audience = await readAudience(this.#audience, { scope, fleet, changes }, signal);
-    const nowMs = monotonicMs(this.#clock);
+    const nowMs = this.#clock.nowMs();
     const key = `${describeScope(scope)}:${state.release}:${state.stage}`;
     const judge = this.#judges.get(key) ?? new StageJudge(nowMs);
     // In both, because a round that fails halfway must not restart the stage.
     for (const each of [judges, this.#judges]) each.set(key, judge);
     const neighbours = active.filter(({ namespace }) => namespace === scope.namespace);
     const rollingApplications = new Set(neighbours.map(({ application }) => application));
-    const facts = { rollingApplications, fleet, audience, endings, verdict, nowMs, wallClockMs: this.#clock.nowMs() };
+    const facts = {
+      rollingApplications,
+      fleet,
+      audience,
+      endings,
+      verdict,
+      nowMs,
+      wallClockMs: this.#clock.wallClockMs(),
+    };
     const trial = { level: levelOf(scope), state };
     const step = judge.step(trial, facts);
     if (step.kind === 'stay') {
@@ -183,7 +192,7 @@ export class RolloutController {
     const gate = Object.hasOwn(this.#gates, name) ? this.#gates[name] : undefined;
     if (gate === undefined) return { failure: `gate ${name} is not defined on the platform` };
     try {
-      const deadline = { timeoutMs: GATE_MS_MAX, signal, timers: timersOf(this.#clock) };
+      const deadline = { timeoutMs: GATE_MS_MAX, signal, timers: this.#clock };
       return await withDeadline(deadline, (limited) => gate(question, limited));
     } catch (error) {
       signal.throwIfAborted();

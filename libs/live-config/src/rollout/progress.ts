@@ -1,10 +1,11 @@
-import { type Clock, pause, systemClock } from '../clock.js';
+import { HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ScopeStatus } from '../store/types.js';
 import { needsRestart } from '../subscription/needs-restart.js';
 import { comparisonInWords } from './requests/requests-gate.js';
 import { surveyOf } from './requests/survey.js';
+import { type Clock, toHostClock } from '../legacy/clock-option.js';
 
 const POLL_MS = 500;
 
@@ -34,10 +35,10 @@ export async function* followRollout(
   store: Source,
   scope: Scope | string,
   release: number,
-  { clock = systemClock, signal }: { readonly clock?: Clock; readonly signal?: AbortSignal | undefined } = {},
+  { clock = HostClock.system, signal }: { readonly clock?: Clock; readonly signal?: AbortSignal | undefined } = {},
 ): AsyncGenerator<RolloutProgress> {
   let last = '';
-  for (; ; await pause(clock, POLL_MS, signal)) {
+  for (; ; await pauseUnlessAborted(toHostClock(clock), POLL_MS, signal)) {
     signal?.throwIfAborted();
     const status = await store.status(scope, { signal });
     // A member that lags does not know the release yet.

@@ -1,5 +1,5 @@
 import type { Znode } from '@corral/client';
-import { type Clock, pause } from '../clock.js';
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import { type CurrentRelease, releaseFor } from '../layout/current-release.js';
@@ -14,7 +14,7 @@ const RETRY_MS = 1000;
 export interface ApplicationWatchInputs {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
-  readonly clock: Clock;
+  readonly clock: HostClock;
 }
 
 /** Follows what the subscribers of one application are asked: its rollouts and its preflight. All of them at a platform share it. */
@@ -66,7 +66,7 @@ export class ApplicationWatch {
         for await (const znode of client.watchData(path, { signal })) await take(znode);
         return;
       } catch {
-        await pause(clock, RETRY_MS, signal);
+        await pauseUnlessAborted(clock, RETRY_MS, signal);
       }
     }
   }

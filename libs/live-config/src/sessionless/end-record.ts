@@ -1,5 +1,5 @@
 import type { Znode } from '@corral/client';
-import type { Clock } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { writeEnding } from '../ensemble/endings.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
@@ -13,7 +13,7 @@ import { releasesFor } from '../subscription/release-loader.js';
 export interface HostingParts {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
-  readonly clock: Clock;
+  readonly clock: HostClock;
 }
 
 export interface HowEnded extends Pick<EndingData, 'ending'> {
@@ -49,6 +49,6 @@ export async function recordEnding(
   }
   const { defaultsRelease, release } = known.failed ?? known;
   given ??= { release, defaultsRelease };
-  const ending = { ending: how.ending, host: known.host, endedAtMs: clock.nowMs(), trials, given };
+  const ending = { ending: how.ending, host: known.host, endedAtMs: clock.wallClockMs(), trials, given };
   await writeEnding(client, reader.paths(scope), name, ending);
 }

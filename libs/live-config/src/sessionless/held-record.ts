@@ -1,6 +1,6 @@
+import { pauseUnlessAborted } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { compareAndSet } from '@corral/recipes/internal';
-import { monotonicMs, pause } from '../clock.js';
 import { decodeAck, encodeAck } from '../layout/ack.js';
 import type { PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';
@@ -98,7 +98,7 @@ export class HeldRecord {
   disconnected(): void {
     this.#givenBeforeDisconnect = this.given;
     this.#connections -= 1;
-    this.#connectedUntilMs = monotonicMs(this.#parts.clock);
+    this.#connectedUntilMs = this.#parts.clock.nowMs();
   }
 
   /** A connection has written the record, or has found it as it should be. */
@@ -112,7 +112,7 @@ export class HeldRecord {
 
   /** Returns true at most once in a while. */
   takeResend(): boolean {
-    const nowMs = monotonicMs(this.#parts.clock);
+    const nowMs = this.#parts.clock.nowMs();
     if (nowMs - this.#sentAtMs < RESEND_EVERY_MS) return false;
     this.#sentAtMs = nowMs;
     return true;
@@ -135,7 +135,7 @@ export class HeldRecord {
   asked(hasArrived = false): void {
     const { current, preflight } = this.#watch;
     const trials = trialsOf(current, this.tenant);
-    const isReached = this.isConnected || monotonicMs(this.#parts.clock) - this.#connectedUntilMs < WATCH_LAG_MS;
+    const isReached = this.isConnected || this.#parts.clock.nowMs() - this.#connectedUntilMs < WATCH_LAG_MS;
     if (isReached) this.#trials = trials.map(trialKey);
     for (const listener of this.#listeners ?? [])
       listener({ soaks: trials.map(soakOf), counts: countQuestionsOf(current, this.tenant), preflight });
@@ -194,7 +194,7 @@ export class HeldRecord {
     try {
       await compareAndSet(write, { triesMax: TRIES_MAX });
     } catch {
-      await pause(clock, RETRY_MS, this.lost);
+      await pauseUnlessAborted(clock, RETRY_MS, this.lost);
       this.#answered = '';
       if (!this.lost.aborted) this.asked();
     }

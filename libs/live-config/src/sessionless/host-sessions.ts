@@ -2,7 +2,6 @@ import { isConnected, ops } from '@corral/client';
 import { nodeName } from '@corral/model';
 import type { Logger } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
-import { monotonicMs } from '../clock.js';
 import { childrenOf, createIfAbsent, ensureZnode } from '../ensemble/ensure-znodes.js';
 import { readEach } from '../ensemble/read-acks.js';
 import { decodeAck } from '../layout/ack.js';
@@ -118,7 +117,7 @@ export class HostSessions {
 
   async #exchangeHeartbeats(own: string, names: ReadonlySet<string>): Promise<void> {
     const { client, clock } = this.#parts;
-    const list = this.relayed.encode(monotonicMs(clock));
+    const list = this.relayed.encode(clock.nowMs());
     const published = list && `${own} ${list}`;
     if (published !== this.#published || (list !== '' && !names.has(own + LIVE))) {
       await this.announce(own);

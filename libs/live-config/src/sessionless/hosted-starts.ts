@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
@@ -9,7 +9,7 @@ import type { PreflightRequest } from '../layout/preflight-request.js';
 import type { ProfiledScope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { earlierReleases } from '../subscription/earlier-releases.js';
-import { Listeners } from '../subscription/listeners.js';
+import { SubscriberCallbacks } from '../subscription/subscriber-callbacks.js';
 import { type Objection, Peers } from '../subscription/peers.js';
 import { stateWith } from '../subscription/preflight-answers.js';
 import { ReleaseChooser } from '../subscription/release-chooser.js';
@@ -26,7 +26,7 @@ interface Reading {
 export interface HostedStartsInputs {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
-  readonly clock: Clock;
+  readonly clock: HostClock;
   readonly keys: KeyRing | undefined;
 }
 
@@ -106,7 +106,7 @@ export class HostedStarts {
     const { clock, keys, reader } = this.#in;
     const scope = { namespace, application, profiles };
     const [defaults, own] = await Promise.all([reader.current({ namespace }, signal), reader.current(scope, signal)]);
-    const listeners = new Listeners([], clock);
+    const listeners = new SubscriberCallbacks([], clock);
     return {
       chooser: new ReleaseChooser({ reader, scope, keys, listeners, peers, masksSecrets, signal }),
       current: { defaults: defaults.current, own: own.current },

@@ -1,6 +1,5 @@
 import { BadVersionError, ops, type Znode } from '@corral/client';
 import { nodeName, parentPath } from '@corral/model';
-import { type Clock, clockOf, monotonicMs } from '../clock.js';
 import type { Logger } from '@corral/primitives';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import type { KeyRing } from '../encryption/key-ring.js';
@@ -31,6 +30,8 @@ import {
 import { HostedStarts } from './hosted-starts.js';
 import { maskedAcknowledgement } from './masked-acknowledgement.js';
 import { type HostedConnection, keyOf, SubscriberRecords } from './subscriber-records.js';
+import { clockOf } from '../clock.js';
+import type { Clock } from '../legacy/clock-option.js';
 
 /** How often a write is repeated when another platform changed the record at the same moment. */
 const TRIES_MAX = 8;
@@ -66,8 +67,9 @@ export class SessionlessSubscribers {
 
   constructor(
     client: ConfigClient,
-    { root, keys, clock = clockOf(client), logger = () => undefined }: SessionlessSubscribersOptions = {},
+    { root, keys, clock: given, logger = () => undefined }: SessionlessSubscribersOptions = {},
   ) {
+    const clock = clockOf(client, given);
     this.#client = client;
     this.#reader = new ScopeReader(client, root);
     this.#parts = { client, reader: this.#reader, clock };
@@ -148,7 +150,7 @@ export class SessionlessSubscribers {
     const { hosting } = this.#ownRecord(path, scope, subscriber, isOthers ? { path } : found);
     if (hosting?.holder === holderOf(this.#client.sessionId)) return this.#records.heard(path, incarnation);
     // A new connection is a sign of life too.
-    if (!this.#sessions.relayed.heard(keyOf({ path, incarnation }), monotonicMs(this.#parts.clock)))
+    if (!this.#sessions.relayed.heard(keyOf({ path, incarnation }), this.#parts.clock.nowMs()))
       throw new NotFoundError(`subscriber ${subscriber.instanceId} at this platform`);
   }
 

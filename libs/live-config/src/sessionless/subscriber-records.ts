@@ -1,6 +1,5 @@
 import { isConnected } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { monotonicMs } from '../clock.js';
 import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { namesakeRecord } from '../layout/paths.js';
 import { describeScope, type Scope } from '../names.js';
@@ -75,7 +74,7 @@ export class SubscriberRecords {
     this.#parts = parts;
     this.#logger = logger;
     this.#stopListening = parts.client.onState(() => {
-      this.#connectedAtMs = monotonicMs(parts.clock);
+      this.#connectedAtMs = parts.clock.nowMs();
       this.#dropLost();
     });
     this.#cancelCheck = this.#checkLater();
@@ -179,9 +178,9 @@ export class SubscriberRecords {
     if (durationMs === 0) return void this.#expire(entry, 'left');
     entry.renewals += 1;
     if (!entry.record.isConnected) this.#lingering.add(entry);
-    const dueAtMs = monotonicMs(clock) + durationMs;
+    const dueAtMs = clock.nowMs() + durationMs;
     entry.cancelTimer = clock.after(durationMs, () => {
-      const nowMs = monotonicMs(clock);
+      const nowMs = clock.nowMs();
       const graceMs = RECOVERY_MS + (entry.record.isConnected ? RELAY_MS : 0);
       const recoveryMs = isConnected(client.state) ? this.#connectedAtMs + graceMs - nowMs : RECOVERY_MS;
       // What subscribers sent during a stall is not read yet, so that time does not count.

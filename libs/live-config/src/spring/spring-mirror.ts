@@ -1,4 +1,4 @@
-import { type Clock, clockOf } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { SingletonTask } from '../ensemble/singleton-task.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
@@ -8,6 +8,8 @@ import type { ConfigStore } from '../store/config-store.js';
 import { isRace } from '../store/publishing/release-writer.js';
 import { SPRING_ROOT } from './layout.js';
 import { SpringView, type SpringWriteResult } from './spring-view.js';
+import { clockOf } from '../clock.js';
+import type { Clock } from '../legacy/clock-option.js';
 
 const INTERVAL_MS = 1000;
 /** What could not be written is tried again after this: nothing tells when what was in the way has gone. */
@@ -54,7 +56,7 @@ export class SpringMirror {
   readonly #view: SpringView;
   readonly #options: SpringMirrorOptions;
   readonly #logger: Logger;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #rounds: SingletonTask;
   readonly #kept = new Map<string, Kept>();
   #abort = new AbortController();
@@ -67,7 +69,7 @@ export class SpringMirror {
     this.#view = new SpringView(client, store, { root, configRoot });
     this.#options = options;
     this.#logger = options.logger ?? (() => undefined);
-    this.#clock = options.clock ?? clockOf(client);
+    this.#clock = clockOf(client, options.clock);
     this.#rounds = new SingletonTask(client, {
       path: springWriterPath(configRoot, root),
       parent: springWritersPath(configRoot),

@@ -1,6 +1,5 @@
 import { budgetOf } from '../background/run-in-background.js';
-import { type CallOptions, callSignal } from '@corral/client/internal';
-import type { Clock } from '../clock.js';
+import { type CallOptions, callSignal, type HostClock } from '@corral/client/internal';
 import type { ReleaseDiff } from '../diff/documents.js';
 import type { EffectiveConfig, StoredDocument } from '../documents.js';
 import type { KeyRing } from '../encryption/key-ring.js';
@@ -104,7 +103,7 @@ export class ConfigStore {
   readonly #policies: PolicyStore;
   readonly #proposals: ProposalStore;
   readonly #gates: readonly string[] | undefined;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #author: string;
 
   constructor(client: ConfigClient, options: ConfigStoreOptions = {}) {
@@ -348,7 +347,7 @@ export class ConfigStore {
         schemas: Object.keys(schemas),
       } as const;
       await this.#proposals.propose(
-        { scope: checked, ...what, author, comment, createdAtMs: this.#clock.nowMs() },
+        { scope: checked, ...what, author, comment, createdAtMs: this.#clock.wallClockMs() },
         { force },
         options,
       );

@@ -1,7 +1,6 @@
 /** The options of a `ConfigStore` and its calls, checked. Each function throws an `InvalidInputError` that names the option. */
 import type { OptionNames } from '@corral/primitives';
 import { checkWhole } from '../check-value.js';
-import { clockOf, toClock } from '../clock.js';
 import type { DocumentDelete, DocumentWrite } from '../documents.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { checkText } from '../names.js';
@@ -15,6 +14,7 @@ import type {
   RemoveOptions,
   RollbackOptions,
 } from './types.js';
+import { clockOf } from '../clock.js';
 
 const STORE_OPTIONS: OptionNames<ConfigStoreOptions> = {
   author: true,
@@ -74,12 +74,12 @@ const RELEASES_RETAINED = 200;
 /** How a store is set up, with the defaults filled in. */
 export function checkStoreOptions(client: ConfigClient, options: ConfigStoreOptions) {
   checkOptionNames(options, STORE_OPTIONS);
-  const { author = 'unknown', clock = clockOf(client), keys, releasesRetained = RELEASES_RETAINED, root } = options;
+  const { author = 'unknown', clock, keys, releasesRetained = RELEASES_RETAINED, root } = options;
   const { applicationValidators = new Map<string, never>(), logger = () => undefined, validators = [] } = options;
   checkWhole('releasesRetained', releasesRetained, 1);
   return {
     author: checkText('author', author),
-    clock: toClock(clock),
+    clock: clockOf(client, clock),
     findProcesses: options.findProcesses,
     gates: options.gates,
     keys,

@@ -1,6 +1,6 @@
 import type { CallOptions, Fence } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import type { Clock, WallClock } from '../clock.js';
+import type { Clock, WallClock } from '../legacy/clock-option.js';
 import type { DocumentChange, DocumentFormat } from '../documents.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { DocumentKey, Scope } from '../names.js';

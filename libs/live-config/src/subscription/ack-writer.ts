@@ -1,5 +1,5 @@
 import { ops, type Znode } from '@corral/client';
-import type { Clock } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { Backoff, jitteredMs, type Logger } from '@corral/primitives';
 import { type ConfigClient, hasCode, withSignal } from '../ensemble/client-port.js';
@@ -25,7 +25,7 @@ export interface AckWriterInputs {
   readonly ending: OwnEnding;
   /** Over how long reports are spread by chance. */
   readonly spreadMs: number;
-  readonly clock: Clock;
+  readonly clock: HostClock;
   readonly random: () => number;
   readonly logger: Logger;
 }

@@ -1,4 +1,4 @@
-import { errorText } from './listeners.js';
+import { errorText } from './subscriber-callbacks.js';
 import type { ConfigSnapshot, SubscriptionOptions } from './types.js';
 
 export type Application =

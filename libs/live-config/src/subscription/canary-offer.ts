@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { seesCandidate } from '../rollout/select.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import type { CurrentReleases } from './candidates.js';
@@ -9,7 +9,7 @@ const WAIT_MS = 2500;
 export interface CanaryOfferInputs {
   readonly application: string;
   readonly identity: InstanceIdentity;
-  readonly clock: Clock;
+  readonly clock: HostClock;
   /** Makes the subscriber known, without a release. */
   readonly announce: () => void;
   readonly onOver: () => void;

@@ -1,19 +1,18 @@
 import type { ConnectionState } from '@corral/client';
-import { isCurrent } from '@corral/client/internal';
-import type { Clock } from '../clock.js';
+import { type HostClock, isCurrent } from '@corral/client/internal';
 
 /** After an election the restored watches are enough, and thousands of subscriptions need not read again. */
 const OUTAGE_MS_MIN = 3000;
 
 /** Whether a subscription may still lack releases that were made while it was disconnected. */
 export class CatchUp {
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #read: () => Promise<void>;
   #disconnectedAtMs: number | undefined;
   #changeCount = 0;
 
   /** `read` resolves when the newest releases are shown. */
-  constructor(clock: Clock, read: () => Promise<void>) {
+  constructor(clock: HostClock, read: () => Promise<void>) {
     this.#clock = clock;
     this.#read = read;
   }

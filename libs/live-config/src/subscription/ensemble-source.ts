@@ -1,7 +1,6 @@
 import { isConnected } from '@corral/client';
-import { isCurrent } from '@corral/client/internal';
+import { isCurrent, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
-import { pause } from '../clock.js';
 import { maskSecrets } from '../encryption/mask-secrets.js';
 import { type ConfigClient, hasCode, isConnectionLost } from '../ensemble/client-port.js';
 import { type CurrentZnode, ScopeReader } from '../ensemble/scope-reader.js';
@@ -17,7 +16,7 @@ import { candidateOrStable, type SharedView } from './candidates.js';
 import { CatchUp } from './catch-up.js';
 import { secretsOf } from './conceal.js';
 import { DamageTracker } from './damage-tracker.js';
-import { errorText } from './listeners.js';
+import { errorText } from './subscriber-callbacks.js';
 import { needsRestart } from './needs-restart.js';
 import { OwnEnding } from './own-ending.js';
 import { Peers } from './peers.js';
@@ -259,7 +258,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
         const isLost = isConnectionLost(error);
         if (hasCode(error, ErrorCode.noAuth) && this.#currentReleases[which] !== undefined) this.#accessLost(which);
         else if (!isLost) this.#subscriber.unreadable(error);
-        await pause(clock, isLost ? RETRY_MS_MIN : RETRY_MS_MAX, signal);
+        await pauseUnlessAborted(clock, isLost ? RETRY_MS_MIN : RETRY_MS_MAX, signal);
       }
     }
   }
@@ -318,7 +317,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   async #awaitRecord(writing: Promise<void>): Promise<void> {
     const recorded = new AbortController();
     void writing.catch(() => undefined).then(() => recorded.abort());
-    await pause(this.#settings.clock, TRIAL_RECORD_MS_MAX, recorded.signal);
+    await pauseUnlessAborted(this.#settings.clock, TRIAL_RECORD_MS_MAX, recorded.signal);
   }
 
   #answerPreflights(): Promise<void> {

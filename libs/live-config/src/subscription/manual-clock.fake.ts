@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { Clock } from '../legacy/clock-option.js';
 
 /** A clock that a test moves. */
 export class ManualClock implements Clock {

@@ -1,5 +1,5 @@
+import type { HostClock } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
-import type { Clock } from '../clock.js';
 import { type ConfigClient, hasCode } from '../ensemble/client-port.js';
 import { pruneEndings, writeEnding } from '../ensemble/endings.js';
 import type { Ack } from '../layout/ack.js';
@@ -19,7 +19,7 @@ export interface OwnEndingInputs {
   readonly host: string | undefined;
   /** The releases that the subscriber is to run now, if that is known. */
   readonly given: () => ReleaseNumbers | undefined;
-  readonly clock: Clock;
+  readonly clock: HostClock;
   readonly random: () => number;
 }
 
@@ -98,7 +98,7 @@ export class OwnEnding {
     const { client, clock, given, host, paths } = this.#in;
     if (this.#isFinal) return;
     this.#isFinal = true;
-    const data = encodeEnding({ ending, host, endedAtMs: clock.nowMs(), trials: this.#trials, given: given() });
+    const data = encodeEnding({ ending, host, endedAtMs: clock.wallClockMs(), trials: this.#trials, given: given() });
     await client.set(`${paths.endings}/${this.#name}`, data).catch(() => undefined);
   }
 
@@ -110,7 +110,7 @@ export class OwnEnding {
     try {
       const znode = await client.getOrUndefined(path);
       const known = JSON.parse(znode!.data.toString()) as EndingData;
-      const data = encodeEnding({ ...known, ending: 'replaced', endedAtMs: clock.nowMs() });
+      const data = encodeEnding({ ...known, ending: 'replaced', endedAtMs: clock.wallClockMs() });
       if (known.endedAtMs === undefined) await client.set(path, data, { version: znode!.stat.version });
     } catch {
       // It has no ending, or has just written its own.

@@ -1,5 +1,5 @@
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { type Clock, pause } from '../clock.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import { releaseFor } from '../layout/current-release.js';
@@ -8,7 +8,7 @@ import { EMPTY_RECORD } from '../layout/record.js';
 import type { ProfiledScope, Scope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { readDocuments } from '../store/reading/levels.js';
-import { errorText } from './listeners.js';
+import { errorText } from './subscriber-callbacks.js';
 import type { ScopeState, SubscriberState } from './snapshot.js';
 
 const RETRY_MS = 5000;
@@ -18,7 +18,7 @@ export interface PreflightAnswerInputs {
   readonly reader: ScopeReader;
   readonly scope: ProfiledScope;
   readonly identity: InstanceIdentity;
-  readonly clock: Clock;
+  readonly clock: HostClock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
   /** Decrypts and runs the validators. Rejects if the subscriber would reject this state. */
@@ -41,7 +41,7 @@ export async function answerPreflights(inputs: PreflightAnswerInputs): Promise<v
     } catch (error) {
       if (signal.aborted || client.state === 'closed') return;
       logger('debug', 'failed to answer preflight', { error: errorText(error) });
-      await pause(clock, RETRY_MS, signal);
+      await pauseUnlessAborted(clock, RETRY_MS, signal);
     }
   }
 }

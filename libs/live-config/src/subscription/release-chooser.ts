@@ -5,7 +5,7 @@ import type { KeyRing } from '../encryption/key-ring.js';
 import type { ProfiledScope } from '../names.js';
 import { withdrawalsSince } from '../store/reading/withdrawals.js';
 import { earlierReleases } from './earlier-releases.js';
-import { errorText } from './listeners.js';
+import { errorText } from './subscriber-callbacks.js';
 import type { Objection, Peers } from './peers.js';
 import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 import type { Choice as SourceChoice, Subscriber } from './release-source.js';

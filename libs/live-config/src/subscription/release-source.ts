@@ -1,6 +1,6 @@
 /** The port between the rules of a subscription and where its releases come from: the ensemble, or platforms. */
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
-import type { Listeners } from './listeners.js';
+import type { SubscriberCallbacks } from './subscriber-callbacks.js';
 import type { SavedState } from './local-copy.js';
 import type { Origin, SubscriberState } from './snapshot.js';
 import type { ConfigSnapshot, ReleaseNumbers, SubscriptionFailure } from './types.js';
@@ -75,7 +75,7 @@ export interface ReleaseSource<Releases> {
 /** The subscription, as its source sees it. */
 export interface Subscriber {
   readonly status: SubscriberStatus;
-  readonly listeners: Pick<Listeners, 'hasValidators' | 'refusal'>;
+  readonly listeners: Pick<SubscriberCallbacks, 'hasValidators' | 'refusal'>;
   readonly requests: Pick<RequestCounter, 'answers' | 'ask'>;
   /** Aborts when the subscription is closed. */
   readonly closed: AbortSignal;

@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { ManualClock } from './manual-clock.fake.js';
 import { ReloadSchedule } from './reload-schedule.js';
+import { toHostClock } from '../legacy/clock-option.js';
 
 const stage = (reload: () => Promise<void>) => {
   const clock = new ManualClock();
-  return { clock, schedule: new ReloadSchedule(reload, 50, clock) };
+  return { clock, schedule: new ReloadSchedule(reload, 50, toHostClock(clock)) };
 };
 
 describe('reloading', () => {
@@ -89,7 +90,7 @@ describe('reloading', () => {
       nowMs: () => clock.nowMs() - setBackMs,
       after: (ms: number, run: () => void) => clock.after(ms, run),
     };
-    const schedule = new ReloadSchedule(async () => void (reloads += 1), 50, askew);
+    const schedule = new ReloadSchedule(async () => void (reloads += 1), 50, toHostClock(askew));
     schedule.want();
     await clock.pass(10);
     setBackMs = 3_600_000;

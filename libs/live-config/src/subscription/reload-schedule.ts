@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 
 /**
  * When to reload: at once after a quiet time, so that a single release is applied without delay; then not before `debounceMs` have
@@ -7,17 +7,17 @@ import type { Clock } from '../clock.js';
 export class ReloadSchedule {
   readonly #reload: () => Promise<void>;
   readonly #debounceMs: number;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   #isWanted = false;
   #isReloading = false;
   #isClosed = false;
   /** Before this the next reload has to wait. A time and no timer: most reloads are followed by nothing. */
-  #quietFromMs = 0;
+  #quietFromMs = -Infinity;
   #cancelTimer: (() => void) | undefined;
   /** Called when no change waits to be loaded. */
   readonly #waiters: (() => void)[] = [];
 
-  constructor(reload: () => Promise<void>, debounceMs: number, clock: Clock) {
+  constructor(reload: () => Promise<void>, debounceMs: number, clock: HostClock) {
     this.#reload = reload;
     this.#debounceMs = debounceMs;
     this.#clock = clock;

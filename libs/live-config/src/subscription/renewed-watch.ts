@@ -1,6 +1,5 @@
 import type { Znode } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
-import type { Clock } from '../clock.js';
+import { type HostClock, onAbort } from '@corral/client/internal';
 import type { ConfigClient } from '../ensemble/client-port.js';
 
 const RENEW_MS = 60_000;
@@ -12,7 +11,7 @@ const RENEW_MS = 60_000;
 export async function* watchRenewed(
   client: ConfigClient,
   path: string,
-  clock: Clock,
+  clock: HostClock,
   signal: AbortSignal,
 ): AsyncGenerator<Znode | undefined> {
   let last: string | undefined;

@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { releaseAt, type Soak } from '../rollout/trials.js';
 import type { SubscriberStatus } from './release-source.js';
 
@@ -9,11 +9,11 @@ interface Timer {
 
 /** Measures for how long this process has run the release of a stage and passed its checks without a break. */
 export class SoakTimers {
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #onSoaked: () => void;
   readonly #timers = new Map<string, Timer>();
 
-  constructor(clock: Clock, onSoaked: () => void) {
+  constructor(clock: HostClock, onSoaked: () => void) {
     this.#clock = clock;
     this.#onSoaked = onSoaked;
   }

@@ -1,10 +1,10 @@
-import { clockOf } from '../clock.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { checkScope, type Scope } from '../names.js';
 import { ConfigSubscription } from './config-subscription.js';
 import { startTimedOut } from './not-ready.js';
 import { checkMs } from './subscription-settings.js';
 import type { SubscribeOptions } from './types.js';
+import { clockOf } from '../clock.js';
 
 const TIMEOUT_MS_DEFAULT = 30_000;
 
@@ -23,7 +23,7 @@ export async function subscribe(
   checkMs('timeoutMs', timeoutMs);
   const subscription = new ConfigSubscription(client, scope, options).start();
   const late = new AbortController();
-  const cancel = (options.clock ?? clockOf(client)).after(timeoutMs, () => {
+  const cancel = clockOf(client, options.clock).after(timeoutMs, () => {
     const fault = subscription.lastFailure?.error ?? subscription.damage;
     late.abort(startTimedOut(checkScope(scope), timeoutMs, client.lifetime.unreached, fault));
   });

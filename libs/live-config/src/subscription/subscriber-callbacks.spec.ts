@@ -1,13 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import { Listeners } from './listeners.js';
+import { SubscriberCallbacks } from './subscriber-callbacks.js';
 import { ManualClock } from './manual-clock.fake.js';
 import type { ConfigSnapshot } from './types.js';
+import { toHostClock } from '../legacy/clock-option.js';
 
 const snapshot = { release: 1 } as ConfigSnapshot;
 
 describe('handlers', () => {
   it('are all told, in order, one after another, and every error is collected', async () => {
-    const listeners = new Listeners([], new ManualClock());
+    const listeners = new SubscriberCallbacks([], toHostClock(new ManualClock()));
     const told: string[] = [];
     listeners.addHandler(async () => {
       await Promise.resolve();
@@ -27,7 +28,7 @@ describe('handlers', () => {
 
   it('that never finish do not hold the next release up for good', async () => {
     const clock = new ManualClock();
-    const listeners = new Listeners([], clock);
+    const listeners = new SubscriberCallbacks([], toHostClock(clock));
     listeners.addHandler(() => new Promise(() => undefined));
     let outcome: string | undefined;
     void listeners.tell(snapshot, undefined).then((error) => (outcome = error));
@@ -45,8 +46,12 @@ describe('validators', () => {
       { path: '/a', message: 'no' },
       { path: '/b', message: 'never' },
     ];
-    expect(await new Listeners([() => undefined, () => issues], clock).refusal(snapshot)).toBe('/a: no; /b: never');
-    expect(await new Listeners([() => Promise.reject(new Error('bad'))], clock).refusal(snapshot)).toBe('bad');
-    expect(await new Listeners([() => []], clock).refusal(snapshot)).toBeUndefined();
+    expect(await new SubscriberCallbacks([() => undefined, () => issues], toHostClock(clock)).refusal(snapshot)).toBe(
+      '/a: no; /b: never',
+    );
+    expect(
+      await new SubscriberCallbacks([() => Promise.reject(new Error('bad'))], toHostClock(clock)).refusal(snapshot),
+    ).toBe('bad');
+    expect(await new SubscriberCallbacks([() => []], toHostClock(clock)).refusal(snapshot)).toBeUndefined();
   });
 });

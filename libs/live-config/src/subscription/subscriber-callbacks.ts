@@ -1,5 +1,4 @@
-import { withDeadline } from '@corral/client/internal';
-import { type Clock, timersOf } from '../clock.js';
+import { type HostClock, withDeadline } from '@corral/client/internal';
 import type { ConfigSnapshot, SnapshotHandler, SnapshotValidator } from './types.js';
 
 /** How long one validator or handler may take before the release counts as failed with it. */
@@ -8,17 +7,17 @@ const CALLBACK_MS_MAX = 30_000;
 type Conceal = (text: string, snapshot: ConfigSnapshot) => string | Promise<string>;
 
 /** The validators and handlers of a subscription, and how they are called. */
-export class Listeners {
+export class SubscriberCallbacks {
   readonly #validators: Set<SnapshotValidator>;
   readonly #handlers = new Set<SnapshotHandler>();
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #conceal: Conceal;
   readonly #callbackMsMax: number;
 
   /** `conceal` removes secrets from what a validator says. */
   constructor(
     validators: readonly SnapshotValidator[],
-    clock: Clock,
+    clock: HostClock,
     conceal: Conceal = (text) => text,
     callbackMsMax = CALLBACK_MS_MAX,
   ) {
@@ -82,7 +81,7 @@ export class Listeners {
     const timeoutMs = this.#callbackMsMax;
     if (timeoutMs === Infinity) return returned;
     const late = (): Error => new Error(`did not finish within ${timeoutMs} ms`);
-    return withDeadline({ timeoutMs, timers: timersOf(this.#clock), late }, () => returned);
+    return withDeadline({ timeoutMs, timers: this.#clock, late }, () => returned);
   }
 }
 

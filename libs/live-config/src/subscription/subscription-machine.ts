@@ -1,11 +1,11 @@
+import { pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff } from '@corral/primitives';
 import { LocalCopy } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { pause } from '../clock.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { Applier } from './applier.js';
 import { effectiveSnapshot } from './effective-snapshot.js';
-import { errorText, Listeners } from './listeners.js';
+import { errorText, SubscriberCallbacks } from './subscriber-callbacks.js';
 import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './local-copy.js';
 import { startRejected } from './not-ready.js';
 import type { Choice, ReleaseSource, Subscriber, SubscriberStatus } from './release-source.js';
@@ -40,7 +40,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   implements Subscriber, AsyncDisposable
 {
   readonly source: Source;
-  readonly listeners: Listeners;
+  readonly listeners: SubscriberCallbacks;
   readonly requests: RequestCounter;
   readonly stream = new SnapshotStream();
   readonly #settings: SubscriptionSettings;
@@ -93,7 +93,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.requests = new RequestCounter(clock);
     this.#backoff = new Backoff(RETRY_LIMITS, settings.random);
     this.#schedule = new ReloadSchedule(() => this.#inTurn(() => this.#reload()), settings.debounceMs, clock);
-    this.listeners = new Listeners(
+    this.listeners = new SubscriberCallbacks(
       settings.validators,
       clock,
       (text, snapshot) => this.#conceal(text, snapshot),
@@ -326,7 +326,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const isEarlier = numbers.release <= stable.release && numbers.defaultsRelease <= stable.defaultsRelease;
     if (!(isFallback ? isEarlier : isSame(numbers, stable))) return;
     this.#unsaved = undefined;
-    this.#copy!.save(() => ({ state, savedAtMs: this.#settings.clock.nowMs() }));
+    this.#copy!.save(() => ({ state, savedAtMs: this.#settings.clock.wallClockMs() }));
     await this.#copy!.flush();
     if (!this.#copy!.isFailing || this.#abort.signal.aborted) return;
     // The cause may pass, as a full disk does, and the next release may be months away.
@@ -393,7 +393,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const { signal } = this.#abort;
     const isDeferred = (): boolean => this.#deferred === releases && !signal.aborted;
     while (isDeferred()) {
-      await pause(this.#settings.clock, DEFERRAL_CHECK_MS, signal);
+      await pauseUnlessAborted(this.#settings.clock, DEFERRAL_CHECK_MS, signal);
       if (!isDeferred() || (await isStillRejected().catch(() => true))) continue;
       if (!isDeferred()) return;
       this.#judged = undefined;
@@ -409,7 +409,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const turn = (this.#keyWaits += 1);
     while (this.#keyWaits === turn && this.#invalid !== undefined && !signal.aborted) {
       if (keys?.fileStamp !== stamp) return this.retry();
-      await pause(clock, KEY_CHECK_MS, signal);
+      await pauseUnlessAborted(clock, KEY_CHECK_MS, signal);
     }
   }
 

@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
-import { type Clock, clockOf } from '../clock.js';
-import { checkClient, logWarnings } from '@corral/client/internal';
+import { checkClient, type HostClock, logWarnings } from '@corral/client/internal';
 import type { Logger, OptionNames } from '@corral/primitives';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { InvalidInputError } from '../errors.js';
@@ -9,6 +8,8 @@ import { checkLabels, checkName, checkProfiledScope, checkText, type ProfiledSco
 import { checkOptionNames } from '../option-names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import type { LocalCopyOptions, SubscribeOptions, SubscriptionOptions } from './types.js';
+import { clockOf } from '../clock.js';
+import { toHostClock } from '../legacy/clock-option.js';
 
 const DEBOUNCE_MS = 50;
 const ACK_SPREAD_MS = 250;
@@ -61,7 +62,7 @@ export interface SubscriptionSettings extends SubscriptionHost {
 }
 
 export interface SubscriptionHost {
-  readonly clock: Clock;
+  readonly clock: HostClock;
   readonly random: () => number;
 }
 
@@ -98,7 +99,7 @@ export function subscriptionSettings(
     debounceMs: checkMs('debounceMs', debounceMs),
     ackSpreadMs: checkMs('ackSpreadMs', ackSpreadMs),
     acknowledge: options.acknowledge ?? true,
-    clock: options.clock ?? clock,
+    clock: options.clock === undefined ? clock : toHostClock(options.clock),
     random: options.random ?? random,
     logger: options.logger ?? logWarnings,
     root: options.root,

@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.js';
+import type { Clock } from '../legacy/clock-option.js';
 import type { Logger } from '@corral/primitives';
 import type { EffectiveConfig } from '../documents.js';
 import type { KeyRing } from '../encryption/key-ring.js';

@@ -21,7 +21,7 @@ import { childPath } from '@corral/model';
 import { Election } from '../election/election.js';
 import type { Grant } from '../grant/grant.js';
 import type { Group } from '../membership/group.js';
-import { pause } from '../pause.js';
+import { pauseWhileOpen } from '../pause.js';
 import { InvalidEventError, StateMachine } from '../state-machine/state-machine.js';
 import { Commands, membersOf } from './commands.js';
 import { changeRestart, IDLE, type RestartEvent, type RestartStatus } from './restart-status.js';
@@ -187,7 +187,7 @@ export class RollingRestart {
         for (;;) {
           problem = await unlessAborted(this.#findProblem(restarting, call.signal), call.signal);
           if (problem === '') return { type: 'end-batch', batch, failed };
-          await pause(this.#client, HEALTH_INTERVAL_MS, call.signal);
+          await pauseWhileOpen(this.#client, HEALTH_INTERVAL_MS, call.signal);
         }
       });
     } catch (error) {

@@ -3,7 +3,7 @@ import { childPath, nodeName, parentPath } from '@corral/model';
 import { backoffMs, encodeRecord } from '@corral/primitives';
 import { ZnodeCodec } from '../shared-value/codec.js';
 import type { Grant } from '../grant/grant.js';
-import { pause } from '../pause.js';
+import { pauseWhileOpen } from '../pause.js';
 import { untilAnswered } from '../session-trouble.js';
 import { type CommandOutcome, isSettled, readOutcome } from './outcome.js';
 
@@ -121,7 +121,7 @@ async function handle<Command, Answer>(
     }
     if (attempt < attemptsMax) {
       await write({ status: 'waiting', attempt, error });
-      await pause(client, backoffMs(attempt - 1, { minMs: RETRY_MS, maxMs: Infinity }), signal);
+      await pauseWhileOpen(client, backoffMs(attempt - 1, { minMs: RETRY_MS, maxMs: Infinity }), signal);
     }
   }
   await write({ status: 'failed', attempt, error: error ?? 'the process of the member ended during the attempt' });

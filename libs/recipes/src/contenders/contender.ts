@@ -9,7 +9,7 @@ import {
 } from '@corral/client';
 import { onAbort } from '@corral/client/internal';
 import { childPath } from '@corral/model';
-import { pause } from '../pause.js';
+import { pauseWhileOpen } from '../pause.js';
 import { foreignAncestor } from './foreign-znode-error.js';
 
 /** An ephemeral, sequential znode with which a client asks for something that others want too. */
@@ -64,7 +64,7 @@ export async function leave(client: Client, { path }: Pick<Contender, 'path'>): 
     } catch (error) {
       if (isGone(error)) return;
       if (error instanceof TooManyRequestsError) {
-        await pause(client, RETRY_DELAY_MS);
+        await pauseWhileOpen(client, RETRY_DELAY_MS);
       } else if (!(error instanceof ConnectionLossError)) {
         throw error;
       }

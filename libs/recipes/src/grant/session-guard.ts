@@ -1,5 +1,5 @@
 import type { Client, SessionLifetime } from '@corral/client';
-import { pause } from '../pause.js';
+import { pauseWhileOpen } from '../pause.js';
 import type { GrantEnd } from './grant.js';
 import { LazyTimer } from './lazy-timer.js';
 
@@ -71,7 +71,7 @@ export class SessionGuard {
     await this.#confirm(signal);
     while (!this.#isSafe) {
       // The process was silent for long, and the session has survived: only what is sent from now on shows that it lives on.
-      if (!this.#isClosed) await pause(this.#client, this.#lifetime.confirmIntervalMs, signal);
+      if (!this.#isClosed) await pauseWhileOpen(this.#client, this.#lifetime.confirmIntervalMs, signal);
       await this.#confirm(signal);
     }
   }

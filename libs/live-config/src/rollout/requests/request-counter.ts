@@ -1,4 +1,4 @@
-import { type Clock, monotonicMs } from '../../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { WARM_UP_MS } from '../gate-watch.js';
 import { NO_REQUESTS, type RequestCounts } from './comparison.js';
 import type { CountAnswer, CountQuestion } from './records.js';
@@ -10,7 +10,7 @@ interface Mark extends RequestCounts {
 
 /** Counts the requests of one process. All processes that are asked end a period at the same moment, so their counts are comparable. */
 export class RequestCounter {
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   #total = 0;
   #failed = 0;
   #before: RequestCounts | undefined;
@@ -18,7 +18,7 @@ export class RequestCounter {
   #marks = new Map<string, Mark>();
   #answers: readonly CountAnswer[] = [];
 
-  constructor(clock: Clock) {
+  constructor(clock: HostClock) {
     this.#clock = clock;
   }
 
@@ -34,7 +34,7 @@ export class RequestCounter {
   releaseChanged(): void {
     if (this.#total > 0) this.#before = { total: this.#total, failed: this.#failed };
     ({ total: this.#total, failed: this.#failed } = NO_REQUESTS);
-    this.#releaseSinceMs = monotonicMs(this.#clock);
+    this.#releaseSinceMs = this.#clock.nowMs();
     this.#answers = [];
   }
 
@@ -44,7 +44,7 @@ export class RequestCounter {
     this.#marks = new Map();
     this.#answers = questions.flatMap(({ key, round }): CountAnswer[] => {
       const last = marks.get(key);
-      const now = { round, total: this.#total, failed: this.#failed, atMs: monotonicMs(this.#clock) };
+      const now = { round, total: this.#total, failed: this.#failed, atMs: this.#clock.nowMs() };
       this.#marks.set(key, last?.round === round ? last : now);
       if (last?.round === round) return before.filter((each) => each.key === key);
       if (last?.round !== round - 1 || last.atMs < this.#releaseSinceMs + WARM_UP_MS) return [];

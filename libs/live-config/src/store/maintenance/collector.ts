@@ -1,5 +1,5 @@
 import { type MultiOperation, ops } from '@corral/client';
-import type { Clock } from '../../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
 import { pruneEndings } from '../../ensemble/endings.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
@@ -29,10 +29,10 @@ export interface Collected {
 export class Collector {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #retained: number;
 
-  constructor(client: ConfigClient, reader: ScopeReader, clock: Clock, releasesRetained: number) {
+  constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock, releasesRetained: number) {
     this.#client = client;
     this.#reader = reader;
     this.#clock = clock;
@@ -48,7 +48,7 @@ export class Collector {
     const guard = ops.check(paths.current, version);
     const children = await childrenOf(this.#client, paths.releases, signal);
     const names = children.filter((name) => releaseOfName(name) !== undefined);
-    const removedForMs = current.removal === undefined ? 0 : this.#clock.nowMs() - current.removal.atMs;
+    const removedForMs = current.removal === undefined ? 0 : this.#clock.wallClockMs() - current.removal.atMs;
     const expired = expiredReleases(names, current, removedForMs > REMOVED_RETAINED_MS ? 0 : this.#retained);
     const deletions = expired.map((name) => [ops.delete(`${paths.releases}/${name}`)]);
     const releases = await this.#delete(guard, deletions, signal);
@@ -78,7 +78,7 @@ export class Collector {
       if (used.has(hash)) continue;
       const path = `${contents}/${hash}`;
       const stat = await this.#client.exists(path, withSignal(signal));
-      if (stat === undefined || this.#clock.nowMs() - stat.ctimeMs < GRACE_MS) continue;
+      if (stat === undefined || this.#clock.wallClockMs() - stat.ctimeMs < GRACE_MS) continue;
       const parts = Array.from({ length: stat.numChildren }, (_, i) => ops.delete(partPath(path, i)));
       deletions.push([...parts, ops.delete(path)]);
     }

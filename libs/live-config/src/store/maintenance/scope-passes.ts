@@ -14,7 +14,7 @@ export class ScopePasses {
   readonly #list: (signal: AbortSignal) => Promise<Scope[]>;
   readonly #intervalMs: number;
   #remaining: Scope[] = [];
-  #begunAtMs = 0;
+  #begunAtMs = -Infinity;
 
   constructor(list: (signal: AbortSignal) => Promise<Scope[]>, intervalMs: number) {
     this.#list = list;

@@ -1,5 +1,5 @@
 import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
-import type { Clock } from '../../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { ErrorCode, parentPath } from '@corral/model';
 import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
 import { prepareContents } from '../../ensemble/content-writer.js';
@@ -89,11 +89,11 @@ export type LocalValidation = (record: ReleaseRecord, draft: Draft) => Promise<r
 export class ReleaseWriter {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #rollouts: ScopeIndex;
   readonly #removed: ScopeIndex;
 
-  constructor(client: ConfigClient, reader: ScopeReader, clock: Clock) {
+  constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock) {
     this.#client = client;
     this.#reader = reader;
     this.#clock = clock;
@@ -102,7 +102,7 @@ export class ReleaseWriter {
   }
 
   begin(): Attempts {
-    return { id: this.#client.lifetime.host.newId(), createdAtMs: this.#clock.nowMs(), tried: new Set() };
+    return { id: this.#client.lifetime.host.newId(), createdAtMs: this.#clock.wallClockMs(), tried: new Set() };
   }
 
   /**

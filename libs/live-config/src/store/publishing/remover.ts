@@ -1,5 +1,5 @@
 import type { MultiOperation } from '@corral/client';
-import type { Clock } from '../../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import { type ConfigClient, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
 import { ensureScope } from '../../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
@@ -26,11 +26,11 @@ type RemovalWithWrites = RemoveOptions & { readonly alsoWrite?: readonly MultiOp
 export class Remover {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
-  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #clock: HostClock;
   readonly #subscribers: Subscribers;
   readonly #marks: ScopeIndex;
 
-  constructor(client: ConfigClient, reader: ScopeReader, clock: Pick<Clock, 'nowMs'>, subscribers: Subscribers) {
+  constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock, subscribers: Subscribers) {
     this.#client = client;
     this.#reader = reader;
     this.#clock = clock;
@@ -41,7 +41,7 @@ export class Remover {
   /** @throws NotFoundError | ConflictError | RolloutActiveError | FencedError */
   async remove(scope: Scope, author: string, comment: string, options: RemovalWithWrites): Promise<CurrentRelease> {
     const { signal } = options;
-    const removal = { id: this.#client.lifetime.host.newId(), author, comment, atMs: this.#clock.nowMs() };
+    const removal = { id: this.#client.lifetime.host.newId(), author, comment, atMs: this.#clock.wallClockMs() };
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#reader.sync(scope, signal);
       const from = await this.#reader.current(scope, signal);

@@ -1,4 +1,4 @@
-import type { Clock } from '../../clock.js';
+import type { HostClock } from '@corral/client/internal';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import { withSignal } from '../../ensemble/client-port.js';
 import { ensureScope } from '../../ensemble/ensure-znodes.js';
@@ -23,10 +23,10 @@ const ATTEMPTS_MAX = 8;
 export class Rollouts {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
-  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #clock: HostClock;
   readonly #marks: ScopeIndex;
 
-  constructor(client: ConfigClient, reader: ScopeReader, clock: Pick<Clock, 'nowMs'>) {
+  constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock) {
     this.#client = client;
     this.#reader = reader;
     this.#clock = clock;
@@ -47,14 +47,14 @@ export class Rollouts {
           `the namespace requires the strategy ${requiredStrategy}, so its stages cannot be skipped`,
         );
       }
-      return promoteRollout(state, this.#clock.nowMs());
+      return promoteRollout(state, this.#clock.wallClockMs());
     };
     return this.#change(scope, decide, signal);
   }
 
   /** Ends it by hand. @throws NotFoundError when there is no rollout */
   abort(scope: Scope, reason: string, signal?: AbortSignal): Promise<CurrentRelease> {
-    return this.#change(scope, (state) => abortRollout(state, reason, this.#clock.nowMs()), signal);
+    return this.#change(scope, (state) => abortRollout(state, reason, this.#clock.wallClockMs()), signal);
   }
 
   /** Decides and carries out, and decides again if the current release changed meanwhile. */

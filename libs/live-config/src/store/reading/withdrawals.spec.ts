@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { pause } from '../../clock.js';
 import { SCOPE } from '../../config-stage.fake.js';
 import { NEVER_RELEASED } from '../../layout/current-release.js';
 import { EMPTY_RECORD } from '../../layout/record.js';
@@ -20,7 +19,7 @@ const rejecting = (value: number) => ({
 async function slowSubscriber(): Promise<void> {
   const subscription = stage.subscribe(await stage.client(), { instanceId: 'slow' });
   await stage.pass(1000);
-  subscription.onChange(() => pause(stage.clock, 10_000, undefined));
+  subscription.onChange(() => new Promise<void>((resolve) => stage.clock.after(10_000, resolve)));
 }
 
 beforeEach(async () => {

@@ -1,6 +1,6 @@
 import type { CallOptions } from '@corral/client';
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
-import { type Clock, pause } from '../../clock.js';
 import type { DocumentChange } from '../../documents.js';
 import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
 import { writeContents } from '../../ensemble/content-writer.js';
@@ -58,10 +58,10 @@ export interface Candidate {
 export class Preflight {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #subscribers: Subscribers;
 
-  constructor(client: ConfigClient, reader: ScopeReader, clock: Clock, subscribers: Subscribers) {
+  constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock, subscribers: Subscribers) {
     this.#client = client;
     this.#reader = reader;
     this.#clock = clock;
@@ -94,7 +94,7 @@ export class Preflight {
       while (pending.size > 0 && this.#clock.nowMs() < deadlineMs) {
         const questions = [...new Set([...pending].map(questionOf))].filter((path) => !posted.has(path));
         for (const path of questions) if (await this.#post(path, request, signal)) posted.add(path);
-        await pause(this.#clock, POLL_MS, signal);
+        await pauseUnlessAborted(this.#clock, POLL_MS, signal);
         signal?.throwIfAborted();
         const read = await readAcks(this.#client, [...pending], signal);
         for (const path of [...pending]) {

@@ -1,9 +1,9 @@
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { backoffMs } from '@corral/primitives';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../ensemble/endings.js';
 import { InvalidInputError, NotFoundError } from '../../errors.js';
-import { type Clock, monotonicMs, pause } from '../../clock.js';
 import { type ConfigClient, hasCode, withSignal } from '../../ensemble/client-port.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
@@ -39,11 +39,11 @@ interface Question {
 export class Subscribers {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly masker: ReportMasker;
 
   /** With `keys`, secrets are masked in rejections. */
-  constructor(client: ConfigClient, reader: ScopeReader, clock: Clock, keys?: KeyRing) {
+  constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock, keys?: KeyRing) {
     this.masker = new ReportMasker(reader, keys);
     this.#client = client;
     this.#reader = reader;
@@ -104,7 +104,7 @@ export class Subscribers {
     if (named.length === 0) throw new NotFoundError(`subscriber ${instanceId} of ${describeScope(scope)}`);
     for (const [path, one] of named) {
       const [name, paths] = [endingNameOf(one), this.#reader.paths({ ...scope, application: applicationOfAck(path) })];
-      const ending = { ending: 'revoked', host: one.host, endedAtMs: this.#clock.nowMs(), trials: [] } as const;
+      const ending = { ending: 'revoked', host: one.host, endedAtMs: this.#clock.wallClockMs(), trials: [] } as const;
       if (name !== undefined) await writeEnding(this.#client, paths, name, ending, signal);
       await this.#client.delete(path, withSignal(signal)).catch((error: unknown) => {
         if (!hasCode(error, ErrorCode.noNode)) throw error;
@@ -120,7 +120,7 @@ export class Subscribers {
     { timeoutMs, ...wait }: CheckedWait,
     signal?: AbortSignal,
   ): Promise<AcknowledgementReport> {
-    const deadlineMs = monotonicMs(this.#clock) + timeoutMs;
+    const deadlineMs = this.#clock.nowMs() + timeoutMs;
     const question = { scope, release, ...wait };
     const seen = new Set<string | undefined>();
     const settled = new Map<string, SubscriberInfo>();
@@ -132,7 +132,7 @@ export class Subscribers {
       const live = names.flatMap((name) => settled.get(name) ?? read.get(name) ?? []);
       for (const { incarnation } of read.values()) seen.add(incarnation);
       const survivors = await this.#reportOn(question, live, [], signal);
-      const leftMs = deadlineMs - monotonicMs(this.#clock);
+      const leftMs = deadlineMs - this.#clock.nowMs();
       const isOver = ({ laggingCount, reached }: AcknowledgementReport): boolean =>
         reached || laggingCount === 0 || leftMs <= 0;
       if (isOver(survivors)) {
@@ -141,7 +141,11 @@ export class Subscribers {
         if (isOver(report)) return report;
         settled.clear();
       }
-      await pause(this.#clock, backoffMs(polls, { minMs: POLL_MS_MIN, maxMs: Math.min(POLL_MS_MAX, leftMs) }), signal);
+      await pauseUnlessAborted(
+        this.#clock,
+        backoffMs(polls, { minMs: POLL_MS_MIN, maxMs: Math.min(POLL_MS_MAX, leftMs) }),
+        signal,
+      );
       signal?.throwIfAborted();
     }
   }
