@@ -11,7 +11,10 @@ export { type GrantLease, LeaseEndedError, TooManyLeasesError } from './leases/l
 export { LocalCopy } from './local-copy.js';
 export { largeFleet } from './presence/large-fleet.js';
 export { type PlatformDescription, PlatformMembership } from './presence/platform-membership.js';
-export { Presence } from './presence/presence.js';
+export { PlatformJob, type Term } from './presence/platform-job.js';
+export { type LeaseSearch, Presence } from './presence/presence.js';
+export { StoredLeases } from './presence/stored-leases.js';
+export { WorkingTime } from './presence/working-time.js';
 export {
   defaultProcessName,
   newIncarnation,
@@ -29,6 +32,7 @@ export {
 } from './process/process-reference.js';
 export { Journal, type JournalAct, type JournalEntry } from './shared-value/journal.js';
 export { derived32, hash32, hash64, unitOf } from './text-hash.js';
+export { BatchedReads } from './tree-cache/batched-reads.js';
 export { whileConnected } from './while-connected.js';
 export { appendEvent, eventWrite } from './events/append-event.js';
 export * from './events/event.js';

@@ -42,6 +42,8 @@ export class SessionDriver {
   readonly #replyHandlers: ReplyHandlers;
   readonly #search: ReadWriteSearch;
   readonly #closing = new Closing();
+  /** When the last connection that was lost had its last reply. */
+  lostContactAtMs = -Infinity;
   #phase: 'idle' | 'waiting' | 'connecting' | 'retiring' | 'restoring' | 'ready' | 'closed' = 'idle';
   #connection: ServerConnection | undefined;
 
@@ -273,6 +275,7 @@ export class SessionDriver {
     this.settings.logger(isNews ? 'warn' : 'debug', worked ? 'lost connection' : 'failed to connect', facts);
     this.#restore.connectionLost();
     if (worked) {
+      this.lostContactAtMs = connection.lastHeardMs;
       // Without a reply for the whole session timeout, the session must be presumed to have expired.
       this.#deadline.set(connection.lastHeardMs + this.session.timeoutMs, () => {
         this.#lose('no reply for the session timeout');

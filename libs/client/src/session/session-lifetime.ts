@@ -39,6 +39,11 @@ export class SessionLifetime implements CallClient {
     return marks.handshakeMs + timeoutMs;
   }
 
+  /** @internal The moment of `timers.nowMs()` at which the last outage really began. A silent loss of the network is noticed seconds later. */
+  get lostContactAtMs(): number {
+    return this.#driver.lostContactAtMs;
+  }
+
   /** Confirming more often does not prolong the result. */
   get confirmIntervalMs(): number {
     return reportDelayMs(this.#driver.session.timeoutMs);

@@ -4,8 +4,7 @@ import { nodeName } from '@corral/model';
 import { newerRecordError, type Logger, silentLogger } from '@corral/primitives';
 import type { Grant } from '../grant/grant.js';
 import { HeldGrant } from '../grant/held-grant.js';
-import { LeaseClock } from '../presence/lease-clock.js';
-import { WorkingTime } from '../presence/working-time.js';
+import { StoredLeases } from '../presence/stored-leases.js';
 import type { TreeChange } from '../tree-cache/cached-tree.js';
 import { TreeCache } from '../tree-cache/tree-cache.js';
 import {
@@ -70,9 +69,7 @@ export class GrantLeases {
   readonly #client: Client;
   readonly #root: string;
   readonly #logger: Logger;
-  readonly #clock = new LeaseClock();
-  /** It ticks only while there are leases, so that an idle process has no timer. */
-  readonly #time: WorkingTime;
+  readonly #timed: StoredLeases;
   readonly #writes: LeaseWrites;
   readonly #known = new Map<string, KnownLease>();
   #expiredCount = 0;
@@ -90,7 +87,8 @@ export class GrantLeases {
     this.#root = root;
     this.#logger = logger;
     const isWorking = (): boolean => this.#cache?.state === 'current';
-    this.#time = new WorkingTime({ timers: this.#timers, isWorking, isBehind, onTick: () => this.#endLost() });
+    const onLost = (leaseId: string): void => void this.#end(leaseId, this.#known.get(leaseId)!);
+    this.#timed = new StoredLeases({ timers: this.#timers, isWorking, isBehind, onLost });
     this.#writes = new LeaseWrites(client, root);
   }
 
@@ -108,7 +106,7 @@ export class GrantLeases {
   start(): void {
     if (this.#cache !== undefined) return;
     this.#cache = new TreeCache(this.#client, this.#root, { maxDepth: 1, keepsData: false, logger: this.#logger });
-    if (this.#known.size > 0) this.#time.start();
+    for (const [leaseId, { record }] of this.#known) this.#time(leaseId, record);
     this.#cache.onChange((change) => {
       this.#changed(change);
     });
@@ -203,7 +201,7 @@ export class GrantLeases {
     const revoked = [...this.#known].filter(([, { record }]) => record.owner !== undefined && owners.has(record.owner));
     const outcomes = await Promise.allSettled(
       revoked.map(async ([leaseId, lease]) => {
-        const leftMs = Math.max(REPLY_MS_MAX, this.#clock.leftMs(leaseId, this.#time.now));
+        const leftMs = Math.max(REPLY_MS_MAX, this.#timed.leftMs(leaseId));
         await this.#writes.revoke(leaseId, lease.record, lease.version, Math.ceil(leftMs));
         this.#logger('info', 'ended lease of a revoked token', { path: lease.record.fence.path });
       }),
@@ -243,19 +241,19 @@ export class GrantLeases {
     if (version > known.version) {
       known.version = version;
       known.record = record;
-      // A renewal may have changed the time to live.
-      this.#clock.forget(leaseId);
-      this.#clock.adopt(leaseId, record.ttlMs + REPLY_MS_MAX, this.#time.now);
-      if (this.#cache !== undefined) this.#time.start();
+      this.#time(leaseId, record);
     }
     return known;
+  }
+
+  #time(leaseId: string, { ttlMs }: LeaseRecord): void {
+    if (this.#cache !== undefined) this.#timed.renew(leaseId, ttlMs + REPLY_MS_MAX);
   }
 
   #forget(leaseId: string): KnownLease | undefined {
     const lease = this.#known.get(leaseId);
     this.#known.delete(leaseId);
-    this.#clock.forget(leaseId);
-    if (this.#known.size === 0) this.#time.stop();
+    this.#timed.forget(leaseId);
     return lease;
   }
 
@@ -277,19 +275,11 @@ export class GrantLeases {
 
   /** While the ensemble is unreachable, no lease can be renewed, and none ends. Afterwards each has the time that it had left. */
   #cacheChanged(): void {
-    this.#time.update();
+    this.#timed.update();
     if (this.#cache?.state !== 'current') return;
     for (const leaseId of this.#known.keys()) {
       if (this.#cache.get(this.#writes.recordPath(leaseId)) === undefined) this.#forget(leaseId);
     }
-  }
-
-  /** Every renewal of these leases is stored, so no other process needs to be asked. */
-  #endLost(): void {
-    const { isRunning, now, patienceMs } = this.#time;
-    if (!isRunning) return;
-    this.#clock.settleAlone(now, patienceMs);
-    for (const leaseId of this.#clock.takeLost(now, patienceMs)) void this.#end(leaseId, this.#known.get(leaseId)!);
   }
 
   async #end(leaseId: string, lease: KnownLease): Promise<void> {
@@ -302,7 +292,7 @@ export class GrantLeases {
       // It was renewed: the cache will tell.
       if (error instanceof BadVersionError) return;
       this.#logger('warn', 'failed to end lease, will retry', { path, cause: String(error) });
-      this.#clock.sawRenewal(leaseId, this.#time.now);
+      if (this.#known.has(leaseId)) this.#time(leaseId, lease.record);
     }
   }
 }

@@ -27,7 +27,7 @@ export interface Moment {
 }
 
 interface TimedLease {
-  readonly ttlMs: number;
+  ttlMs: number;
   stage: 'running' | 'asked' | 'silent' | 'lost';
   /** The time to live runs from here. This is the last sign of life, plus the time that was given back since. */
   fromMs: number;
@@ -41,8 +41,8 @@ interface TimedLease {
   restarts: number;
   /** The number of the last roll call that has found no later sign of life; 0 if none has since the last one. */
   silentInRollCall: number;
-  /** Whether the unnoticed beginning of an outage was given back since the last sign of life. */
-  isRefunded: boolean;
+  /** How much time outages have given back since the last sign of life. */
+  refundedMs: number;
 }
 
 /** A lease in a roll call, with the monotonic time since the asker has had a sign of life, and how much of its time to live that has used. */
@@ -71,9 +71,17 @@ export class LeaseClock {
     return this.#settledCount;
   }
 
+  get size(): number {
+    return this.#leases.size;
+  }
+
   /** The ids of the leases that are timed here. */
   ids(): Iterable<string> {
     return this.#leases.keys();
+  }
+
+  has(leaseId: string): boolean {
+    return this.#leases.has(leaseId);
   }
 
   /** The process has renewed its lease at this platform. */
@@ -83,6 +91,7 @@ export class LeaseClock {
     const gapMs = now.workingMs - (lease.heardAtMs ?? -Infinity);
     lease.longestGapMs = Math.max(lease.longestGapMs ?? 0, gapMs <= ttlMs ? gapMs : 0);
     lease.heardAtMs = now.workingMs;
+    lease.ttlMs = ttlMs;
     renew(lease, now);
   }
 
@@ -220,13 +229,15 @@ export class LeaseClock {
   }
 
   /**
-   * The connection to the ensemble is back. A silent loss of the network was noticed up to `unnoticedMs` late, and no renewal may have arrived
-   * in that time. It is given back only once between two renewals, or frequent elections would keep a dead process for ever.
+   * The connection to the ensemble is back after `outageMs` without contact. The outage may have cut off the processes too. The working time
+   * ran on until it was noticed, and they need a while to reconnect, so each lease gets that much time back. Between two renewals it gets at
+   * most `refundMsMax`, or frequent outages would keep a dead process for ever.
    */
-  reconnected(now: Moment, unnoticedMs: number): void {
+  reconnected(now: Moment, outageMs: number, refundMsMax: number): void {
     for (const lease of this.#leases.values()) {
-      if (!lease.isRefunded) lease.fromMs = Math.min(now.workingMs, lease.fromMs + unnoticedMs);
-      lease.isRefunded = true;
+      const refundMs = Math.min(outageMs, refundMsMax - lease.refundedMs);
+      lease.fromMs = Math.min(now.workingMs, lease.fromMs + refundMs);
+      lease.refundedMs += refundMs;
     }
   }
 
@@ -240,7 +251,7 @@ export class LeaseClock {
       longestGapMs: undefined,
       restarts: 0,
       silentInRollCall: 0,
-      isRefunded: false,
+      refundedMs: 0,
     };
     this.#leases.set(leaseId, lease);
     return lease;
@@ -253,5 +264,5 @@ function renew(lease: TimedLease, now: Moment): void {
   lease.signAtMs = now.monotonicMs;
   lease.restarts = 0;
   lease.silentInRollCall = 0;
-  lease.isRefunded = false;
+  lease.refundedMs = 0;
 }

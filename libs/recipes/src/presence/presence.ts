@@ -1,23 +1,31 @@
 import { type Client, type ConnectionState, isConnected, type Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { LeaseClock } from './lease-clock.js';
+import { LeaseClock, type Moment } from './lease-clock.js';
 import type { PlatformMembership } from './platform-membership.js';
 import { type RollCallReport, rollCallReportIn } from './roll-call-report.js';
-import { RollCalls } from './roll-calls.js';
+import { type Doubt, RollCalls } from './roll-calls.js';
 import { WorkingTime } from './working-time.js';
+
+/** How a role hands over the leases that perhaps no platform times any more. */
+export interface LeaseSearch {
+  /** The platforms divide a search among them. The key names a lease or a group of leases, and falls to exactly one platform. */
+  fallsHere(key: string): boolean;
+  /** Begins to time the lease, unless this platform does so already. */
+  adopt(leaseId: string, ttlMs: number): void;
+}
 
 /** A kind of leases, and what the end of one means. */
 export interface PresenceRole {
   /** The field of a platform's report that has the roll calls about these leases. */
   readonly name: string;
-  /** All leases that exist, whichever platform has granted them. */
-  leases(): Iterable<readonly [leaseId: string, ttlMs: number]>;
-  /** Whether `leases` is complete. Until then no time passes, because renewals wait for it. */
-  isLoaded(): boolean;
+  /** Looks for the leases that fall to this platform, whichever has granted them. The role may go on with that in the background. */
+  search(search: LeaseSearch): void;
+  /** Whether the role can take renewals. Until then no time passes, because they wait for it. The default is true. */
+  isLoaded?(): boolean;
   /** Whether requests are waiting for this process, unread. */
   isBehind(): boolean;
   /** This platform has begun to time a lease that it has not heard of itself. */
-  onAdopted(leaseId: string): void;
+  onAdopted?(leaseId: string): void;
   /** The time of a lease is over. The role ends it if `isLost` still holds, and then calls `forget`; after a failure, it calls `askAgain`. */
   onLost(leaseId: string): void;
   /** Is called several times a second while this platform works, with its working time. */
@@ -63,7 +71,7 @@ export class Presence {
     this.#rollCalls = new RollCalls(membership.id, this.#clock);
     this.#time = new WorkingTime({
       timers,
-      isWorking: () => isConnected(client.state) && role.isLoaded(),
+      isWorking: () => isConnected(client.state) && role.isLoaded?.() !== false,
       isBehind: () => role.isBehind(),
       onTick: () => this.#tick(),
     });
@@ -104,10 +112,13 @@ export class Presence {
   }
 
   /** A lease has appeared. The platform that has granted it may be gone already. */
-  notice(leaseId: string, ttlMs: number, from = this.#time.now): void {
-    const { membership } = this.#dependencies;
-    if (membership.ownerOf(leaseId, this.#participants) !== membership.id) return;
-    if (this.#clock.adopt(leaseId, ttlMs, from)) this.#role.onAdopted(leaseId);
+  notice(leaseId: string, ttlMs: number): void {
+    if (this.#fallsHere(leaseId, this.#participants)) this.#adopt(leaseId, ttlMs, this.#time.now);
+  }
+
+  /** Has the role look for leases that no platform times. That happens by itself when a platform leaves, and with each new connection. */
+  search(): void {
+    this.#search(new Map());
   }
 
   /** The lease has ended, or this platform is not the one to end it. */
@@ -119,6 +130,15 @@ export class Presence {
   /** The ids of the leases that this platform times. */
   timed(): Iterable<string> {
     return this.#clock.ids();
+  }
+
+  isTimed(leaseId: string): boolean {
+    return this.#clock.has(leaseId);
+  }
+
+  /** A role that is not told when other platforms end leases must call this now and then, or their doubts would stay in memory for ever. */
+  endDoubtsOlderThan(ageMs: number): void {
+    this.#rollCalls.endDoubtsBefore(this.nowMs - ageMs);
   }
 
   /** The working time of the last sign of life at this platform. */
@@ -198,24 +218,42 @@ export class Presence {
   #platformsLeft(ids: readonly string[]): void {
     const { now } = this.#time;
     // Of several platforms that leave together, each may have confirmed what another has doubted. Only the last one's times allow for that.
-    const doubted = ids.map((id) => this.#rollCalls.platformLeft(id, now)).at(-1)!;
-    // A platform stores every renewal of a lease that it has asked about, so the time of such a lease need not start again.
+    this.#search(ids.map((id) => this.#rollCalls.platformLeft(id, now)).at(-1)!);
+  }
+
+  /** A platform stores every renewal of a lease that it has asked about, so the time of the leases in `doubted` need not start again. */
+  #search(doubted: ReadonlyMap<string, Doubt>): void {
+    const participants = this.#participants;
     const knownForMs = 2 * this.#dependencies.client.sessionTimeoutMs;
-    for (const [leaseId, ttlMs] of this.#role.leases()) {
-      const silenceMs = now.workingMs - (doubted.get(leaseId) ?? -Infinity);
-      const lastLife = { workingMs: now.workingMs - silenceMs, monotonicMs: now.monotonicMs - silenceMs };
-      this.notice(leaseId, ttlMs, silenceMs <= ttlMs + knownForMs ? lastLife : now);
-    }
+    this.#role.search({
+      fallsHere: (key) => this.#fallsHere(key, participants),
+      adopt: (leaseId, ttlMs) => {
+        const { now } = this.#time;
+        const silenceMs = now.workingMs - (doubted.get(leaseId)?.lastLifeMs ?? -Infinity);
+        const lastLife = { workingMs: now.workingMs - silenceMs, monotonicMs: now.monotonicMs - silenceMs };
+        this.#adopt(leaseId, ttlMs, silenceMs <= ttlMs + knownForMs ? lastLife : now);
+      },
+    });
+  }
+
+  #fallsHere(key: string, participants: readonly string[]): boolean {
+    const { membership } = this.#dependencies;
+    return membership.ownerOf(key, participants) === membership.id;
+  }
+
+  #adopt(leaseId: string, ttlMs: number, from: Moment): void {
+    if (this.#clock.adopt(leaseId, ttlMs, from)) this.#role.onAdopted?.(leaseId);
   }
 
   #connectionChanged(state: ConnectionState): void {
     this.#time.update();
     if (state === 'lost') this.#hasJoined = false;
     if (!isConnected(state)) return;
-    this.#clock.reconnected(this.#time.now, this.#dependencies.client.sessionTimeoutMs);
+    const { lifetime, sessionTimeoutMs } = this.#dependencies.client;
+    this.#clock.reconnected(this.#time.now, lifetime.timers.nowMs() - lifetime.lostContactAtMs, sessionTimeoutMs);
     this.#rollCalls.startOver();
     // A platform may have come, taken leases over and left again meanwhile.
-    for (const [leaseId, ttlMs] of this.#role.leases()) this.notice(leaseId, ttlMs);
+    this.search();
   }
 
   #publishNews(): void {

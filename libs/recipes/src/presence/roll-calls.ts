@@ -3,13 +3,20 @@ import { largeFleet } from './large-fleet.js';
 import type { LeaseClock, Moment } from './lease-clock.js';
 import { type Answer, answerTo, heardIn, type Question, type RollCallReport } from './roll-call-report.js';
 
+/** A lease that a platform has asked about, and that no platform has vouched for. Both times are working time. */
+export interface Doubt {
+  readonly askedAtMs: number;
+  /** This is the time of the last sign of life that the asker has had, or `-Infinity` if that is not known. */
+  lastLifeMs: number;
+}
+
 /** The last question of a platform, and the leases that it may be about to end. */
 interface Asker {
   question: Question;
   /** The platforms whose answer to that question has been seen. */
   readonly answeredBy: Set<string>;
-  /** By lease that it has asked about and that no platform has vouched for: the working time of its last sign of life, if that is known. */
-  readonly doubted: Map<string, number>;
+  /** The keys are the ids of the leases. */
+  readonly doubted: Map<string, Doubt>;
 }
 
 export class RollCalls {
@@ -55,6 +62,13 @@ export class RollCalls {
     for (const { doubted } of this.#askers.values()) doubted.delete(leaseId);
   }
 
+  /** Ends the doubts that were raised before this working time. */
+  endDoubtsBefore(workingMs: number): void {
+    for (const { doubted } of this.#askers.values()) {
+      for (const [leaseId, { askedAtMs }] of doubted) if (askedAtMs < workingMs) doubted.delete(leaseId);
+    }
+  }
+
   platformJoined(id: string): void {
     this.#joinedAtRollCall.set(id, this.#clock.settledCount);
     this.#clock.platformJoined();
@@ -62,17 +76,16 @@ export class RollCalls {
 
   /**
    * Gives leases their time anew as far as the platform may have renewed them, and forgets it.
-   * @returns the last signs of life of the leases that it has doubted
+   * @returns the leases that it has doubted
    */
-  platformLeft(id: string, now: Moment): ReadonlyMap<string, number> {
+  platformLeft(id: string, now: Moment): ReadonlyMap<string, Doubt> {
     const hasAnsweredOpenRollCall = this.#askers.get(this.#id)?.answeredBy.delete(id) === true;
     const joinedAtRollCall = this.#joinedAtRollCall.get(id) ?? Infinity;
     this.#clock.platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }, now);
-    const own = this.#askers.get(id)?.doubted ?? new Map<string, number>();
+    const own = this.#askers.get(id)?.doubted ?? new Map<string, Doubt>();
     for (const each of [this.#askers, this.#answers, this.#waitingSinceMs, this.#joinedAtRollCall]) each.delete(id);
     // The other askers may have restarted the time of their leases, which they do not publish.
-    for (const { doubted } of this.#askers.values())
-      for (const leaseId of doubted.keys()) doubted.set(leaseId, -Infinity);
+    for (const { doubted } of this.#askers.values()) for (const doubt of doubted.values()) doubt.lastLifeMs = -Infinity;
     return own;
   }
 
@@ -123,8 +136,9 @@ export class RollCalls {
   }
 
   #note(id: string, question: Question, now: Moment): void {
-    const doubted = this.#askers.get(id)?.doubted ?? new Map<string, number>();
-    for (const [leaseId, , usedMs] of question.absences) doubted.set(leaseId, now.workingMs - usedMs);
+    const doubted = this.#askers.get(id)?.doubted ?? new Map<string, Doubt>();
+    for (const [leaseId, , usedMs] of question.absences)
+      doubted.set(leaseId, { askedAtMs: now.workingMs, lastLifeMs: now.workingMs - usedMs });
     this.#askers.set(id, { question, answeredBy: new Set(), doubted });
   }
 

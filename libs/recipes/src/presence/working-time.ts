@@ -11,9 +11,9 @@ const PATIENCE_MS_WHILE_BEHIND = 60_000;
 export interface WorkingTimeOptions {
   readonly timers: Timers;
   /** Whether renewals can be received and stored. */
-  isWorking(): boolean;
+  readonly isWorking: () => boolean;
   /** Whether requests are waiting for this process, unread. */
-  isBehind(): boolean;
+  readonly isBehind: () => boolean;
   onTick(): void;
 }
 

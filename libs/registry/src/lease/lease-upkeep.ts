@@ -1,7 +1,7 @@
 import { ClientClosedError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { NO_SESSION } from '@corral/primitives';
-import { Presence } from '@corral/recipes/internal';
+import { type LeaseSearch, Presence } from '@corral/recipes/internal';
 import { LeaseEndings } from './lease-endings.js';
 import { type LeaseParts, LeaseRecords } from './lease-records.js';
 import { EarlierKeepers } from './legacy/earlier-keepers.js';
@@ -50,7 +50,7 @@ export class LeaseUpkeep {
       { client, logger, membership, timers },
       {
         name: 'instances',
-        leases: () => this.#leases(),
+        search: (search) => this.#search(search),
         isLoaded: () => this.#isLoaded,
         isBehind: () => parts.isBehind(),
         onAdopted: (leaseId) => this.#endings.suspect(leaseId),
@@ -92,8 +92,9 @@ export class LeaseUpkeep {
     this.listed.services.close();
   }
 
-  *#leases(): Iterable<readonly [string, number]> {
-    for (const { lease } of this.listed.all()) yield [lease.leaseId, lease.ttlMs];
+  #search(search: LeaseSearch): void {
+    for (const { lease } of this.listed.all())
+      if (search.fallsHere(lease.leaseId)) search.adopt(lease.leaseId, lease.ttlMs);
   }
 
   /** Every write of a record counts as a renewal, because platforms of earlier releases tell of a renewal in no other way. */

@@ -55,6 +55,17 @@ describe('clients that move to another platform', () => {
     },
   );
 
+  it('get back no more time than a short interruption of their platform has taken', async () => {
+    const stage = new CountingStage();
+    const platform = await platformOn(stage, {}, 10_000);
+    await stage.grant(platform, 1);
+    await stage.ensemble.pass(TTL_MS - 2000);
+    await stage.running(platform);
+    stage.ensemble.drop(platform.client);
+    await stage.ensemble.pass(4000);
+    expect(await stage.running(platform)).toBe(0);
+  });
+
   it('cost nothing once they have settled', async () => {
     const stage = new CountingStage();
     const [first, second] = [await platformOn(stage), await platformOn(stage)];

@@ -8,8 +8,12 @@ export interface Platform extends Actor {
   readonly leases: LeaseKeeper;
 }
 
-export async function platformOn(stage: RegistryStage, options: LeaseKeeperOptions = {}): Promise<Platform> {
-  const actor = await stage.actor();
+export async function platformOn(
+  stage: RegistryStage,
+  options: LeaseKeeperOptions = {},
+  sessionTimeoutMs?: number,
+): Promise<Platform> {
+  const actor = await stage.actor({}, sessionTimeoutMs);
   const leases = new LeaseKeeper(actor.client, actor.registry, { timers: stage.ensemble.timers, ...options });
   await stage.result(leases.loaded());
   return { ...actor, leases };
