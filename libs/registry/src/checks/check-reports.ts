@@ -1,10 +1,11 @@
-import type { Client, Timers } from '@corral/client';
+import { CallTimeoutError, type Client } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { InstanceExistsError } from '../errors.js';
 import { subjectOf } from '../health/health-record.js';
 import type { CheckReport, CheckState, ServiceInstance } from '../instance/instance.js';
 import type { Registry } from '../registry.js';
 import type { ServiceView } from '../watch/service-view.js';
+import { CheckLeases } from './check-leases.js';
 import {
   isSameResult,
   lapsedResult,
@@ -15,7 +16,7 @@ import {
   ttlCheckOf,
   ttlOf,
 } from './check-results.js';
-import { ConnectedClock } from './connected-clock.js';
+import { RESULT_AGE_MS_MAX } from './instance-checks.js';
 import { writeResult } from './write-result.js';
 
 const RETRY_MS = 1000;
@@ -26,13 +27,10 @@ interface Heard {
   readonly view: ServiceView;
   instance: ServiceInstance;
   check: TtlCheck;
-  /** By the connected clock. */
-  atMs: number;
   /** Absent while a write is under way, and after one has failed: the view may then be behind the ensemble. */
   written: CheckState | undefined;
   /** One after the other, so that the last report wins. */
   writes: Promise<unknown>;
-  timer: unknown;
 }
 
 /**
@@ -45,10 +43,14 @@ export async function storeReport(
   instance: ServiceInstance,
   name: string,
   report: CheckReport,
+  checkFresh: () => void = () => undefined,
 ): Promise<void> {
   reportableCheck(instance, name);
   const result = { ...reportedResult(name, report), heardBy: [client.lifetime.host.newId()] };
-  await writeResult(client, registry.layout, instance, name, () => result);
+  await writeResult(client, registry.layout, instance, name, () => {
+    checkFresh();
+    return result;
+  });
 }
 
 function reportableCheck(instance: ServiceInstance, name: string): TtlCheck {
@@ -68,23 +70,32 @@ export class CheckReports {
   readonly #client: Client;
   readonly #registry: Registry;
   readonly #logger: Logger;
-  readonly #timers: Timers;
-  readonly #clock: ConnectedClock;
+  readonly #leases: CheckLeases;
   readonly #heard = new Map<string, Heard>();
 
-  constructor(client: Client, registry: Registry, logger: Logger) {
+  /** `isBehind` says whether requests are waiting for this process, unread. Reports may be among them. */
+  constructor(client: Client, registry: Registry, logger: Logger, isBehind?: () => boolean) {
     this.#client = client;
     this.#registry = registry;
     this.#logger = logger;
-    this.#timers = client.lifetime.host.clock;
-    this.#clock = new ConnectedClock(client, this.#timers);
+    this.#leases = new CheckLeases(client, client.lifetime.host.clock, isBehind);
   }
 
-  /** `undefined`: the report was answered from memory. @throws InvalidInstanceError, InstanceExistsError */
-  report(instance: ServiceInstance, name: string, report: CheckReport): Promise<void> | undefined {
+  /**
+   * @param checkWanted throws if the caller has given up, as one has whose request was held up in the network
+   * @returns `undefined` if the report was answered from memory
+   * @throws InvalidInstanceError, InstanceExistsError
+   */
+  report(
+    instance: ServiceInstance,
+    name: string,
+    report: CheckReport,
+    checkWanted?: () => void,
+  ): Promise<void> | undefined {
     const { membership } = this.#registry;
+    const checkFresh = this.#freshnessCheck(name, checkWanted);
     // The others would not take this platform for a living one.
-    if (!membership.isCurrent) return storeReport(this.#client, this.#registry, instance, name, report);
+    if (!membership.isCurrent) return storeReport(this.#client, this.#registry, instance, name, report, checkFresh);
     const check = reportableCheck(instance, name);
     const result = reportedResult(name, report);
     const heard = this.#hear(instance, check);
@@ -97,6 +108,7 @@ export class CheckReports {
     heard.written = undefined;
     const writing: Promise<void> = this.#inTurn(heard, async () => {
       await writeResult(this.#client, this.#registry.layout, instance, name, (present) => {
+        checkFresh();
         const others = isSameResult(present, result) ? (present?.heardBy ?? []) : [];
         return { ...result, heardBy: membership.living.filter((id) => id === membership.id || others.includes(id)) };
       });
@@ -106,24 +118,32 @@ export class CheckReports {
   }
 
   close(): void {
-    this.#clock.close();
+    this.#leases.close();
     for (const heard of this.#heard.values()) this.#forget(heard);
+  }
+
+  /** A report that has waited through an outage must not overwrite what its process has since reported to another platform. */
+  #freshnessCheck(name: string, checkWanted: (() => void) | undefined): () => void {
+    const { clock } = this.#client.lifetime.host;
+    const receivedAtMs = clock.nowMs();
+    return () => {
+      checkWanted?.();
+      if (clock.nowMs() - receivedAtMs > RESULT_AGE_MS_MAX)
+        throw new CallTimeoutError(`report check ${name}`, RESULT_AGE_MS_MAX);
+    };
   }
 
   #hear(instance: ServiceInstance, check: TtlCheck): Heard {
     const key = `${instance.service}/${instance.id}/${check.name}`;
-    const atMs = this.#clock.nowMs();
     let heard = this.#heard.get(key);
-    const isTimed = heard !== undefined && ttlOf(heard.check) <= ttlOf(check);
     if (heard === undefined) {
       const view = this.#registry.observe(instance.service);
-      heard = { key, view, instance, check, atMs, written: undefined, writes: Promise.resolve(), timer: undefined };
+      heard = { key, view, instance, check, written: undefined, writes: Promise.resolve() };
       this.#heard.set(key, heard);
     }
     heard.instance = instance;
     heard.check = check;
-    heard.atMs = atMs;
-    if (!isTimed) this.#wait(heard, ttlOf(check));
+    this.#wait(heard, ttlOf(check));
     return heard;
   }
 
@@ -134,23 +154,18 @@ export class CheckReports {
   }
 
   #wait(heard: Heard, delayMs: number): void {
-    this.#timers.clearTimeout(heard.timer);
-    if (this.#heard.get(heard.key) === heard)
-      heard.timer = this.#timers.setTimeout(() => void this.#expire(heard), delayMs);
+    if (this.#heard.get(heard.key) === heard) this.#leases.renew(heard.key, delayMs, () => void this.#expire(heard));
   }
 
   async #expire(heard: Heard): Promise<void> {
-    const leftMs = (): number => this.#clock.delayUntil(heard.atMs + ttlOf(heard.check));
     try {
-      if (leftMs() === 0) {
-        heard.written = undefined;
-        await this.#inTurn(heard, () => this.#withdraw(heard));
-      }
-      if (leftMs() === 0) this.#forget(heard);
-      else this.#wait(heard, leftMs());
+      heard.written = undefined;
+      await this.#inTurn(heard, () => this.#withdraw(heard));
+      // A report that has arrived during the write has renewed the check.
+      if (this.#leases.hasLapsed(heard.key)) this.#forget(heard);
     } catch (error) {
       this.#logger('warn', 'failed to expire check, will retry', { check: heard.key, cause: String(error) });
-      this.#wait(heard, RETRY_MS);
+      if (this.#leases.hasLapsed(heard.key)) this.#wait(heard, RETRY_MS);
     }
   }
 
@@ -166,7 +181,7 @@ export class CheckReports {
   }
 
   #forget(heard: Heard): void {
-    this.#timers.clearTimeout(heard.timer);
+    this.#leases.forget(heard.key);
     this.#heard.delete(heard.key);
     heard.view.close();
   }

@@ -6,6 +6,7 @@ import type { HealthCheckSpec, NamedCheckSpec, ServiceInstance } from '../instan
 import { ownStatusOf } from '../instance/override.js';
 import type { Registry } from '../registry.js';
 import type { ServiceView } from '../watch/service-view.js';
+import type { CheckLeases } from './check-leases.js';
 import {
   allChecks,
   lapsedResult,
@@ -16,7 +17,6 @@ import {
   type TtlCheck,
   ttlOf,
 } from './check-results.js';
-import type { ConnectedClock } from './connected-clock.js';
 import { writeResult, writeSummary } from './write-result.js';
 
 /** What one probe has found. */
@@ -30,7 +30,7 @@ export interface InstanceChecksParts {
   readonly registry: Registry;
   readonly logger: Logger;
   readonly timers: Timers;
-  readonly clock: ConnectedClock;
+  readonly leases: CheckLeases;
   readonly random: () => number;
   readonly intervalMs: number;
   /** `undefined`: there is no probe of that kind, or another process may have answered. */
@@ -153,7 +153,12 @@ export class InstanceChecks {
     run.isOver = true;
     run.underWay?.abort();
     this.#parts.timers.clearTimeout(run.timer);
+    this.#parts.leases.forget(this.#keyOf(name));
     this.#parts.count(run, undefined);
+  }
+
+  #keyOf(name: string): string {
+    return `${this.#instance.service}/${this.#instance.id}/${name}`;
   }
 
   #count(run: Run, hasFailed: boolean): void {
@@ -186,10 +191,12 @@ export class InstanceChecks {
       const result = this.#stored(name);
       const isNew = !run.hasPassed && ((result?.health ?? 'unknown') === 'unknown' || result?.isNew === true);
       const isStarting = isNew && finding.health === 'failing';
-      const isEager = isStarting && timers.nowMs() - startedMs < STARTING_MS_MAX;
+      // The duty to write the first verdict may pass to this platform before the other one has done it.
+      const isUnwritten = isNew && !this.#mayWrite(run);
+      const isEager = (isStarting || isUnwritten) && timers.nowMs() - startedMs < STARTING_MS_MAX;
       const nextMs = isEager ? Math.min(intervalMs, STARTING_INTERVAL_MS) : intervalMs;
       if (isStarting && isAwaitingProcess) return nextMs;
-      run.hasPassed ||= !isStarting;
+      run.hasPassed ||= !isStarting && !isUnwritten;
       const before = run.verdict ?? { health: stored(), against: 0 };
       const { health } = (run.verdict = stepVerdict(before, finding, isNew ? { ...check, rise: 1 } : check));
       this.#count(run, finding.health === 'failing');
@@ -204,20 +211,23 @@ export class InstanceChecks {
 
   /** Keeps the time of a check that no living platform has heard: it was never reported, reported directly, or its platform has gone. */
   #watchTtl(check: TtlCheck, run: Run): void {
-    const { clock, registry } = this.#parts;
+    const { leases, registry } = this.#parts;
+    const key = this.#keyOf(check.name);
+    // The next look finds that the check has lapsed.
+    const renew = (): void => leases.renew(key, ttlOf(check), () => undefined);
     const lookMs = Math.ceil(ttlOf(check) / LOOKS_PER_TTL);
     const hearersOf = (result: StoredResult | undefined): string => result?.heardBy?.join() ?? '';
     let hearers = hearersOf(this.#stored(check.name));
-    let sinceMs = clock.nowMs();
     let wasKept = false;
+    renew();
     this.#repeat(lookMs, run, async () => {
       const stored = this.#stored(check.name);
       const isKept = stored?.heardBy?.some((id) => registry.membership.living.includes(id)) === true;
       // A platform that has gone since the last look may have had a report just before.
-      if (isKept || wasKept || hearersOf(stored) !== hearers) sinceMs = clock.nowMs();
+      if (isKept || wasKept || hearersOf(stored) !== hearers) renew();
       [hearers, wasKept] = [hearersOf(stored), isKept];
       const hasLapsed = stored?.health === 'failing' && hearers === '';
-      if (!hasLapsed && this.#mayWrite(run) && clock.delayUntil(sinceMs + ttlOf(check)) === 0) {
+      if (!hasLapsed && this.#mayWrite(run) && leases.hasLapsed(key)) {
         await this.#write(check.name, (present) =>
           !run.isOver && hearersOf(present) === hearers ? lapsedResult(check) : undefined,
         );

@@ -213,6 +213,25 @@ describe('a platform whose probes mostly fail', () => {
     expect(failing()).toEqual([...world.broken]);
   });
 
+  it.each([0, 250, 500, 750])(
+    'gives new instances a verdict soon, whenever its doubt ends (%d ms)',
+    async (offsetMs) => {
+      const world = new World();
+      const { ensemble } = world.stage;
+      const { registry } = await world.platform('p1', { random: () => 0.05 });
+      await world.platform('p2', { random: () => 0.95 });
+      for (let index = 0; index < 40; index += 1) await world.stage.result(registry.register(spec(`i${index}`)));
+      world.blind.add('p1');
+      await ensemble.pass(3000 + offsetMs);
+      world.blind.delete('p1');
+      const ids = Array.from({ length: 8 }, (_, index) => `new-${index}`);
+      const check = { kind: 'tcp', intervalMs: 60_000 } as const;
+      await world.stage.result(Promise.all(ids.map((id) => registry.register({ ...spec(id), check }))));
+      await ensemble.pass(3000);
+      expect(ids.filter((id) => registry.view('web').instance(id)?.health !== 'passing')).toEqual([]);
+    },
+  );
+
   it('blames the instances if those of the others fail too', async () => {
     const { world, ids, failing } = await fleet();
     for (const id of ids) world.broken.add(id);

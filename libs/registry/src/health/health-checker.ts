@@ -1,9 +1,10 @@
-import type { Client, Timers } from '@corral/client';
+import { type Client, isConnected, type Timers } from '@corral/client';
 import { withDeadline } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
+import { WorkingTime } from '@corral/recipes/internal';
 import { whole } from '../check-value.js';
 import { hasChecks } from '../checks/check-results.js';
-import { ConnectedClock } from '../checks/connected-clock.js';
+import { CheckLeases } from '../checks/check-leases.js';
 import {
   type Finding,
   InstanceChecks,
@@ -50,8 +51,9 @@ export class HealthChecker {
   readonly #timeoutMs: number;
   readonly #checked = new Map<string, InstanceChecks>();
   readonly #doubt: SelfDoubt;
-  readonly #claims = new AddressClaims(() => this.#clock.nowMs());
-  #connectedClock: ConnectedClock | undefined;
+  readonly #claims = new AddressClaims(() => this.#workingMs());
+  /** A claim lasts as long as a lease might, so it runs by the same time. That starts with the first claim. */
+  readonly #time: WorkingTime;
   #checkParts: InstanceChecksParts | undefined;
   #services: AllServices | undefined;
   #cutOffAtMs: number | undefined;
@@ -69,6 +71,8 @@ export class HealthChecker {
     this.#logger = options.logger ?? (() => undefined);
     this.#timers = options.timers ?? client.lifetime.host.clock;
     this.#random = options.random ?? client.lifetime.host.random;
+    const isWorking = (): boolean => isConnected(client.state);
+    this.#time = new WorkingTime({ timers: this.#timers, isWorking, isBehind: () => false, onTick: () => undefined });
   }
 
   /** How many instances this platform checks. */
@@ -102,14 +106,15 @@ export class HealthChecker {
     this.#services.close();
     this.#services = undefined;
     for (const key of this.#checked.keys()) this.#forget(key);
-    this.#connectedClock?.close();
-    this.#connectedClock = undefined;
+    this.#time.stop();
+    this.#checkParts?.leases.close();
     this.#checkParts = undefined;
     await this.#registry.membership.stop();
   }
 
-  get #clock(): ConnectedClock {
-    return (this.#connectedClock ??= new ConnectedClock(this.#client, this.#timers));
+  #workingMs(): number {
+    if (this.#services !== undefined) this.#time.start();
+    return this.#time.now.workingMs;
   }
 
   #noteClaims(view: ServiceView, change: ServiceChange | undefined): void {
@@ -174,7 +179,7 @@ export class HealthChecker {
       registry: this.#registry,
       logger: this.#logger,
       timers: this.#timers,
-      clock: this.#clock,
+      leases: new CheckLeases(this.#client, this.#timers),
       random: this.#random,
       intervalMs: this.#intervalMs,
       probe: (target, check, signal) => this.#probes[check.kind] && this.#probe(target, check, signal),
