@@ -1,5 +1,5 @@
 import { type CallOptions, type Client, isConnected, type Timers, type Znode } from '@corral/client';
-import { checkClient, logWarnings, withinTimeout } from '@corral/client/internal';
+import { checkClient, isCurrent, logWarnings, onAbort, withinTimeout } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import {
   checkFilter,
@@ -45,6 +45,7 @@ import { CallerSurveys } from './callers/caller-surveys.js';
 import { checkCaller } from './callers/check-caller.js';
 import { type LocalCaller, LocalCallers, PLAIN_WATCH } from './callers/local-callers.js';
 import { PoolCaller } from './callers/pool-caller.js';
+import { SessionRenewals } from './watch/session-renewals.js';
 
 /**
  * Services register themselves here and find each other. Use one for each client; closing it leaves the client open.
@@ -117,8 +118,13 @@ export class Registry {
     );
     const gaps = this.payload === 'spring' ? ['Spring Cloud clients may read instances without watching them'] : [];
     this.surveys = new CallerSurveys(client, this.layout, this.localCallers, gaps);
+    const renewals = new SessionRenewals();
+    const followConnection = (): void => renewals.staleChanged(!isCurrent(client.state), this.#timers.nowMs());
+    followConnection();
+    onAbort(this.#end.signal, client.onState(followConnection));
     this.#parts = {
       client,
+      renewals,
       layout: this.layout,
       selfPreservation,
       region: this.region,

@@ -31,6 +31,25 @@ it('a consumer never misses an instance that gets a new session after a long out
   expect(updates.map((seen) => seen.at(-1)?.stale)).toEqual([false, false]);
 });
 
+it('a consumer that begins to follow a service just after a long outage misses no such instance either', async () => {
+  const stage = new RegistryStage();
+  const [consumer, old, renewed] = [await stage.actor(), await stage.actor({}, 40_000), await stage.actor({}, 40_000)];
+  const spec = { service: 'web', id: 'a', address: '127.0.0.1', port: 80 };
+  await stage.result(old.registry.register(spec));
+  stage.ensemble.cut(consumer.client);
+  await stage.ensemble.pass(10_000);
+  stage.ensemble.heal(consumer.client);
+  await stage.ensemble.pass(5000);
+  const updates = collect(consumer.registry.watch('web'));
+  await stage.ensemble.settle();
+  await stage.result(old.client.close());
+  await stage.ensemble.pass(200);
+  await stage.result(renewed.registry.register(spec));
+  await stage.ensemble.pass(2000);
+  expect(updates[0]).toMatchObject({ instances: [{ id: 'a' }] });
+  expect(updates.flatMap((update) => (update.kind === 'full' ? [] : update.removed))).toEqual([]);
+});
+
 it('a consumer that was cut off does not take the leases that have ended meanwhile for a mass loss', async () => {
   const stage = new RegistryStage();
   const [consumer, platform] = [await stage.actor(), await stage.actor()];

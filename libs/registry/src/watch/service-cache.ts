@@ -14,7 +14,7 @@ import type { ServiceChange } from './history.js';
 import { RecordCache } from './record-cache.js';
 import { ServiceState } from './service-state.js';
 import type { BadInstance, Revision } from './service-update.js';
-import { SessionRenewals } from './session-renewals.js';
+import type { SessionRenewals } from './session-renewals.js';
 
 /** What the caches of all services share. */
 export interface CacheParts {
@@ -22,6 +22,7 @@ export interface CacheParts {
   readonly layout: Layout;
   readonly selfPreservation: SelfPreservationOptions;
   readonly region?: string | undefined;
+  readonly renewals: SessionRenewals;
   readonly timers: Timers;
   readonly logger: Logger;
   readonly onInstanceRead?: (instance: RegisteredInstance, znode: Znode) => void;
@@ -56,7 +57,6 @@ export class ServiceCache {
   readonly #end = new AbortController();
   /** Instances whose znode was deleted, and that consumers still see. `isAwaited`: a flush follows the reading of its path. */
   readonly #deleted = new Map<string, Deletion>();
-  readonly #renewals = new SessionRenewals();
   #isReady = false;
   #isStale = false;
   #flushIsDue = false;
@@ -229,7 +229,7 @@ export class ServiceCache {
 
   #znodeDeleted(id: string, { ephemeralOwner }: Stat): void {
     const nowMs = this.#parts.timers.nowMs();
-    const patienceMs = ephemeralOwner === NO_SESSION ? 0 : this.#renewals.patienceMs(nowMs);
+    const patienceMs = ephemeralOwner === NO_SESSION ? 0 : this.#parts.renewals.patienceMs(nowMs);
     const isLeftToPlatforms = ephemeralOwner === NO_SESSION && this.#instances.isStale;
     this.#deleted.set(id, { isAwaited: false, listedUntilMs: nowMs + patienceMs, isLeftToPlatforms });
   }
@@ -350,7 +350,6 @@ export class ServiceCache {
 
   #staleChanged(isStale: boolean): void {
     const { region, timers } = this.#parts;
-    this.#renewals.staleChanged(isStale, timers.nowMs());
     if (region === undefined) return;
     if (isStale) this.#state.cutOff(region, timers.nowMs());
     else this.#state.rejoined(timers.nowMs());

@@ -7,7 +7,8 @@ const RENEWAL_MS = 1000;
 
 /**
  * After a long outage, each client closes its old session before it registers in a new one, so live instances lose their znodes for a
- * moment. A consumer that has had an outage too waits for them. Pure: time is an argument.
+ * moment. A consumer that has had an outage too waits for them, also in the services that it begins to follow afterwards.
+ * Pure: time is an argument.
  */
 export class SessionRenewals {
   #staleSinceMs: number | undefined;
@@ -15,7 +16,7 @@ export class SessionRenewals {
 
   staleChanged(isStale: boolean, nowMs: number): void {
     if (this.#isInLongOutage(nowMs)) this.#untilMs = nowMs + RECONNECT_MS;
-    this.#staleSinceMs = isStale ? nowMs : undefined;
+    this.#staleSinceMs = isStale ? (this.#staleSinceMs ?? nowMs) : undefined;
   }
 
   /** How long an instance stays listed whose ephemeral znode is found deleted now. */
