@@ -221,9 +221,11 @@ function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
   return lastOfChain([...outagesOf(truth), ...takeoversOf(truth)], revokedAtMs, REVOCATION_MS);
 }
 
-/** When the work of a failed platform had not yet moved to the other. */
-function takeoversOf({ platformFaults }: Truth): Interval[] {
-  return platformFaults.flat().map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, fromMs + TAKEOVER_MS) }));
+/** When the work of a failed platform had not yet moved to the other. Its session gets its whole timeout again under each new leader. */
+function takeoversOf({ outages, platformFaults }: Truth): Interval[] {
+  const elections = outages.filter(({ of }) => of !== 'platforms');
+  const expiryMs = (fromMs: number): number => lastOfChain(elections, fromMs, TAKEOVER_MS) + TAKEOVER_MS;
+  return platformFaults.flat().map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, expiryMs(fromMs)) }));
 }
 
 function lastRenewalMs({ outages }: Truth, { life, ttlMs }: Process): number {
