@@ -128,7 +128,7 @@ describe.each(LISTED.map(({ path, includes }) => [path, includes] as const))('%s
 
 const notIn = (paths: readonly string[]) => (path: string) => !paths.includes(path);
 /** The question of a preflight goes when its time is over. */
-const isTransient = (path: string): boolean => path.endsWith('/preflight');
+const isTransient = (path: string): boolean => path.endsWith('/preflight') || path.includes('-latch-');
 /** History is not rebuilt: endings, and releases that subscribers do not see. */
 const isOldRecord = (path: string): boolean =>
   /cart\/releases\/0*1$|gone\/(releases|contents)\/|\/endings\//.test(path);

@@ -57,8 +57,9 @@ it('ends no hosted subscriber during an outage, nor before it could reconnect', 
   stage.ensemble.heal(client);
   while (client.state !== 'reconnected') await stage.pass(100);
   const count = async () => (await stage.run(store.subscribers(SCOPE))).length;
-  await stage.pass(4000);
+  // The outage has used up none of its 30 s.
+  await stage.pass(29_000);
   expect(await count()).toBe(1);
-  await stage.pass(10_000);
+  await stage.pass(2000);
   expect(await count()).toBe(0);
 });

@@ -30,8 +30,10 @@ export interface AckDetails {
 
 /** What a platform records about a subscriber that it hosts. */
 export interface Hosting {
-  /** The session of the platform that ends the record when the subscriber stays away. */
+  /** Says who ends the record when the subscriber stays away. `legacy/holder-marks.ts` explains the values. */
   readonly holder: string;
+  /** The id under which the platforms time the subscriber. Signs of life that were given under an earlier id no longer count. */
+  readonly lease?: string | undefined;
   /** Changes whenever the evidence of a subscriber starts from zero. It stands in for the incarnation of a client that sends none. */
   readonly run: string;
   /** It has watched or resumed, so a request without a revision comes from a new process. */

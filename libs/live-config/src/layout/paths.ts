@@ -52,12 +52,22 @@ export function removedPath(root: string): string {
   return `${root}/_removed`;
 }
 
+/** The controllers of rollouts stand for election below this znode. */
+export function controllerElectionPath(root: string): string {
+  return `${root}/_controllers`;
+}
+
 /** Held by the controller that acts. */
 export function controllerPath(root: string): string {
   return `${root}/_controller`;
 }
 
-/** The sessions in which platforms host subscribers. */
+/** The list of the processes that host subscribers without being platforms. */
+export function libraryHostsPath(root: string): string {
+  return `${root}/_library-hosts`;
+}
+
+/** The holders that the records of hosted subscribers name. */
 export function hostsPath(root: string): string {
   return `${root}/_hosts`;
 }
@@ -65,6 +75,11 @@ export function hostsPath(root: string): string {
 /** Where it is told who writes Spring's layout. */
 export function springWritersPath(root: string): string {
   return `${root}/_spring`;
+}
+
+/** The writers of Spring's layout below a root stand for election below this znode. An encoded root has no `@`. */
+export function springElectionPath(root: string, springRoot: string): string {
+  return `${springWriterPath(root, springRoot)}@writers`;
 }
 
 /** Held by the one that writes Spring's layout below a root. */

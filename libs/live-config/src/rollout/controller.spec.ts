@@ -32,6 +32,30 @@ beforeEach(async () => {
 });
 
 describe('a gradual release', () => {
+  it('is not rolled back by a controller that has been replaced while it asked a gate', async () => {
+    let answer: (verdict: Awaited<ReturnType<Gate>>) => void = () => undefined;
+    const slow: Gate = () => new Promise((resolve) => (answer = resolve));
+    const own = await stage.client();
+    const replaced = controller(own, { gates: { healthy: slow } });
+    replaced.start();
+    await stage.publish(store, 'a: 2\n', { rollout });
+    await stage.pass(3000);
+    const election = '/corral/config/_controllers';
+    const [candidate] = await stage.run(client.children(election));
+    // The controller has decided, and its write is delayed until it has lost the election.
+    const multi = own.multi.bind(own);
+    own.multi = async (changes, options) => {
+      own.multi = multi;
+      await client.delete(`${election}/${candidate}`);
+      return multi(changes, { ...options, signal: undefined });
+    };
+    answer({ failure: 'too many errors' });
+    await stage.pass(500);
+    expect(own.multi).toBe(multi);
+    expect(await stage.run(store.status(SCOPE))).toMatchObject({ rollout: { stage: 0 } });
+    await stage.runFor(100, replaced.stop());
+  });
+
   it('reaches stage after stage, each after its soak time, and then is the release of all', async () => {
     const platform = controller(client);
     platform.start();
@@ -148,7 +172,7 @@ describe('platforms', () => {
   });
 
   it('that were held up change nothing that has moved on', async () => {
-    let answer: (verdict: GateVerdict) => void = () => undefined;
+    let answer: (verdict: Awaited<ReturnType<Gate>>) => void = () => undefined;
     const slow: Gate = () => new Promise((resolve) => (answer = resolve));
     controller(client, { gates: { healthy: slow }, intervalMs: 100 }).start();
     await stage.publish(store, 'a: 2\n', { rollout });

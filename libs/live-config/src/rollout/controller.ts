@@ -1,10 +1,10 @@
 import type { KeyRing } from '../encryption/key-ring.js';
 import { type HostClock, withDeadline } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { SingletonTask } from '../ensemble/singleton-task.js';
+import { JobRounds } from '../ensemble/job-rounds.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { ScopeReader } from '../ensemble/scope-reader.js';
-import { controllerPath } from '../layout/paths.js';
+import { controllerElectionPath, controllerPath } from '../layout/paths.js';
 import { describeScope, type Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { DamageScan } from '../store/maintenance/damage-scan.js';
@@ -61,9 +61,8 @@ export interface RolloutControllerOptions {
 }
 
 /**
- * Carries gradual releases on by themselves. Every platform runs one; an ephemeral znode lets one of them act. The
- * state of every rollout is in the ensemble, so the next goes on with the same stage. Two that believe they may act do no harm,
- * because every step is a write with the version it was decided on.
+ * Carries gradual releases on by themselves. Every platform runs one, and the elected one acts. The state of every rollout is in the
+ * ensemble, so the next goes on with the same stage. A controller that has been replaced can do no harm, because its steps are fenced.
  */
 export class RolloutController {
   readonly #store: ConfigStore;
@@ -74,7 +73,7 @@ export class RolloutController {
   readonly #gates: Readonly<Record<string, Gate>>;
   readonly #logger: Logger;
   readonly #clock: HostClock;
-  readonly #rounds: SingletonTask;
+  readonly #rounds: JobRounds;
   readonly #damages: DamageScan;
   readonly #repairs: ScopePasses;
   readonly #collections: ScopePasses;
@@ -92,16 +91,16 @@ export class RolloutController {
     this.#gates = options.gates ?? {};
     this.#logger = options.logger ?? (() => undefined);
     this.#clock = clockOf(client, options.clock);
-    this.#rollouts = new Rollouts(client, this.#reader, this.#clock);
+    this.#rollouts = new Rollouts(client, this.#reader, this.#clock, () => this.#rounds.fence);
     this.#subscribers = new Subscribers(client, this.#reader, this.#clock, options.keys);
     this.#damages = new DamageScan(client, this.#reader, store);
     const list = (signal: AbortSignal): Promise<Scope[]> => store.listScopes({ signal });
     this.#repairs = new ScopePasses(list, REPAIR_EVERY_MS);
     this.#collections = new ScopePasses(list, COLLECT_EVERY_MS);
     const { root } = this.#reader;
-    this.#rounds = new SingletonTask(client, {
-      path: controllerPath(root),
-      parent: root,
+    this.#rounds = new JobRounds(client, {
+      election: controllerElectionPath(root),
+      claim: controllerPath(root),
       id: options.id ?? client.lifetime.host.newId(),
       intervalMs: options.intervalMs ?? INTERVAL_MS,
       clock: this.#clock,

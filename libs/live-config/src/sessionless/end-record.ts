@@ -1,4 +1,3 @@
-import type { Znode } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { writeEnding } from '../ensemble/endings.js';
@@ -14,6 +13,8 @@ export interface HostingParts {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
   readonly clock: HostClock;
+  /** The holder that this host names in records. All hosts that take part in the same roll calls name the same one. */
+  readonly holder: string;
 }
 
 export interface HowEnded extends Pick<EndingData, 'ending'> {
@@ -21,14 +22,6 @@ export interface HowEnded extends Pick<EndingData, 'ending'> {
   readonly trials?: readonly string[] | undefined;
   /** The releases that it was sent last; `current` if it is ending right now. Default: those that it has answered. */
   readonly given?: EndingData['given'] | 'current';
-}
-
-/** How a session is named in records and below `hostsPath`. */
-export const holderOf = (session: bigint): string => BigInt.asUintN(64, session).toString(16);
-
-/** A platform of an earlier release drops `hosting` when it writes an acknowledgement, which leaves the record to any holder. */
-export function isHeldBy(holder: string, { stat }: Znode, { hosting }: Ack): boolean {
-  return stat.ephemeralOwner === 0n && (hosting?.holder ?? holder) === holder;
 }
 
 /** Call it before the record is deleted or overwritten. If that fails, the ending does not count, because the record is still there. */

@@ -3,13 +3,13 @@ import { nodeName } from '@corral/model';
 import { compareAndSet } from '@corral/recipes/internal';
 import { decodeAck, encodeAck } from '../layout/ack.js';
 import type { PreflightRequest } from '../layout/preflight-request.js';
-import type { Scope } from '../names.js';
 import type { CountQuestion } from '../rollout/requests/records.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { countQuestionsOf, type Soak, soakOf, trialKey, trialsOf } from '../rollout/trials.js';
 import type { ReleaseNumbers } from '../subscription/types.js';
 import type { ApplicationWatch } from './application-watch.js';
-import { holderOf, type HostingParts, isHeldBy, recordEnding } from './end-record.js';
+import type { HostingParts } from './end-record.js';
+import type { Leaseholder } from './subscriber-leases.js';
 
 /** A poll may be answered with a candidate a moment before the watch of the application shows its rollout. */
 const WATCH_LAG_MS = 2000;
@@ -19,12 +19,7 @@ const RETRY_MS = 1000;
 const TRIES_MAX = 8;
 
 /** Whose record is held. */
-export interface Tenant extends InstanceIdentity {
-  readonly scope: Scope;
-  /** The znode of its record. That is another one than its name suggests while a second process has the name. */
-  readonly path: string;
-  readonly incarnation: string | undefined;
-}
+export type Tenant = InstanceIdentity & Leaseholder;
 
 /** What a subscriber that confirms is asked. */
 export interface Questions {
@@ -33,12 +28,16 @@ export interface Questions {
   readonly preflight: PreflightRequest | undefined;
 }
 
-/** The record of one subscriber at the platform that holds it: what the subscriber was given, and what it is asked. */
+/** The record of one subscriber at a platform that it has connected to: what the subscriber was given, and what it is asked. */
 export class HeldRecord {
   tenant: Tenant;
   readonly session: bigint;
-  /** Whether the record has been written with this holder. */
+  /** The lease that its connections here renew. */
+  lease: string | undefined;
+  /** Whether a connection has written the record, or has found it as it should be. */
   isClaimed = false;
+  /** How many connections are doing that now. */
+  claimsUnderWay = 0;
   /** Whether its last connection was a stream. */
   isStreaming = false;
   readonly #parts: HostingParts;
@@ -66,6 +65,10 @@ export class HeldRecord {
 
   get lost(): AbortSignal {
     return this.#lost.signal;
+  }
+
+  get isClaiming(): boolean {
+    return this.claimsUnderWay > 0;
   }
 
   get connections(): number {
@@ -148,28 +151,12 @@ export class HeldRecord {
     else for (const endPoll of [...this.#polls]) endPoll();
   }
 
-  /** Deletes the record, unless another platform or another incarnation has taken it. */
-  end(ending: 'left' | 'lost'): Promise<void> {
-    const { client } = this.#parts;
-    const { incarnation, path, scope } = this.tenant;
-    const ended = (async () => {
-      const znode = await client.getOrUndefined(path);
-      const known = znode && decodeAck(nodeName(path), znode.data);
-      if (
-        !known ||
-        !isHeldBy(holderOf(this.session), znode, known) ||
-        (known.incarnation ?? incarnation) !== incarnation
-      )
-        return;
-      await recordEnding(this.#parts, scope, known, { ending, trials: this.#trials, given: this.given });
-      await client.delete(path, { version: znode.stat.version });
-    })();
-    const settled = (this.#ending = ended
-      .catch(() => undefined)
-      .finally(() => {
-        if (this.#ending === settled) this.#ending = undefined;
-      })) as Promise<unknown>;
-    return ended;
+  /** Notes that the record is being deleted, so that a claim can wait for that. */
+  leaving(deletion: Promise<void>): void {
+    const settled: Promise<void> = deletion.finally(() => {
+      if (this.#ending === settled) this.#ending = undefined;
+    });
+    this.#ending = settled;
   }
 
   release(): void {
@@ -185,7 +172,7 @@ export class HeldRecord {
       const known = znode && decodeAck(nodeName(path), znode.data);
       const hosting = known?.hosting;
       // Once the subscriber has moved, this connection is dead but still open.
-      if (hosting === undefined || hosting.run !== run || hosting.holder !== holderOf(this.session))
+      if (hosting === undefined || hosting.run !== run || hosting.lease !== this.lease)
         return void (this.#answered = '');
       await client.set(path, encodeAck({ ...known!, hosting: { ...hosting, answers } }), {
         version: znode!.stat.version,

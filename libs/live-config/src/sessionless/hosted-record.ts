@@ -1,6 +1,6 @@
 /** What the record of a hosted subscriber says after each of its requests. */
 import { ForeignSubscriberError } from '../errors.js';
-import type { Ack, AckData, AckDetails, SubscriberFacts } from '../layout/ack.js';
+import type { Ack, AckData, AckDetails, Hosting, SubscriberFacts } from '../layout/ack.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import type { ReleaseNumbers } from '../subscription/types.js';
 
@@ -49,17 +49,40 @@ export function isPredecessor({ hosting, incarnation }: Ack, { request, ...arriv
   return request?.isResuming === false && (request.isStream || hosting?.isFollowing === true);
 }
 
+/**
+ * Whether the subscriber may go on under the lease that it had at another platform, which costs no write. That is safe if the connection
+ * that it has left behind cannot speak for it: a poll ends by itself, and a subscriber with heartbeats and confirmations speaks for itself.
+ * Any other stream stands in for its process while it is open, so a newer stream must take a new lease.
+ */
+export function canShareLease({ confirms, heartbeats, request }: Arrival): boolean {
+  return request?.isStream === false || (heartbeats === true && confirms === true);
+}
+
 /** `known` is absent for a new run. */
-export function arrived(known: Ack | undefined, arrival: Arrival, holder: string, newId: () => string): AckData {
+export function arrived(
+  known: Ack | undefined,
+  arrival: Arrival,
+  { holder, lease }: Pick<Hosting, 'holder' | 'lease'>,
+  newId: () => string,
+): AckData {
   const { confirms, facts, host, incarnation, labels, owner, request } = arrival;
   const { defaultsRelease = 0, details, failed, hosting, release = 0, unconfirmed } = known ?? {};
   const isFollowing = incarnation === undefined && (request?.isStream === true || request?.isResuming === true);
   return {
-    ...{ release, defaultsRelease, unconfirmed, failed, labels, owner, facts, incarnation, host },
+    release,
+    defaultsRelease,
+    unconfirmed,
+    failed,
+    labels,
+    owner,
+    facts,
+    incarnation,
+    host,
     details: confirms === true ? (details ?? {}) : undefined,
     hosting: {
       ...hosting,
       holder,
+      lease,
       run: hosting?.run ?? newId(),
       isFollowing: hosting?.isFollowing ?? (isFollowing || undefined),
     },

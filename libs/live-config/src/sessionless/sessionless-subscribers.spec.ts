@@ -39,6 +39,7 @@ describe('hosted subscribers', () => {
     await stage.runFor(2000, publish('a: 1'));
     const reads = jest.spyOn(client, 'getOrUndefined');
     const acknowledged = host.acknowledge(SCOPE, WHO, { release: 1, defaultsRelease: 0 });
+    await Promise.resolve();
     expect(reads).toHaveBeenCalledTimes(2);
     await stage.run(acknowledged);
     expect(reads).toHaveBeenCalledTimes(2);
@@ -53,6 +54,7 @@ describe('hosted subscribers', () => {
     ];
     first.end(0);
     second.end(5000);
+    await stage.pass(10);
     expect(await count()).toBe(1);
     await stage.pass(4000);
     await stage.run(host.acknowledge(SCOPE, { ...WHO, instanceId: 'php-2' }, { release: 0, defaultsRelease: 0 }));

@@ -1,23 +1,12 @@
-import { isConnected } from '@corral/client';
-import type { Logger } from '@corral/primitives';
 import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { namesakeRecord } from '../layout/paths.js';
-import { describeScope, type Scope } from '../names.js';
 import { limits } from '../limits.js';
+import { describeScope, type Scope } from '../names.js';
 import type { SubscriberInfo } from '../store/types.js';
 import { ApplicationWatch } from './application-watch.js';
-import type { HostingParts } from './end-record.js';
 import { HeldRecord, type Questions, type Tenant } from './held-record.js';
-import { digestOf } from './relayed-heartbeats.js';
+import { type Leaseholder, SILENCE_MS, SubscriberLeases, type SubscriberLeasesParts } from './subscriber-leases.js';
 
-/** A timer that is so late shows that the process stood still. */
-const STALL_MS = 250;
-/** After an outage, subscribers get this long to reconnect before a record ends. */
-const RECOVERY_MS = 5000;
-/** The time to live of a subscriber that sends heartbeats counts from when the next one was due. */
-const SILENCE_MS = limits.presenceMs + limits.heartbeatMs;
-/** A heartbeat that another platform relays arrives up to this much later, and is repeated for as long. */
-const RELAY_MS = 10_000;
 /** How often it looks whether the records are still there: an operator may have deleted them. */
 const CHECK_MS = 60_000;
 const CHECKS_PER_BATCH = 200;
@@ -44,10 +33,10 @@ export interface HostedConnection extends SubscriberRegistration {
 interface Entry {
   readonly record: HeldRecord;
   readonly application: Application;
+  /** If it has promised heartbeats, its open connection is no sign of life, because that stays open when its host vanishes. */
+  sendsHeartbeats: boolean;
   lingerMs: number;
-  /** Rises with each connection and each new time to live, so that an expiry can tell whether it has been overtaken. */
-  renewals: number;
-  cancelTimer: (() => void) | undefined;
+  isStoring: boolean;
 }
 
 interface Application {
@@ -55,36 +44,37 @@ interface Application {
   readonly entries: Set<Entry>;
 }
 
-/** Which records this platform holds and for how long: those with a connection, and those that linger after their last one. A subscriber that sends heartbeats must keep doing so, because its connection stays open when its host vanishes. */
+/**
+ * The subscribers that are connected to this platform, or that were connected here last. It turns what happens to their connections into
+ * renewals of their leases, and remembers what each was given until its lease has ended or has gone on at another platform.
+ */
 export class SubscriberRecords {
-  readonly #parts: HostingParts;
-  readonly #logger: Logger;
+  readonly leases: SubscriberLeases;
+  readonly #parts: SubscriberLeasesParts;
   /** By path and incarnation: the connection of a dead process may still look open when its successor arrives. */
   readonly #entries = new Map<string, Entry>();
-  /** The oldest first. */
+  /** Those without a connection, the oldest first. */
   readonly #lingering = new Set<Entry>();
-  /** Those that have promised heartbeats, by the digests of their keys. */
-  readonly #beating = new Map<string, Entry>();
   readonly #applications = new Map<string, Application>();
-  readonly #stopListening: () => void;
-  #cancelCheck: () => void;
-  #connectedAtMs = -Infinity;
+  readonly #stops: readonly (() => void)[];
 
-  constructor(parts: HostingParts, logger: Logger) {
+  constructor(parts: SubscriberLeasesParts) {
     this.#parts = parts;
-    this.#logger = logger;
-    this.#stopListening = parts.client.onState(() => {
-      this.#connectedAtMs = parts.clock.nowMs();
-      this.#dropLost();
+    this.leases = new SubscriberLeases(parts, {
+      evidenceOf: ({ incarnation, path }) => {
+        const record = this.find(path, incarnation);
+        return record && { trials: record.trials, given: record.given };
+      },
+      onEnded: (subscriber) => this.#ended(subscriber),
+      onRound: () => this.#round(),
     });
-    this.#cancelCheck = this.#checkLater();
+    this.#stops = [
+      parts.client.onState(() => this.#dropLost()),
+      parts.clock.every(CHECK_MS, () => void this.#check().catch(() => undefined)),
+    ];
   }
 
-  get awaitsHeartbeats(): boolean {
-    return this.#beating.size > 0;
-  }
-
-  /** Holds a record in this session until `end`. Call it before the record is claimed, so that it cannot expire meanwhile. */
+  /** Counts a connection until `end`. Call it before the record is claimed. */
   hold(
     tenant: Tenant,
     session: bigint,
@@ -92,21 +82,19 @@ export class SubscriberRecords {
   ): { readonly record: HeldRecord; readonly end: (lingerMs: number) => void } {
     const entry = this.#entryOf(tenant, session);
     const { record } = entry;
-    entry.cancelTimer?.();
     this.#lingering.delete(entry);
-    entry.renewals += 1;
+    entry.sendsHeartbeats = sendsHeartbeats;
     record.connected();
-    if (sendsHeartbeats) {
-      this.#beating.set(digestOf(keyOf(tenant)), entry);
-      this.#linger(entry, SILENCE_MS);
-    } else if (this.awaitsHeartbeats) this.#beating.delete(digestOf(keyOf(tenant)));
     let hasEnded = false;
     const end = (lingerMs: number): void => {
       if (hasEnded) return;
       hasEnded = true;
       record.disconnected();
       entry.lingerMs = lingerMs;
-      if (!record.lost.aborted && !record.isConnected) this.#linger(entry);
+      if (record.lost.aborted || record.isConnected) return;
+      this.#lingering.add(entry);
+      if (lingerMs === 0) this.#leave(entry);
+      else this.#hear(entry);
     };
     return { record, end };
   }
@@ -115,20 +103,10 @@ export class SubscriberRecords {
     return this.#entries.get(keyOf({ path, incarnation }))?.record;
   }
 
-  /** A sign of life: the subscriber has its full time again. */
+  /** The subscriber has sent something other than a heartbeat. That counts only where it has connected, so that its lease stays with what it was given. */
   heard(path: string, incarnation: string | undefined): void {
     const entry = this.#entries.get(keyOf({ path, incarnation }));
-    if (entry === undefined) return;
-    if (this.#lingering.has(entry)) this.#linger(entry);
-    else if (this.#beating.has(digestOf(keyOf(entry.record.tenant)))) this.#linger(entry, SILENCE_MS);
-  }
-
-  /** Other platforms have had heartbeats of the subscribers with these digests. */
-  heardElsewhere(digests: readonly string[]): void {
-    for (const digest of digests) {
-      const entry = this.#beating.get(digest);
-      if (entry !== undefined) this.#linger(entry, SILENCE_MS - RELAY_MS);
-    }
+    if (entry !== undefined) this.#hear(entry);
   }
 
   /** The record is gone. Its connections end, and the subscriber registers again if it is alive. */
@@ -139,13 +117,13 @@ export class SubscriberRecords {
 
   /** Ends every record, as if its subscriber had left. */
   endAll(): void {
-    for (const entry of this.#entries.values()) void this.#expire(entry, 'left');
+    for (const entry of this.#entries.values()) this.#leave(entry);
   }
 
-  /** The records stay, for other platforms to take over or to end. */
+  /** The records stay, for other platforms to go on with. */
   close(): void {
-    this.#stopListening();
-    this.#cancelCheck();
+    for (const stop of this.#stops) stop();
+    this.leases.close();
     for (const entry of this.#entries.values()) this.#forget(entry);
   }
 
@@ -153,11 +131,10 @@ export class SubscriberRecords {
     const known = this.#entries.get(keyOf(tenant));
     if (known?.record.session === session) return known;
     if (known !== undefined) this.#forget(known);
-    if (this.#lingering.size >= limits.sessionlessMax)
-      void this.#expire(this.#lingering.values().next().value!, 'lost');
+    if (this.#lingering.size >= limits.sessionlessMax) this.#endOldest();
     const application = this.#applicationOf(tenant.scope);
     const record = new HeldRecord(this.#parts, tenant, session, application.watch);
-    const entry: Entry = { record, application, lingerMs: 0, renewals: 0, cancelTimer: undefined };
+    const entry: Entry = { record, application, sendsHeartbeats: false, lingerMs: 0, isStoring: false };
     this.#entries.set(keyOf(tenant), entry);
     application.entries.add(entry);
     return entry;
@@ -172,60 +149,68 @@ export class SubscriberRecords {
     return application;
   }
 
-  #linger(entry: Entry, durationMs = entry.lingerMs): void {
-    const { client, clock } = this.#parts;
-    entry.cancelTimer?.();
-    if (durationMs === 0) return void this.#expire(entry, 'left');
-    entry.renewals += 1;
-    if (!entry.record.isConnected) this.#lingering.add(entry);
-    const dueAtMs = clock.nowMs() + durationMs;
-    entry.cancelTimer = clock.after(durationMs, () => {
-      const nowMs = clock.nowMs();
-      const graceMs = RECOVERY_MS + (entry.record.isConnected ? RELAY_MS : 0);
-      const recoveryMs = isConnected(client.state) ? this.#connectedAtMs + graceMs - nowMs : RECOVERY_MS;
-      // What subscribers sent during a stall is not read yet, so that time does not count.
-      if (nowMs - dueAtMs >= STALL_MS) this.#linger(entry, nowMs - dueAtMs);
-      else if (recoveryMs > 0) this.#linger(entry, recoveryMs);
-      else void this.#expire(entry, 'lost');
-    });
+  #hear({ lingerMs, record, sendsHeartbeats }: Entry): void {
+    if (record.lease === undefined) return;
+    this.leases.hear(record.lease, record.tenant, record.isConnected ? SILENCE_MS : lingerMs, sendsHeartbeats);
   }
 
-  async #expire(entry: Entry, ending: 'left' | 'lost'): Promise<void> {
-    const { record, renewals } = entry;
-    entry.cancelTimer?.();
-    this.#lingering.delete(entry);
-    const isIdle = (): boolean =>
-      !record.lost.aborted && entry.renewals === renewals && (ending === 'lost' || !record.isConnected);
+  /** A client that cannot send heartbeats has no other sign of life than its open connection. */
+  #round(): void {
+    for (const entry of this.#entries.values()) {
+      const { isConnected, lease } = entry.record;
+      if (!isConnected) {
+        if (lease === undefined || !this.leases.isTimed(lease)) this.#forget(entry);
+      } else if (lease !== undefined && !entry.sendsHeartbeats) {
+        this.#hear(entry);
+        if (!this.leases.mayConfirm(lease) && !entry.isStoring) void this.#store(entry, lease);
+      }
+    }
+  }
+
+  async #store(entry: Entry, lease: string): Promise<void> {
+    const { record } = entry;
+    entry.isStoring = true;
     try {
-      await record.end(ending);
-      if (isIdle()) this.#forget(entry);
+      const next = await this.leases.store(lease, record.tenant, SILENCE_MS);
+      if (record.lease !== lease) return;
+      // Without its lease, the connection no longer stands for the subscriber. One that is alive connects again.
+      if (next === undefined) this.#forget(entry);
+      else record.lease = next;
     } catch (error) {
-      this.#logger('debug', 'failed to end a subscriber, will retry', {
+      this.#parts.logger('debug', 'failed to renew a subscriber, will retry', {
         path: record.tenant.path,
         cause: String(error),
       });
-      if (isIdle()) this.#linger(entry, RECOVERY_MS);
+    } finally {
+      entry.isStoring = false;
     }
+  }
+
+  #leave({ record }: Entry): void {
+    if (record.lease !== undefined) record.leaving(this.leases.leave(record.lease, record.tenant));
+  }
+
+  #endOldest(): void {
+    const entry = this.#lingering.values().next().value!;
+    this.#lingering.delete(entry);
+    if (entry.record.lease !== undefined) this.leases.cutShort(entry.record.lease);
+  }
+
+  /** A connection that is still claiming its record finds out by itself that the old one is gone. */
+  #ended({ incarnation, path }: Leaseholder): void {
+    if (this.find(path, incarnation)?.isClaiming === false) this.drop(path, incarnation);
   }
 
   #forget(entry: Entry): void {
     const { application, record } = entry;
-    entry.cancelTimer?.();
+    if (record.lost.aborted) return;
     this.#entries.delete(keyOf(record.tenant));
-    if (this.awaitsHeartbeats) this.#beating.delete(digestOf(keyOf(record.tenant)));
     this.#lingering.delete(entry);
     application.entries.delete(entry);
     record.release();
     if (application.entries.size > 0) return;
     application.watch.close();
     this.#applications.delete(describeScope(record.tenant.scope));
-  }
-
-  #checkLater(): () => void {
-    return this.#parts.clock.after(CHECK_MS, () => {
-      this.#cancelCheck = this.#checkLater();
-      this.#check().catch(() => undefined);
-    });
   }
 
   /** In batches, because a round trip for each of thousands of applications costs far more than its answer. */
@@ -243,11 +228,11 @@ export class SubscriberRecords {
     const { acks } = reader.paths(claimed[0].record.tenant.scope);
     const names = new Set(await childrenOf(client, acks));
     for (const entry of claimed) {
-      if (!names.has(entry.record.tenant.path.slice(acks.length + 1)) && entries.has(entry)) this.#forget(entry);
+      if (!names.has(entry.record.tenant.path.slice(acks.length + 1))) this.#forget(entry);
     }
   }
 
-  /** The records of a session that has ended are those of a dead host. */
+  /** While this platform had no session, the others may have ended its subscribers. They find out by connecting again. */
   #dropLost(): void {
     const { sessionId } = this.#parts.client;
     for (const entry of this.#entries.values()) {
@@ -257,5 +242,5 @@ export class SubscriberRecords {
 }
 
 /** Names one process, in whichever of its two possible znodes its record is. */
-export const keyOf = ({ incarnation, path }: Pick<Tenant, 'incarnation' | 'path'>): string =>
+const keyOf = ({ incarnation, path }: Pick<Tenant, 'incarnation' | 'path'>): string =>
   incarnation === undefined || path.endsWith(`@${incarnation}`) ? path : namesakeRecord(path, incarnation);

@@ -1,8 +1,8 @@
 import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { SingletonTask } from '../ensemble/singleton-task.js';
+import { JobRounds } from '../ensemble/job-rounds.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
-import { ROOT_DEFAULT, springWriterPath, springWritersPath } from '../layout/paths.js';
+import { ROOT_DEFAULT, springElectionPath, springWriterPath } from '../layout/paths.js';
 import { checkName, describeScope, type Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { isRace } from '../store/publishing/release-writer.js';
@@ -47,9 +47,8 @@ interface Kept {
 }
 
 /**
- * Keeps Spring's layout written from the releases of a namespace. Every platform runs one; an ephemeral znode lets one of them write,
- * and another goes on when that one dies. Two that believe they may write do no harm, because every write is made as long as the release
- * that it was made from stands.
+ * Keeps Spring's layout written from the releases of a namespace. Every platform runs one; the elected one writes, and another goes on when
+ * that one dies. A mirror that has been replaced can do no harm, because every write is fenced by the release that it was made from.
  */
 export class SpringMirror {
   readonly #store: ConfigStore;
@@ -57,7 +56,7 @@ export class SpringMirror {
   readonly #options: SpringMirrorOptions;
   readonly #logger: Logger;
   readonly #clock: HostClock;
-  readonly #rounds: SingletonTask;
+  readonly #rounds: JobRounds;
   readonly #kept = new Map<string, Kept>();
   #abort = new AbortController();
 
@@ -70,9 +69,9 @@ export class SpringMirror {
     this.#options = options;
     this.#logger = options.logger ?? (() => undefined);
     this.#clock = clockOf(client, options.clock);
-    this.#rounds = new SingletonTask(client, {
-      path: springWriterPath(configRoot, root),
-      parent: springWritersPath(configRoot),
+    this.#rounds = new JobRounds(client, {
+      claim: springWriterPath(configRoot, root),
+      election: springElectionPath(configRoot, root),
       id: options.id ?? client.lifetime.host.newId(),
       intervalMs,
       clock: this.#clock,

@@ -1,3 +1,4 @@
+import type { Fence } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import { withSignal } from '../../ensemble/client-port.js';
@@ -24,12 +25,20 @@ export class Rollouts {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
   readonly #clock: HostClock;
+  /** A controller passes the fence of its job. The steps that people take have none. */
+  readonly #fenceOf: () => Fence | undefined;
   readonly #marks: ScopeIndex;
 
-  constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock) {
+  constructor(
+    client: ConfigClient,
+    reader: ScopeReader,
+    clock: HostClock,
+    fenceOf: () => Fence | undefined = () => undefined,
+  ) {
     this.#client = client;
     this.#reader = reader;
     this.#clock = clock;
+    this.#fenceOf = fenceOf;
     this.#marks = new ScopeIndex(client, rolloutsPath(reader.root));
   }
 
@@ -88,7 +97,7 @@ export class Rollouts {
     const operations = currentReleaseWrites(paths, next, version);
     if (step.kind === 'end') operations.push(...(await this.#marks.removing(scope, signal)));
     try {
-      await this.#client.multi(operations, withSignal(signal));
+      await this.#client.multi(operations, { ...withSignal(signal), fence: this.#fenceOf() });
       return next;
     } catch (error) {
       if (isRace(error)) return undefined;

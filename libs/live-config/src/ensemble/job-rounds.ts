@@ -1,0 +1,90 @@
+import type { Client, Fence } from '@corral/client';
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { PlatformJob, type Term, whileConnected } from '@corral/recipes/internal';
+import { InvalidInputError } from '../errors.js';
+import { claimZnode, releaseZnode } from '../legacy/claim-znode.js';
+import type { ConfigClient } from './client-port.js';
+import { ensureZnode } from './ensure-znodes.js';
+
+export interface JobRoundsOptions {
+  /** The platforms stand for election below this znode. */
+  readonly election: string;
+  /** The ephemeral znode by which earlier releases decide who runs the job. It has the same parent as the election. */
+  readonly claim: string;
+  /** Operators see the platform under this name. */
+  readonly id: string;
+  readonly intervalMs: number;
+  readonly clock: HostClock;
+  /** Does one round. The signal aborts when the job ends on this platform. */
+  readonly round: (signal: AbortSignal) => Promise<void>;
+  /** Is called when this platform no longer does the rounds. */
+  readonly onIdle?: (() => void) | undefined;
+  readonly onFailed: (error: unknown) => void;
+}
+
+/** A `PlatformJob` that works in rounds. A round that fails is reported, and the next one follows at the usual time. */
+export class JobRounds {
+  readonly #client: Client;
+  readonly #options: JobRoundsOptions;
+  readonly #job: PlatformJob;
+  #fence: Fence | undefined;
+  #isActive = false;
+
+  /** @throws InvalidInputError */
+  constructor(client: ConfigClient, options: JobRoundsOptions) {
+    const { election, id, intervalMs, onFailed } = options;
+    if (!(intervalMs >= 1)) throw new InvalidInputError('intervalMs', 'must be 1 or more milliseconds');
+    // The public constructors have always named the narrower type, and get a whole client.
+    this.#client = client as Client;
+    this.#options = options;
+    this.#job = new PlatformJob(this.#client, {
+      path: election,
+      id,
+      prepare: (signal) => ensureZnode(client, election, signal),
+      run: (term) => this.#run(term),
+      onFailed,
+    });
+  }
+
+  /** Whether this platform does the rounds, as far as it knows. */
+  get isActive(): boolean {
+    return this.#isActive;
+  }
+
+  /** The writes of a round carry this fence, so that they fail once another platform may have taken over. */
+  get fence(): Fence | undefined {
+    return this.#fence;
+  }
+
+  start(): void {
+    this.#job.start();
+  }
+
+  /** Stops, and lets another platform go on. */
+  stop(): Promise<void> {
+    return this.#job.stop();
+  }
+
+  async #run({ fence, signal }: Term): Promise<void> {
+    const { claim, clock, id, intervalMs, onFailed, round } = this.#options;
+    this.#fence = fence;
+    while (!signal.aborted) {
+      try {
+        this.#setActive(await claimZnode(this.#client, claim, id, signal));
+        if (this.#isActive) await round(signal);
+      } catch (error) {
+        if (signal.aborted) break;
+        this.#setActive(false);
+        onFailed(error);
+      }
+      await pauseUnlessAborted(clock, intervalMs, signal);
+    }
+    this.#setActive(false);
+    await whileConnected(this.#client, releaseZnode(this.#client, claim));
+  }
+
+  #setActive(isActive: boolean): void {
+    this.#isActive = isActive;
+    if (!isActive) this.#options.onIdle?.();
+  }
+}

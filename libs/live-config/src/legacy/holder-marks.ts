@@ -1,0 +1,76 @@
+/**
+ * Platforms of release 263d0b71 know no roll calls. Each names its session as the holder of the records of its subscribers, and marks that
+ * holder with a persistent and an ephemeral znode. When the ephemeral has been missing for 30 s, another of them ends the holder's records.
+ *
+ * Later platforms all name one common holder, and one of them keeps its marks. Earlier platforms therefore leave those records alone while
+ * any later platform runs, and take care of them after a downgrade. In return, later platforms leave the records of a marked holder alone.
+ */
+import type { Client } from '@corral/client';
+import { pauseUnlessAborted } from '@corral/client/internal';
+import { isOvertaken, whileConnected } from '@corral/recipes/internal';
+import { childrenOf, ensureZnode } from '../ensemble/ensure-znodes.js';
+import { hostsPath } from '../layout/paths.js';
+import type { HostingParts } from '../sessionless/end-record.js';
+import { releaseZnode } from './claim-znode.js';
+
+const LIVE = '.live';
+const RETRY_MS = 1000;
+
+export class HolderMarks {
+  readonly #parts: HostingParts;
+  readonly #path: string;
+  readonly #closed = new AbortController();
+
+  /** `onHolderGone` is called when the mark of another holder has disappeared. */
+  constructor(parts: HostingParts, onHolderGone: () => void) {
+    this.#parts = parts;
+    this.#path = hostsPath(parts.reader.root);
+    void this.#keep(onHolderGone);
+  }
+
+  /** The holders that end their records by themselves. */
+  async otherLiveHolders(): Promise<Set<string>> {
+    return this.#othersIn(await childrenOf(this.#parts.client, this.#path));
+  }
+
+  /** The session may outlive this host, so the ephemeral is left to another. */
+  close(): void {
+    const { client, holder } = this.#parts;
+    this.#closed.abort();
+    void whileConnected(client as Client, releaseZnode(client, `${this.#path}/${holder}${LIVE}`));
+  }
+
+  #othersIn(names: readonly string[]): Set<string> {
+    const holders = names.filter((name) => name.endsWith(LIVE)).map((name) => name.slice(0, -LIVE.length));
+    return new Set(holders.filter((holder) => holder !== this.#parts.holder));
+  }
+
+  async #keep(onHolderGone: () => void): Promise<void> {
+    const { client, clock } = this.#parts;
+    const { signal } = this.#closed;
+    let others = new Set<string>();
+    while (!signal.aborted && client.state !== 'closed') {
+      try {
+        for await (const list of (client as Client).watchChildren(this.#path, { signal })) {
+          const [before, names] = [others, list?.children ?? []];
+          others = this.#othersIn(names);
+          if ([...before].some((holder) => !others.has(holder))) onHolderGone();
+          await this.#mark(names, signal);
+        }
+      } catch {
+        await pauseUnlessAborted(clock, RETRY_MS, signal);
+      }
+    }
+  }
+
+  async #mark(names: readonly string[], signal: AbortSignal): Promise<void> {
+    const { client, holder } = this.#parts;
+    if (!names.includes(holder)) await ensureZnode(client, `${this.#path}/${holder}`, signal);
+    if (names.includes(holder + LIVE)) return;
+    await client
+      .create(`${this.#path}/${holder}${LIVE}`, null, { mode: 'ephemeral', signal })
+      .catch((error: unknown) => {
+        if (!isOvertaken(error)) throw error;
+      });
+  }
+}

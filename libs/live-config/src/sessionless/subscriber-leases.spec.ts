@@ -1,0 +1,128 @@
+import { describe, expect, it, jest } from '@jest/globals';
+import type { Client } from '@corral/client';
+import { ConfigStage, SCOPE } from '../config-stage.fake.js';
+import { NotFoundError } from '../errors.js';
+import { SessionlessSubscribers } from './sessionless-subscribers.js';
+
+const ACKS = '/corral/config/shop/cart/acks';
+const HOSTS = '/corral/config/_hosts';
+const STREAM = { isStream: true, isResuming: true };
+const processNamed = (instanceId: string) => ({ instanceId, labels: {}, incarnation: `run-${instanceId}` });
+/** This is how Corral's own client subscribes. */
+const beating = (instanceId: string) => ({
+  ...processNamed(instanceId),
+  request: STREAM,
+  heartbeats: true,
+  confirms: true,
+});
+
+async function open() {
+  const stage = new ConfigStage();
+  const operator = await stage.client();
+  const store = stage.store(operator);
+  await stage.publish(store, 'a: 1');
+  const platform = async () => {
+    const client = await stage.client();
+    return { client, host: new SessionlessSubscribers(client) };
+  };
+  const [a, b] = [await platform(), await platform()];
+  await stage.pass(1000);
+  const present = async () => (await stage.run(store.subscribers(SCOPE))).map(({ instanceId }) => instanceId);
+  return { stage, operator, a, b, platform, present };
+}
+
+function countRequests(client: Client, kinds: readonly (keyof Client)[]): () => number {
+  const spies = kinds.map((kind) => jest.spyOn(client, kind as 'set'));
+  return () => spies.reduce((sum, spy) => sum + spy.mock.calls.length, 0);
+}
+
+describe('the lease of a hosted subscriber', () => {
+  it('moves from a failed platform without a write, and with far less than a request each', async () => {
+    const { stage, a, b, present } = await open();
+    const all = Array.from({ length: 200 }, (_, index) => beating(`p${index}`));
+    const connect = async (host: SessionlessSubscribers, each: (typeof all)[0]) => {
+      await host.host(SCOPE, each);
+      await host.acknowledge(SCOPE, each, { release: 1, defaultsRelease: 0 });
+    };
+    await stage.run(Promise.all(all.map((each) => connect(a.host, each))));
+    stage.ensemble.crash(a.client);
+    const writes = countRequests(b.client, ['set', 'create', 'delete', 'multi']);
+    const reads = countRequests(b.client, ['getOrUndefined', 'exists', 'children', 'multiRead', 'sync']);
+    await stage.run(Promise.all(all.map((each) => connect(b.host, each))));
+    expect(writes()).toBe(0);
+    expect(reads()).toBeLessThan(all.length / 5);
+    expect(await present()).toHaveLength(all.length);
+  });
+
+  it('goes on by heartbeats at any platform, and ends without them although its stream is open', async () => {
+    const { stage, operator, a, b, present } = await open();
+    await stage.run(a.host.host(SCOPE, beating('one')));
+    const version = async () => (await stage.run(operator.exists(`${ACKS}/:one`)))!.version;
+    const before = await version();
+    for (let beat = 0; beat < 30; beat += 1) {
+      await stage.pass(5000);
+      await stage.run(b.host.heartbeat(SCOPE, processNamed('one')));
+    }
+    expect(await version()).toBe(before);
+    await stage.pass(34_000);
+    expect(await present()).toEqual(['one']);
+    await stage.pass(2000);
+    expect(await present()).toEqual([]);
+    await expect(stage.run(b.host.heartbeat(SCOPE, processNamed('one')))).rejects.toThrow(NotFoundError);
+  });
+
+  it('is saved by a heartbeat that reaches one platform just before the other would end it', async () => {
+    const { stage, a, b, present } = await open();
+    await stage.run(a.host.host(SCOPE, beating('late')));
+    await stage.pass(34_000);
+    await stage.run(b.host.heartbeat(SCOPE, processNamed('late')));
+    await stage.pass(34_000);
+    expect(await present()).toEqual(['late']);
+    await stage.pass(2000);
+    expect(await present()).toEqual([]);
+  });
+
+  it('is kept by an open stream without heartbeats, but not by one that the subscriber has left behind', async () => {
+    const { stage, a, b, present } = await open();
+    const plain = { ...processNamed('plain'), request: STREAM };
+    await stage.run(a.host.host(SCOPE, plain));
+    await stage.pass(120_000);
+    expect(await present()).toEqual(['plain']);
+    (await stage.run(b.host.host(SCOPE, plain))).end();
+    await stage.pass(32_000);
+    expect(await present()).toEqual([]);
+  });
+
+  it('ends after its platform has failed, also if no other was running then', async () => {
+    const { stage, a, b, platform, present } = await open();
+    await stage.run(a.host.host(SCOPE, beating('first')));
+    stage.ensemble.crash(a.client);
+    await stage.pass(30_000);
+    expect(await present()).toEqual(['first']);
+    await stage.pass(10_000);
+    expect(await present()).toEqual([]);
+
+    await stage.run(b.host.host(SCOPE, beating('second')));
+    stage.ensemble.crash(b.client);
+    await stage.pass(100_000);
+    await platform();
+    await stage.pass(29_000);
+    expect(await present()).toEqual(['second']);
+    await stage.pass(3000);
+    expect(await present()).toEqual([]);
+  });
+
+  it('is left to a platform of release 263d0b71 while that one lives', async () => {
+    const { stage, operator, present } = await open();
+    const earlier = await stage.client();
+    await stage.run(earlier.create(`${HOSTS}/abc.live`, null, { mode: 'ephemeral' }));
+    await stage.run(earlier.create(`${ACKS}/:old`, JSON.stringify({ hosting: { holder: 'abc', run: 'r' } })));
+    await stage.pass(120_000);
+    expect(await present()).toEqual(['old']);
+    // Such a platform ends the records of a holder whose ephemeral is missing.
+    expect(await stage.run(operator.children(HOSTS))).toEqual(expect.arrayContaining(['libraries', 'libraries.live']));
+    await stage.run(earlier.close());
+    await stage.pass(32_000);
+    expect(await present()).toEqual([]);
+  });
+});
