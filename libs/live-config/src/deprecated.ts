@@ -94,11 +94,13 @@ export {
 } from './rollout/spec.js';
 export {
   /** @deprecated Not part of the documented API. */
+  stepRollout,
+} from './legacy/step-rollout.js';
+export {
+  /** @deprecated Not part of the documented API. */
   abortRollout,
   /** @deprecated Not part of the documented API. */
   promoteRollout,
-  /** @deprecated Not part of the documented API. */
-  stepRollout,
   /** @deprecated Not part of the documented API. */
   type GateVerdict,
   /** @deprecated Not part of the documented API. */

@@ -1,5 +1,5 @@
 import type { RequestSurvey } from './requests/records.js';
-import { GATE_TIMEOUT_MS_DEFAULT, type StageSpec } from './spec.js';
+import type { StageSpec } from './spec.js';
 
 /** What a gate says of a stage now. */
 export type GateVerdict = 'pass' | 'fail' | 'unknown' | { readonly failure: string };
@@ -60,35 +60,10 @@ export function startRollout(release: number, base: number, stages: readonly Sta
   return { release, base, stages, stage: 0, status: 'soaking', stageStartedAtMs: nowMs, startedAtMs: nowMs };
 }
 
-/**
- * What time and the stage's gate make of it. A gate that fails rolls back at once, soaked or not; a stage is left when it has soaked
- * and its gate passes; a gate that stays undecided too long has failed.
- */
-export function stepRollout(state: RolloutState, verdict: GateVerdict, nowMs: number): RolloutStep {
-  const stage = stageOf(state);
-  const gate = stage.gate ?? '';
-  if (typeof verdict === 'object') return rollBack(state, verdict.failure, nowMs);
-  if (stage.gate !== undefined && verdict === 'fail') return rollBack(state, `gate ${gate} failed`, nowMs);
-  if (state.status === 'awaiting-promotion') return { kind: 'stay' };
-  const soakedForMs = nowMs - state.stageStartedAtMs - stage.soakMs;
-  if (soakedForMs < 0) return { kind: 'stay' };
-  if (stage.gate !== undefined && verdict === 'unknown') {
-    if (!isOverdue(state, nowMs)) return { kind: 'stay' };
-    return rollBack(state, `gate ${gate} did not decide in time`, nowMs);
-  }
-  return leaveStage(state, nowMs);
-}
-
 /** What follows a stage that has passed. */
 export function leaveStage(state: RolloutState, nowMs: number): RolloutStep {
   if (stageOf(state).promote === 'manual') return { kind: 'change', state: { ...state, status: 'awaiting-promotion' } };
   return promoteRollout(state, nowMs);
-}
-
-/** Whether the stage has been undecided for too long after its soak time. */
-function isOverdue(state: RolloutState, nowMs: number): boolean {
-  const { soakMs, gateTimeoutMs = GATE_TIMEOUT_MS_DEFAULT } = stageOf(state);
-  return nowMs - state.stageStartedAtMs - soakMs >= gateTimeoutMs;
 }
 
 /** Goes to the next stage without asking anything: what a hand does, and what a passed stage does by itself. */

@@ -1,0 +1,147 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Ack } from '../layout/ack.js';
+import type { Ending } from '../layout/ending.js';
+import { WARM_UP_MS } from './gate-watch.js';
+import type { StageSpec } from './spec.js';
+import { type StageFacts, StageJudge } from './stage-judge.js';
+import { type RolloutStep, startRollout } from './state.js';
+
+const SOAK_MS = 20_000;
+const TIMEOUT_MS = 30_000;
+
+const subscriber = (instanceId: string, more: Partial<Ack> = {}): Ack => ({
+  instanceId,
+  profiles: [],
+  labels: instanceId.startsWith('canary') ? { tier: 'canary' } : {},
+  release: 6,
+  defaultsRelease: 0,
+  incarnation: `${instanceId}-1`,
+  details: {},
+  ...more,
+});
+const running = subscriber('canary', { release: 7 });
+const soaked = { ...running, details: { soaked: ['own:7:0'] } };
+const ending = (how: Ending['ending'], trials = ['own:7']): Ending => ({
+  application: 'cart',
+  instanceId: 'canary-gone',
+  profiles: [],
+  incarnation: 'gone-1',
+  ending: how,
+  endedAtMs: 0,
+  trials,
+});
+
+/** Release 7 is on trial in one stage. Like the controller, the scene asks the judge once a second and stores what it changes. */
+class Scene {
+  state;
+  nowMs = 0;
+  readonly #judge = new StageJudge(0);
+
+  constructor(stage: Partial<StageSpec> = {}) {
+    const select = { labels: { tier: 'canary' } };
+    this.state = startRollout(7, 6, [{ select, soakMs: SOAK_MS, gateTimeoutMs: TIMEOUT_MS, ...stage }], 0);
+  }
+
+  /** Returns the outcome if the rollout ends within so much time. */
+  pass(ms: number, canaries: readonly Ack[], more: Partial<StageFacts> = {}) {
+    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs; this.nowMs += 1000) {
+      const step: RolloutStep = this.#judge.step(
+        { level: 'own', state: this.state },
+        {
+          fleet: new Map([['cart', [...canaries, subscriber('other')]]]),
+          endings: [],
+          audience: { changedProfiles: [undefined], usedProfiles: new Map(), processes: [] },
+          rollingApplications: new Set(['cart']),
+          verdict: 'pass',
+          nowMs: this.nowMs,
+          wallClockMs: 0,
+          ...more,
+        },
+      );
+      if (step.kind === 'end') return step.outcome;
+      if (step.kind === 'change') this.state = step.state;
+    }
+    return undefined;
+  }
+}
+
+const rolledBack = (reason: string) => ({ outcome: 'rolled-back', reason: expect.stringContaining(reason) });
+
+describe('StageJudge', () => {
+  it('passes a stage when its canary confirms the soak time, and never by time alone', () => {
+    const scene = new Scene();
+    expect(scene.pass(SOAK_MS + 10_000, [running])).toBeUndefined();
+    expect(scene.pass(1000, [soaked])).toMatchObject({ outcome: 'completed' });
+  });
+
+  it('rolls back when the canary has not confirmed by the end of the timeout', () => {
+    const scene = new Scene();
+    expect(scene.pass(SOAK_MS + TIMEOUT_MS, [running])).toBeUndefined();
+    expect(scene.pass(1000, [running])).toMatchObject(rolledBack('canary did not confirm'));
+  });
+
+  it('rolls back when the stage selects no subscriber', () => {
+    expect(new Scene().pass(SOAK_MS + TIMEOUT_MS + 1000, [])).toMatchObject(rolledBack('no subscriber was selected'));
+  });
+
+  it.each([
+    ['lost', 'canary-gone was lost'],
+    ['replaced', 'canary-gone was restarted'],
+  ] as const)('rolls back at once when a canary was %s, although another has soaked', (how, reason) => {
+    expect(new Scene().pass(1000, [soaked], { endings: [ending(how)] })).toMatchObject(rolledBack(reason));
+  });
+
+  it.each([ending('left'), ending('revoked'), ending('lost', []), ending('lost', ['own:5'])])(
+    'does not blame the release for the ending $ending in the trials $trials',
+    (each) => {
+      expect(new Scene().pass(SOAK_MS + 5000, [soaked], { endings: [each] })).toMatchObject({ outcome: 'completed' });
+    },
+  );
+
+  it('rolls back when the release has failed inside one canary', () => {
+    const failed = { release: 7, defaultsRelease: 0, error: 'the pool cannot connect' };
+    const harmed = subscriber('canary-2', { failed, details: { isHarmed: true } });
+    expect(new Scene().pass(1000, [soaked, harmed])).toMatchObject(rolledBack('canary-2 rejected it (the pool cannot'));
+  });
+
+  it('waits for the first canaries, but not for one that joins later', () => {
+    const slow = subscriber('canary-2', { release: 7 });
+    const waiting = new Scene();
+    waiting.pass(3000, [running, slow]);
+    expect(waiting.pass(SOAK_MS, [soaked, slow])).toBeUndefined();
+    const growing = new Scene();
+    growing.pass(3000, [running]);
+    expect(growing.pass(SOAK_MS, [soaked, slow])).toMatchObject({ outcome: 'completed' });
+  });
+
+  it('asks for a sign of life from a canary that cannot confirm, once it has run the release for the soak time', () => {
+    const scene = new Scene();
+    const hosting = { holder: 'platforms', run: 'r' };
+    const plain = { ...running, details: undefined, hosting };
+    scene.pass(SOAK_MS, [plain]);
+    expect(scene.state.rollCall).toBeUndefined();
+    expect(scene.pass(5000, [plain])).toBeUndefined();
+    expect(scene.state.rollCall).toBe(1);
+    const answered = { ...plain, hosting: { ...hosting, answers: { 'own:7': 1 } } };
+    expect(scene.pass(1000, [answered])).toMatchObject({ outcome: 'completed' });
+  });
+
+  it('allows a canary its warm-up before a failing gate counts', () => {
+    const scene = new Scene({ gate: 'healthy' });
+    scene.pass(2000, [subscriber('canary')]);
+    expect(scene.pass(WARM_UP_MS, [running], { verdict: 'fail' })).toBeUndefined();
+    expect(scene.pass(1000, [running], { verdict: 'fail' })).toMatchObject(rolledBack('gate healthy failed'));
+  });
+
+  it('rolls back when the gate stays undecided, although the canary has soaked', () => {
+    const outcome = new Scene({ gate: 'healthy' }).pass(SOAK_MS + TIMEOUT_MS + 1000, [soaked], { verdict: 'unknown' });
+    expect(outcome).toMatchObject(rolledBack('gate healthy did not decide in time'));
+  });
+
+  it('leaves a manual stage to the operator, and still rolls it back when its canary dies', () => {
+    const scene = new Scene({ promote: 'manual' });
+    expect(scene.pass(600_000, [soaked])).toBeUndefined();
+    expect(scene.state.status).toBe('awaiting-promotion');
+    expect(scene.pass(1000, [], { endings: [ending('lost')] })).toMatchObject(rolledBack('was lost'));
+  });
+});
