@@ -70,12 +70,22 @@ export function checkSuccessor(truth: Truth, release: Release, process: Process,
         mustBePresent(truth, each, earlier.toMs) &&
         isCalm(truth, { ...earlier, toMs: earlier.toMs + LATENCY_MS }, each);
       const hasLeft = each.leavingAtMs < Infinity && each.hasGivenUp !== true;
-      return hasCrashed && isKnown && !hasLeft && each.replica !== process.replica;
+      // Without an incarnation, a crash looks like any restart, so the stage passes if the replica then survives a whole soak time.
+      const hasPassed =
+        each.incarnation === undefined && hasSoakedSince(truth, release, each, earlier.toMs, run.fromMs);
+      return hasCrashed && isKnown && !hasLeft && !hasPassed && each.replica !== process.replica;
     }),
   );
   if (victim === undefined) return;
   const what = `${describeRelease(release)} has crashed ${describeProcess(victim)}, and is now given to ${describeProcess(process)}`;
   throw new Violation('Successor', what);
+}
+
+function hasSoakedSince(truth: Truth, release: Release, victim: Process, sinceMs: number, nowMs: number): boolean {
+  const { soakMs } = truth.stages[release.stages.length - 1]!;
+  const hasSoaked = ({ config, fromMs, toMs }: Run): boolean =>
+    fromMs >= sinceMs && Math.min(toMs, nowMs) - fromMs >= soakMs && holds(config, release, victim);
+  return truth.processes.some(({ replica, runs }) => replica === victim.replica && runs.some(hasSoaked));
 }
 
 /** Only an emergency, or a scope without a present process, skips the strategy. Neither restores a withdrawn release unasked. */
