@@ -81,6 +81,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: corral
+  labels: { metrics-of: corral }
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -108,6 +109,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: corral-platform-pods
+  labels: { metrics-of: corral-platform }
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -126,7 +128,7 @@ spec:
   template:
     metadata:
       labels: { app: corral-platform }
-      annotations: { checksum/configuration: 879611549389b3a3a73dec6cf5633607914b6865d15dc1d836c404bb3c1cfc2f }
+      annotations: {"checksum/configuration":"879611549389b3a3a73dec6cf5633607914b6865d15dc1d836c404bb3c1cfc2f"}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -201,7 +203,7 @@ spec:
   template:
     metadata:
       labels: { app: corral }
-      annotations: { checksum/configuration: f7d2b62681bfdf0efb44884f86c0dbe071524a593bafe70585d6e0339726ab84 }
+      annotations: {"checksum/configuration":"f7d2b62681bfdf0efb44884f86c0dbe071524a593bafe70585d6e0339726ab84"}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -32,6 +32,20 @@ platformPreStopSeconds: 5
 platformSettings: {}
 # Secrets that platforms mount at /etc/corral-secrets/NAME, such as encryption keys and webhook secrets.
 platformSecrets: []
+# Lets pods use the platforms with the tokens of their service accounts; see docs/kubernetes.md.
+serviceAccounts:
+  # The issuer that `kubectl get --raw /.well-known/openid-configuration` shows. While it is empty, such tokens are not accepted.
+  issuer: ''
+  # The audience that pods request for their projected tokens.
+  audience: corral
+  # The output of `kubectl get --raw /openid/v1/jwks`, given with --set-file. Leave it empty if the issuer serves its keys publicly.
+  keys: ''
+  # What each service account may do, by NAMESPACE/NAME, in the form of config/tokens.yaml. For example:
+  #   shop/pricing: [{ role: writer, services: pricing }, { role: reader, namespace: shop, services: '*' }]
+  grants: {}
+consul:
+  # Serves Consul's API at port 8500 of the platforms' Service, with TLS.
+  enabled: false
 dns:
   # Serves DNS at port 53 of the platforms' Service. It has no authentication.
   enabled: false
@@ -39,6 +53,24 @@ audit:
   enabled: false
   # The volume for the audit log, which pods must not share. By default it is an emptyDir, which is deleted with its pod.
   volume: {}
+
+# Publishes the API and the console under a host name.
+ingress:
+  # While it is empty, there is no Ingress.
+  host: ''
+  className: ''
+  # The certificate for the host. While it is empty, the controller uses its default certificate.
+  tlsSecretName: ''
+  # Platforms speak only HTTPS, and each controller has its own annotation for that. For example:
+  #   nginx.ingress.kubernetes.io/backend-protocol: HTTPS
+  annotations: {}
+# Lets the Prometheus Operator scrape members and platforms.
+serviceMonitor:
+  enabled: false
+  # This Secret has ca.crt, a client certificate with its key in tls-combined.pem, and a platform's token in token.
+  secretName: corral-monitoring
+  # The labels by which your Prometheus selects its ServiceMonitors.
+  labels: {}
 
 clusterDomain: cluster.local
 certificates:
@@ -51,5 +83,7 @@ certificates:
 # More fields for the specification of every pod, such as imagePullSecrets, nodeSelector and tolerations. affinity and securityContext
 # are merged with the chart's own; other fields replace them.
 pods: {}
+# Annotations for the pods of members and platforms.
+podAnnotations: {}
 # Where spans are sent, as OTLP over HTTP, such as http://collector.monitoring:4318. Empty: nothing is traced.
 tracingEndpoint: ''

@@ -63,6 +63,11 @@ securityContext:
 {{- toYaml $pod -}}
 {{- end }}
 
+{{/* podAnnotations, with the checksum that restarts a pod when its settings change. Takes the context and the settings. */}}
+{{- define "corral.annotations" -}}
+{{- merge (dict "checksum/configuration" (index . 1 | sha256sum)) ((index . 0).Values.podAnnotations | default dict) | toJson }}
+{{- end }}
+
 {{- define "corral.env" }}
 {{- range . }}
             - {{ toJson . }}

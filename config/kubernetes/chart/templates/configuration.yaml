@@ -1,10 +1,16 @@
 {{- define "corral.platformDefaults" }}
 connect: {{ include "corral.servers" . }}
 connectTls: { caFile: /etc/corral/ca.crt, certFile: /etc/corral/tls-combined.pem }
-auth: { tokenFile: /etc/corral-tokens/tokens.yaml, credentialFile: /etc/corral-tokens/platform.auth }
+auth:
+  tokenFile: {{ if (.Values.serviceAccounts).issuer }}/dev/shm/corral-tokens.yaml{{ else }}/etc/corral-tokens/tokens.yaml{{ end }}
+  credentialFile: /etc/corral-tokens/platform.auth
 tls: { certFile: /etc/corral/tls-combined.pem }
-http: { address: 0.0.0.0, hostNames: {{ include "corral.hostNames" (list . (printf "%s-platform" .Release.Name)) }} }
+{{- $hostNames := include "corral.hostNames" (list . (printf "%s-platform" .Release.Name)) | fromJsonArray }}
+http: { address: 0.0.0.0, hostNames: {{ append $hostNames (.Values.ingress).host | compact | toJson }} }
 grpc: { address: 0.0.0.0 }
+{{- if (.Values.consul).enabled }}
+consul: { enabled: true }
+{{- end }}
 {{- if (.Values.dns).enabled }}
 dns: { enabled: true, address: 0.0.0.0, port: 8600 }
 {{- end }}

@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
+  labels: { metrics-of: {{ $name }} }
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -36,7 +37,7 @@ spec:
   template:
     metadata:
       labels: { app: {{ $name }} }
-      annotations: { checksum/configuration: {{ include "corral.settings" . | sha256sum }} }
+      annotations: {{ include "corral.annotations" (list . (include "corral.settings" .)) }}
     spec:
       {{- include "corral.pod" . | nindent 6 }}
       {{- if or .Values.memberPerNode (.Values.pods).affinity }}

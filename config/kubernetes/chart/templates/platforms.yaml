@@ -8,6 +8,9 @@ spec:
   ports:
     - { name: http, port: 8181 }
     - { name: grpc, port: 8182 }
+    {{- if (.Values.consul).enabled }}
+    - { name: consul, port: 8500 }
+    {{- end }}
     {{- if (.Values.dns).enabled }}
     - { name: dns, port: 53, targetPort: dns, protocol: UDP }
     - { name: dns-tcp, port: 53, targetPort: dns-tcp }
@@ -18,6 +21,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-pods
+  labels: { metrics-of: {{ $name }} }
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -43,7 +47,7 @@ spec:
   template:
     metadata:
       labels: { app: {{ $name }} }
-      annotations: { checksum/configuration: {{ include (print $.Template.BasePath "/configuration.yaml") . | sha256sum }} }
+      annotations: {{ include "corral.annotations" (list . (include (print $.Template.BasePath "/configuration.yaml") .)) }}
     spec:
       {{- include "corral.pod" . | nindent 6 }}
       {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (dict "app" $name)) }}
@@ -52,7 +56,7 @@ spec:
       containers:
         - name: platform
           {{- include "corral.container" . | nindent 10 }}
-          args: [corral, platform, /conf/platform.yaml]
+          args: [{{ if (.Values.serviceAccounts).issuer }}sh, /etc/corral-accounts/start.sh, {{ end }}corral, platform, /conf/platform.yaml]
           env:
             # What `corral evacuate` calls this host.
             - { name: CORRAL_HOST_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
@@ -61,6 +65,9 @@ spec:
           ports:
             - { name: http, containerPort: 8181 }
             - { name: grpc, containerPort: 8182 }
+            {{- if (.Values.consul).enabled }}
+            - { name: consul, containerPort: 8500 }
+            {{- end }}
             {{- if (.Values.dns).enabled }}
             - { name: dns, containerPort: 8600, protocol: UDP }
             - { name: dns-tcp, containerPort: 8600 }
@@ -86,6 +93,9 @@ spec:
             - { name: configuration, mountPath: /conf }
             - { name: certificates, mountPath: /etc/corral }
             - { name: tokens, mountPath: /etc/corral-tokens }
+            {{- if (.Values.serviceAccounts).issuer }}
+            - { name: accounts, mountPath: /etc/corral-accounts }
+            {{- end }}
             {{- if (.Values.audit).enabled }}
             - { name: audit, mountPath: /var/log/corral }
             {{- end }}
@@ -96,6 +106,9 @@ spec:
         - { name: configuration, configMap: { name: {{ .Release.Name }} } }
         - { name: certificates, secret: { secretName: {{ .Values.certificates.platformSecretName }} } }
         - { name: tokens, secret: { secretName: {{ .Release.Name }}-tokens } }
+        {{- if (.Values.serviceAccounts).issuer }}
+        - { name: accounts, configMap: { name: {{ .Release.Name }}-service-accounts } }
+        {{- end }}
         {{- if (.Values.audit).enabled }}
         - {{ merge (dict "name" "audit") (.Values.audit.volume | default (dict "emptyDir" dict)) | toJson }}
         {{- end }}

@@ -114,6 +114,9 @@ describeWith('the chart on a Kubernetes API server', [needsCorral, needsKubernet
     const values = {
       memberPerNode: false,
       dns: { enabled: true },
+      consul: { enabled: true },
+      ingress: { host: 'corral.example.net', className: 'nginx', tlsSecretName: 'web', annotations: { a: 'b' } },
+      podAnnotations: { team: 'shop' },
       audit: { enabled: true },
       platformSecrets: ['corral-keys'],
       platformSettings: { config: { keyFile: '/etc/corral-secrets/corral-keys/keys' } },
@@ -126,7 +129,7 @@ describeWith('the chart on a Kubernetes API server', [needsCorral, needsKubernet
       helm install mesh config/kubernetes/chart --namespace infra --set-json '${JSON.stringify(values)}'`);
     expect(await scheduled('mesh-platform', 2, 'infra')).toEqual(['node-5', 'node-5']);
     expect(await list('services -n infra', '{.metadata.name} {.spec.ports[*].port}')).toContain(
-      'mesh-platform 8181 8182 53 53',
+      'mesh-platform 8181 8182 8500 53 53',
     );
   });
 });

@@ -9,8 +9,9 @@ import { readManifest } from './kubernetes-pods.js';
 
 const needsHelm = (): string | undefined =>
   spawnSync('helm', ['version']).status === 0 ? undefined : 'helm is missing (conda-forge: kubernetes-helm)';
+const CHART = join(repositoryRoot(), 'config/kubernetes/chart');
 const render = (...options: string[]): string =>
-  execFileSync('helm', ['template', 'corral', join(repositoryRoot(), 'config/kubernetes/chart'), ...options], {
+  execFileSync('helm', ['template', 'corral', CHART, ...options], {
     encoding: 'utf8',
   });
 
@@ -87,6 +88,75 @@ describeWith('the chart', [needsHelm], () => {
       }),
     );
     expect(render('--set', 'platformPreStopSeconds=0')).not.toContain('preStop');
+  });
+
+  it.each([
+    ['member=5', 'member'],
+    ['storage.class=fast', 'class'],
+    ['members=three', 'members'],
+    ['serviceAccounts.grants.pricing[0].role=writer', 'pricing'],
+    ['serviceAccounts.grants.shop/pricing[0].role=owner', 'role'],
+    [
+      'serviceAccounts.grants.shop/pricing[0].role=reader,serviceAccounts.grants.shop/pricing[0].locks=a',
+      'requires serviceAccounts.issuer',
+    ],
+  ])('rejects %s', (value, cause) => {
+    const { status, stderr } = spawnSync('helm', ['template', CHART, '--set', value], { encoding: 'utf8' });
+    expect([status, stderr]).toEqual([1, expect.stringContaining(cause)]);
+  });
+
+  it('renders without the values that an upgrade from an earlier chart lacks', () => {
+    const names = ['serviceAccounts', 'consul', 'ingress', 'serviceMonitor', 'podAnnotations'];
+    expect(render('--set', names.map((name) => `${name}=null`).join())).toBe(render());
+  });
+
+  it('annotates the pods, and tells them their node', () => {
+    const text = render('--set-json', 'podAnnotations={"example.net/team":"shop: a"}');
+    const annotations = { 'example.net/team': 'shop: a', 'checksum/configuration': expect.any(String) };
+    const node = { name: 'CORRAL_HOST_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } };
+    const template = { metadata: { annotations }, spec: { containers: [{ env: expect.arrayContaining([node]) }] } };
+    expect(resourceOf(text, 'StatefulSet', 'corral')).toMatchObject({ spec: { template } });
+    expect(resourceOf(text, 'Deployment', 'corral-platform')).toMatchObject({ spec: { template } });
+  });
+
+  it("opens Consul's port, and lets browsers use the host of the Ingress", () => {
+    const text = render('--set', 'consul.enabled=true,ingress.host=corral.example.net');
+    expect(platformSettingsOf(text)).toMatchObject({
+      platform: { consul: { enabled: true }, http: { hostNames: expect.arrayContaining(['corral.example.net']) } },
+    });
+    const ports = expect.arrayContaining([{ name: 'consul', port: 8500 }]);
+    expect(resourceOf(text, 'Service', 'corral-platform')).toMatchObject({ spec: { ports } });
+    expect(resourceOf(text, 'Ingress', 'corral-platform')).toMatchObject({
+      spec: { rules: [{ host: 'corral.example.net' }] },
+    });
+  });
+
+  it.each([
+    ['corral', 'corral', { port: 'admin', tlsConfig: { keySecret: { name: 'corral-monitoring' } } }],
+    ['corral-platform', 'corral-platform-pods', { port: 'http', authorization: { credentials: { key: 'token' } } }],
+  ])('has Prometheus scrape every pod of %s under the name that the alerts expect', (job, service, endpoint) => {
+    const text = render('--set', 'serviceMonitor.enabled=true');
+    const { metadata, spec } = resourceOf(text, 'Service', service) as {
+      metadata: { labels: object };
+      spec: { ports: unknown[] };
+    };
+    expect(spec.ports).toContainEqual(expect.objectContaining({ name: endpoint.port }));
+    const relabelings = [{ targetLabel: 'job', replacement: job }];
+    expect(resourceOf(text, 'ServiceMonitor', job)).toMatchObject({
+      spec: { selector: { matchLabels: metadata.labels }, endpoints: [{ ...endpoint, scheme: 'https', relabelings }] },
+    });
+  });
+
+  it('does not restart the platforms when a grant changes', () => {
+    const platformsWith = (role: string): unknown => {
+      const accounts = { issuer: 'https://cluster.example.net', grants: { 'shop/a': [{ role, services: 'a' }] } };
+      return resourceOf(
+        render('--set-json', `serviceAccounts=${JSON.stringify(accounts)}`),
+        'Deployment',
+        'corral-platform',
+      );
+    };
+    expect(platformsWith('reader')).toEqual(platformsWith('writer'));
   });
 
   it('merges platform settings over its own', () => {
