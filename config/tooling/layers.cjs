@@ -134,6 +134,7 @@ const layers = {
       'reflect-metadata',
       'rxjs',
     ],
+    optionalNpm: ['@nestjs/microservices'],
     testing: true,
     internal: true,
   },

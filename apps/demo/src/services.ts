@@ -1,6 +1,5 @@
 /** How each service of the mesh is started, in the foreground, as a process of its own. */
 import 'reflect-metadata';
-import type { Server } from 'node:net';
 import { ServiceRegistrar } from '@corral/nest';
 import { type INestMicroservice, Logger, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -22,31 +21,25 @@ process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
 
 /** By the name that the command line knows. */
 export const services = {
-  catalog: () => startMicroservice(CatalogModule),
+  catalog: () => listen(CatalogModule),
   orders: () => startOrders(),
-  pricing: () => startMicroservice(PricingModule),
-  visits: () => startMicroservice(VisitsModule),
+  pricing: () => listen(PricingModule),
+  visits: () => listen(VisitsModule),
   storefront: () => startHttp(StorefrontModule),
 } as const;
 
 /** A name of a service. */
 export type ServiceName = keyof typeof services;
 
-/** It says itself when it listens, and is registered then. */
-async function startMicroservice(module: Type): Promise<void> {
-  const app = await listen(module);
-  app.get(ServiceRegistrar).announce(app.unwrap<Server>());
-}
-
 /** The registry finds out where others reach this instance; its failover group needs to know. */
 async function startOrders(): Promise<void> {
   const app = await listen(OrdersModule);
-  const registration = await app.get(ServiceRegistrar).register(app.unwrap<Server>());
-  const { address = '', port } = registration?.instance ?? {};
+  const registration = await app.get(ServiceRegistrar).whenRegistered;
+  const { address, port } = registration.instance;
   app.get(OrdersCandidate).takePart(`${address.includes(':') ? `[${address}]` : address}:${port}`);
 }
 
-/** Nest's TCP transport on a free port. */
+/** Starts Nest's TCP transport on a free port. The service registers itself when that listens. */
 async function listen(module: Type): Promise<INestMicroservice> {
   const app = await NestFactory.createMicroservice<MicroserviceOptions>(module, {
     abortOnError: false,

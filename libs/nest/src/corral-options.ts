@@ -44,7 +44,7 @@ export interface ConfigOptions extends Omit<
 > {
   readonly namespace: string;
   readonly application: string;
-  /** A file for the last valid configuration. With it, the service starts while the ensemble is unreachable. */
+  /** A file for the last configuration on which the service has started and listened, or which it has applied since. With it, the service starts while the ensemble is unreachable. */
   readonly localCopy?: string;
   /** How long a start waits for the ensemble before it uses the local copy. Default: 3 s. */
   readonly localCopyAfterMs?: number;

@@ -24,8 +24,9 @@ import {
   requireOptions,
 } from './corral-options.js';
 import { providers } from './corral.providers.js';
+import { DirectConnection } from './direct/direct-connection.js';
+import { directProviders } from './direct/direct.providers.js';
 import { type ActiveClientOptions, activeClientProvider } from './failover/active-client.js';
-import { ConnectionRefusal } from './health/connection-refusal.js';
 import { CorralHealthIndicator } from './health/corral.health.js';
 import { CorralReadinessIndicator } from './health/corral.readiness.js';
 import { ServiceHttp } from './http/service-http.js';
@@ -33,6 +34,10 @@ import { ExclusiveJobs } from './jobs/exclusive-jobs.js';
 import { CorralProcess } from './lifecycle/corral-process.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
+import { NameCollisions } from './names/name-collisions.js';
+import { Connection } from './ports/connection.js';
+import { Coordination } from './ports/coordination.js';
+import { Discovery } from './ports/discovery.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
 import { ShardWorkers } from './sharding/shard-workers.js';
 
@@ -47,17 +52,21 @@ import { ShardWorkers } from './sharding/shard-workers.js';
   imports: [DiscoveryModule, FirstToStopModule],
   providers: [
     ...providers,
+    ...directProviders,
     ConfigExplorer,
     CorralHealthIndicator,
     CorralReadinessIndicator,
     ExclusiveJobs,
-    ConnectionRefusal,
     GracefulShutdown,
+    NameCollisions,
     ServiceHttp,
     ShardWorkers,
   ],
   exports: [
     Client,
+    Connection,
+    Coordination,
+    Discovery,
     CorralProcess,
     Registry,
     Failover,
@@ -116,11 +125,12 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  */
 export class CorralModule extends ConfigurableModuleClass implements OnApplicationShutdown {
   constructor(
-    @Inject(Client) private readonly client: Client,
-    @Inject(Registry) private readonly registry: Registry,
+    @Inject(Client) client: Client,
+    @Inject(Registry) registry: Registry,
     @Inject(LiveConfigService) private readonly config: LiveConfigService,
-    @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
+    @Inject(OPTIONS_IN_FORCE) options: CorralOptions,
     @Inject(ProcessHealth) private readonly health?: ProcessHealth,
+    @Inject(Connection) private readonly connection: Connection = new DirectConnection(client, registry, options),
   ) {
     super();
   }
@@ -140,7 +150,7 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
     };
   }
 
-  /** Provides a `ClientProxy` or a `ClientGrpc` of `@nestjs/microservices` for each service, injected by its token. */
+  /** Provides a `ClientProxy` or a `ClientGrpc` of `@nestjs/microservices` for each service, injected by its token. The application must have that package. */
   static forClients(clients: readonly ServiceClientOptions[]): DynamicModule {
     return {
       module: CorralFeatureModule,
@@ -160,9 +170,7 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
 
   async onApplicationShutdown(): Promise<void> {
     await this.config.close({ isFailure: this.health?.hasFailed });
-    await this.registry.close();
-    // Closing ends the session, and with it all ephemeral znodes of this process.
-    if (!('client' in this.options)) await this.client.close();
+    await this.connection.close();
   }
 }
 

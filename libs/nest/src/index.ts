@@ -1,5 +1,7 @@
 export { ConfigNotReadyError } from '@corral/live-config';
 export type { ActiveTerm } from '@corral/failover';
+export type { Grant } from '@corral/recipes';
+export { NoInstanceError } from '@corral/registry';
 export type { OwnedShard } from '@corral/sharding';
 export {
   InstancesUnknownError,
@@ -28,8 +30,10 @@ export { CorralReadinessIndicator, type CorralReadinessResult } from './health/c
 export type { HttpOptions } from './http/http-options.js';
 export { ServiceHttp } from './http/service-http.js';
 export { Exclusive } from './jobs/exclusive.decorator.js';
+export { JobGrant } from './jobs/job-arguments.js';
 export { Leader, type Leadership } from './jobs/leader.decorator.js';
 export { CorralProcess } from './lifecycle/corral-process.js';
+export type { JobOptions } from './names/job-scope.js';
 export { loggerInto } from './nest-logging.js';
 export type { ServiceOptions } from './registration/service-options.js';
 export { type Listening, type RegistrarState, ServiceRegistrar } from './registration/service-registrar.js';

@@ -66,6 +66,15 @@ export class MethodMarks<Mark> {
     });
   }
 
+  /** The marks of all providers and controllers, whatever their scope. */
+  marksIn(discovery: DiscoveryService): Mark[] {
+    return [...discovery.getProviders(), ...discovery.getControllers()].flatMap(({ instance }) => {
+      const type =
+        typeof instance === 'object' && instance !== null && Reflect.getPrototypeOf(instance as object)?.constructor;
+      return typeof type === 'function' ? this.#of(type).map(({ mark }) => mark) : [];
+    });
+  }
+
   /** As `in`, for marks that name a group. @throws ConfigUsageError if two methods are for the same group */
   onePerGroup<Grouped extends { readonly group: string }>(
     this: MethodMarks<Grouped>,

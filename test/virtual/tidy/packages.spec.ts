@@ -13,6 +13,7 @@ interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
+  readonly peerDependenciesMeta?: unknown;
 }
 
 interface TsConfig {
@@ -152,6 +153,7 @@ describe('the root package, which an install from git delivers', () => {
       lmdb: manifestOf('storage').dependencies?.['lmdb'],
     });
     expect(root.peerDependencies).toEqual(manifestOf('nest').peerDependencies);
+    expect(root.peerDependenciesMeta).toEqual(manifestOf('nest').peerDependenciesMeta);
   });
 
   it('packs each library', () => {

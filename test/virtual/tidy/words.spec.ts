@@ -34,7 +34,8 @@ const bans: readonly Ban[] = [
     pattern: /@ts-(?:ignore|nocheck)\b/,
     instead: '@ts-expect-error with its reason',
     example: '// @ts-ignore',
-    files: CODE,
+    // The error in the excepted file exists only in projects that lack an optional peer, so it cannot be expected.
+    files: /(?<!^libs\/nest\/src\/microservices\/types)\.(ts|js|cjs|mjs)$/,
   },
   {
     pattern: /\b(?:describe|it|test)\.only\(|\b(?:fdescribe|fit)\(/,

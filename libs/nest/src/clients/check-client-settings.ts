@@ -7,9 +7,15 @@ import type { TcpOptions } from './tcp-link.js';
 const NUMBERS = ['timeoutMs', 'connectTimeoutMs', 'attemptsMax'] as const;
 const FUNCTIONS = ['keyOf', 'portOf'] as const;
 
+/** A message waits this long for the list of instances, or for the owner of its shard, unless `timeoutMs` is set. */
+export const LOOKUP_MS_DEFAULT = 5000;
+
 /** Options of a service client. */
 export interface ServiceClientSettings {
-  /** How long a request waits for the next answer before it fails. Default: 5 s. */
+  /**
+   * How long a request waits for its next answer before it fails. As with Nest's own clients, there is no limit by default. The deadline
+   * of a gRPC call takes precedence. The option also limits the wait for the list of instances, which is 5 s by default.
+   */
   readonly timeoutMs?: number;
   /** How long a connection may take before another instance is tried. Default: 1 s. */
   readonly connectTimeoutMs?: number;

@@ -1,20 +1,27 @@
-import type { ReadPacket, WritePacket } from '@nestjs/microservices';
+import type { ReadPacket, WritePacket } from '../microservices/types.js';
 import type { Timers } from '@corral/client';
 import type { CallOutcome } from '@corral/registry';
 import { ServiceTimeoutError } from './client-errors.js';
 import type { Reached } from './reach.js';
 
+const SILENCE_MS_MAX = 5000;
+
+/** Judges a call that its caller has given up before any answer. Without this rule, a pool would never eject an instance that hangs. */
+export function outcomeOfUnanswered(waitedMs: number): CallOutcome {
+  return waitedMs >= SILENCE_MS_MAX ? 'failure' : 'ignored';
+}
+
 /** The options of an exchange. */
 export interface ExchangeOptions {
   readonly service: string;
-  /** How long to wait for the first answer, and for each next one. */
-  readonly timeoutMs: number;
+  /** How long to wait for the first answer, and for each next one. Without it, there is no limit. */
+  readonly timeoutMs: number | undefined;
   readonly timers: Timers;
 }
 
 /**
  * One request to one instance, until its last answer. It reports the outcome to the pool: any answer is a success, even an error that the service
- * returns. A timeout and a lost connection are failures. A caller that unsubscribes does not count.
+ * returns. A timeout and a lost connection are failures.
  */
 export class Exchange {
   readonly #reached: Reached;
@@ -22,6 +29,8 @@ export class Exchange {
   readonly #onAnswer: (packet: WritePacket) => void;
   #stopListening: (() => void) | undefined;
   #timer: unknown;
+  /** When the request was sent, until its first answer arrives. */
+  #unansweredSinceMs: number | undefined;
   #isOver = false;
 
   constructor(reached: Reached, options: ExchangeOptions, onAnswer: (packet: WritePacket) => void) {
@@ -32,17 +41,21 @@ export class Exchange {
 
   /** Sends the request. */
   begin(packet: ReadPacket): void {
+    this.#unansweredSinceMs = this.#options.timers.nowMs();
     this.#restartTimer();
     this.#stopListening = this.#reached.link.request(packet, (answer) => this.#take(answer));
   }
 
   /** The caller unsubscribed. */
   abandon(): void {
-    if (!this.#isOver) this.#end('ignored');
+    if (this.#isOver) return;
+    const sinceMs = this.#unansweredSinceMs;
+    this.#end(sinceMs === undefined ? 'ignored' : outcomeOfUnanswered(this.#options.timers.nowMs() - sinceMs));
   }
 
   #take(answer: WritePacket): void {
     if (this.#isOver) return;
+    this.#unansweredSinceMs = undefined;
     // A service's error arrives as JSON. An `Error` object was created here, because the connection was lost.
     const isLost = (answer.err as unknown) instanceof Error;
     const isLast = isLost || answer.isDisposed === true;
@@ -51,21 +64,22 @@ export class Exchange {
     this.#onAnswer(isLost ? { ...answer, isDisposed: true } : answer);
   }
 
-  #onSilence(): void {
-    const { service, timeoutMs } = this.#options;
+  #onSilence(timeoutMs: number): void {
+    const { service } = this.#options;
     this.#end('failure');
     this.#onAnswer({ err: new ServiceTimeoutError(service, this.#reached.where, timeoutMs), isDisposed: true });
   }
 
   #restartTimer(): void {
     const { timers, timeoutMs } = this.#options;
+    if (timeoutMs === undefined) return;
     if (this.#timer !== undefined) timers.clearTimeout(this.#timer);
-    this.#timer = timers.setTimeout(() => this.#onSilence(), timeoutMs);
+    this.#timer = timers.setTimeout(() => this.#onSilence(timeoutMs), timeoutMs);
   }
 
   #end(outcome: CallOutcome): void {
     this.#isOver = true;
-    this.#options.timers.clearTimeout(this.#timer);
+    if (this.#timer !== undefined) this.#options.timers.clearTimeout(this.#timer);
     this.#stopListening?.();
     this.#reached.finish(outcome);
   }

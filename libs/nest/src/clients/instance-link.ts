@@ -1,4 +1,4 @@
-import type { ReadPacket, WritePacket } from '@nestjs/microservices';
+import type { ReadPacket, WritePacket } from '../microservices/types.js';
 
 /** Where an instance listens. */
 export interface InstanceAddress {

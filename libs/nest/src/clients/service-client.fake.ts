@@ -18,7 +18,9 @@ export class FakePool implements ServicePool {
   #listener: (() => void) | undefined;
 
   set(...places: InstanceAddress[]): void {
-    this.instances = places.map((place) => ({ ...place, service: 'pricing', status: 'UP' }) as ServiceInstance);
+    this.instances = places.map(
+      (place) => ({ ...place, service: 'pricing', status: 'UP', weight: 1 }) as ServiceInstance,
+    );
     this.#listener?.();
   }
 

@@ -1,13 +1,14 @@
-import { Client } from '@corral/client';
 import type { Key } from '@corral/primitives';
-import { type PoolOptions, Registry, type Strategy } from '@corral/registry';
-import { ShardMap } from '@corral/sharding';
+import type { PoolOptions, Strategy } from '@corral/registry';
 import type { InjectionToken, Provider } from '@nestjs/common';
-import type { ReadPacket } from '@nestjs/microservices';
+import { loadClientProxy } from '../microservices/client-proxy-base.js';
+import type { ReadPacket } from '../microservices/types.js';
+import { Coordination } from '../ports/coordination.js';
+import { Discovery } from '../ports/discovery.js';
 import { OwnerPool } from '../sharding/owner-pool.js';
 import type { ServiceClientSettings } from './check-client-settings.js';
 import type { GrpcOptions } from './grpc-link.js';
-import { GrpcServiceClient } from './grpc-service-client.js';
+import { createGrpcClient } from './grpc-service-client.js';
 import { ServiceClient } from './service-client.js';
 
 interface OfService {
@@ -21,7 +22,7 @@ interface Balanced extends ServiceClientSettings, Omit<PoolOptions, 'portName' |
   /** How an instance is chosen for each message; `round-robin`. */
   readonly strategy?: Strategy;
   readonly route?: undefined;
-  /** The options of Nest's gRPC transport. With them the client is a `ClientGrpc`, and `timeoutMs` applies to unary calls. */
+  /** The options of Nest's gRPC transport. With them the client is a `ClientGrpc`, and `timeoutMs` applies to unary calls that have no deadline. */
   readonly grpc?: GrpcOptions;
 }
 
@@ -40,9 +41,10 @@ export function serviceClientProvider(options: ServiceClientOptions): Provider {
     const { provide, service, strategy, zone, confirmsDrains, ejection, filter, grpc, route: _, ...settings } = options;
     return {
       provide,
-      inject: [Registry],
-      useFactory: (registry: Registry) => {
-        const pool = registry.pool(service, {
+      inject: [Discovery],
+      useFactory: async (discovery: Discovery) => {
+        await loadClientProxy();
+        const pool = discovery.pool(service, {
           strategy,
           zone,
           confirmsDrains,
@@ -51,27 +53,25 @@ export function serviceClientProvider(options: ServiceClientOptions): Provider {
           portName: settings.portName,
         });
         return grpc === undefined
-          ? new ServiceClient(service, pool, settings)
-          : new GrpcServiceClient(service, pool, grpc, settings);
+          ? new ServiceClient(service, pool, settings, { keepsPool: true })
+          : createGrpcClient(service, pool, grpc, settings);
       },
     };
   }
   const { provide, service, route, group = service, ...settings } = options;
   return {
     provide,
-    inject: [Registry, Client],
-    useFactory: (registry: Registry, client: Client) =>
-      new ServiceClient(
+    inject: [Discovery, Coordination],
+    useFactory: async (discovery: Discovery, coordination: Coordination) => {
+      await loadClientProxy();
+      // It calls the owner of a shard whether or not that is draining.
+      const instances = discovery.pool(service, { portName: settings.portName, confirmsDrains: false });
+      return new ServiceClient(
         service,
-        // It calls the owner of a shard whether or not that is draining.
-        new OwnerPool(
-          registry.pool(service, { portName: settings.portName, confirmsDrains: false }),
-          new ShardMap(client, group),
-        ),
-        {
-          ...settings,
-          keyOf: (pattern, message) => route(message, pattern),
-        },
-      ),
+        new OwnerPool(instances, coordination.shardOwners(group)),
+        { ...settings, keyOf: (pattern, message) => route(message, pattern) },
+        { keepsPool: true },
+      );
+    },
   };
 }

@@ -1,10 +1,13 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { lastValueFrom, type Observable, toArray } from 'rxjs';
+import { loadClientProxy } from '../microservices/client-proxy-base.js';
 import { ManualTimers } from './manual-timers.fake.js';
 import { ServiceClient } from './service-client.js';
 import type { ServiceClientSettings } from './check-client-settings.js';
 import { FakeLink, FakePool } from './service-client.fake.js';
+
+await loadClientProxy();
 
 const a = { id: 'a', address: '10.0.0.1', port: 4000 };
 const b = { id: 'b', address: '10.0.0.2', port: 4000 };
@@ -110,6 +113,31 @@ describe('a client of a service', () => {
     expect(links).toHaveLength(1);
     expect(pool.outcomes).toEqual(['a failure']);
     links[0]?.requests[0]?.answer({ response: 'too late', isDisposed: true });
+  });
+
+  it('has no time limit by default, but counts a long silence that the caller ends against the instance', async () => {
+    const { client, links, pool, timers } = build({ timeoutMs: undefined });
+    const patient = outcomeOf(client.send('price', 1));
+    const impatient = client.send('price', 2).subscribe();
+    await turn();
+    timers.pass(60_000);
+    impatient.unsubscribe();
+    links[0]?.requests[0]?.answer({ response: 'late', isDisposed: true });
+    expect([await patient, pool.outcomes]).toEqual([['late'], ['b failure', 'a success']]);
+  });
+
+  it('stays connected while instances are replaced, but not while it reaches none', async () => {
+    const { client, pool, refusing } = build();
+    const statuses: string[] = [];
+    client.status.subscribe((status) => statuses.push(status));
+    await client.connect();
+    pool.set(b);
+    expect(statuses).toEqual(['connected']);
+    refusing.add('b');
+    await outcomeOf(client.send('price', 1));
+    pool.set(a, b);
+    client.close();
+    expect(statuses).toEqual(['connected', 'disconnected', 'connected', 'disconnected']);
   });
 
   it('counts an error that the service returns as a success of the instance', async () => {

@@ -1,15 +1,24 @@
+import { EventEmitter } from 'node:events';
 import { systemTimers, type Timers } from '@corral/client';
 import { keyText } from '@corral/primitives';
 import type { InstancePool, ServiceInstance } from '@corral/registry';
 import type { OnApplicationShutdown } from '@nestjs/common';
-import { ClientProxy, type ReadPacket, type WritePacket } from '@nestjs/microservices';
-import { checkClientSettings, portFor, type ServiceClientSettings } from './check-client-settings.js';
+import type { Observable } from 'rxjs';
+import { ClientProxyBase } from '../microservices/client-proxy-base.js';
+import type { ReadPacket, WritePacket } from '../microservices/types.js';
+import {
+  checkClientSettings,
+  LOOKUP_MS_DEFAULT,
+  portFor,
+  type ServiceClientSettings,
+} from './check-client-settings.js';
 import { InstancesUnknownError, NoShardOwnerError } from './client-errors.js';
+import { ClientStatus } from './client-status.js';
 import { Exchange } from './exchange.js';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
 import { InstanceLinks } from './instance-links.js';
 import { reach, type Reached } from './reach.js';
-import { TcpLink } from './tcp-link.js';
+import { createTcpLink } from './tcp-link.js';
 
 /** The part of a registry's pool that a service client uses. */
 export interface ServicePool extends Pick<InstancePool, 'instances' | 'ready' | 'pick' | 'onChange' | 'close'> {
@@ -17,8 +26,10 @@ export interface ServicePool extends Pick<InstancePool, 'instances' | 'ready' | 
   ownerReady?(key: string, call: { readonly signal: AbortSignal }): Promise<void> | undefined;
 }
 
-/** For tests: no sockets, no clock. */
+/** What the module and tests may change about a client. */
 export interface ServiceClientParts {
+  /** Whether the pool stays open until the application shuts down, so that the client can be used again after `close()`. */
+  readonly keepsPool?: boolean;
   readonly makeLink?: (where: InstanceAddress) => InstanceLink;
   readonly timers?: Timers;
 }
@@ -29,10 +40,14 @@ export interface ServiceClientParts {
  * A message is retried on another instance only if no connection could be made. A message that was sent is never sent again: only the
  * caller knows whether it is idempotent. Connections to instances that left are closed after their last answer.
  *
+ * - `status` is `connected` while an instance is serving, unless the last message has reached none. It begins with the first `connect()`
+ *   or message.
+ * - `on` listens to the sockets of all instances, each of which is opened by its first message. `unwrap` returns the pool, because there
+ *   is no single socket.
  * - `CorralModule.forActive([{ provide: 'orders', group: 'orders' }])` provides a `ClientProxy` for the active candidate. Messages fail
  *   with `NoInstanceError` while there is none. With a `connect` function it provides an `ActiveConnection` of any kind.
  * - `route: (message) => message.customerId` in `forClients` sends each message to the owner of its key. Messages wait during a hand-off,
- *   then fail with `NoShardOwnerError` after `timeoutMs`. A message already in flight may reach the previous owner.
+ *   then fail with `NoShardOwnerError` after `timeoutMs`, or 5 s. A message already in flight may reach the previous owner.
  *
  * @example
  * ```ts
@@ -50,14 +65,17 @@ export interface ServiceClientParts {
  * }
  * ```
  */
-export class ServiceClient extends ClientProxy implements OnApplicationShutdown {
+export class ServiceClient extends ClientProxyBase implements OnApplicationShutdown {
   readonly #service: string;
   readonly #pool: ServicePool;
   readonly #settings: ServiceClientSettings;
   readonly #links: InstanceLinks;
   readonly #timers: Timers;
-  readonly #timeoutMs: number;
+  readonly #lookupMs: number;
+  readonly #status: ClientStatus;
+  readonly #keepsPool: boolean;
   readonly #forget: () => void;
+  #events = new EventEmitter();
 
   /** @throws InvalidOptionError */
   constructor(
@@ -71,26 +89,48 @@ export class ServiceClient extends ClientProxy implements OnApplicationShutdown 
     this.#pool = pool;
     this.#settings = checkClientSettings(service, settings);
     this.#timers = parts.timers ?? systemTimers;
-    this.#timeoutMs = settings.timeoutMs ?? 5000;
-    this.#links = new InstanceLinks(parts.makeLink ?? ((where) => new TcpLink(where, settings.tcp)));
-    this.#forget = pool.onChange(() => this.#links.keep(pool.instances.flatMap((one) => this.#addressOf(one) ?? [])));
+    this.#lookupMs = settings.timeoutMs ?? LOOKUP_MS_DEFAULT;
+    this.#keepsPool = parts.keepsPool === true;
+    this.#status = new ClientStatus(pool);
+    this.#links = new InstanceLinks(
+      parts.makeLink ?? ((where) => createTcpLink(where, settings.tcp ?? {}, this.#events)),
+    );
+    this.#forget = pool.onChange(() => {
+      this.#links.keep(pool.instances.flatMap((one) => this.#addressOf(one) ?? []));
+      this.#status.poolChanged();
+    });
+  }
+
+  /** Emits `connected` and `disconnected`, as Nest's TCP client does. */
+  override get status(): Observable<string> {
+    return this.#status.changes;
+  }
+
+  /** Adds a listener for an event of the sockets, such as `error` or `close`, until `close()` is called. */
+  override on(event: PropertyKey, listener: (...args: never[]) => unknown): void {
+    this.#events.on(String(event), listener as (...args: unknown[]) => void);
   }
 
   /** Resolves when the instances are known. Connections are made when they are needed. @throws InstancesUnknownError */
   async connect(): Promise<void> {
-    await this.#inTime(new InstancesUnknownError(this.#service, this.#timeoutMs), (signal) =>
-      this.#pool.ready({ signal }),
+    await this.#inTime(
+      () => new InstancesUnknownError(this.#service, this.#lookupMs),
+      (signal) => this.#pool.ready({ signal }),
     );
+    this.#status.open();
   }
 
-  /** Closes all connections at once, and no longer follows the registry. */
+  /** Closes all connections at once. A client of the module connects again with its next message; one that was created with `new` closes its pool. */
   close(): void {
-    this.#forget();
-    this.#pool.close();
+    if (!this.#keepsPool) this.#closePool();
     this.#links.closeAll();
+    this.#status.close();
+    // The sockets that are closing keep the old listeners, which therefore still hear of that.
+    this.#events = new EventEmitter();
   }
 
   onApplicationShutdown(): void {
+    if (this.#keepsPool) this.#closePool();
     this.close();
   }
 
@@ -105,7 +145,7 @@ export class ServiceClient extends ClientProxy implements OnApplicationShutdown 
     this.#reach(packet).then(
       (reached) => {
         if (isAbandoned) return reached.finish('ignored');
-        const options = { service: this.#service, timeoutMs: this.#timeoutMs, timers: this.#timers };
+        const options = { service: this.#service, timeoutMs: this.#settings.timeoutMs, timers: this.#timers };
         exchange = new Exchange(reached, options, onAnswer);
         exchange.begin(packet);
       },
@@ -134,7 +174,7 @@ export class ServiceClient extends ClientProxy implements OnApplicationShutdown 
     const key = keyOf === undefined ? {} : { key: keyOf(pattern, data) };
     // A routed message without a key has no owner, so it is an error.
     if ('key' in key && this.#pool.ownerReady !== undefined) await this.#ownerReady(keyText(key.key!));
-    return reach({
+    const reaching = reach({
       service: this.#service,
       links: this.#links,
       attemptsMax,
@@ -142,19 +182,33 @@ export class ServiceClient extends ClientProxy implements OnApplicationShutdown 
       pick: (exclude) => this.#pool.pick({ ...key, exclude }),
       portOf: (instance) => this.#addressOf(instance)?.port,
     });
+    try {
+      const reached = await reaching;
+      this.#status.setReachable(true);
+      return reached;
+    } catch (error) {
+      this.#status.setReachable(false);
+      throw error;
+    }
+  }
+
+  #closePool(): void {
+    this.#forget();
+    this.#pool.close();
   }
 
   /** Waits out a hand-off. The message was not sent yet, so it can go to the next owner. @throws NoShardOwnerError */
   async #ownerReady(key: string): Promise<void> {
-    await this.#inTime(new NoShardOwnerError(this.#service, key, this.#timeoutMs), (signal) =>
-      this.#pool.ownerReady?.(key, { signal }),
+    await this.#inTime(
+      () => new NoShardOwnerError(this.#service, key, this.#lookupMs),
+      (signal) => this.#pool.ownerReady?.(key, { signal }),
     );
   }
 
   /** Aborts a wait that takes longer than a request may. @throws the error */
-  async #inTime(tooLate: Error, wait: (signal: AbortSignal) => Promise<void> | undefined): Promise<void> {
+  async #inTime(tooLate: () => Error, wait: (signal: AbortSignal) => Promise<void> | undefined): Promise<void> {
     const controller = new AbortController();
-    const timer = this.#timers.setTimeout(() => controller.abort(tooLate), this.#timeoutMs);
+    const timer = this.#timers.setTimeout(() => controller.abort(tooLate()), this.#lookupMs);
     try {
       await wait(controller.signal);
     } finally {

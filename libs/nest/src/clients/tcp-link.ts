@@ -1,39 +1,72 @@
+import type { EventEmitter } from 'node:events';
 import { withDeadline } from '@corral/client/internal';
-import { ClientTCP, type ReadPacket, type TcpClientOptions, type WritePacket } from '@nestjs/microservices';
+import { microservices } from '../microservices/load.js';
+import type { ReadPacket, TcpClientOptions, WritePacket } from '../microservices/types.js';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
 
 /** The options of a TCP connection without host and port. */
 export type TcpOptions = Omit<NonNullable<TcpClientOptions['options']>, 'host' | 'port'>;
 
-/** The TCP client of NestJS, connected to one instance that uses `Transport.TCP`. */
-export class TcpLink extends ClientTCP implements InstanceLink {
-  /** The successful attempt, until the connection closes: then NestJS drops it. */
-  #opened: Promise<unknown> | null = null;
+/** These events of a socket can be followed with `on` of Nest's TCP client. */
+const SOCKET_EVENTS = ['close', 'connect', 'drain', 'end', 'error', 'lookup', 'secureConnect', 'timeout'];
+/** A request has no time limit by default, so keep-alive probes must end its connection when the instance's host has vanished. */
+const KEEPALIVE_MS = 5000;
 
-  constructor({ address, port }: InstanceAddress, options: TcpOptions = {}) {
-    super({ ...options, host: address, port });
-  }
+type TcpLinkClass = new (where: InstanceAddress, options: TcpOptions, events: EventEmitter) => InstanceLink;
 
-  async open(timeoutMs: number): Promise<void> {
-    if (this.#opened !== null && this.#opened === this.connectionPromise) return;
-    const late = (): Error => new Error(`no connection within ${timeoutMs} ms`);
-    try {
-      const attempt = this.connect();
-      await withDeadline({ timeoutMs, late }, () => attempt);
-      this.#opened = attempt;
-    } catch (error) {
-      // `end()` would wait for a connection that may never open.
-      this.socket?.netSocket.destroy();
-      throw error;
+let TcpLink: TcpLinkClass | undefined;
+
+/** Creates Nest's TCP client for one instance. The events of its sockets are repeated on `events`. */
+export function createTcpLink(where: InstanceAddress, options: TcpOptions, events: EventEmitter): InstanceLink {
+  TcpLink ??= defineTcpLink();
+  return new TcpLink(where, options, events);
+}
+
+/** The class is defined at its first use, because its base class is loaded only then. */
+function defineTcpLink(): TcpLinkClass {
+  return class extends microservices().ClientTCP implements InstanceLink {
+    readonly #events: EventEmitter;
+    /** The successful attempt, until the connection closes: then NestJS drops it. */
+    #opened: Promise<unknown> | null = null;
+
+    constructor({ address, port }: InstanceAddress, options: TcpOptions, events: EventEmitter) {
+      super({ ...options, host: address, port });
+      this.#events = events;
     }
-  }
 
-  request(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void {
-    // A copy, because the transport adds its id to the packet.
-    return this.publish({ ...packet }, onAnswer);
-  }
+    override createSocket(): NonNullable<typeof this.socket> {
+      const socket = super.createSocket();
+      socket.netSocket.setKeepAlive(true, KEEPALIVE_MS);
+      for (const event of SOCKET_EVENTS) {
+        socket.netSocket.on(event, (...args: unknown[]) => {
+          // An emitter throws an error that has no listener.
+          if (this.#events.listenerCount(event) > 0) this.#events.emit(event, ...args);
+        });
+      }
+      return socket;
+    }
 
-  async event(packet: ReadPacket): Promise<void> {
-    await this.dispatchEvent(packet);
-  }
+    async open(timeoutMs: number): Promise<void> {
+      if (this.#opened !== null && this.#opened === this.connectionPromise) return;
+      const late = (): Error => new Error(`no connection within ${timeoutMs} ms`);
+      try {
+        const attempt = this.connect();
+        await withDeadline({ timeoutMs, late }, () => attempt);
+        this.#opened = attempt;
+      } catch (error) {
+        // `end()` would wait for a connection that may never open.
+        this.socket?.netSocket.destroy();
+        throw error;
+      }
+    }
+
+    request(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void {
+      // The packet is copied, because the transport adds its id to it.
+      return this.publish({ ...packet }, onAnswer);
+    }
+
+    async event(packet: ReadPacket): Promise<void> {
+      await this.dispatchEvent(packet);
+    }
+  };
 }

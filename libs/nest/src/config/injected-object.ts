@@ -12,11 +12,12 @@ const REMEDY = 'read it through ConfigService, or list it in config.ignoreStartR
  * Writes releases into an object of `registerAs` that the application has injected by its key. The object counts as read at the start, so
  * it changes later only if the application follows its namespace. `read` returns what it should hold under a release.
  *
- * NestJS creates the object and its consumers from the environment, before any release has arrived. A constructor may have copied a value
- * by then, which cannot be seen, so a process whose first release changes the object claims no evidence of running it.
+ * Most objects wait for the first release. One that the options of `CorralModule` depend on cannot, and one that only middleware injects
+ * is found too late. A constructor may have copied a value from such an object, which cannot be seen, so a process whose first release
+ * changes it claims no evidence of running that release.
  */
 export function keepInjectedObject(
-  { consumer, name, object }: InjectedNamespace,
+  { consumer, isInUse, name, object }: InjectedNamespace,
   read: (snapshot: ConfigSnapshot) => unknown,
   config: LiveConfigService,
 ): void {
@@ -31,7 +32,7 @@ export function keepInjectedObject(
   const wanted = read(config.snapshot);
   if (isDeepStrictEqual(wanted, { ...object })) return;
   write(wanted);
-  if (config.startReads.isFollowed(name)) return;
+  if (!isInUse || config.startReads.isFollowed(name)) return;
   config.markUnconfirmed();
   log('warn', DOUBT, { namespace: name, consumer, remedy: REMEDY });
 }

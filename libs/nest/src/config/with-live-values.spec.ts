@@ -12,6 +12,7 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { TestCorral } from '../../testing/index.js';
+import { CorralModule } from '../corral.module.js';
 import { ConfigValue } from './config-value.decorator.js';
 import { LiveConfigService } from './live-config.service.js';
 import { withLiveValues } from './with-live-values.js';
@@ -136,11 +137,13 @@ describe('a namespace that a guard injects by its key', () => {
     PARTIAL_CONFIGURATION_KEY: 'jwt',
   });
   let kept: { secret: string };
+  let copied: string;
   async function startGuarded(options = {}) {
     @Injectable()
     class Guard {
       constructor(@Inject('jwt') injected: { secret: string }) {
         kept = injected;
+        copied = injected.secret;
       }
       canActivate = () => true;
     }
@@ -174,12 +177,27 @@ describe('a namespace that a guard injects by its key', () => {
       ]);
   });
 
-  it('has the release that the process starts on, without claiming that every constructor had it', async () => {
+  it('has the release that the process starts on before a constructor copies from it', async () => {
     await corral.publish('shop/web', { JWT_SECRET: 'new' });
     const config = await startGuarded();
-    expect([kept.secret, config.get('jwt.secret')]).toEqual(['new', 'new']);
+    expect([copied, kept.secret, config.get('jwt.secret')]).toEqual(['new', 'new', 'new']);
     const { acknowledgement } = await corral.publish('shop/web', { JWT_SECRET: 'new', other: 1 });
-    expect(acknowledgement).toMatchObject({ acknowledged: 1, delivered: 1 });
+    expect([acknowledgement?.acknowledged, acknowledgement?.delivered ?? 0]).toEqual([1, 0]);
+  });
+
+  it("does not wait if Corral's options depend on it, and the process then claims no evidence", async () => {
+    await corral.publish('shop/web', { JWT_SECRET: 'new' });
+    const vault = { provide: 'vault', inject: ['jwt'], useFactory: ({ secret }: { secret: string }) => ({ secret }) };
+    const secrets = { module: class Secrets {}, providers: [{ provide: 'jwt', useFactory: jwt }, vault] };
+    const corralModule = CorralModule.forRootAsync({
+      imports: [{ ...secrets, exports: ['vault'] }],
+      inject: ['vault'],
+      useFactory: () => ({ client: corral.client, config: { namespace: 'shop', application: 'web', ackSpreadMs: 0 } }),
+    });
+    const root = { module: class Root {}, imports: [withLiveValues(ConfigModule.forRoot()), corralModule] };
+    app = await NestFactory.createApplicationContext(root, { logger: false, abortOnError: false });
+    const { acknowledgement } = await corral.publish('shop/web', { JWT_SECRET: 'new', other: 1 });
+    expect([app.get('vault'), acknowledgement]).toMatchObject([{ secret: 'old' }, { acknowledged: 1, delivered: 1 }]);
   });
 });
 

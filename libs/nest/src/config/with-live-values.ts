@@ -6,6 +6,8 @@ import { OVERLAY, type Overlay, overlayInHost } from './config-host.js';
 import { type ConfigModuleClass, environmentOf, type EnvValidationOptions, validatedValues } from './env-validation.js';
 import { LiveConfigService } from './live-config.service.js';
 import { LiveValues, type Readable } from './live-values.js';
+import { FirstRelease, namespaceGate } from './namespace-gate.js';
+import { makeNamespacesWait, NAMESPACE_GATE } from './waiting-namespaces.js';
 
 /**
  * Makes `ConfigService` of @nestjs/config answer from the current release first, and from its own sources otherwise. Live values go
@@ -21,8 +23,8 @@ import { LiveValues, type Readable } from './live-values.js';
  *   returns the converted values. `withLiveValues(ConfigModule.forRoot(options))` also works, but cannot see that validation.
  * - A live value is converted to the type of the value or default that it replaces. Once the application has read a path, a release that
  *   changes it to something inconvertible is rejected. `process.env` does not change.
- * - An object that is injected by its `registerAs` key gets the first release after its consumers were created, so the process is then
- *   listed as `unconfirmed`. A change needs a restart, unless `ignoreStartReads` names the namespace.
+ * - An object that is injected by its `registerAs` key has the first release before its consumers are created. A change needs a restart,
+ *   unless `ignoreStartReads` names the namespace.
  * - A factory of `load` or `registerAs` runs again with the variables that a release sets, such as `DATABASE_PORT`, in `process.env`. An error
  *   rejects the release, and `get` returns what the factory has made of them.
  * - Providers that inject `ConfigService` wait for the first release, however they have imported `ConfigModule`.
@@ -40,6 +42,7 @@ export async function withLiveValues(
   configModule: ConfigModuleClass<EnvValidationOptions, DynamicModule> | DynamicModule | Promise<DynamicModule>,
   options: EnvValidationOptions = {},
 ): Promise<DynamicModule> {
+  makeNamespacesWait();
   const isValidated = options.validate !== undefined || options.validationSchema !== undefined;
   const isClass = 'forRoot' in configModule;
   // Both calls begin at once: the next import may read what `forRoot` puts into `process.env`.
@@ -63,11 +66,17 @@ export async function withLiveValues(
   };
   const provider: FactoryProvider<Overlay> = {
     provide: OVERLAY,
-    inject: [LiveConfigService],
-    useFactory: (config: LiveConfigService) => {
+    inject: [LiveConfigService, FirstRelease],
+    useFactory: (config: LiveConfigService, first: FirstRelease) => {
       if (!config.isUsed) throw new ConfigUsageError('withLiveValues requires the option config of CorralModule');
+      first.arrive(config);
       return (service) => values.overlay(service, config);
     },
+  };
+  const gate: FactoryProvider = {
+    provide: NAMESPACE_GATE,
+    inject: [ModulesContainer, FirstRelease],
+    useFactory: (modules: ModulesContainer, first: FirstRelease) => namespaceGate(values, modules, first),
   };
   overlayInHost(definition.module);
   const check: FactoryProvider = {
@@ -81,7 +90,12 @@ export async function withLiveValues(
     ...definition,
     imports: [
       ...(definition.imports ?? []),
-      { module: LiveValuesModule, global: true, providers: [provider], exports: [OVERLAY] },
+      {
+        module: LiveValuesModule,
+        global: true,
+        providers: [provider, gate, FirstRelease],
+        exports: [OVERLAY, NAMESPACE_GATE],
+      },
     ],
     providers: [...providers.map((each) => (each === original ? live : each)), check, validator],
   };

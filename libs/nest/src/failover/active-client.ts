@@ -1,7 +1,9 @@
-import { type ConnectionOptions, Failover } from '@corral/failover';
+import type { ConnectionOptions } from '@corral/failover';
 import type { InjectionToken, Provider } from '@nestjs/common';
 import { ServiceClient } from '../clients/service-client.js';
 import type { ServiceClientSettings } from '../clients/check-client-settings.js';
+import { loadClientProxy } from '../microservices/client-proxy-base.js';
+import { Coordination } from '../ports/coordination.js';
 import { ActivePool } from './active-pool.js';
 
 interface OfGroup {
@@ -24,10 +26,11 @@ export function activeClientProvider(options: ActiveClientOptions): Provider {
   const { group, provide, ...settings } = options;
   return {
     provide,
-    inject: [Failover],
-    useFactory: (failover: Failover) =>
-      settings.connect === undefined
-        ? new ServiceClient(group, new ActivePool(failover, group), settings)
-        : failover.connection(group, settings),
+    inject: [Coordination],
+    useFactory: async ({ actives }: Coordination) => {
+      if (settings.connect !== undefined) return actives.connection(group, settings);
+      await loadClientProxy();
+      return new ServiceClient(group, new ActivePool(actives, group), settings, { keepsPool: true });
+    },
   };
 }

@@ -1,17 +1,19 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { CallOptions } from '@corral/client';
-import type { Active, Failover } from '@corral/failover';
+import type { Active } from '@corral/failover';
 import { NoInstanceError, type PickedInstance, type PickOptions, type ServiceInstance } from '@corral/registry';
 import type { ServicePool } from '../clients/service-client.js';
+import type { ActiveFinder } from '../ports/coordination.js';
 
 /** The active of a failover group as the only instance of a service, for a `ServiceClient`. */
 export class ActivePool implements ServicePool {
   readonly #group: string;
-  readonly #failover: Failover;
+  readonly #failover: ActiveFinder;
   readonly #ending = new AbortController();
   readonly #listeners = new Set<() => void>();
   #instances: readonly ServiceInstance[] = [];
 
-  constructor(failover: Failover, group: string) {
+  constructor(failover: ActiveFinder, group: string) {
     this.#group = group;
     this.#failover = failover;
     // The watch ends with the client.
@@ -24,7 +26,9 @@ export class ActivePool implements ServicePool {
   }
 
   #see(active: Active | undefined): void {
-    this.#instances = active === undefined ? [] : [instanceOf(this.#group, active)];
+    const instances = active === undefined ? [] : [instanceOf(this.#group, active)];
+    if (isDeepStrictEqual(instances, this.#instances)) return;
+    this.#instances = instances;
     for (const listener of [...this.#listeners]) listener();
   }
 

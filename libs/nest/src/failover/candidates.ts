@@ -1,24 +1,24 @@
-import type { Client } from '@corral/client';
 import { onAbort, unlessAborted } from '@corral/client/internal';
-import { type ActiveTerm, FailoverGroup } from '@corral/failover';
+import type { ActiveTerm } from '@corral/failover';
 import type { ProcessReference } from '@corral/recipes';
 import type { DiscoveryService } from '@nestjs/core';
 import type { Duty } from '../lifecycle/background-work.js';
 import { log } from '../nest-logging.js';
+import type { Coordination } from '../ports/coordination.js';
 import type { ServiceRegistrar } from '../registration/service-registrar.js';
 import { activeMethods } from './run-while-active.decorator.js';
 
 /** One candidate for each method with `@RunWhileActive`. @throws InvalidOptionError, ConfigUsageError */
 export function candidates(
   discovery: DiscoveryService,
-  client: Client,
+  coordination: Coordination,
   registrar: ServiceRegistrar,
   role: ProcessReference & { readonly id: string },
 ): Duty[] {
   return activeMethods.onePerGroup(discovery).map(({ call, mark: { group, options } }) => {
     const candidate = { logger: log, ...role, ...options, id: options.id ?? role.id };
     // Checks the options, while a mistake still fails the start.
-    const { name } = new FailoverGroup(client, group, candidate);
+    coordination.candidate(group, candidate);
     const act = async (term: ActiveTerm): Promise<void> => {
       await call(term);
       // Returning now would let another candidate run its method too.
@@ -28,7 +28,7 @@ export function candidates(
       run: async (signal) => {
         const address = options.address ?? (await registeredAddress(registrar, signal));
         const reachable = { ...candidate, ...(address !== undefined && { address }) };
-        await new FailoverGroup(client, name, reachable).run(act, { signal });
+        await coordination.candidate(group, reachable).run(act, { signal });
       },
       failure: 'method with @RunWhileActive failed; another candidate takes over',
       facts: { group },

@@ -1,11 +1,10 @@
-import { Client } from '@corral/client';
 import { isCurrent } from '@corral/client/internal';
 import type { SubscriptionFailure } from '@corral/live-config';
 import type { InstanceHealth } from '@corral/registry';
 import { Inject, Injectable } from '@nestjs/common';
 import { LiveConfigService } from '../config/live-config.service.js';
+import { Connection, type ConnectionStatus } from '../ports/connection.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
-import { ConnectionRefusal } from './connection-refusal.js';
 
 /** What the indicator reports. */
 export interface CorralHealth {
@@ -62,10 +61,8 @@ export type CorralHealthResult<Key extends string> = Record<
  */
 @Injectable()
 export class CorralHealthIndicator {
-  @Inject(ConnectionRefusal) private readonly refusal: ConnectionRefusal | undefined;
-
   constructor(
-    private readonly client: Client,
+    @Inject(Connection) private readonly connection: ConnectionStatus,
     private readonly config: LiveConfigService,
     private readonly registrar: ServiceRegistrar,
   ) {}
@@ -77,7 +74,7 @@ export class CorralHealthIndicator {
   ): CorralHealthResult<Key> {
     const health = this.health();
     const isDetached =
-      !isCurrent(this.client.state) ||
+      !isCurrent(this.connection.state) ||
       (health.registration !== undefined && health.registration !== 'registered') ||
       health.config?.isStale === true;
     const isDegraded = isDetached || health.check?.health === 'failing';
@@ -91,8 +88,8 @@ export class CorralHealthIndicator {
     const registration = this.registrar.state;
     const { health = 'unknown', healthReason: reason } = this.registrar.registration?.instance ?? {};
     return {
-      connection: this.client.state,
-      ...(this.refusal?.reason !== undefined && { refusal: this.refusal.reason }),
+      connection: this.connection.state,
+      ...(this.connection.refusal !== undefined && { refusal: this.connection.refusal }),
       ...(registration === 'none' ? {} : { registration }),
       ...(health === 'unknown' ? {} : { check: { health, ...(reason !== undefined && { reason }) } }),
       ...(this.config.isUsed ? { config: this.#config() } : {}),

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { ServerActivity } from '../lifecycle/server-activity.js';
+import { Connection } from '../ports/connection.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
-import { ConnectionRefusal } from './connection-refusal.js';
 
 /** A result as `@nestjs/terminus` 11 and 12 take it. `reason` says why the instance gets no calls. */
 export type CorralReadinessResult<Key extends string> = Record<
@@ -40,7 +40,7 @@ export type CorralReadinessResult<Key extends string> = Record<
 @Injectable()
 export class CorralReadinessIndicator {
   constructor(
-    private readonly refusal: ConnectionRefusal,
+    private readonly connection: Connection,
     private readonly registrar: ServiceRegistrar,
     private readonly activity: ServerActivity,
   ) {}
@@ -49,7 +49,7 @@ export class CorralReadinessIndicator {
   check<const Key extends string = 'corral'>(key: Key = 'corral' as Key): CorralReadinessResult<Key> {
     // Corral's own check may probe this indicator, and could never pass if it had to have passed before.
     const reason =
-      this.refusal.reason ?? (this.activity.isAnsweringCheck ? undefined : this.registrar.notServingReason);
+      this.connection.refusal ?? (this.activity.isAnsweringCheck ? undefined : this.registrar.notServingReason);
     const result = reason === undefined ? { status: 'up' } : { status: 'down', reason };
     return { [key]: result } as CorralReadinessResult<Key>;
   }

@@ -1,7 +1,7 @@
-import { Registry } from '@corral/registry';
 import { Inject, Injectable, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { type CorralOptions, OPTIONS_IN_FORCE } from '../corral-options.js';
+import { Discovery } from '../ports/discovery.js';
 import { type AxiosLike, routeAxios } from './route-axios.js';
 import { ServiceRoutes } from './service-routes.js';
 
@@ -30,7 +30,7 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
 
   constructor(
     private readonly discovery: DiscoveryService,
-    @Inject(Registry) registry: Registry,
+    @Inject(Discovery) registry: Discovery,
     @Inject(OPTIONS_IN_FORCE) options: Pick<CorralOptions, 'http'>,
   ) {
     this.#routes = options.http && new ServiceRoutes(registry, options.http);

@@ -1,4 +1,5 @@
-import { CallFailedError, type InstancePool, type Registry } from '@corral/registry';
+import { CallFailedError, type InstancePool } from '@corral/registry';
+import type { Discovery } from '../ports/discovery.js';
 import { checkHttpOptions, type HttpOptions } from './http-options.js';
 
 /** One HTTP request, in any client. */
@@ -15,7 +16,7 @@ export class ServiceRoutes {
   readonly #options: HttpOptions;
 
   /** @throws InvalidOptionError, InvalidInstanceError */
-  constructor(registry: Registry, options: HttpOptions) {
+  constructor(registry: Discovery, options: HttpOptions) {
     const { confirmsDrains, ejection, filter, portName, services, strategy, zone } = (this.#options =
       checkHttpOptions(options));
     this.#pools = new Map(

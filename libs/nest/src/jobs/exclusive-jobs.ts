@@ -1,11 +1,11 @@
-import { Client, ConnectionLossError } from '@corral/client';
-import { type Grant, Mutex } from '@corral/recipes';
+import type { Grant } from '@corral/recipes';
 import { Inject, Injectable } from '@nestjs/common';
+import { type CorralUses, OPTIONS_IN_FORCE } from '../corral-options.js';
 import { InProgress } from '../lifecycle/in-progress.js';
+import { fullNameOf, type JobName } from '../names/job-scope.js';
 import { log } from '../nest-logging.js';
+import { Coordination, type JobTurn } from '../ports/coordination.js';
 
-/** The znode below which the jobs of `@Exclusive` are, by name. Each holds when the last run was due. */
-export const JOBS_PATH = '/corral/jobs';
 /**
  * Two firings that are closer are the same one. Each instance takes the time from the clock by which it fires, so clocks may differ by more. A
  * timer that is later than 250 ms does not fire in @nestjs/schedule.
@@ -21,7 +21,15 @@ export class ExclusiveJobs {
   readonly #runs = new InProgress();
   readonly #stopping = new AbortController();
 
-  constructor(@Inject(Client) private readonly client: Client) {}
+  constructor(
+    @Inject(Coordination) private readonly coordination: Coordination,
+    @Inject(OPTIONS_IN_FORCE) private readonly uses: CorralUses,
+  ) {}
+
+  /** The name to pass to `run`. @throws ConfigUsageError */
+  nameOf(job: JobName): string {
+    return fullNameOf(job, this.uses);
+  }
 
   /** The names of the jobs in progress. */
   get running(): string[] {
@@ -42,21 +50,18 @@ export class ExclusiveJobs {
     this.#active.add(name);
     let hasBegun = false;
     try {
-      const path = `${JOBS_PATH}/${name}`;
       signal.throwIfAborted();
-      // Before the lock, which would make it a container.
-      await this.client.ensurePath(path, { mode: 'persistent', signal });
-      const runIfDue = async (grant: Grant): Promise<unknown> => {
-        if (!(await this.#isDue(name, firedAtMs, gapMsOf(intervalMs), grant))) return undefined;
+      const runIfDue = async (turn: JobTurn): Promise<unknown> => {
+        if (!(await this.#isDue(name, firedAtMs, gapMsOf(intervalMs), turn))) return undefined;
         hasBegun = true;
         try {
-          return await job(grant);
+          return await job(turn.grant);
         } finally {
           // An instance that lost the lock leaves the job to the next in line.
-          await this.#markRun(path, firedAtMs, grant);
+          await turn.recordRun(firedAtMs);
         }
       };
-      return await new Mutex(this.client, `${path}/lock`).run(runIfDue, { signal });
+      return await this.coordination.inTurn(name, runIfDue, { signal });
     } catch (error) {
       if (hasBegun || !signal.aborted) throw error;
       log('info', 'left job to other instances: the application shuts down', { job: name });
@@ -73,31 +78,17 @@ export class ExclusiveJobs {
     return this.#runs.ended();
   }
 
-  async #isDue(name: string, firedAtMs: number, gapMs: number, grant: Grant): Promise<boolean> {
-    const { data } = await this.client.get(`${JOBS_PATH}/${name}`);
-    const lastMs = Number(data.toString());
+  async #isDue(name: string, firedAtMs: number, gapMs: number, turn: JobTurn): Promise<boolean> {
+    const lastMs = await turn.lastRunMs();
     if (!(firedAtMs < lastMs + gapMs)) return true;
     if (lastMs <= Date.now() + CLOCK_SKEW_MS_MAX) return false;
-    // Either clock may be the wrong one. The ensemble's decides: it has just created the znode of the lock.
-    const { stat } = await this.client.get(grant.fence.path);
-    if (lastMs <= stat.ctimeMs + CLOCK_SKEW_MS_MAX) return false;
+    // Either clock may be the wrong one. The clock of the servers decides.
+    if (lastMs <= (await turn.serverTimeMs()) + CLOCK_SKEW_MS_MAX) return false;
     log('warn', 'ignored a last run in the future; check the clocks of the instances', {
       job: name,
       aheadMs: lastMs - firedAtMs,
     });
     return true;
-  }
-
-  /** Written again after a lost connection: without it, the next in line would run the job a second time. */
-  async #markRun(path: string, firedAtMs: number, grant: Grant): Promise<void> {
-    while (grant.isHeld) {
-      try {
-        await this.client.set(path, String(firedAtMs), { fence: grant.fence });
-        return;
-      } catch (error) {
-        if (!(error instanceof ConnectionLossError)) throw error;
-      }
-    }
   }
 }
 

@@ -1,7 +1,10 @@
 import type { Grant } from '@corral/recipes';
 import { Inject, Optional } from '@nestjs/common';
+import { MethodMarks } from '../method-marks.js';
+import { checkJobOptions, type JobName, type JobOptions } from '../names/job-scope.js';
 import { log } from '../nest-logging.js';
 import { ExclusiveJobs } from './exclusive-jobs.js';
+import { jobArguments } from './job-arguments.js';
 import { checkJobName } from './leader.decorator.js';
 
 /** Where NestJS injects the jobs into an instance. */
@@ -9,13 +12,19 @@ const JOBS = Symbol('corral:exclusive-jobs');
 /** The metadata of `@Interval` in @nestjs/schedule. */
 const INTERVAL = 'SCHEDULE_INTERVAL_OPTIONS';
 
+/** The methods with `@Exclusive`. */
+export const exclusiveMethods = new MethodMarks<JobName>('@Exclusive');
+
 /**
  * All instances call this method, and one of them runs it: once for each firing of `@Cron`, or once in each period of `@Interval`, in any order
  * of the decorators.
  *
  * The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another one runs
- * it. If the method throws, it counts as run. The method gets a `Grant`, with `signal` and `fence`, and returns `undefined` where it does not run.
- * Without `CorralModule`, as in a unit test, every call runs it.
+ * it. If the method throws, it counts as run. It returns `undefined` where it does not run. Without `CorralModule`, as in a unit test,
+ * every call runs it.
+ *
+ * The method gets the arguments of its caller. If there are none, as with a schedule, it gets a `Grant` instead, with `signal` and `fence`.
+ * To get both, use `@JobGrant()`. The name alone identifies the job, so two calls within half a second are one firing, whatever their arguments.
  *
  * @example
  * ```ts
@@ -26,30 +35,38 @@ const INTERVAL = 'SCHEDULE_INTERVAL_OPTIONS';
  * @Injectable()
  * class Reports {
  *   @Cron('0 3 * * *')
- *   @Exclusive('nightly-report')
+ *   @Exclusive('nightly-report', { scope: 'service' })
  *   async send() {}
  * }
  * ```
  */
-export function Exclusive(name: string): MethodDecorator {
-  checkJobName('@Exclusive', name);
+export function Exclusive(name: string, options: JobOptions = {}): MethodDecorator {
+  const job = checkJobOptions('@Exclusive', checkJobName('@Exclusive', name), options);
   return (prototype, property, descriptor: PropertyDescriptor) => {
-    const method = descriptor.value as (this: unknown, grant: Grant) => unknown;
+    const method = descriptor.value as (this: unknown, ...args: unknown[]) => unknown;
     let hasWarned = false;
-    const exclusive = async function (this: Readonly<Record<string | symbol, unknown>>): Promise<unknown> {
+    const exclusive = async function (
+      this: Readonly<Record<string | symbol, unknown>>,
+      ...args: unknown[]
+    ): Promise<unknown> {
+      const run = (grant: Grant): unknown => method.apply(this, jobArguments(prototype, property, args, grant));
       const jobs = this[JOBS];
       if (jobs instanceof ExclusiveJobs) {
         const interval = Reflect.getMetadata(INTERVAL, this[property] ?? exclusive) as { timeout: number } | undefined;
-        return jobs.run(name, Date.now(), (grant) => method.call(this, grant), interval?.timeout);
+        return jobs.run(jobs.nameOf(job), Date.now(), run, interval?.timeout);
       }
       if (!hasWarned) log('warn', 'running job without a lock: its class has no CorralModule', { job: name });
       hasWarned = true;
-      return method.call(this, standInGrant(name));
+      return run(standInGrant(name));
     };
+    // NestJS names a handler in its logs and in the OpenAPI document by the name of its function.
+    Object.defineProperty(exclusive, 'name', { value: method.name });
     // What decorators below this one have noted, such as the schedule of `@Cron`.
     for (const key of Reflect.getMetadataKeys(method)) {
       Reflect.defineMetadata(key, Reflect.getMetadata(key, method), exclusive);
     }
+    // A static method has no instance that NestJS could give a lock to.
+    if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, job);
     Inject(ExclusiveJobs)(prototype, JOBS);
     Optional()(prototype, JOBS);
     descriptor.value = exclusive;

@@ -1,10 +1,12 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { ConnectionLossError } from '@corral/client';
+import type { Grant } from '@corral/recipes';
 import { Injectable, SetMetadata } from '@nestjs/common';
 import { Interval } from '@nestjs/schedule';
 import { startExample, stopExamples } from '../examples/example.fake.js';
 import { ExclusiveJobs } from './exclusive-jobs.js';
 import { Exclusive } from './exclusive.decorator.js';
+import { JobGrant } from './job-arguments.js';
 import { Leader, type Leadership } from './leader.decorator.js';
 
 afterEach(stopExamples);
@@ -57,6 +59,31 @@ describe('@Exclusive', () => {
     const reports = app.get(Reports);
     await expect(reports.send()).resolves.toBe(7);
     expect(Reflect.getMetadata('schedule', reports.send)).toBe('0 3 * * *');
+  });
+
+  it.each([true, false])('keeps the arguments and the name of the method (with the module: %s)', async (hasModule) => {
+    @Injectable()
+    class Reports {
+      @Exclusive('plain')
+      async plain(recipient: string, isDryRun = false): Promise<unknown[]> {
+        return [recipient, isDryRun];
+      }
+
+      @Exclusive('marked')
+      async marked(recipient = 'all', @JobGrant() grant?: Grant): Promise<unknown[]> {
+        return [recipient, grant?.isHeld];
+      }
+
+      @Exclusive('scheduled')
+      async scheduled(grant?: Grant): Promise<unknown> {
+        return grant?.isHeld;
+      }
+    }
+
+    const reports = hasModule ? (await startExample({ providers: [Reports] })).app.get(Reports) : new Reports();
+    // The library behind `@Cron` passes one undefined argument.
+    const results = [await reports.plain('ada'), await reports.marked(), await reports.scheduled(undefined)];
+    expect([...results, reports.plain.name]).toEqual([['ada', false], ['all', true], true, 'plain']);
   });
 
   it('runs once for a firing, although the connection was lost when the run was noted', async () => {

@@ -1,11 +1,12 @@
 import type { Grant } from '@corral/recipes';
 import { MethodMarks } from '../method-marks.js';
+import { checkJobOptions, type JobName, type JobOptions } from '../names/job-scope.js';
 
 /** What a method with `@Leader` gets: `signal` aborts before another instance can lead, `fence` is the fencing token for writes. */
 export type Leadership = Grant;
 
 /** The methods with `@Leader`, each with the name of its election. */
-export const leaderMethods = new MethodMarks<string>('@Leader');
+export const leaderMethods = new MethodMarks<JobName>('@Leader');
 
 /**
  * Of all instances, one runs this method. Another takes over when that one dies, stops or loses its session.
@@ -22,17 +23,17 @@ export const leaderMethods = new MethodMarks<string>('@Leader');
  *
  * @Injectable()
  * class Billing {
- *   @Leader('billing')
+ *   @Leader('billing', { scope: 'service' })
  *   async settle({ signal }: Leadership) {
  *     if (!signal.aborted) await once(signal, 'abort');
  *   }
  * }
  * ```
  */
-export function Leader(name: string): MethodDecorator {
-  checkJobName('@Leader', name);
+export function Leader(name: string, options: JobOptions = {}): MethodDecorator {
+  const election = checkJobOptions('@Leader', checkJobName('@Leader', name), options);
   return (prototype, method) => {
-    leaderMethods.add(prototype, method, name);
+    leaderMethods.add(prototype, method, election);
   };
 }
 

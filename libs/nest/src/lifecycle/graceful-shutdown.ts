@@ -9,16 +9,16 @@ import {
   type OnModuleDestroy,
 } from '@nestjs/common';
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
-import type { Server } from '@nestjs/microservices';
+import type { Server } from '../microservices/types.js';
 import { type CorralOptions, OPTIONS_IN_FORCE } from '../corral-options.js';
 import { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
+import { onTransportServer } from '../microservices/transport-servers.js';
 import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { ShardWorkers } from '../sharding/shard-workers.js';
 import { endsWithin } from './background-work.js';
 import { ProcessHealth } from './process-health.js';
 import { ServerActivity } from './server-activity.js';
-import { onTransportServer } from './transport-servers.js';
 
 /** Leaves time for the application's hooks within the 30 s that Kubernetes grants by default. */
 const TIMEOUT_MS_DEFAULT = 20_000;

@@ -1,9 +1,11 @@
-import { Client } from '@corral/client';
+import type { Client } from '@corral/client';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { type CorralOptions, OPTIONS_IN_FORCE } from '../corral-options.js';
+import { DirectCoordination } from '../direct/direct-coordination.js';
 import { candidates } from '../failover/candidates.js';
 import { elections } from '../jobs/elections.js';
+import { Coordination } from '../ports/coordination.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { type ServedGroup, servedGroups } from '../sharding/served-groups.js';
 import { BackgroundWork } from './background-work.js';
@@ -20,7 +22,7 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
 
   constructor(
     private readonly discovery: DiscoveryService,
-    @Inject(Client) private readonly client: Client,
+    @Inject(Coordination) private readonly connection: Client | Coordination,
     @Inject(ServiceRegistrar) private readonly registrar: ServiceRegistrar,
     @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
     @Inject(StartGuard) private readonly guard?: StartGuard,
@@ -28,15 +30,17 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
 
   /** @throws InvalidOptionError; ConfigUsageError if two methods are for the same group */
   onApplicationBootstrap(): void {
-    const { client, discovery, registrar } = this;
+    const { connection, discovery, registrar } = this;
+    // Programs of release 263d0b71 that create the runner themselves pass a client.
+    const coordination = connection instanceof Coordination ? connection : new DirectCoordination(connection);
     const { host, incarnation, name } = this.identity ?? processOf(this.options);
     // Clients find the owner of a shard among the instances, by its id.
     const role = { id: registrar.instanceId ?? name, incarnation, host };
     try {
-      this.served = servedGroups(discovery, client, this.options, role);
+      this.served = servedGroups(discovery, coordination, this.options, role);
       const duties = [
-        ...elections(discovery, client, name),
-        ...candidates(discovery, client, registrar, role),
+        ...elections(discovery, coordination, this.options, name),
+        ...candidates(discovery, coordination, registrar, role),
         ...this.served,
       ];
       for (const duty of duties) this.#work.begin(duty);

@@ -2,12 +2,15 @@ import { errorMonitor, type EventEmitter } from 'node:events';
 import type { Server } from 'node:http';
 import type { ConfigSubscription } from '@corral/live-config';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
-import { HttpAdapterHost } from '@nestjs/core';
+import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import { type CountingOptions, countRequests } from '../config/request-counting.js';
 import { CorralProcess } from './corral-process.js';
+import { ServersListening } from './servers-listening.js';
 
 /** A shutdown that begins so soon after an uncaught exception counts as caused by it. */
 const CRASH_MS = 10_000;
+/** An application may never call `listen()`, as behind a serverless adapter. Its start counts as complete when it has run for this long. */
+const LISTEN_MS_MAX = 30_000;
 
 /** One listener serves all applications of the process, so that none has to be removed after a failed start. */
 let lastUncaughtAtMs = -Infinity;
@@ -17,6 +20,8 @@ const noteUncaught = (): void => void (lastUncaughtAtMs = performance.now());
 @Injectable()
 export class ProcessHealth implements OnModuleInit {
   readonly #createdAtMs = performance.now();
+  readonly #servers: ServersListening;
+  #onStartComplete: (() => void) | undefined;
   #subscription: Pick<ConfigSubscription, 'countRequest' | 'setHealthy'> | undefined;
   #counting: CountingOptions | undefined;
   #state: 'starting' | 'running' | 'stopping' | 'failed' = 'starting';
@@ -24,7 +29,15 @@ export class ProcessHealth implements OnModuleInit {
   constructor(
     @Inject(HttpAdapterHost) private readonly http: HttpAdapterHost,
     @Inject(CorralProcess) readonly identity: CorralProcess,
-  ) {}
+    @Inject(ModulesContainer) modules: ModulesContainer,
+  ) {
+    this.#servers = new ServersListening(modules, () => this.#checkStart(this.#servers.isComplete));
+  }
+
+  /** Calls the listener once the hooks have ended and every server listens. It may be called again later. */
+  onStartComplete(listener: () => void): void {
+    this.#onStartComplete = listener;
+  }
 
   /** Whether the application ends for another reason than a graceful shutdown. */
   get hasFailed(): boolean {
@@ -52,17 +65,26 @@ export class ProcessHealth implements OnModuleInit {
     server.on('listening', () => {
       if (this.#state === 'failed') this.#become('running');
     });
+    this.#servers.addHttp(server);
   }
 
   /** The bootstrap hooks of all modules have ended. */
   started(): void {
-    if (this.#state === 'starting') this.#become('running');
+    if (this.#state !== 'starting') return;
+    this.#become('running');
+    if (this.#onStartComplete === undefined) return;
+    this.#checkStart(this.#servers.isComplete);
+    setTimeout(() => this.#checkStart(true), LISTEN_MS_MAX).unref();
   }
 
   /** A shutdown begins. Handlers of uncaught exceptions often close the application, which must not hide the crash. */
   stopping(): void {
     const hasCrashed = lastUncaughtAtMs > Math.max(this.#createdAtMs, performance.now() - CRASH_MS);
     this.#become(this.#state === 'running' && !hasCrashed && !Number(process.exitCode) ? 'stopping' : 'failed');
+  }
+
+  #checkStart(isComplete: boolean): void {
+    if (isComplete && this.#state === 'running') this.#onStartComplete?.();
   }
 
   #become(state: 'running' | 'stopping' | 'failed'): void {

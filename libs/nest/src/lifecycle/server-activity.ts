@@ -1,15 +1,14 @@
 import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
 import type { InstanceActivity } from '@corral/registry';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
-import { Client } from '@corral/client';
 import { Inject, Injectable } from '@nestjs/common';
-import { type Server, Transport } from '@nestjs/microservices';
+import { protocolOf } from '../microservices/transport-servers.js';
+import type { Server } from '../microservices/types.js';
+import { Connection } from '../ports/connection.js';
 import { HttpConnections } from './http-connections.js';
 import { InProgress } from './in-progress.js';
 import { trackMessages } from './track-requests.js';
 
-/** The callers of the other transports connect to a broker, not to the instance. */
-const LISTENING_TRANSPORTS: readonly unknown[] = [Transport.TCP, Transport.GRPC];
 /** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
 const CHECKED_PATHS_MAX = 16;
 
@@ -31,8 +30,8 @@ export class ServerActivity {
   readonly #connections: HttpConnections;
   #hasUncountedConnections = false;
 
-  constructor(@Inject(Client) client: Client) {
-    this.#connections = new HttpConnections(client.lifetime.host.clock);
+  constructor(@Inject(Connection) connection: Connection) {
+    this.#connections = new HttpConnections(connection.clock);
   }
 
   /** Whether a health check of Corral is being answered now, and no other probe that could be mistaken for it. */
@@ -49,7 +48,8 @@ export class ServerActivity {
 
   /** Must be called before the handlers are added. */
   attachTransport(server: Server): void {
-    if (LISTENING_TRANSPORTS.includes(server.transportId)) this.#hasUncountedConnections = true;
+    // The callers of the other transports connect to a broker, not to the instance.
+    if (protocolOf(server) !== undefined) this.#hasUncountedConnections = true;
     trackMessages(server, this.requests);
   }
 

@@ -1,4 +1,4 @@
-import type { MessageHandler, Server } from '@nestjs/microservices';
+import type { MessageHandler, Server } from '../microservices/types.js';
 import { defer, finalize, isObservable, tap } from 'rxjs';
 import type { InProgress } from './in-progress.js';
 

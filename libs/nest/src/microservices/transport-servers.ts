@@ -1,5 +1,5 @@
 import type { ModulesContainer } from '@nestjs/core';
-import type { Server } from '@nestjs/microservices';
+import type { Server } from './types.js';
 
 /** Calls the listener with the server of each microservice of the application, past and future. Early versions of NestJS 11 report none. */
 export function onTransportServer(modules: ModulesContainer, listener: (server: Server) => void): void {
@@ -8,4 +8,24 @@ export function onTransportServer(modules: ModulesContainer, listener: (server: 
     // A custom strategy need not extend `Server`.
     if (typeof server.addHandler === 'function') listener(server as Server);
   });
+}
+
+const PROTOCOLS: Readonly<Record<string, 'grpc' | 'tcp'>> = { ServerGrpc: 'grpc', ServerTCP: 'tcp' };
+
+/** The protocol of a server that listens on a port of its own. Its class is known by name, because `instanceof` would load the package. */
+export function protocolOf(server: Server): 'grpc' | 'tcp' | undefined {
+  for (let type: object | null = server.constructor; typeof type === 'function'; type = Reflect.getPrototypeOf(type)) {
+    if (Object.hasOwn(PROTOCOLS, type.name)) return PROTOCOLS[type.name];
+  }
+  return undefined;
+}
+
+/** Calls the listener whenever the server has begun to listen, or has connected to its broker. NestJS has no hook for that. */
+export function afterListen(server: Server, listener: () => void): void {
+  const listen = server.listen.bind(server);
+  server.listen = (callback: (...results: unknown[]) => unknown): unknown =>
+    listen((...results) => {
+      if (results[0] == null) listener();
+      return callback(...results);
+    });
 }

@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { AbstractHttpAdapter } from '@nestjs/core';
 import { HttpAdapterHost } from '@nestjs/core';
 import { ManualTimers } from '../clients/manual-timers.fake.js';
+import type { Listener } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';
 import { ServiceRegistrar } from './service-registrar.js';
 import { FakeRegistry } from './service-registrar.fake.js';
@@ -23,14 +24,17 @@ function build(options: ServiceOptions | undefined, { isHttp = true } = {}) {
   const server = new FakeServer();
   const lines: string[] = [];
   if (isHttp) http.httpAdapter = { getHttpServer: () => server } as unknown as AbstractHttpAdapter;
+  let onListening = (_listener: Listener): void => undefined;
   const registrar = new ServiceRegistrar(options, {
     registry,
     timers,
     http,
+    onListening: (listener) => (onListening = listener),
     addressTowardsEnsemble: async () => '172.18.0.5',
     log: (level, message, fields) => lines.push(`${level}: ${message} ${JSON.stringify(fields)}`),
   });
-  return { registry, timers, http, server, lines, registrar };
+  const listenOnTcp = () => onListening({ protocol: 'tcp', address: '127.0.0.1', port: 4000 });
+  return { listenOnTcp, registry, timers, http, server, lines, registrar };
 }
 
 describe('the registration of a process', () => {
@@ -52,6 +56,33 @@ describe('the registration of a process', () => {
       },
     ]);
     expect(registrar.state).toBe('registered');
+  });
+
+  it('happens when a microservice without HTTP listens, and a later call gets that registration', async () => {
+    const { listenOnTcp, lines, registrar, registry, timers } = build({ name: 'pricing' }, { isHttp: false });
+    registrar.onApplicationBootstrap();
+    listenOnTcp();
+    timers.pass(0);
+    expect(await registrar.register()).toBe(await registrar.whenRegistered);
+    timers.pass(60_000);
+    expect(registry.registered).toMatchObject([{ address: '127.0.0.1', port: 4000 }]);
+    expect(lines.filter((line) => line.startsWith('warn'))).toEqual([]);
+  });
+
+  it('has the port that a microservice announces directly after listen()', async () => {
+    const { listenOnTcp, registrar, registry, timers } = build({ name: 'pricing' }, { isHttp: false });
+    listenOnTcp();
+    registrar.announce({ port: 80 });
+    timers.pass(0);
+    await turn();
+    expect(registry.registered).toMatchObject([{ port: 80 }]);
+  });
+
+  it.each([true, false])('is missed in a warning if no server listens (HTTP: %s)', (isHttp) => {
+    const { lines, registrar, timers } = build({ name: 'pricing' }, { isHttp });
+    registrar.onApplicationBootstrap();
+    timers.pass(10_000);
+    expect(lines).toEqual([expect.stringMatching(/^warn: service is not registered.*announce/)]);
   });
 
   it('uses the configured address and port', async () => {

@@ -32,6 +32,8 @@ export interface Listening {
 
 /** A registration that takes longer is logged. */
 const AWAY_AFTER_MS = 3000;
+/** An application that is still waiting for a server after this time is warned. */
+const LISTEN_MS_MAX = 10_000;
 /** A rejected registration is retried, because an operator may correct the ACL. */
 const RETRY_AFTER_REFUSAL_MS = 5000;
 
@@ -39,8 +41,10 @@ const RETRY_AFTER_REFUSAL_MS = 5000;
  * Registers this instance when it listens, and removes the registration before the server closes. An instance that declares a check is
  * `DOWN` until that has passed once.
  *
- * An HTTP application is registered automatically. NestJS has no hook for a microservice that starts to listen, so `main.ts` calls `app.get(ServiceRegistrar).announce()` after `await app.listen()`.
- * Without an argument, that registers the port of the TCP or gRPC transport. Every port is also registered under the name of its protocol.
+ * An application is registered when its HTTP server listens, and a microservice without HTTP when its TCP or gRPC transport does. Every
+ * port is also registered under the name of its protocol. If no such server listens within 10 s of the start, a warning says so. That
+ * happens with a broker as the transport, and with NestJS before 11.1.4, which does not tell a module of its microservices. Call
+ * `announce` yourself then.
  *
  * @example
  * ```ts
@@ -49,7 +53,7 @@ const RETRY_AFTER_REFUSAL_MS = 5000;
  *
  * async function start(app: INestMicroservice) {
  *   await app.listen();
- *   await app.get(ServiceRegistrar).announce();
+ *   app.get(ServiceRegistrar).announce({ port: 3001 });
  * }
  * ```
  */
@@ -60,6 +64,9 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   readonly #listeners: Listener[] = [];
   readonly #left = new AbortController();
   #registration: Registration | undefined;
+  /** The attempt to register that is in progress, or has succeeded. */
+  #attempt: Promise<Registration> | undefined;
+  #warningTimer: unknown;
   #startupCheck: StartupCheck | undefined;
   /** Whether the application has set a status. Corral then no longer sets `UP` when the check passes. */
   #hasOwnStatus = false;
@@ -77,7 +84,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     this.#options = options && checkServiceOptions(options);
     this.#parts = parts;
     this.#state = options === undefined ? 'none' : 'waiting';
-    if (options !== undefined) parts.onListening?.((listener) => this.#addListener(listener));
+    if (options !== undefined) parts.onListening?.((listener) => this.#onTransportListening(listener));
   }
 
   /** A registration that was lost with its session is `registering` until it is restored. */
@@ -111,7 +118,9 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
 
   onApplicationBootstrap(): void {
     const { http } = this.#parts;
-    if (this.#options === undefined || http?.httpAdapter === undefined) return;
+    if (this.#options === undefined) return;
+    this.#warnUnlessAnnounced();
+    if (http?.httpAdapter == null) return;
     const announce = (): void => {
       const server = http.httpAdapter.getHttpServer() as Server;
       const { address, port } = listeningAt(server);
@@ -144,8 +153,9 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
    * @throws InvalidInstanceError, ServerError; the reason of the shutdown if the application stops meanwhile
    */
   async register(server?: Server | Listening): Promise<Registration | undefined> {
-    if (this.#options === undefined || this.#state !== 'waiting') return this.#registration;
+    if (this.#options === undefined || this.#state !== 'waiting') return this.#attempt;
     this.#state = 'registering';
+    this.#parts.timers.clearTimeout(this.#warningTimer);
     const { name } = this.#options;
     const timer = this.#parts.timers.setTimeout(() => {
       this.#isOverdue = true;
@@ -154,7 +164,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     try {
       const hasPort = (this.#options.port ?? this.#options.sslPort) !== undefined;
       const where = server ?? (hasPort ? undefined : this.#parts.transportAddress?.());
-      return await this.#registerAs(this.#options, listeningAt(where));
+      return await (this.#attempt = this.#registerAs(this.#options, listeningAt(where)));
     } catch (error) {
       this.#state = 'waiting';
       this.#refusal = messageOf(error);
@@ -247,6 +257,29 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     write();
   }
 
+  #onTransportListening(listener: Listener): void {
+    this.#addListener(listener);
+    const { http, timers } = this.#parts;
+    if (http?.httpAdapter != null) return this.#warnUnlessAnnounced();
+    // A call of `announce` directly after `listen()` comes first, because it may name another address.
+    timers.setTimeout(() => {
+      if (this.#state === 'waiting' && this.#refusal === undefined) this.announce(listener);
+    }, 0);
+  }
+
+  #warnUnlessAnnounced(): void {
+    const { log, timers } = this.#parts;
+    if (this.#state !== 'waiting' || this.#warningTimer !== undefined) return;
+    const warn = (): void =>
+      log('warn', 'service is not registered, because no server is known to listen', {
+        service: this.#options?.name,
+        remedy: 'call app.listen(), or app.get(ServiceRegistrar).announce({ port }) once your server listens',
+      });
+    this.#warningTimer = timers.setTimeout(warn, LISTEN_MS_MAX);
+    // A script that only creates the application must be able to exit.
+    (this.#warningTimer as Partial<NodeJS.Timeout>).unref?.();
+  }
+
   #addListener(listener: Listener): void {
     this.#listeners.push(listener);
     if (this.#state === 'registered') this.#updatePorts(this.#registration!);
@@ -267,6 +300,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   /** Drains the registration before the server closes, so that clients choose other instances first. */
   async beforeApplicationShutdown(): Promise<void> {
     this.#stop.abort(new Error('the application shuts down'));
+    this.#parts.timers.clearTimeout(this.#warningTimer);
     const registration = this.#registration;
     if (registration === undefined || this.#options === undefined || this.#state !== 'registered') return;
     this.#state = 'leaving';

@@ -1,5 +1,6 @@
 import type { Server as NetServer } from 'node:net';
-import { type Server, ServerGrpc, ServerTCP } from '@nestjs/microservices';
+import { afterListen, protocolOf } from '../microservices/transport-servers.js';
+import type { Server } from '../microservices/types.js';
 import type { Listener } from './listening-ports.js';
 
 /** NestJS keeps the address of its gRPC server to itself, and gRPC the port that it got for port 0. */
@@ -13,8 +14,9 @@ export function transportAddress(
   servers: readonly Server[],
 ): NetServer | { address: string; port: number } | undefined {
   for (const server of servers) {
-    if (server instanceof ServerTCP) return server.unwrap<NetServer>();
-    if (!(server instanceof ServerGrpc)) continue;
+    const protocol = protocolOf(server);
+    if (protocol === 'tcp') return server.unwrap<NetServer>();
+    if (protocol !== 'grpc') continue;
     const { grpcClient, url } = server as unknown as GrpcInternals;
     const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]+)):(\d+)$/.exec(url) ?? [];
     const address = bracketed ?? plain;
@@ -24,17 +26,14 @@ export function transportAddress(
   return undefined;
 }
 
-/** Calls `onListening` whenever the server, if it is one for TCP or gRPC, has begun to listen. NestJS has no hook for that. */
+/** Calls `onListening` whenever the server, if it is one for TCP or gRPC, has begun to listen. */
 export function watchListening(server: Server, onListening: (listener: Listener) => void): void {
-  const protocol = server instanceof ServerTCP ? 'tcp' : server instanceof ServerGrpc ? 'grpc' : undefined;
+  const protocol = protocolOf(server);
   if (protocol === undefined) return;
-  const listen = server.listen.bind(server);
-  server.listen = (callback: (...results: unknown[]) => unknown): unknown =>
-    listen((...results) => {
-      const found = results[0] === undefined ? transportAddress([server]) : undefined;
-      const where = found !== undefined && 'listen' in found ? found.address() : found;
-      if (typeof where === 'object' && where !== null)
-        onListening({ protocol, address: where.address, port: where.port });
-      return callback(...results);
-    });
+  afterListen(server, () => {
+    const found = transportAddress([server]);
+    const where = found !== undefined && 'listen' in found ? found.address() : found;
+    if (typeof where === 'object' && where !== null)
+      onListening({ protocol, address: where.address, port: where.port });
+  });
 }

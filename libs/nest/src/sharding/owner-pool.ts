@@ -1,17 +1,17 @@
 import type { CallOptions } from '@corral/client';
 import type { Key } from '@corral/primitives';
 import { NoInstanceError, type PickedInstance, type PickOptions, type ServiceInstance } from '@corral/registry';
-import type { ShardMap } from '@corral/sharding';
 import type { ServicePool } from '../clients/service-client.js';
+import type { ShardOwners } from '../ports/coordination.js';
 
 /** The instances of a service, of which the owner of a key's shard is picked. The owner is registered under the id of its worker. */
 export class OwnerPool implements ServicePool {
   readonly #pool: ServicePool;
-  readonly #shards: ShardMap;
+  readonly #shards: ShardOwners;
   /** Messages that wait for an owner. */
   readonly #waiting = new Set<() => void>();
 
-  constructor(pool: ServicePool, shards: ShardMap) {
+  constructor(pool: ServicePool, shards: ShardOwners) {
     this.#pool = pool;
     this.#shards = shards;
     pool.onChange(this.#wake);

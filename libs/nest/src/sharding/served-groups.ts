@@ -1,11 +1,11 @@
-import type { Client } from '@corral/client';
 import type { ProcessReference } from '@corral/recipes';
-import { type GroupOptions, ShardGroup, ShardWorker } from '@corral/sharding';
+import type { GroupOptions, ShardWorker } from '@corral/sharding';
 import type { DiscoveryService } from '@nestjs/core';
 import type { CorralUses } from '../corral-options.js';
 import type { Duty } from '../lifecycle/background-work.js';
 import { chosenName } from '../lifecycle/corral-process.js';
 import { log } from '../nest-logging.js';
+import type { Coordination } from '../ports/coordination.js';
 import { shardMethods } from './serve-shards.decorator.js';
 
 /** How long a shutdown waits until other workers have the shards. Then it gives them up. */
@@ -19,20 +19,20 @@ export interface ServedGroup extends Duty {
 /** One worker for each method with `@ServeShards`. @throws InvalidOptionError, ConfigUsageError */
 export function servedGroups(
   discovery: DiscoveryService,
-  client: Client,
+  coordination: Coordination,
   uses: CorralUses,
   role: ProcessReference & { readonly id: string },
 ): ServedGroup[] {
   return shardMethods.onePerGroup(discovery).map(({ call, mark: { group, options } }) => {
     const { weight, zone } = uses.registerService ?? {};
-    const worker = new ShardWorker(client, group, { ...role, weight, zone, logger: log });
+    const worker = coordination.shardWorker(group, { ...role, weight, zone, logger: log });
     return {
       group,
       worker,
       run: async (signal) => {
         try {
           // First, so that the method is not called for the shards of a count that it does not expect.
-          if (options !== undefined) await declare(new ShardGroup(client, group), options, signal);
+          if (options !== undefined) await declare(coordination, group, options, signal);
         } finally {
           if (!signal.aborted) void worker.serve(call);
         }
@@ -47,9 +47,13 @@ export function servedGroups(
   });
 }
 
-async function declare(shards: ShardGroup, options: GroupOptions, signal: AbortSignal): Promise<void> {
-  const { name: group } = shards;
-  const { change, refused } = await shards.declare(options, { signal });
+async function declare(
+  coordination: Coordination,
+  group: string,
+  options: GroupOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const { change, refused } = await coordination.declareShards(group, options, { signal });
   if (change !== 'none')
     log('info', change === 'created' ? 'created group of shards' : 'added shards to group', { group });
   if (refused.length === 0) return;

@@ -1,0 +1,57 @@
+import {
+  AuthFailedError,
+  type Client,
+  type ConnectionState,
+  type HostAddress,
+  parseConnectString,
+  TlsError,
+} from '@corral/client';
+import type { HostClock } from '@corral/client/internal';
+import type { Registry } from '@corral/registry';
+import type { CorralOptions } from '../corral-options.js';
+import type { Connection } from '../ports/connection.js';
+
+/** A session with the ensemble. */
+export class DirectConnection implements Connection {
+  readonly #client: Client;
+  readonly #registry: Registry;
+  readonly #options: CorralOptions;
+  #refusal: string | undefined;
+
+  constructor(client: Client, registry: Registry, options: CorralOptions) {
+    this.#client = client;
+    this.#registry = registry;
+    this.#options = options;
+    const readRefusal = (): void => {
+      if (client.state !== 'closed') return;
+      // A closed client rejects with the cause of its end.
+      client.connected().catch((error: unknown) => {
+        if (error instanceof AuthFailedError || error instanceof TlsError) this.#refusal = error.message;
+      });
+    };
+    client.onState(readRefusal);
+    readRefusal();
+  }
+
+  get state(): ConnectionState {
+    return this.#client.state;
+  }
+
+  get refusal(): string | undefined {
+    return this.#refusal;
+  }
+
+  get clock(): HostClock {
+    return this.#client.lifetime.host.clock;
+  }
+
+  get servers(): readonly HostAddress[] {
+    return 'client' in this.#options ? [] : parseConnectString(this.#options.connect).hosts;
+  }
+
+  async close(): Promise<void> {
+    await this.#registry.close();
+    // Closing ends the session, and with it all ephemeral znodes of this process.
+    if (!('client' in this.#options)) await this.#client.close();
+  }
+}

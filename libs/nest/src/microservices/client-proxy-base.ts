@@ -1,0 +1,36 @@
+import { defer, from, lastValueFrom, mergeMap, type Observable } from 'rxjs';
+import { loadMicroservices } from './load.js';
+import type { ClientProxy, ReadPacket } from './types.js';
+
+/** This class stands in for `ClientProxy` in a client that was created with `new`, until its first message has loaded the package. */
+class StandIn {
+  protected onDispatchHook: ((packet: ReadPacket) => void) | undefined;
+
+  send(this: ClientProxy, pattern: unknown, data: unknown): Observable<unknown> {
+    return defer(loadClientProxy).pipe(mergeMap((proxy) => proxy.send.call(this, pattern, data)));
+  }
+
+  emit(this: ClientProxy, pattern: unknown, data: unknown): Observable<unknown> {
+    const sent = loadClientProxy().then((proxy) => lastValueFrom(proxy.emit.call(this, pattern, data)));
+    // As in NestJS, an event is sent without a subscriber, and only a subscriber hears of a failure.
+    sent.catch(() => undefined);
+    return from(sent);
+  }
+
+  setOnDispatchHook(hook: (packet: ReadPacket) => void): void {
+    this.onDispatchHook = hook;
+  }
+}
+
+/**
+ * The base class of `ServiceClient`. A class cannot extend one that is loaded later, so this one inherits the methods of Nest's
+ * `ClientProxy` from the moment that is loaded, and its instances then pass `instanceof ClientProxy`.
+ */
+export const ClientProxyBase = class extends StandIn {} as unknown as typeof ClientProxy;
+
+/** Loads `ClientProxy`, makes it the parent of `ClientProxyBase`, and returns its methods. @throws ConfigUsageError */
+export async function loadClientProxy(): Promise<ClientProxy> {
+  const { prototype } = (await loadMicroservices()).ClientProxy;
+  Object.setPrototypeOf(ClientProxyBase.prototype, prototype);
+  return prototype;
+}

@@ -1,0 +1,9 @@
+import type { InstancePool, InstanceSpec, PoolOptions, Registration } from '@corral/registry';
+
+/** Registers this instance, and finds those of other services. */
+export abstract class Discovery {
+  /** Waits while Corral is unreachable. The instance then stays registered across outages, until it leaves. */
+  abstract register(spec: InstanceSpec, call: { readonly signal: AbortSignal }): Promise<Registration>;
+  /** The pool confirms drains in the name of this process. */
+  abstract pool(service: string, options: PoolOptions): InstancePool;
+}
