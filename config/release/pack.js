@@ -23,21 +23,24 @@ export function packAll(into) {
   return pack(publishOrder(), into, (name, staging) => (name === 'cli' ? stageCommand : stage)(name, staging));
 }
 
-/** Packs `@corral/nest` and what it imports, without the sources and source maps that make up half of their size. */
+/** Packs `@corral/nest` and what it imports, each as a tarball of its own. */
 export function packClient(into) {
-  return pack(clientPackages(), into, (name, staging) => {
-    const folder = stage(name, staging);
-    rmSync(join(folder, 'src'), { recursive: true });
-    for (const path of readdirSync(folder, { recursive: true })) {
-      const file = join(folder, path);
-      if (file.endsWith('.map')) rmSync(file);
-      // Bundlers warn of a reference to a missing map.
-      else if (file.endsWith('.ts')) writeFileSync(file, readFileSync(file, 'utf8').replace(MAP_REFERENCE, ''));
-      // Editors show the comments of the declarations, so the code needs no second copy of them.
-      else if (file.endsWith('.js')) writeFileSync(file, withoutComments(readFileSync(file, 'utf8')));
-    }
-    return folder;
-  });
+  return pack(clientPackages(), into, stageWithoutSources);
+}
+
+/** Stages a library without the sources and source maps that make up half of its size. */
+export function stageWithoutSources(name, staging) {
+  const folder = stage(name, staging);
+  rmSync(join(folder, 'src'), { recursive: true });
+  for (const path of readdirSync(folder, { recursive: true })) {
+    const file = join(folder, path);
+    if (file.endsWith('.map')) rmSync(file);
+    // Bundlers warn of a reference to a missing map.
+    else if (file.endsWith('.ts')) writeFileSync(file, readFileSync(file, 'utf8').replace(MAP_REFERENCE, ''));
+    // Editors show the comments of the declarations, so the code needs no second copy of them.
+    else if (file.endsWith('.js')) writeFileSync(file, withoutComments(readFileSync(file, 'utf8')));
+  }
+  return folder;
 }
 
 function withoutComments(code) {
@@ -45,12 +48,20 @@ function withoutComments(code) {
   return ts.transpileModule(code, { compilerOptions, fileName: 'module.js' }).outputText;
 }
 
-async function pack(names, into, stageOne) {
+function pack(names, into, stageOne) {
+  return packFolders(into, async (staging) => {
+    const folders = [];
+    for (const name of names) folders.push(await stageOne(name, staging));
+    return folders;
+  });
+}
+
+/** Packs the folders that `stageAll` makes in a temporary one, and returns the paths of their tarballs in the same order. */
+export async function packFolders(into, stageAll) {
   await buildLibraries();
   const staging = mkdtempSync(join(tmpdir(), 'corral-pack-'));
   try {
-    const folders = [];
-    for (const name of names) folders.push(await stageOne(name, staging));
+    const folders = await stageAll(staging);
     mkdirSync(into, { recursive: true });
     const args = ['pack', '--json', '--silent', '--ignore-scripts', '--pack-destination', resolve(into), ...folders];
     const report = JSON.parse(execFileSync('npm', args, { cwd: staging, encoding: 'utf8', maxBuffer: 64 << 20 }));
@@ -93,7 +104,8 @@ function makeSiblingsPeers(manifest) {
   }
 }
 
-function finish(folder, manifest) {
+/** Writes the manifest and the licence of a staged package. */
+export function finish(folder, manifest) {
   manifest.gitHead = sourceCommit();
   cpSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);

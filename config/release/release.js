@@ -2,6 +2,7 @@
  * Publishes all packages and tags the commit: `npm run release`.
  * `--dry-run` checks and packs only. `--pack DIR` writes the tarballs of the present build and prints their paths: to DIR what services install, and
  * to DIR/servers what only programs with a server or a platform inside need. `--pack-client DIR` writes only the client libraries.
+ * `--pack-nest DIR` writes them as the one package `@corral/nest`.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -11,6 +12,7 @@ import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { releaseFaults } from './checks.js';
 import { packAll, packClient } from './pack.js';
+import { packNest } from './pack-nest.js';
 import { packagesForServices, publishOrder, readJson, removeBuild, ROOT } from './packages.js';
 
 const print = (line) => process.stdout.write(`${line}\n`);
@@ -52,8 +54,14 @@ async function packInto(folder) {
 }
 
 const { values } = parseArgs({
-  options: { 'dry-run': { type: 'boolean' }, pack: { type: 'string' }, 'pack-client': { type: 'string' } },
+  options: {
+    'dry-run': { type: 'boolean' },
+    pack: { type: 'string' },
+    'pack-client': { type: 'string' },
+    'pack-nest': { type: 'string' },
+  },
 });
-if (values['pack-client'] !== undefined) (await packClient(values['pack-client'])).forEach(print);
+if (values['pack-nest'] !== undefined) (await packNest(values['pack-nest'])).forEach(print);
+else if (values['pack-client'] !== undefined) (await packClient(values['pack-client'])).forEach(print);
 else if (values.pack === undefined) await release(values['dry-run'] === true);
 else await packInto(values.pack);

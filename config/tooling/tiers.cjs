@@ -283,6 +283,7 @@ const suites = [
         'pnpm add of the tarballs into an empty folder runs a server',
         'pnpm add of the tarballs into an empty folder gives the CommonJS build',
       ],
+      'test/ecosystem/packages/one-package.spec.ts': ['11.1.18 compiles and runs an HTTP service'],
     },
   },
 ];

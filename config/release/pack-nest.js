@@ -1,0 +1,80 @@
+/**
+ * `@corral/nest` as one tarball, with the libraries that it imports inside. Corral is in no registry, so a package manager could not
+ * fetch them.
+ *
+ * A project may import one of those libraries too, as it does to inject `Registry`. A second copy would have other classes, which are
+ * other injection tokens. So each library also gets a small package of its own name, which only exports the copy inside.
+ */
+
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { finish, packFolders, stageWithoutSources } from './pack.js';
+import { clientPackages } from './packages.js';
+
+const readManifest = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+
+/** Writes the tarball into the folder `into`, and those of the libraries into `into/libraries`. Returns their paths. */
+export async function packNest(into) {
+  const [nest, ...libraries] = await packFolders(join(into, 'libraries'), stageAll);
+  const file = join(dirname(dirname(nest)), basename(nest));
+  renameSync(nest, file);
+  return [file, ...libraries];
+}
+
+function stageAll(staging) {
+  const nest = stageWithoutSources('nest', staging);
+  const manifest = readManifest(nest);
+  Object.assign(manifest, { dependencies: {}, bundleDependencies: [], files: [...manifest.files, 'bundled'] });
+  const forwarders = clientPackages()
+    .filter((name) => name !== 'nest')
+    .map((name) => {
+      const library = moveInto(nest, manifest, stageWithoutSources(name, staging));
+      return stageForwarder(library, nest, manifest, join(staging, name));
+    });
+  finish(nest, manifest);
+  return [nest, ...forwarders];
+}
+
+/** Bundles a staged library into the folder of `@corral/nest`, and returns the library's manifest. */
+function moveInto(nest, outer, folder) {
+  const { dependencies, peerDependencies: _siblings, ...library } = readManifest(folder);
+  // Package managers install nothing for a bundled package, so the outer one must ask for it.
+  const missing = Object.entries(dependencies ?? {}).filter(([name]) => outer.peerDependencies[name] === undefined);
+  Object.assign(outer.dependencies, Object.fromEntries(missing), { [library.name]: library.version });
+  outer.bundleDependencies.push(library.name);
+  delete outer.peerDependencies[library.name];
+  finish(folder, library);
+  mkdirSync(join(nest, 'node_modules/@corral'), { recursive: true });
+  renameSync(folder, join(nest, 'node_modules', library.name));
+  return library;
+}
+
+/** Stages the package that stands for a bundled library. Its entry points lead through `@corral/nest/bundled/`, where the library resolves. */
+function stageForwarder({ engines, exports: entries, license, name, version }, nest, outer, folder) {
+  const exports = {};
+  for (const path of Object.keys(entries)) {
+    const entry = path === '.' ? 'index' : path.slice('./'.length);
+    const bundled = `bundled/${name.slice('@corral/'.length)}-${entry}`;
+    outer.exports[`./${bundled}`] = writeReexport(nest, bundled, name + path.slice(1));
+    exports[path] = writeReexport(folder, entry, `@corral/nest/${bundled}`);
+  }
+  const description = `Exports the ${name} that is inside @corral/nest.`;
+  const peerDependencies = { '@corral/nest': version };
+  const main = { main: './index.js', types: './index.d.ts' };
+  finish(folder, { name, version, description, license, type: 'module', ...main, exports, engines, peerDependencies });
+  return folder;
+}
+
+/** Writes a module that exports all of another, in both formats. Returns its conditions for `exports`. */
+function writeReexport(folder, file, specifier) {
+  mkdirSync(dirname(join(folder, file)), { recursive: true });
+  for (const extension of ['js', 'd.ts', 'd.cts'])
+    writeFileSync(join(folder, `${file}.${extension}`), `export * from '${specifier}';\n`);
+  writeFileSync(join(folder, `${file}.cjs`), `module.exports = require('${specifier}');\n`);
+  return {
+    types: { require: `./${file}.d.cts`, default: `./${file}.d.ts` },
+    'module-sync': `./${file}.js`,
+    require: `./${file}.cjs`,
+    default: `./${file}.js`,
+  };
+}
