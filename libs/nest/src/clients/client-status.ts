@@ -1,6 +1,5 @@
-import { isServing } from '@corral/registry';
+import { type InstancePool, isServing } from '@corral/registry';
 import { distinctUntilChanged, type Observable, ReplaySubject } from 'rxjs';
-import type { ServicePool } from './service-client.js';
 
 /** The values of Nest's `TcpStatus`. */
 export type Status = 'connected' | 'disconnected';
@@ -10,13 +9,13 @@ export type Status = 'connected' | 'disconnected';
  * follow them: it is `connected` while an instance is serving, unless the last message has reached none.
  */
 export class ClientStatus {
-  readonly #pool: Pick<ServicePool, 'instances'>;
+  readonly #pool: Pick<InstancePool, 'instances'>;
   readonly #values = new ReplaySubject<Status>(1);
   /** Like Nest's clients, this one has no status before its first `connect()`, and stays `disconnected` after `close()`. */
   #isOpen = false;
   #isUnreachable = false;
 
-  constructor(pool: Pick<ServicePool, 'instances'>) {
+  constructor(pool: Pick<InstancePool, 'instances'>) {
     this.#pool = pool;
   }
 
