@@ -37,7 +37,9 @@ function stageAll(staging) {
 
 /** Bundles a staged library into the folder of `@corral/nest`, and returns the library's manifest. */
 function moveInto(nest, outer, folder) {
-  const { dependencies, peerDependencies: _siblings, ...library } = readManifest(folder);
+  const { dependencies, ...library } = readManifest(folder);
+  // Its only peers are its siblings, which are bundled beside it.
+  delete library.peerDependencies;
   // Package managers install nothing for a bundled package, so the outer one must ask for it.
   const missing = Object.entries(dependencies ?? {}).filter(([name]) => outer.peerDependencies[name] === undefined);
   Object.assign(outer.dependencies, Object.fromEntries(missing), { [library.name]: library.version });

@@ -124,13 +124,15 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  * ```
  */
 export class CorralModule extends ConfigurableModuleClass implements OnApplicationShutdown {
+  /** It is absent in a module that was not created by Nest. */
+  @Inject(Connection) private readonly connection?: Connection;
+
   constructor(
-    @Inject(Client) client: Client,
-    @Inject(Registry) registry: Registry,
+    @Inject(Client) private readonly client: Client,
+    @Inject(Registry) private readonly registry: Registry,
     @Inject(LiveConfigService) private readonly config: LiveConfigService,
-    @Inject(OPTIONS_IN_FORCE) options: CorralOptions,
+    @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
     @Inject(ProcessHealth) private readonly health?: ProcessHealth,
-    @Inject(Connection) private readonly connection: Connection = new DirectConnection(client, registry, options),
   ) {
     super();
   }
@@ -170,7 +172,7 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
 
   async onApplicationShutdown(): Promise<void> {
     await this.config.close({ isFailure: this.health?.hasFailed });
-    await this.connection.close();
+    await (this.connection ?? new DirectConnection(this.client, this.registry, this.options)).close();
   }
 }
 

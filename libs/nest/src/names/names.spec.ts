@@ -55,7 +55,7 @@ const service = (name: string, namespace?: string): CorralUses => ({
 describe('two services with the same job names', () => {
   async function startBoth(options?: JobOptions) {
     const Jobs = jobsWith(options);
-    const all = [];
+    const all: InstanceType<typeof Jobs>[] = [];
     for (const name of ['orders', 'orders', 'users']) all.push((await start(service(name), Jobs)).get(Jobs));
     const results = await Promise.all(all.map((jobs) => jobs.cleanUp()));
     return { runs: results.filter(Boolean).length, leaders: all.map(({ isLeading }) => isLeading) };
