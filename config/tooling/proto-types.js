@@ -1,4 +1,4 @@
-/** Writes the TypeScript types of the platform's gRPC messages, one file for each feature. With `--check`, fails if a file is outdated. */
+/** Writes the TypeScript types of the platform's gRPC responses. With `--check`, fails if a file is outdated. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,8 @@ function responsesIn(directory) {
     .replaceAll(/export interface (\w+) \{\n\}/g, 'export type $1 = Record<string, never>;');
 }
 
-const features = readdirSync(join(PLATFORM, 'proto/corral'));
+// Only handwritten handlers use these types, so a feature whose methods all come from its rows has none.
+const features = ['config', 'failover', 'registry', 'sharding'];
 const protoOf = (feature) => `corral/${feature}/v1/${feature}.proto`;
 const out = mkdtempSync(join(tmpdir(), 'corral-proto-types-'));
 try {

@@ -1,13 +1,13 @@
 /** Writes the response schemas of the OpenAPI document from the TypeScript types. With `--check`, fails if they are outdated. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import generator from 'ts-json-schema-generator';
 import ts from 'typescript';
 
 const PLATFORM = join(import.meta.dirname, '../../apps/platform/src');
 const NAMES_FILE = join(PLATFORM, 'response-types.ts');
-const API_FILE = join(import.meta.dirname, '../../libs/api/src/contract/api.ts');
+const CONTRACT = join(import.meta.dirname, '../../libs/api/src/contract');
 const FILE = join(PLATFORM, 'transport/http/openapi/response-schemas.generated.ts');
 const HEAD = '// Generated from the types of the responses by "npm run client-types". Do not edit.\n\n';
 
@@ -17,7 +17,11 @@ const TIMESTAMP = /(?:^at|^since|At|Since|Until|From)Ms$/;
 
 // This configuration resolves packages to their sources, so nothing has to be built first.
 const { options } = ts.getParsedCommandLineOfConfigFile(join(import.meta.dirname, 'tsconfig.lint.json'), {}, ts.sys);
-const program = ts.createProgram([NAMES_FILE, API_FILE], options);
+const tableFiles = [CONTRACT, PLATFORM]
+  .flatMap((root) => readdirSync(root, { recursive: true }).map((file) => join(root, file)))
+  .filter((file) => /(?<!\.spec)\.ts$/.test(file) && /: Feature<\w+Operations> (= )?\{/.test(readFileSync(file, 'utf8')))
+  .sort();
+const program = ts.createProgram([NAMES_FILE, ...tableFiles], options);
 const config = { ...generator.DEFAULT_CONFIG, expose: 'none', topRef: false, extraTags: ['fractional', 'overlapping'] };
 
 const parser = generator.createParser(program, config, (parsers) =>
@@ -98,27 +102,38 @@ function table(comment, name, entries) {
   return `/** ${comment} */\nexport const ${name}: Readonly<Record<string, object>> = {\n${lines.join('')}};\n`;
 }
 
+/** The tables that a file declares or makes, each with its name and the interface of its operations. */
+function tablesIn(source) {
+  const nameIn = (node) =>
+    ts.isPropertyAssignment(node) && node.name.text === 'name' ? node.initializer.text : ts.forEachChild(node, nameIn);
+  return source.statements
+    .flatMap((statement) => statement.declarationList?.declarations ?? statement)
+    .filter(({ type }) => type?.typeName?.text === 'Feature')
+    .map((declaration) => ({ name: nameIn(declaration), operations: declaration.type.typeArguments[0] }));
+}
+
+/** A member of that interface is `Operation<Request, Result>` or the like. A stream has one type of item for each of its events. */
+function resultsOf({ name: tableName, operations }) {
+  const members = program.getTypeChecker().getTypeAtLocation(operations).getProperties();
+  return members.flatMap(({ name, valueDeclaration: { type } }) => {
+    const [row, result] = [`${tableName}.${name}`, type.typeArguments[1]];
+    const hasSeveral = type.typeName.text === 'Stream' && ts.isUnionTypeNode(result);
+    return hasSeveral ? result.types.map((item, index) => [`${row}.${index}`, item]) : [[row, result]];
+  });
+}
+
 const schemas = named.map(([name, type]) => [
   name,
   toOpenApi({ ...formatter.getDefinition(type), schemaName: undefined }),
 ]);
-// A method of `Api` with a route is declared in an interface `…Operations`, as `Operation<Request, Result>`.
-const results = membersOf(API_FILE, 'Api')
-  .filter(ts.isPropertySignature)
-  .flatMap((feature) =>
-    program
-      .getTypeChecker()
-      .getTypeAtLocation(feature.type)
-      .getProperties()
-      .map(({ name, valueDeclaration }) => [`${feature.name.text}.${name}`, valueDeclaration]),
-  )
-  .filter(([, { parent }]) => parent.name.text.endsWith('Operations'))
-  .map(([name, { type }]) => [name, type.typeArguments[1]])
+const results = tableFiles
+  .flatMap((file) => tablesIn(program.getSourceFile(file)))
+  .flatMap(resultsOf)
   .filter(([, result]) => result.kind !== ts.SyntaxKind.VoidKeyword)
   .map(([name, result]) => [name, toOpenApi(formatter.getDefinition(parse(result)))]);
 const text = [
   HEAD + table('The schemas that have a name in the document.', 'NAMED_SCHEMAS', schemas),
-  table('The results of the operations of `Api`.', 'RESULT_SCHEMAS', results),
+  table('The results and the items of the rows of all tables.', 'RESULT_SCHEMAS', results),
 ].join('\n');
 if (!process.argv.includes('--check')) writeFileSync(FILE, text);
 else if (readFileSync(FILE, 'utf8') !== text) throw new Error(`${FILE} is outdated; run: npm run client-types`);

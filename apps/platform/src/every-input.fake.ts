@@ -2,25 +2,32 @@
 import {
   AbortDto,
   AcquireDto,
+  AcquireMessage,
   AcquirePermitDto,
   ApplicationsQuery,
   ApplyDto,
   ChangeDto,
   ChangeGroupDto,
   CheckDto,
-  InstanceDrainDto,
-  CheckReportDto,
-  NamedCheckDto,
   CheckReleaseDto,
+  CheckReportDto,
   CreateGroupDto,
   DiffQuery,
   DocumentQuery,
   DrainDto,
   FenceDto,
   HandoffsDto,
+  HeartbeatDto,
+  HeartbeatsDto,
   HistoryQuery,
+  HoldersMessage,
+  InstanceDrainDto,
+  InstancesQuery,
   KeyQuery,
+  LeaseMessage,
+  LeaseQuery,
   MoveDto,
+  NamedCheckDto,
   OperatorChangeDto,
   PermitsDto,
   PinDto,
@@ -41,7 +48,6 @@ import {
   UpdateInstanceDto,
   WaitDto,
 } from '@corral/api/internal';
-import { GroupStateInput } from './core/input/group.input.js';
 import { ChangesQuery } from './features/admin/changes/dto/changes.query.js';
 import { SessionsQuery } from './features/admin/sessions/dto/sessions.query.js';
 import {
@@ -65,10 +71,7 @@ import {
   RequestCountsDto,
   TargetInput,
 } from './features/config/subscriptions/inputs.js';
-import { AcquireInput, HoldersInput, LeaseInput } from './features/coordination/dto/coordination.input.js';
 import { RotateDto, SigningRequestDto } from './features/identity/dto/identity.dto.js';
-import { HeartbeatDto, HeartbeatsDto } from './features/registry/dto/heartbeats.dto.js';
-import { InstancesQuery } from './features/registry/dto/instances.query.js';
 import {
   InstanceInput,
   ListInput,
@@ -76,9 +79,9 @@ import {
   RegisterStaticInput,
   ServiceWatchInput,
 } from './features/registry/dto/registry.input.js';
-import { JoinInput, ReportInput, WorkerInput } from './features/sharding/dto/sharding.input.js';
-import { TargetsQuery } from './protocols/prometheus/targets.query.js';
+import { OwnersInput, ReportInput } from './features/sharding/dto/sharding.input.js';
 import { HeldShardDto, JoinDto, ReportDto, ShardKeysDto } from './features/sharding/dto/worker.dto.js';
+import { TargetsQuery } from './protocols/prometheus/targets.query.js';
 
 const drain = { minMs: 5000, activity: 'busy', detail: '2 calls in flight' };
 const instance = {
@@ -231,18 +234,19 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: NamedCheckDto, samples: [{ ...check, name: 'db', ttlMs: 5000 }] },
   { inputClass: CheckReportDto, samples: [{ health: 'warning', reason: 'slow', leaseId: 'l-1' }] },
   { inputClass: HeartbeatDto, samples: [{ service: 'web', id: 'a-1', leaseId: 'l-1' }] },
+  { inputClass: LeaseQuery, samples: [{ leaseId: 'l-1' }] },
   { inputClass: HeartbeatsDto, samples: [{ heartbeats: [{ service: 'web', id: 'a-1' }] }] },
   { inputClass: AcquireDto, samples: [{ ttlMs: 60_000, waitMs: 0, id: 'report-job' }] },
   { inputClass: AcquirePermitDto, samples: [{ ttlMs: 60_000, waitMs: 0, id: 'report-job', permits: 5 }] },
   { inputClass: PermitsDto, samples: [{ permits: 5 }] },
   { inputClass: SwitchoverDto, samples: [{ to: 'db-2', askedBy: 'ada', timeoutMs: 1000, acceptDataLoss: true }] },
   {
-    inputClass: AcquireInput,
+    inputClass: AcquireMessage,
     samples: [{ kind: 'semaphore', name: 'report', ttlMs: 60_000, waitMs: 0, id: 'report-job', permits: 5 }],
   },
-  { inputClass: LeaseInput, samples: [{ kind: 'lock', name: 'report', leaseId: 'l-1' }] },
-  { inputClass: HoldersInput, samples: [{ kind: 'election', name: 'billing', revision: 'a1' }] },
-  { inputClass: GroupStateInput, samples: [{ group: 'orders-db', revision: 'a1' }] },
+  { inputClass: LeaseMessage, samples: [{ kind: 'lock', name: 'report', leaseId: 'l-1' }] },
+  { inputClass: HoldersMessage, samples: [{ kind: 'election', name: 'billing', revision: 'a1' }] },
+  { inputClass: OwnersInput, samples: [{ group: 'orders-db', revision: 'a1' }] },
   {
     inputClass: CreateGroupDto,
     samples: [
@@ -262,9 +266,7 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: HeldShardDto, samples: [heldShard] },
   { inputClass: ShardKeysDto, samples: [shardKeys, { kind: 'hashed', count: 8 }] },
   { inputClass: KeyQuery, samples: [{ key: 'customer-4711' }] },
-  { inputClass: JoinInput, samples: [{ ...workerFields, group: 'indexer', id: 'w-1', ttlMs: 5000, waitMs: 0 }] },
   { inputClass: ReportInput, samples: [{ ...report, group: 'indexer', leaseId: 'l-1' }] },
-  { inputClass: WorkerInput, samples: [{ group: 'indexer', leaseId: 'l-1' }] },
   { inputClass: PathQuery, samples: [{ path: '/shop' }] },
   { inputClass: ChildrenQuery, samples: [{ path: '/shop', offset: '0', limit: '10', contains: 'a' }] },
   { inputClass: DeleteQuery, samples: [{ path: '/shop', version: '0', descendants: '3' }] },

@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
 import { Journal } from '@corral/recipes/internal';
 import { Client, credentials, status } from '@grpc/grpc-js';
-import { Controller, Get, Injectable } from '@nestjs/common';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { Controller, Get } from '@nestjs/common';
 import { GrpcMethod } from '@nestjs/microservices';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { pino } from 'pino';
@@ -15,14 +15,8 @@ import { RegistryModule } from './features/registry/registry.module.js';
 import { connectGrpc } from './transport/grpc/connect-grpc.js';
 import { GrpcModule } from './transport/grpc/grpc.module.js';
 import { HttpModule } from './transport/http/http.module.js';
-import { Serves } from './transport/serves.decorator.js';
 
 const ran: string[] = [];
-
-@Injectable()
-class ForgetfulService {
-  withoutPolicy(): void {}
-}
 
 @Controller('forgetful')
 class ForgetfulController {
@@ -30,13 +24,6 @@ class ForgetfulController {
   @GrpcMethod('corral.failover.v1.Failover', 'Get')
   withoutOperation(): void {
     ran.push('withoutOperation');
-  }
-
-  @Get('policy')
-  @GrpcMethod('corral.failover.v1.Failover', 'ConfirmFenced')
-  @Serves(ForgetfulService, 'withoutPolicy')
-  withoutPolicy(): void {
-    ran.push('withoutPolicy');
   }
 }
 
@@ -68,21 +55,15 @@ afterAll(async () => {
   servers.stopAutomatic();
 });
 
-it.each([
-  ['operation', 'Get'],
-  ['policy', 'ConfirmFenced'],
-])(
-  'a handler without a declared %s is denied over HTTP and gRPC, even with authentication off',
-  async (path, method) => {
-    expect((await application.inject({ method: 'GET', url: `/forgetful/${path}` })).statusCode).toBe(403);
-    const same = (bytes: Buffer): Buffer => bytes;
-    const error = await new Promise((resolve) => {
-      grpc.makeUnaryRequest(`/corral.failover.v1.Failover/${method}`, same, same, Buffer.alloc(0), resolve);
-    });
-    expect(error).toMatchObject({ code: status.PERMISSION_DENIED });
-    expect(ran).toEqual([]);
-  },
-);
+it('a handler that names no row is denied over HTTP and gRPC, even with authentication off', async () => {
+  expect((await application.inject({ method: 'GET', url: '/forgetful/operation' })).statusCode).toBe(403);
+  const same = (bytes: Buffer): Buffer => bytes;
+  const error = await new Promise((resolve) => {
+    grpc.makeUnaryRequest('/corral.failover.v1.Failover/Get', same, same, Buffer.alloc(0), resolve);
+  });
+  expect(error).toMatchObject({ code: status.PERMISSION_DENIED });
+  expect(ran).toEqual([]);
+});
 
 it('the journal names what an operator has changed, and leaves out failures and what machines do', async () => {
   const url = '/v1/registry/services/pricing/instances';

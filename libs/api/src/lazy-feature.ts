@@ -3,8 +3,8 @@ import type { CallOptions } from './contract/operation.js';
 type Methods = Record<string, (request: unknown, options?: CallOptions) => Promise<unknown> & AsyncIterable<unknown>>;
 
 /**
- * A feature whose code is loaded by its first call, so that a command or a sidecar pays only for what it uses. Its method `watch`
- * returns an async iterable, and all others a promise. `own` has methods that need no loading.
+ * A feature whose code is loaded by its first call, so that a command or a sidecar pays only for what it uses. A method whose name
+ * begins with `watch` is a stream and returns an async iterable, and all others return a promise. `own` has methods that need no loading.
  */
 export function lazyFeature<Feature extends object, Own extends object = object>(
   load: () => Promise<Feature>,
@@ -15,7 +15,7 @@ export function lazyFeature<Feature extends object, Own extends object = object>
   return new Proxy(own as Feature & Own, {
     get(target, name): unknown {
       if (name in target || typeof name === 'symbol' || name === 'then') return Reflect.get(target, name);
-      if (name !== 'watch')
+      if (!name.startsWith('watch'))
         return async (request: unknown, options?: CallOptions) => (await methods())[name]!(request, options);
       return async function* (request: unknown, options?: CallOptions) {
         yield* (await methods())[name]!(request, options);

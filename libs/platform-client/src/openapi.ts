@@ -126,29 +126,29 @@ export interface paths {
     readonly delete: operations['deregisterInstance'];
     readonly patch: operations['updateInstance'];
   };
-  readonly '/v1/registry/services/{service}/callers/{id}': { readonly put: operations['reportCaller'] };
   readonly '/v1/registry/services/{service}/watch': { readonly get: operations['watchInstances'] };
+  readonly '/v1/registry/services/{service}/callers/{id}': { readonly put: operations['reportCaller'] };
   readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': { readonly put: operations['renewInstance'] };
-  readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
   readonly '/v1/registry/heartbeats': { readonly post: operations['renewInstances'] };
+  readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
   readonly '/v1/locks': { readonly get: operations['listLocks'] };
   readonly '/v1/locks/{name}': { readonly get: operations['getLockHolders'] };
   readonly '/v1/locks/{name}/watch': { readonly get: operations['watchLockHolders'] };
+  readonly '/v1/locks/{name}/leases': { readonly post: operations['acquireLockLease'] };
   readonly '/v1/locks/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewLockLease'] };
   readonly '/v1/locks/{name}/leases/{leaseId}': { readonly delete: operations['releaseLockLease'] };
-  readonly '/v1/locks/{name}/leases': { readonly post: operations['acquireLockLease'] };
   readonly '/v1/semaphores': { readonly get: operations['listSemaphores'] };
   readonly '/v1/semaphores/{name}': { readonly get: operations['getSemaphoreHolders'] };
   readonly '/v1/semaphores/{name}/watch': { readonly get: operations['watchSemaphoreHolders'] };
+  readonly '/v1/semaphores/{name}/leases': { readonly post: operations['acquireSemaphoreLease'] };
   readonly '/v1/semaphores/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewSemaphoreLease'] };
   readonly '/v1/semaphores/{name}/leases/{leaseId}': { readonly delete: operations['releaseSemaphoreLease'] };
-  readonly '/v1/semaphores/{name}/leases': { readonly post: operations['acquireSemaphoreLease'] };
   readonly '/v1/elections': { readonly get: operations['listElections'] };
   readonly '/v1/elections/{name}': { readonly get: operations['getElectionHolders'] };
   readonly '/v1/elections/{name}/watch': { readonly get: operations['watchElectionHolders'] };
+  readonly '/v1/elections/{name}/leases': { readonly post: operations['acquireElectionLease'] };
   readonly '/v1/elections/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewElectionLease'] };
   readonly '/v1/elections/{name}/leases/{leaseId}': { readonly delete: operations['releaseElectionLease'] };
-  readonly '/v1/elections/{name}/leases': { readonly post: operations['acquireElectionLease'] };
   readonly '/v1/semaphores/{name}/permits': { readonly put: operations['resizeSemaphore'] };
   readonly '/v1/failover': { readonly get: operations['listFailoverGroups'] };
   readonly '/v1/failover/{group}/switchover': { readonly post: operations['switchOver'] };
@@ -205,9 +205,9 @@ export interface paths {
   readonly '/v1/changes': { readonly get: operations['listChanges'] };
   readonly '/v1/overview/problems': { readonly get: operations['listProblems'] };
   readonly '/v1/overview/applications': { readonly get: operations['listApplicationSummaries'] };
+  readonly '/v1/overview/search': { readonly get: operations['search'] };
   readonly '/v1/overview/departures': { readonly get: operations['listDepartures'] };
   readonly '/v1/overview/hosts': { readonly get: operations['listHosts'] };
-  readonly '/v1/overview/search': { readonly get: operations['search'] };
   readonly '/v1/znodes': {
     readonly get: operations['getZnode'];
     readonly post: operations['createZnode'];
@@ -438,6 +438,8 @@ export interface components {
       readonly address: string;
       readonly ttlMs?: number;
     };
+    readonly HeartbeatDto: { readonly service: string; readonly id: string; readonly leaseId?: string };
+    readonly HeartbeatsDto: { readonly heartbeats: readonly components['schemas']['HeartbeatDto'][] };
     readonly UpdateInstanceDto: {
       readonly port?: number;
       readonly sslPort?: number;
@@ -457,8 +459,6 @@ export interface components {
       readonly address?: string;
     };
     readonly DrainDto: { readonly graceMs: number };
-    readonly HeartbeatDto: { readonly service: string; readonly id: string; readonly leaseId?: string };
-    readonly HeartbeatsDto: { readonly heartbeats: readonly components['schemas']['HeartbeatDto'][] };
     readonly AcquireDto: { readonly ttlMs: number; readonly waitMs?: number; readonly id?: string };
     readonly AcquirePermitDto: {
       readonly ttlMs: number;
@@ -2014,13 +2014,13 @@ export interface operations {
         readonly instance?: string;
         readonly labels?: readonly string[];
         readonly acknowledge?: boolean;
-        readonly secrets?: 'masked';
+        readonly secrets?: string;
         readonly incarnation?: string;
         readonly host?: string;
         readonly heartbeats?: boolean;
         readonly earlier?: number;
       };
-      readonly path: { readonly application: string; readonly namespace: string };
+      readonly path: { readonly namespace: string; readonly application: string };
     };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['EffectiveConfiguration'] } };
@@ -2035,13 +2035,13 @@ export interface operations {
         readonly instance?: string;
         readonly labels?: readonly string[];
         readonly acknowledge?: boolean;
-        readonly secrets?: 'masked';
+        readonly secrets?: string;
         readonly incarnation?: string;
         readonly host?: string;
         readonly heartbeats?: boolean;
       };
       readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly application: string; readonly namespace: string };
+      readonly path: { readonly namespace: string; readonly application: string };
     };
     readonly responses: {
       readonly 200: {
@@ -2065,7 +2065,7 @@ export interface operations {
         readonly heartbeats?: boolean;
       };
       readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly instance: string; readonly application: string; readonly namespace: string };
+      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
     };
     readonly responses: {
       readonly 200: {
@@ -2088,7 +2088,7 @@ export interface operations {
   };
   readonly acknowledgeRelease: {
     readonly parameters: {
-      readonly path: { readonly instance: string; readonly application: string; readonly namespace: string };
+      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
     };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['AcknowledgementDto'] };
@@ -2098,7 +2098,7 @@ export interface operations {
   readonly sendSubscriberHeartbeat: {
     readonly parameters: {
       readonly query?: { readonly profiles?: readonly string[]; readonly incarnation?: string };
-      readonly path: { readonly instance: string; readonly application: string; readonly namespace: string };
+      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
     };
     readonly responses: { readonly 204: { content?: never } };
   };
@@ -2109,7 +2109,7 @@ export interface operations {
         readonly incarnation?: string;
         readonly failed?: boolean;
       };
-      readonly path: { readonly instance: string; readonly application: string; readonly namespace: string };
+      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
     };
     readonly responses: { readonly 204: { content?: never } };
   };
@@ -2222,7 +2222,7 @@ export interface operations {
         readonly tags?: readonly string[];
         readonly metadata?: readonly string[];
         readonly healthy?: boolean;
-        readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+        readonly status?: string;
         readonly zone?: string;
         readonly version?: string;
       };
@@ -2248,14 +2248,14 @@ export interface operations {
   readonly deregisterInstance: {
     readonly parameters: {
       readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly id: string; readonly service: string };
+      readonly path: { readonly service: string; readonly id: string };
     };
     readonly responses: { readonly 204: { content?: never } };
   };
   readonly updateInstance: {
     readonly parameters: {
       readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly id: string; readonly service: string };
+      readonly path: { readonly service: string; readonly id: string };
     };
     readonly requestBody: {
       readonly content: { readonly 'application/json': components['schemas']['UpdateInstanceDto'] };
@@ -2263,13 +2263,6 @@ export interface operations {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
-  };
-  readonly reportCaller: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CallerReportDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
   };
   readonly watchInstances: {
     readonly parameters: {
@@ -2293,21 +2286,18 @@ export interface operations {
       };
     };
   };
+  readonly reportCaller: {
+    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['CallerReportDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
+  };
   readonly renewInstance: {
     readonly parameters: {
       readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly id: string; readonly service: string };
+      readonly path: { readonly service: string; readonly id: string };
     };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
-    };
-  };
-  readonly drainInstance: {
-    readonly parameters: {
-      readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly id: string; readonly service: string };
-    };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['DrainDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
@@ -2316,6 +2306,16 @@ export interface operations {
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['HeartbeatsDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['HeartbeatsReport'] } };
+    };
+  };
+  readonly drainInstance: {
+    readonly parameters: {
+      readonly query?: { readonly leaseId?: string };
+      readonly path: { readonly service: string; readonly id: string };
+    };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['DrainDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
     };
   };
   readonly listLocks: {
@@ -2350,6 +2350,13 @@ export interface operations {
       };
     };
   };
+  readonly acquireLockLease: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
   readonly renewLockLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: {
@@ -2359,13 +2366,6 @@ export interface operations {
   readonly releaseLockLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly acquireLockLease: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
   };
   readonly listSemaphores: {
     readonly responses: {
@@ -2399,6 +2399,15 @@ export interface operations {
       };
     };
   };
+  readonly acquireSemaphoreLease: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['AcquirePermitDto'] };
+    };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
   readonly renewSemaphoreLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: {
@@ -2408,15 +2417,6 @@ export interface operations {
   readonly releaseSemaphoreLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly acquireSemaphoreLease: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['AcquirePermitDto'] };
-    };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
   };
   readonly listElections: {
     readonly responses: {
@@ -2450,6 +2450,13 @@ export interface operations {
       };
     };
   };
+  readonly acquireElectionLease: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
   readonly renewElectionLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: {
@@ -2459,13 +2466,6 @@ export interface operations {
   readonly releaseElectionLease: {
     readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly acquireElectionLease: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
   };
   readonly resizeSemaphore: {
     readonly parameters: { readonly path: { readonly name: string } };
@@ -2767,7 +2767,7 @@ export interface operations {
         readonly host?: string;
         readonly kinds?: readonly string[];
         readonly expand?: boolean;
-        readonly order?: 'oldest' | 'newest';
+        readonly order?: string;
         readonly limit?: number;
       };
     };
@@ -2865,6 +2865,12 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ApplicationSummaries'] } };
     };
   };
+  readonly search: {
+    readonly parameters: { readonly query?: { readonly text?: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['SearchMatches'] } };
+    };
+  };
   readonly listDepartures: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['DepartureList'] } };
@@ -2873,12 +2879,6 @@ export interface operations {
   readonly listHosts: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['HostList'] } };
-    };
-  };
-  readonly search: {
-    readonly parameters: { readonly query?: { readonly text?: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SearchMatches'] } };
     };
   };
   readonly getZnode: {

@@ -10,6 +10,7 @@ import {
   type OnModuleDestroy,
 } from '@nestjs/common';
 import type { Logger } from 'pino';
+import { AdmissionControl } from './admission/admission-control.js';
 import { LOG, PLATFORM_CONFIG } from './core.tokens.js';
 import { ensembleTls } from './ensemble/ensemble-tls.js';
 import { DEFAULT_CONNECT, Ensemble } from './ensemble/ensemble.js';
@@ -144,6 +145,7 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
       },
       { provide: PlatformMetrics, useFactory: () => new PlatformMetrics(host) },
       LoadMetrics,
+      AdmissionControl,
     ];
     return { module: CoreModule, providers: shared, exports: shared };
   }

@@ -1,6 +1,7 @@
 import type { InputClass } from './input/input-fields.js';
 import { checkName, type NameRule } from './input/names.js';
 import { validateInput } from './input/validate-input.js';
+import type { Subject } from './subject.js';
 
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
@@ -18,6 +19,12 @@ export interface WatchOptions {
 /** An operation takes one request, and has one result. @throws ProblemError, or the reason of the signal */
 export type Operation<Request, Result> = (request: Request, options?: CallOptions) => Promise<Result>;
 
+/** An operation that a platform answers from a feed in its memory, with a revision. Over HTTP it can be a long poll. */
+export type CachedRead<Request, Result> = Operation<Request, Result> & { readonly answer?: 'state' };
+
+/** A stream takes one request, and yields items until its signal aborts. @throws ProblemError */
+export type Stream<Request, Item> = (request: Request, options?: WatchOptions) => AsyncIterable<Item>;
+
 /** The request of an operation that has no input. */
 export type Nothing = void | Readonly<Record<string, never>>;
 
@@ -26,73 +33,115 @@ export const WAIT_MS_MAX = 86_400_000;
 
 type Role = 'admin' | 'reader' | 'writer';
 
-/** What the platform needs to serve an operation, and a client to call it. */
+/**
+ * Which limit of its caller a call counts against. `renewals` keep a lease alive, so they never wait in the queue, and no other traffic
+ * uses up their limit. Like `reads`, they are logged and audited only on request.
+ */
+export type RateClass = 'reads' | 'renewals' | 'writes';
+
+/** One row of a table: what the platform needs to serve an operation, and a client to call it. */
 export interface OperationSpec<Request = never> {
-  /** In the OpenAPI document: the name of the method in generated clients. */
+  /** The id is the name of the method in clients that are generated from the OpenAPI document. */
   readonly id: string;
-  /** Default: the name of the feature. */
+  /** Default: the tag of the table. */
   readonly tag?: string;
   readonly summary: string;
-  /** Its parameters are fields of the request. The other fields are the query of a GET or DELETE, and otherwise the body. */
-  readonly http: `${'DELETE' | 'GET' | 'PATCH' | 'POST' | 'PUT'} /v1/${string}`;
+  readonly description?: string;
+  /** The parameters of the route are fields of the request. An operation without a route is served only by gRPC or by its own controller. */
+  readonly http?: `${'DELETE' | 'GET' | 'PATCH' | 'POST' | 'PUT'} /v1/${string}`;
   /** Default: 200. 204 for an operation without a result. */
   readonly status?: 201 | 204;
   /** The gRPC method, if its messages have the fields of the request and the result. */
   readonly grpc?: string;
-  /** The rules for the fields that are not in the path. */
+  /** The rules for the fields that are not in the path. They are the query of a GET or DELETE, and otherwise the body. */
   readonly input?: InputClass;
-  /** Rules for path parameters that differ from those of the feature. */
+  /** The rules for the query of a POST, PUT or PATCH. */
+  readonly query?: InputClass;
+  /** The rules for the whole gRPC message, if they differ from those of the route. */
+  readonly message?: InputClass;
+  /** Rules for path parameters that differ from those of the table. */
   readonly names?: Readonly<Record<string, NameRule>>;
   /** What a token requires. `reader` also admits viewers, unless `viewersMayNot` says what they must not do. */
   readonly role: Role | ((request: Request) => Role);
-  readonly viewersMayNot?: string;
+  /** The token needs the role on each of these subjects. */
+  readonly on: (request: Request) => Subject | Subject[];
+  readonly viewersMayNot?: string | ((request: Request) => string | undefined);
+  /** Default: `reads` for a GET, and otherwise `writes`, so that the audit log has it. */
+  readonly rate?: RateClass;
   /** Whether it may be repeated after a lost answer. Default: a GET only reads, and nothing else may be repeated. */
   readonly effect?: 'idempotent' | 'reads';
   /** How long the request asks to wait for other processes. */
   readonly waitMs?: (request: Request) => number | undefined;
   /** How long a platform may work on it, if that can take longer than a few round trips. */
   readonly workMs?: number;
-  /** Callers repeat it to stay healthy, so it is limited like a heartbeat, and never waits in a queue. */
-  readonly isRenewal?: true;
   /** It ends when its caller disconnects. */
   readonly isCancellable?: true;
 }
 
-export type RequestOf<Method> = Method extends Operation<infer Request, unknown> ? Request : never;
+/** What the row of a `Stream` adds. */
+export interface StreamSpec {
+  /** The names of its server-sent events. If there are several, the type of its items is a union with one member for each, in this order. */
+  readonly events: readonly [string, ...string[]];
+  /**
+   * By default a stream that is opened again begins with the whole state. A log has no whole state, so its request and its items have a
+   * numeric `cursor`, after which it continues.
+   */
+  readonly isLog?: true;
+}
+
+export type RequestOf<Method> = Method extends (request: infer Request) => unknown ? Request : never;
 export type ResultOf<Method> = Method extends Operation<never, infer Result> ? Result : never;
 
-/** The operations of one feature. */
+/** The type of a method decides what its row must have. */
+type RowOf<Method> = OperationSpec<RequestOf<Method>> &
+  (Method extends Stream<never, unknown>
+    ? StreamSpec
+    : 'answer' extends keyof Method
+      ? { readonly answer: 'state' }
+      : unknown);
+
+/** A table of operations. It has one row for each method of `Operations`. */
 export interface Feature<Operations> {
-  /** Its property of `Api`. */
+  /** The name is unique among all tables. That of a feature of `Api` is its property there. */
   readonly name: string;
-  readonly grpcService: string;
+  /** The tag groups the routes in the OpenAPI document. Default: the name. */
+  readonly tag?: string;
+  readonly grpcService?: string;
   /** The rules for path parameters. */
-  readonly names: Readonly<Record<string, NameRule>>;
-  readonly operations: { readonly [Name in keyof Operations]: OperationSpec<RequestOf<Operations[Name]>> };
+  readonly names?: Readonly<Record<string, NameRule>>;
+  /** Every request over HTTP gets these fields, because the routes of the table imply them. */
+  readonly implied?: object;
+  readonly operations: { readonly [Name in keyof Operations]: RowOf<Operations[Name]> };
 }
 
 type Fields = Record<string, unknown>;
 
-/** An operation of any feature, with its route taken apart. */
-export interface DeclaredOperation extends OperationSpec<Fields> {
+/** A row of any table, with its defaults filled in and its route taken apart. */
+export interface DeclaredOperation extends OperationSpec<Fields>, Partial<StreamSpec> {
   readonly name: string;
+  readonly answer?: 'state';
+  /** The method and the path are empty if it has no route. */
   readonly method: string;
   readonly path: string;
   readonly hasBody: boolean;
   readonly isRead: boolean;
+  readonly rate: RateClass;
   /** Its path parameters. */
   readonly names: Readonly<Record<string, NameRule>>;
 }
 
 export function operationsOf<Operations>({ names, operations }: Feature<Operations>): DeclaredOperation[] {
   return Object.entries(operations as Record<string, OperationSpec<Fields>>).map(([name, spec]) => {
-    const [method, path] = spec.http.split(' ') as [string, string];
+    const [method = '', path = ''] = spec.http?.split(' ') ?? [];
     const rules = { ...names, ...spec.names };
     return {
       ...spec,
-      ...{ name, method, path },
+      name,
+      method,
+      path,
       hasBody: method !== 'GET' && method !== 'DELETE',
       isRead: method === 'GET' || spec.effect === 'reads',
+      rate: spec.rate ?? (method === 'GET' ? 'reads' : 'writes'),
       names: Object.fromEntries([...path.matchAll(/\{(\w+)\}/g)].map(([, field]) => [field!, rules[field!]!])),
     };
   });

@@ -1,4 +1,4 @@
-import type { Client } from '@corral/client';
+import { type Client, isConnected } from '@corral/client';
 import { withinTimeout } from '@corral/client/internal';
 import type { Journal } from '@corral/recipes/internal';
 import {
@@ -8,6 +8,8 @@ import {
   operationsOf,
   type RequestOf,
   type ResultOf,
+  type Stream,
+  type WatchOptions,
 } from '../contract/operation.js';
 import { ensembleProblem, type ProblemMapper } from './problems.js';
 
@@ -26,12 +28,15 @@ export interface DirectCall {
   readonly actor: Actor;
 }
 
-/** Operations that take valid requests, and throw the errors of their module. The platform and `directApi` both call these. */
+/**
+ * Operations that take valid requests, and throw the errors of their module. The platform and `directApi` both call these. A stream must end
+ * when the signal of its call aborts.
+ */
 export type Implementation<Operations> = {
   readonly [Name in keyof Operations]: (
     request: RequestOf<Operations[Name]>,
     call: DirectCall,
-  ) => Promise<ResultOf<Operations[Name]>>;
+  ) => Operations[Name] extends Stream<never, infer Item> ? AsyncIterable<Item> : Promise<ResultOf<Operations[Name]>>;
 };
 
 export interface DirectParts {
@@ -48,15 +53,18 @@ export class DirectCalls {
   ) {}
 
   operations<Operations>(feature: Feature<Operations>, implementation: Implementation<Operations>): Operations {
-    const methods = implementation as Record<string, (request: object, call: DirectCall) => Promise<unknown>>;
-    const entries = operationsOf(feature).map((operation) => [
-      operation.name,
-      (request: object, options?: CallOptions) =>
-        this.run(operation.id, options, (signal) => {
-          const { input, names } = checkRequest(operation, request);
-          return methods[operation.name]!({ ...input, ...names }, { signal, actor: this.actor });
-        }),
-    ]);
+    const methods = implementation as Record<string, (request: object, call: DirectCall) => never>;
+    const entries = operationsOf(feature).map((operation) => {
+      const start = (request: object, signal: AbortSignal | undefined): never => {
+        const { input, names } = checkRequest(operation, request);
+        return methods[operation.name]!({ ...input, ...names }, { signal, actor: this.actor });
+      };
+      const call = (request: object, options?: CallOptions): Promise<unknown> =>
+        this.run(operation.id, options, (signal) => start(request, signal));
+      const stream = (request: object, { onStale, signal }: WatchOptions = {}): AsyncIterable<unknown> =>
+        this.#stream(onStale, () => start(request, signal));
+      return [operation.name, operation.events === undefined ? call : stream];
+    });
     return Object.fromEntries(entries) as Operations;
   }
 
@@ -83,6 +91,18 @@ export class DirectCalls {
       }
     } catch (error) {
       throw this.#translated(error);
+    }
+  }
+
+  /** The items of a table's stream do not say whether they are stale, so the state of the connection decides that. */
+  async *#stream(onStale: WatchOptions['onStale'], open: () => AsyncIterable<unknown>): AsyncGenerator {
+    const stopListening = onStale && this.client.onState((state) => onStale(!isConnected(state)));
+    try {
+      yield* open();
+    } catch (error) {
+      throw this.#translated(error);
+    } finally {
+      stopListening?.();
     }
   }
 

@@ -2,7 +2,9 @@ import { uuidFrom } from '@corral/client/internal';
 import { isTransient } from '../contract/problem.js';
 import { CALLER_HEADER, type CallerProgress } from '../contract/registry/caller-progress.js';
 import { RELEASED_MAX } from '../contract/registry/inputs.js';
+import { INSTANCES } from '../contract/registry/instances.js';
 import type { Connection } from './connection.js';
+import { routesOf } from './routes.js';
 
 /** A report that only moves the revision can wait for the next changes. */
 const REVISION_DELAY_MS = 1000;
@@ -45,8 +47,11 @@ export class CallerReports {
     this.#sentReleased = released.join('/');
     if (released.length > 0) this.#sendIn(REPEAT_MS);
     const body = { ...progress.state, released: released.slice(0, RELEASED_MAX), sequence: ++this.#sequence };
-    const input = { path: { service, id: this.#id }, body, idempotent: true, signal: this.#end.signal };
-    connection.request('put', '/v1/registry/services/{service}/callers/{id}', input).catch((error: unknown) => {
+    const sent = routesOf(connection, INSTANCES).reportCaller(
+      { ...body, service, id: this.#id },
+      { signal: this.#end.signal },
+    );
+    sent.catch((error: unknown) => {
       if (isTransient(error)) this.#sendIn(REVISION_DELAY_MS);
     });
   };

@@ -1,18 +1,17 @@
 import type { Scope } from '@corral/live-config';
 import {
   checkProfiledScope,
-  checkWait,
   type EffectiveConfig,
   levelsOf,
   mergeLevels,
   type StoredDocument,
 } from '@corral/live-config/internal';
+import { configProblem } from '../contract/config/config-problem.js';
 import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
-import type { PublishDto } from '../contract/config/release-inputs.js';
 import { SCOPE_PATH } from '../contract/config/scope.js';
 import type { CallOptions } from '../contract/operation.js';
-import { configProblem } from '../contract/config/config-problem.js';
 import type { Connection } from './connection.js';
+import { forEarlierPlatforms } from './legacy/publish-request.js';
 import { remoteOperations } from './operations.js';
 
 export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe'> {
@@ -42,15 +41,6 @@ export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe
       const merged = mergeLevels([levelsOf(defaults.documents), levelsOf(own.documents)], profiles);
       return { release: own.release, defaultsRelease: defaults.release, ...merged };
     },
-  };
-}
-
-/** Platforms of release 14f5a8b7 have no defaults for `wait`, and require the admin role for empty `schemas` too. */
-function forEarlierPlatforms({ schemas, wait, ...input }: Pick<PublishDto, 'schemas' | 'wait'>): object {
-  return {
-    ...input,
-    schemas: Object.keys(schemas ?? {}).length === 0 ? undefined : schemas,
-    wait: wait && checkWait(wait),
   };
 }
 

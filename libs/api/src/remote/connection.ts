@@ -8,14 +8,14 @@ import {
 } from '@corral/platform-client';
 import { jitteredMs, valueChecks } from '@corral/primitives';
 import type { WatchOptions } from '../contract/operation.js';
-import { invalidField, isProblem, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
+import { invalidField, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
 import { OpenHandles } from '../open-handles.js';
 
 /** The pause before a watch that no platform serves is opened again. */
 const WATCH_RETRY_MS = 500;
 const check = valueChecks(invalidField);
 
-interface Watched<Data> {
+export interface Watched<Data> {
   readonly data: Data;
   readonly stale: boolean;
   /** Only `stale` has changed. */
@@ -114,12 +114,4 @@ export function remoteProblem(cause: unknown): ProblemError | undefined {
   if (cause instanceof PlatformUnreachableError) return new ProblemError('unreachable', cause.message, { cause });
   if (cause instanceof UnknownOutcomeError) return new ProblemError('outcome-unknown', cause.message, { cause });
   return cause instanceof InvalidPlatformOptionError ? invalidField(cause.option, cause.reason, cause) : undefined;
-}
-
-/** Platforms of release 14f5a8b7 reject the fields that they do not know. The request must be repeated without them. */
-export function rejectsIncarnation(error: unknown): boolean {
-  return (
-    isProblem(error, 'invalid-input') &&
-    error.extras.errors?.some(({ field }) => field.endsWith('incarnation') || field === 'host') === true
-  );
 }

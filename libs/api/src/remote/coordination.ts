@@ -1,30 +1,33 @@
 import { hostname } from 'node:os';
 import {
   type AcquireRequest,
+  checkKind,
   COORDINATION,
   type CoordinationApi,
   heldProblem,
+  type HoldingKind,
   nameForPlatform,
-  pluralOf,
   termsOf,
 } from '../contract/coordination/coordination.js';
+import { type HoldingOperations, HOLDINGS } from '../contract/coordination/holdings.js';
 import type { HeldLease } from '../contract/coordination/responses.js';
 import { WAIT_MS_MAX } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
 import type { Connection } from './connection.js';
 import { LeasedHold } from './leased-hold.js';
 import { remoteOperations } from './operations.js';
+import { type Routes, routesOf } from './routes.js';
 
 export function remoteCoordination(connection: Connection): CoordinationApi {
-  const { request } = connection;
+  const routesFor = (kind: HoldingKind): Routes<HoldingOperations> => routesOf(connection, HOLDINGS[checkKind(kind)]);
   return {
     ...remoteOperations(connection, COORDINATION),
-    list: async ({ kind }, options) => request('get', `/v1/${pluralOf(kind)}`, { ...options }),
+    list: async ({ kind }, options) => routesFor(kind).list({ kind }, options),
     holders: async ({ kind, name }, options) => {
-      const { holders, revoked, waiting } = await request('get', `/v1/${pluralOf(kind)}/{name}`, {
-        ...options,
-        path: { name: nameForPlatform(name) },
-      });
+      const { holders, revoked, waiting } = await routesFor(kind).holders(
+        { kind, name: nameForPlatform(name) },
+        options,
+      );
       return { holders, waiting, ...(revoked && { revoked }) };
     },
     acquire: async (wanted, { signal } = {}) => {
@@ -35,19 +38,19 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
   };
 }
 
-/** The request may be repeated: a lease whose answer was lost is not renewed, and ends. */
 async function leaseOf(
-  { clock, request }: Connection,
+  connection: Connection,
   wanted: AcquireRequest,
   signal: AbortSignal | undefined,
 ): Promise<HeldLease> {
+  const { clock } = connection;
   const { id = `${hostname()}:${process.pid}`, ...terms } = termsOf(wanted);
-  const route = `/v1/${pluralOf(wanted.kind)}/{name}/leases` as '/v1/locks/{name}/leases';
-  const path = { name: nameForPlatform(wanted.name) };
+  const holdable = { kind: checkKind(wanted.kind), name: nameForPlatform(wanted.name) };
+  const { acquire } = routesOf(connection, HOLDINGS[holdable.kind]);
   const endsAtMs = clock.nowMs() + (wanted.waitMs ?? Infinity);
   for (let waitMs = terms.waitMs ?? WAIT_MS_MAX; ;) {
     try {
-      return await request('post', route, { path, body: { ...terms, id, waitMs }, waitMs, signal, idempotent: true });
+      return await acquire({ ...terms, ...holdable, id, waitMs }, { waitMs, signal });
     } catch (error) {
       if (!isProblem(error, 'held')) throw error;
       if (waitMs < WAIT_MS_MAX) throw heldProblem(wanted, wanted.waitMs!);

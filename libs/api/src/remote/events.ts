@@ -1,22 +1,16 @@
-import { EVENTS, type EventsApi, WatchEventsDto } from '../contract/events/events.js';
-import { validateInput } from '../contract/input/validate-input.js';
+import { EVENTS, type EventsApi } from '../contract/events/events.js';
 import type { Connection } from './connection.js';
 import { remoteOperations } from './operations.js';
 
 export function remoteEvents(connection: Connection): EventsApi {
+  const events = remoteOperations(connection, EVENTS);
   return {
-    ...remoteOperations(connection, EVENTS),
-    async *watch(request, options = {}) {
-      const query = { ...validateInput(WatchEventsDto, request) };
-      const pages = connection.watch(options, (watching) =>
-        connection.platform.events('/v1/events/watch', { ...watching, query }),
-      );
+    ...events,
+    async *watch(request, options) {
       let isFirst = true;
-      for await (const { data, isRepeated } of pages) {
-        if (isRepeated) continue;
-        // A stream that is opened again continues here.
-        query.cursor = data.cursor;
-        if (isFirst || data.events.length > 0) yield data;
+      // A stream that is opened again begins with a page of its own, which may be empty.
+      for await (const page of events.watch(request, options)) {
+        if (isFirst || page.events.length > 0) yield page;
         isFirst = false;
       }
     },

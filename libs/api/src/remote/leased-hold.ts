@@ -1,11 +1,13 @@
-import { clockedSignal } from '@corral/recipes/internal';
-import { once } from 'node:events';
 import type { Fence } from '@corral/client';
 import { linkSignals } from '@corral/client/internal';
-import { type Hold, type Holdable, pluralOf } from '../contract/coordination/coordination.js';
+import { clockedSignal } from '@corral/recipes/internal';
+import { once } from 'node:events';
+import type { Hold, Holdable } from '../contract/coordination/coordination.js';
+import { type HoldingOperations, HOLDINGS, type HoldRef } from '../contract/coordination/holdings.js';
 import type { HeldLease } from '../contract/coordination/responses.js';
 import { isTransient, ProblemError } from '../contract/problem.js';
 import type { Connection } from './connection.js';
+import { type Routes, routesOf } from './routes.js';
 
 /** Also the timeout at each platform, so that one that hangs leaves time for the others. */
 const HEARTBEAT_MS_MAX = 3000;
@@ -17,12 +19,9 @@ const MARGIN = 0.05;
 export class LeasedHold implements Hold {
   readonly fence: Fence;
   readonly #connection: Connection;
-  readonly #route: '/v1/locks/{name}/leases/{leaseId}';
-  readonly #lease: {
-    readonly path: { readonly name: string; readonly leaseId: string };
-    readonly idempotent: true;
-    readonly timeoutMs: number;
-  };
+  readonly #routes: Routes<HoldingOperations>;
+  readonly #lease: HoldRef;
+  readonly #timeoutMs: number;
   readonly #lifetimeMs: number;
   readonly #ended = new AbortController();
   readonly signal = clockedSignal(this.#ended, () => this.#endIfLate());
@@ -41,12 +40,9 @@ export class LeasedHold implements Hold {
   ) {
     this.fence = fence;
     this.#connection = connection;
-    this.#route = `/v1/${pluralOf(kind) as 'locks'}/{name}/leases/{leaseId}`;
-    this.#lease = {
-      path: { name, leaseId },
-      idempotent: true,
-      timeoutMs: Math.min(HEARTBEAT_MS_MAX, heartbeatEveryMs),
-    };
+    this.#routes = routesOf(connection, HOLDINGS[kind]);
+    this.#lease = { kind, name, leaseId };
+    this.#timeoutMs = Math.min(HEARTBEAT_MS_MAX, heartbeatEveryMs);
     this.#lifetimeMs = ttlMs;
   }
 
@@ -77,7 +73,7 @@ export class LeasedHold implements Hold {
 
   async release(): Promise<void> {
     this.#end(new ProblemError('fenced', `${this.fence.path} was released`));
-    await this.#connection.request('delete', this.#route, this.#lease);
+    await this.#routes.release(this.#lease, { timeoutMs: this.#timeoutMs });
   }
 
   async #keep(): Promise<void> {
@@ -95,12 +91,12 @@ export class LeasedHold implements Hold {
 
   /** Counts from before the request: the platform may have renewed the lease at any moment since. */
   async #renew(signal: AbortSignal | undefined): Promise<void> {
-    const { clock, request } = this.#connection;
+    const { clock } = this.#connection;
     const askedAtMs = clock.nowMs();
-    const { ttlMs } = await request('put', `${this.#route}/heartbeat`, { ...this.#lease, signal });
+    const { ttlMs } = await this.#routes.renew(this.#lease, { timeoutMs: this.#timeoutMs, signal });
     this.signal.throwIfAborted();
     this.#heldUntilMs = askedAtMs + ttlMs;
-    this.#renewAtMs = this.#heldUntilMs - this.#lifetimeMs + this.#lease.timeoutMs;
+    this.#renewAtMs = this.#heldUntilMs - this.#lifetimeMs + this.#timeoutMs;
     this.#endsAtMs = this.#heldUntilMs - MARGIN * this.#lifetimeMs;
     clock.clearTimeout(this.#expiry);
     this.#expiry = clock.setTimeout(() => this.#expire(), Math.max(0, this.#endsAtMs - clock.nowMs()));

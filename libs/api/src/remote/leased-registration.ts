@@ -4,12 +4,13 @@ import { validateInput } from '../contract/input/validate-input.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isProblem, ProblemError, unlessMissing } from '../contract/problem.js';
 import { CheckReportDto, type RegisterDto, UpdateInstanceDto } from '../contract/registry/inputs.js';
-import type { InstanceRef, RegisterOptions, Registration } from '../contract/registry/registry.js';
+import { type LeaseOperations, type LeaseRef, LEASES } from '../contract/registry/leases.js';
+import { type RegisterOptions, type Registration, REGISTRY } from '../contract/registry/registry.js';
 import type { LeaseView } from '../contract/registry/responses.js';
 import type { Connection } from './connection.js';
 import { registerCompatibly } from './legacy/register-compatibly.js';
+import { type Routes, routesOf } from './routes.js';
 
-const INSTANCES = '/v1/registry/services/{service}/instances';
 const RETRY_MS = 1000;
 /**
  * The timeout of a heartbeat, in intervals. A platform waits one default interval for the ensemble before it names that as the cause. Two
@@ -17,15 +18,10 @@ const RETRY_MS = 1000;
  */
 const TIMEOUT_INTERVALS = 1.3;
 
-interface OwnLease extends CallOptions {
-  readonly path: InstanceRef;
-  readonly query: { readonly leaseId: string };
-  readonly idempotent: true;
-}
-
 /** Renews a lease, and registers again under the same id if the lease has ended during an outage. */
 export class LeasedRegistration implements Registration {
   readonly #connection: Connection;
+  readonly #leases: Routes<LeaseOperations>;
   readonly #service: string;
   readonly #listeners = new Set<() => void>();
   readonly #left = new AbortController();
@@ -37,6 +33,7 @@ export class LeasedRegistration implements Registration {
 
   constructor(connection: Connection, service: string, fields: RegisterDto) {
     this.#connection = connection;
+    this.#leases = routesOf(connection, LEASES);
     this.#service = service;
     this.#fields = fields;
   }
@@ -72,8 +69,8 @@ export class LeasedRegistration implements Registration {
     // At once: an instance that went down during an outage must not register again as up.
     const wanted = (this.#fields = { ...before, ...body });
     try {
-      await this.#withLease(options, async (own) => {
-        const view = await this.#connection.request('patch', `${INSTANCES}/{id}`, { ...own, body });
+      await this.#withLease(options, async (lease, limit) => {
+        const view = await this.#leases.update({ ...body, ...lease }, limit);
         if (view.lease.leaseId === this.#view.lease.leaseId) this.#setView(view);
       });
     } catch (error) {
@@ -84,19 +81,14 @@ export class LeasedRegistration implements Registration {
 
   async report(check: string, report: CheckReport, options?: CallOptions): Promise<void> {
     const fields = { ...validateInput(CheckReportDto, report) };
-    await this.#withLease(options, ({ path, query, ...call }) =>
-      this.#connection.request('put', `${INSTANCES}/{id}/checks/{check}`, {
-        ...call,
-        path: { ...path, check },
-        body: { ...fields, ...query },
-      }),
-    );
+    const { reportCheck } = routesOf(this.#connection, REGISTRY);
+    await this.#withLease(options, (lease, limit) => reportCheck({ ...fields, ...lease, check }, limit));
   }
 
   async leave(options?: CallOptions): Promise<void> {
     this.#left.abort();
     await unlessAborted(Promise.allSettled([this.#registering]), options?.signal);
-    await this.#connection.request('delete', `${INSTANCES}/{id}`, this.#own(options)).catch((error: unknown) => {
+    await this.#leases.leave(this.#lease, this.#limit(options)).catch((error: unknown) => {
       // After a conflict, the id is another process's.
       if (!isProblem(error, 'conflict')) unlessMissing(error);
     });
@@ -104,22 +96,22 @@ export class LeasedRegistration implements Registration {
 
   async #register(options: CallOptions): Promise<void> {
     // With an id, a repeated request replaces its own first attempt.
-    const input = { ...options, path: { service: this.#service }, idempotent: this.#fields.id !== undefined };
+    const limit = { ...options, idempotent: this.#fields.id !== undefined };
     const post = (body: RegisterDto): Promise<LeaseView> =>
-      this.#connection.request('post', INSTANCES, { ...input, body });
+      this.#leases.register({ ...body, service: this.#service }, limit);
     this.#setView(await registerCompatibly(this.#fields, post));
     if (this.#fields.id === undefined) this.#fields = { ...this.#fields, id: this.#view.instance.id };
   }
 
   async #renew(onError: RegisterOptions['onError']): Promise<void> {
-    const { clock, request } = this.#connection;
+    const { clock } = this.#connection;
     const { signal } = this.#left;
     for (let isFailing = false; !signal.aborted;) {
       try {
         await clock.sleep(Math.min(this.#view.lease.heartbeatEveryMs, isFailing ? RETRY_MS : Infinity), signal);
-        await this.#withLease({ signal }, async (own) => {
+        await this.#withLease({ signal }, async (lease, limit) => {
           const before = this.#view;
-          const view = await request('put', `${INSTANCES}/{id}/heartbeat`, own);
+          const view = await this.#leases.heartbeat(lease, limit);
           // The platform's view has the overrides and check results. An update that ended meanwhile is newer.
           if (this.#view === before) this.#setView(view);
         });
@@ -133,10 +125,13 @@ export class LeasedRegistration implements Registration {
   }
 
   /** Repeats the request once with a new lease. */
-  async #withLease(options: CallOptions | undefined, send: (own: OwnLease) => Promise<unknown>): Promise<void> {
+  async #withLease(
+    options: CallOptions | undefined,
+    send: (lease: LeaseRef, limit: CallOptions) => Promise<unknown>,
+  ): Promise<void> {
     const { leaseId } = this.#view.lease;
     try {
-      if (!this.left.aborted) return void (await send(this.#own(options)));
+      if (!this.left.aborted) return void (await send(this.#lease, this.#limit(options)));
     } catch (error) {
       if (!isProblem(error, 'not-found')) throw error;
     }
@@ -145,12 +140,14 @@ export class LeasedRegistration implements Registration {
     if (this.#view.lease.leaseId === leaseId)
       this.#registering ??= this.#register({}).finally(() => (this.#registering = undefined));
     await unlessAborted(Promise.resolve(this.#registering), options?.signal);
-    await send(this.#own(options));
+    await send(this.#lease, this.#limit(options));
   }
 
-  #own({ signal, timeoutMs }: CallOptions = {}): OwnLease {
-    const { heartbeatEveryMs, leaseId } = this.#view.lease;
-    const limit = { signal, timeoutMs: timeoutMs ?? Math.round(heartbeatEveryMs * TIMEOUT_INTERVALS) };
-    return { path: { service: this.#service, id: this.instance.id }, query: { leaseId }, idempotent: true, ...limit };
+  get #lease(): LeaseRef {
+    return { service: this.#service, id: this.instance.id, leaseId: this.#view.lease.leaseId };
+  }
+
+  #limit({ signal, timeoutMs }: CallOptions = {}): CallOptions {
+    return { signal, timeoutMs: timeoutMs ?? Math.round(this.#view.lease.heartbeatEveryMs * TIMEOUT_INTERVALS) };
   }
 }

@@ -5,51 +5,41 @@ import {
   type DeclaredOperation,
   type Feature,
   operationsOf,
+  type WatchOptions,
 } from '../contract/operation.js';
-import type { Connection } from './connection.js';
+import type { Connection, Watched } from './connection.js';
+import { routesOf } from './routes.js';
+
+type Fields = Record<string, unknown>;
 
 const AUTHOR_FIELDS = ['askedBy', 'author'];
 
-/** Calls the operations of a feature at their routes. `toWire` may rewrite the valid fields of a request. */
+/** The operations and streams of a feature of `Api`, through platforms. `toWire` may rewrite the valid fields of a request. */
 export function remoteOperations<Operations>(
   connection: Connection,
   feature: Feature<Operations>,
   toWire = (input: object): object => input,
 ): Operations {
-  const entries = operationsOf(feature).map((operation) => [
-    operation.name,
-    async (request: object, options?: CallOptions) => {
+  const routes = routesOf(connection, feature) as Record<string, (request: Fields, options: object) => unknown>;
+  const entries = operationsOf(feature).map((operation) => {
+    const send = (request: object, options: object): unknown => {
       // JSON and a query would turn some invalid values into valid ones.
       const { input, names } = checkRequest(operation, request);
-      return call(connection, operation, { input: { ...toWire(input) }, names }, options);
-    },
-  ]);
+      return routes[operation.name]!({ ...withAuthor(operation, toWire(input), connection.author), ...names }, options);
+    };
+    const call = async (request: object, { signal, timeoutMs }: CallOptions = {}): Promise<unknown> =>
+      send(request, { signal, timeoutMs });
+    const stream = async function* (request: object, { onStale, signal }: WatchOptions = {}): AsyncGenerator {
+      for await (const { data, isRepeated } of send(request, { onStale, signal }) as AsyncIterable<Watched<unknown>>)
+        if (!isRepeated) yield data;
+    };
+    return [operation.name, operation.events === undefined ? call : stream];
+  });
   return Object.fromEntries(entries) as Operations;
 }
 
-function call(
-  { author, request: send }: Connection,
-  operation: DeclaredOperation,
-  { input, names }: ReturnType<typeof checkRequest>,
-  { signal, timeoutMs }: CallOptions = {},
-): Promise<unknown> {
-  const { effect, hasBody, input: inputClass, isRead, method, path, workMs = 0 } = operation;
-  for (const field of AUTHOR_FIELDS) if (inputClass && fieldsOf(inputClass).has(field)) input[field] ??= author;
-  const segments = Object.entries(operation.names).map(([field, { alias }]) => [
-    field,
-    alias && names[field] === alias.value ? alias.inPath : names[field],
-  ]);
-  const options = {
-    path: Object.fromEntries(segments) as object,
-    ...(inputClass && { [hasBody ? 'body' : 'query']: input }),
-    idempotent: isRead || effect === 'idempotent',
-    waitMs: workMs + (operation.waitMs?.(input) ?? 0),
-    signal,
-    timeoutMs,
-  };
-  return (send as (method: string, path: string, options: object) => Promise<unknown>)(
-    method.toLowerCase(),
-    path,
-    options,
-  );
+function withAuthor({ input: inputClass }: DeclaredOperation, input: object, author: string): Fields {
+  const fields: Fields = { ...input };
+  for (const field of AUTHOR_FIELDS) if (inputClass && fieldsOf(inputClass).has(field)) fields[field] ??= author;
+  return fields;
 }

@@ -1,38 +1,26 @@
 import type { ServiceInstance } from '@corral/registry';
+import { CALLER_HEADER } from '../contract/registry/caller-progress.js';
 import { RegisterDto, WatchFilterDto } from '../contract/registry/inputs.js';
+import { INSTANCES } from '../contract/registry/instances.js';
 import { fieldsAbout, REGISTRY, type RegistryApi, type ServiceRef } from '../contract/registry/registry.js';
+import { CallerReports } from './caller-reports.js';
 import type { Connection } from './connection.js';
 import { LeasedRegistration } from './leased-registration.js';
 import { remoteOperations } from './operations.js';
-import { CallerReports } from './caller-reports.js';
-import { CALLER_HEADER } from '../contract/registry/caller-progress.js';
+import { routesOf } from './routes.js';
 
-const SERVICE = '/v1/registry/services/{service}';
 const OBSERVER = { headers: { [CALLER_HEADER]: 'kind=observer' } };
 
-interface Selection {
-  readonly path: ServiceRef;
-  readonly query: Omit<WatchFilterDto, 'metadata'> & { readonly metadata: string[] | undefined };
-}
-
 export function remoteRegistry(connection: Connection): RegistryApi {
-  const { platform, request: send } = connection;
+  const instances = routesOf(connection, INSTANCES);
   return {
     ...remoteOperations(connection, REGISTRY),
     instances: async (request, { isObserver, ...options } = {}): Promise<readonly ServiceInstance[]> =>
-      (await send('get', `${SERVICE}/instances`, { ...options, ...selectionOf(request), ...(isObserver && OBSERVER) }))
-        .instances,
+      (await instances.list(selectionOf(request), { ...options, ...(isObserver && OBSERVER) })).instances,
     async *watch(request, { progress, ...options } = {}) {
       const selection = selectionOf(request);
       const reports = progress && new CallerReports(connection, request.service, progress);
-      const updates = connection.watch(options, (watching) =>
-        platform.events(`${SERVICE}/watch`, {
-          ...watching,
-          ...selection,
-          headers: reports?.headers,
-          onOpen: reports?.send,
-        }),
-      );
+      const updates = instances.watch(selection, { ...options, headers: reports?.headers, onOpen: reports?.send });
       try {
         for await (const { data, isRepeated, stale } of updates) {
           const { guarded, preserved, revision, service } = data;
@@ -53,8 +41,6 @@ export function remoteRegistry(connection: Connection): RegistryApi {
   };
 }
 
-function selectionOf(request: ServiceRef & WatchFilterDto): Selection {
-  const { metadata, ...filter } = fieldsAbout(WatchFilterDto, request);
-  const entries = metadata && Object.entries(metadata).map(([key, value]) => `${key}:${value}`);
-  return { path: { service: request.service }, query: { ...filter, metadata: entries } };
+function selectionOf(request: ServiceRef & WatchFilterDto): ServiceRef & WatchFilterDto {
+  return { ...fieldsAbout(WatchFilterDto, request), service: request.service };
 }

@@ -2,6 +2,7 @@ import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
+import type { Feature } from '../contract/operation.js';
 import { lazyFeature } from '../lazy-feature.js';
 import { localAuthor } from '../local-author.js';
 import { Connection } from './connection.js';
@@ -21,13 +22,16 @@ export function remoteApi(platform: PlatformClient, options: RemoteOptions = {})
   const connection = new Connection(platform, clock, random, author);
   const subscribe: ConfigApi['subscribe'] = async (scope, subscribing = {}) =>
     (await import('./subscription.js')).subscribeRemote(connection, scope, subscribing);
+  /** A feature that has nothing but the rows of its table needs no file in this folder. */
+  const fromTable = <Operations extends object>(load: () => Promise<Feature<Operations>>): Operations =>
+    lazyFeature(async () => (await import('./operations.js')).remoteOperations(connection, await load()));
   return {
     registry: lazyFeature(async () => (await import('./registry.js')).remoteRegistry(connection)),
     config: lazyFeature(async () => (await import('./config.js')).remoteConfig(connection), { subscribe }),
     events: lazyFeature(async () => (await import('./events.js')).remoteEvents(connection)),
     failover: lazyFeature(async () => (await import('./failover.js')).remoteFailover(connection)),
-    hosts: lazyFeature(async () => (await import('./hosts.js')).remoteHosts(connection)),
-    sharding: lazyFeature(async () => (await import('./sharding.js')).remoteSharding(connection)),
+    hosts: fromTable(async () => (await import('../contract/hosts/hosts.js')).HOSTS),
+    sharding: fromTable(async () => (await import('../contract/sharding/sharding.js')).SHARDING),
     coordination: lazyFeature(async () => (await import('./coordination.js')).remoteCoordination(connection)),
     close: () => connection.handles.close(),
   };

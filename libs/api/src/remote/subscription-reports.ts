@@ -10,7 +10,8 @@ import {
 } from '@corral/live-config/internal';
 import { type PlatformClient, PlatformProblemError } from '@corral/platform-client';
 import { isProblem } from '../contract/problem.js';
-import { rejectsIncarnation, remoteProblem } from './connection.js';
+import { remoteProblem } from './connection.js';
+import { rejectsIncarnation } from './legacy/rejected-fields.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
 const RETRY_MS = 1000;

@@ -19,8 +19,9 @@ import {
 import type { PlatformClient } from '@corral/platform-client';
 import { jitteredMs } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
-import { isProblem, isTransient } from '../contract/problem.js';
+import { isTransient } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
+import { earlierProtocol, type Protocol } from './legacy/subscription-protocols.js';
 import { SubscriptionReports } from './subscription-reports.js';
 
 const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
@@ -29,15 +30,6 @@ const RETRY_MS = 1000;
 const READ_MS_MAX = 5000;
 const MASKED = 'the platform masked a secret; use a token with the reader role';
 const LIVE: Origin = { source: 'ensemble' };
-
-/** Platforms of release 263d0b71 take no heartbeats, and those of 14f5a8b7 have only the watch. */
-type Protocol = 'heartbeats' | 'events' | 'watch';
-
-/** What to speak instead, if the error shows a platform of an earlier release. */
-function earlierProtocol(protocol: Protocol, error: unknown): Protocol | undefined {
-  if (protocol !== 'watch' && isProblem(error, 'not-found')) return 'watch';
-  return protocol === 'heartbeats' && isProblem(error, 'invalid-input') ? 'events' : undefined;
-}
 
 export interface PlatformSourceParts {
   readonly platform: Pick<PlatformClient, 'events' | 'request'>;

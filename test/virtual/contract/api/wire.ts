@@ -148,7 +148,7 @@ export function overGrpc(http: Send, open: (file: string, service: string) => Gr
     if (!usesGrpc(name, request)) return http(name, request);
     const { message = (same: Fields) => same, method, shared } = GRPC_CALLS[name]!;
     const { grpcService, name: feature } = FEATURES.find((each) => name.startsWith(each.name))!;
-    if (!clients.has(feature)) clients.set(feature, open(`corral/${feature}/v1/${feature}.proto`, grpcService));
+    if (!clients.has(feature)) clients.set(feature, open(`corral/${feature}/v1/${feature}.proto`, grpcService!));
     const response: unknown = await clients
       .get(feature)!
       .call(method, message(request))

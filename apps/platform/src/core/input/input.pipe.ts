@@ -1,31 +1,34 @@
 import { type InputClass, validateInput } from '@corral/api/internal';
 import { type ArgumentMetadata, Injectable, type PipeTransform } from '@nestjs/common';
 
-/** Validates bodies and queries that have a class. */
+/** Most requests have no query, so what that makes of a class is found out only once. */
+const emptyQueries = new Map<InputClass, object>();
+
+/** Validates the bodies and queries of handwritten controllers, so that none of them can forget it. */
 @Injectable()
 export class InputPipe implements PipeTransform<unknown, unknown> {
-  /** Most requests have no query: what that makes of a class need not be found out again. */
-  readonly #emptyQueries = new Map<InputClass, object>();
-
   transform(value: unknown, { type, metatype }: ArgumentMetadata): unknown {
     if (metatype === undefined || metatype === Object || metatype === String || type === 'param' || type === 'custom') {
       return value;
     }
-    const inputClass = metatype as InputClass;
-    if (type === 'query')
-      return isEmpty(value) ? this.#emptyQuery(inputClass) : validateInput(inputClass, value, 'query.');
-    // A body that may be empty arrives as undefined.
-    return validateInput(inputClass, value === undefined ? {} : value);
+    return (type === 'query' ? readQuery : readBody)(metatype as InputClass, value);
   }
+}
 
-  #emptyQuery(inputClass: InputClass): object {
-    let query = this.#emptyQueries.get(inputClass);
-    if (query === undefined) {
-      query = Object.freeze(validateInput(inputClass, {}, 'query.'));
-      this.#emptyQueries.set(inputClass, query);
-    }
-    return query;
+/** @throws ProblemError invalid-input */
+export function readQuery(inputClass: InputClass, value: unknown): object {
+  if (!isEmpty(value)) return validateInput(inputClass, value, 'query.');
+  let query = emptyQueries.get(inputClass);
+  if (query === undefined) {
+    query = Object.freeze(validateInput(inputClass, {}, 'query.'));
+    emptyQueries.set(inputClass, query);
   }
+  return query;
+}
+
+/** A body that may be empty arrives as `undefined`. @throws ProblemError invalid-input */
+export function readBody(inputClass: InputClass, value: unknown): object {
+  return validateInput(inputClass, value === undefined ? {} : value);
 }
 
 function isEmpty(query: unknown): boolean {

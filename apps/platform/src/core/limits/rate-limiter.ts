@@ -1,6 +1,6 @@
+import type { RateClass } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import { tooManyRequests } from '../errors/edge-problems.js';
-import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
 
 /** How much callers may do in a second. Reads, renewals and writes count apart. */

@@ -1,6 +1,6 @@
 import type { ProblemError } from '@corral/api';
+import type { RateClass } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
-import type { RateClass } from '../operations/call.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
 import type { ConnectionBacklog } from './connection-backlog.js';
 import { FairQueue } from './fair-queue.js';

@@ -2,7 +2,7 @@
  * Decorators of `@nestjs/swagger` under their own names. They are applied when the document is first asked for: the package and what it
  * needs are 600 files, which most starts can do without.
  */
-import { fieldSchemas } from '@corral/api/internal';
+import { fieldSchemas, fieldsOf, type InputClass } from '@corral/api/internal';
 import type * as Swagger from '@nestjs/swagger';
 
 type SwaggerPackage = typeof Swagger;
@@ -10,6 +10,8 @@ type DecoratorName = Extract<keyof SwaggerPackage, `Api${string}`>;
 type AnyFunction = (...input: unknown[]) => unknown;
 
 const waiting: ((swagger: SwaggerPackage) => void)[] = [];
+
+let appliedFieldCount = 0;
 
 function deferred<Name extends DecoratorName>(name: Name): SwaggerPackage[Name] {
   const decorator: AnyFunction =
@@ -23,10 +25,25 @@ function deferred<Name extends DecoratorName>(name: Name): SwaggerPackage[Name] 
 /** Applies all decorators, in the order in which they stand. */
 export function applyApiDecorators(swagger: SwaggerPackage): void {
   for (const apply of waiting.splice(0)) apply(swagger);
-  for (const { property, prototype, schema } of fieldSchemas.splice(0))
+  for (const { property, prototype, schema } of fieldSchemas.slice(appliedFieldCount))
     swagger.ApiProperty(schema)(prototype, property);
+  appliedFieldCount = fieldSchemas.length;
 }
 
+/** Documents each field of a class as a parameter of the query. Given the class itself, `ApiQuery` would drop the fields' choices. */
+export function ApiQueryFields(inputClass: InputClass): MethodDecorator[] {
+  const own = inputClass.prototype as object;
+  return [...fieldsOf(inputClass).keys()].map((name) => {
+    const { schema: field } = fieldSchemas.findLast(
+      ({ property, prototype }) =>
+        property === name && (prototype === own || Object.prototype.isPrototypeOf.call(prototype, own)),
+    )!;
+    const { description, required, ...schema } = field as { readonly description: string; readonly required: boolean };
+    return ApiQuery({ name, description, required, schema });
+  });
+}
+
+export const ApiBody = deferred('ApiBody');
 export const ApiFoundResponse = deferred('ApiFoundResponse');
 export const ApiHeader = deferred('ApiHeader');
 export const ApiOkResponse = deferred('ApiOkResponse');

@@ -1,31 +1,55 @@
 import type { RequestOf, ResultOf } from '@corral/api';
 import {
-  checkRequest,
+  type Actor,
   type DeclaredOperation,
   type DirectCall,
   type Feature,
+  invalidField,
   operationsOf,
-  validateMessage,
+  type Stream,
 } from '@corral/api/internal';
 import { ANSWER_MS_MAX, type Ensemble } from '../ensemble/ensemble.js';
-import { mayDo, type Subject } from '../security/access.js';
+import { ItemFeed } from '../feeds/item-feed.js';
+import type { StateFeed } from '../feeds/state-feed.js';
+import { requestOfMessage } from '../input/request-of-message.js';
 import { actorOf } from '../security/author.js';
 import { authorize, authorizeReader } from '../security/authorize.js';
-import type { Call } from './call.js';
-import { anyGrant } from './operation.decorator.js';
+import type { Call, FeedState, Wait, Watcher } from './call.js';
 
-/** `call` is the request at the platform. */
+type Fields = Record<string, unknown>;
+
+/** `call` is the request at the platform. The signal is the deadline of an operation, and the end of a stream. */
 export type ServedCall = DirectCall & { readonly call: Call };
 
-/** The direct operations, some of them with a cache, a filter or a thread in front. A `Buffer` is a result that is JSON already. */
+/** What running a method resolves with. */
+export type AnswerOf<Method> =
+  Method extends Stream<never, unknown> ? undefined : 'answer' extends keyof Method ? FeedState : ResultOf<Method>;
+
+/**
+ * The implementation of a table on a platform: the direct operations, some of them with a cache, a filter or a thread in front.
+ *
+ * - An operation returns its result. A `Buffer` is a result that is JSON already.
+ * - A cached read returns the state of its feed, after it has awaited `wait`.
+ * - A stream returns its items. If many watchers want the same items, it passes a shared feed to `watcher.follow` instead.
+ */
 export type Served<Operations> = {
-  readonly [Name in keyof Operations]: (
-    request: RequestOf<Operations[Name]>,
-    call: ServedCall,
-  ) => Promise<Buffer | ResultOf<Operations[Name]>>;
+  readonly [Name in keyof Operations]: Operations[Name] extends Stream<infer Request, infer Item>
+    ? (request: Request, call: ServedCall, watcher: Watcher) => AsyncIterable<Item> | Promise<void>
+    : 'answer' extends keyof Operations[Name]
+      ? (
+          request: RequestOf<Operations[Name]>,
+          call: ServedCall,
+          wait: Wait | undefined,
+        ) => FeedState | Promise<FeedState>
+      : (
+          request: RequestOf<Operations[Name]>,
+          call: ServedCall,
+        ) => ResultOf<Operations[Name]> | Promise<Buffer | ResultOf<Operations[Name]>>;
 };
 
-/** Serves the operations that a feature of the API declares: it authorizes a request, limits its time, and calls the direct operation. */
+type Method = (request: object, call: ServedCall, waitOrWatcher?: Wait | Watcher) => unknown;
+
+/** Serves the operations of a table. Every transport calls `run`, so a request is authorized by its row and in no other place. */
 export abstract class ApiService<Operations> {
   protected abstract readonly operations: Served<Operations>;
   readonly #declared: ReadonlyMap<string, DeclaredOperation>;
@@ -33,8 +57,6 @@ export abstract class ApiService<Operations> {
   constructor(
     feature: Feature<Operations>,
     protected readonly ensemble: Ensemble,
-    /** The path parameter that names what the caller needs its role on. A route without it is a list, which every grant admits. */
-    private readonly subject: { readonly field: string; readonly of: (name: string) => Subject },
   ) {
     this.#declared = new Map(operationsOf(feature).map((operation) => [operation.name, operation]));
   }
@@ -44,51 +66,122 @@ export abstract class ApiService<Operations> {
     call: Call,
     name: Name,
     message: object,
-  ): Promise<ResultOf<Operations[Name]>> {
-    const operation = this.#declared.get(name)!;
-    const fields: Record<string, unknown> = { ...message };
-    // In proto3, an empty name is none.
-    for (const field of Object.keys(operation.names)) if (fields[field] === '') fields[field] = undefined;
-    const { input, names } = checkRequest(operation, fields, validateMessage);
-    return this.run(call, name, { ...input, ...names });
+  ): Promise<AnswerOf<Operations[Name]>> {
+    return this.run(call, name, requestOfMessage(this.#declared.get(name)!, message));
   }
 
-  /** Runs a valid request. */
+  /** Authorizes a valid request, limits its time, and runs it. A stream requires a `watcher`. */
   async run<Name extends keyof Operations & string>(
     call: Call,
     name: Name,
     request: object,
-  ): Promise<ResultOf<Operations[Name]>> {
+    watcher?: Watcher,
+  ): Promise<AnswerOf<Operations[Name]>> {
     const operation = this.#declared.get(name)!;
-    const fields = request as Record<string, string | undefined>;
-    const { isCancellable, role, viewersMayNot } = operation;
-    const { field, of } = this.subject;
-    const subject = (call.subject = field in operation.names ? of(fields[field]!) : anyGrant());
-    authorize(call.caller, typeof role === 'function' ? role(fields) : role, subject);
-    if (viewersMayNot !== undefined) authorizeReader(call.caller, subject, viewersMayNot);
-    const method = this.operations[name] as (request: object, call: ServedCall) => Promise<ResultOf<Operations[Name]>>;
-    const waitMs = operation.waitMs?.(fields);
-    const perform = (connected?: AbortSignal): Promise<ResultOf<Operations[Name]>> =>
-      this.#inTime(operation, waitMs, (deadline) => {
-        const signal = isCancellable ? AbortSignal.any([connected!, deadline]) : deadline;
-        return this.observe(operation, method(request, { actor: actorOf(call.caller), call, signal }));
-      });
+    this.authorize(call, name, request);
+    const answer =
+      operation.events === undefined
+        ? this.#answer(operation, request, call)
+        : this.#stream(operation, request, call, watcher!);
+    return answer as AnswerOf<Operations[Name]>;
+  }
+
+  /** Requires what the row of an operation declares. @throws ProblemError forbidden */
+  protected authorize(call: Call, name: keyof Operations & string, request: object): void {
+    const { on, role, viewersMayNot } = this.#declared.get(name)!;
+    const fields = request as Fields;
+    const required = typeof role === 'function' ? role(fields) : role;
+    const action = typeof viewersMayNot === 'function' ? viewersMayNot(fields) : viewersMayNot;
+    const subjects = on(fields);
+    for (const subject of Array.isArray(subjects) ? subjects : [(call.subject = subjects)]) {
+      authorize(call.caller, required, subject);
+      if (action !== undefined) authorizeReader(call.caller, subject, action);
+    }
+  }
+
+  /** Sees the answer of every operation that has just begun. */
+  protected observe(_operation: DeclaredOperation, answer: unknown): unknown {
+    return answer;
+  }
+
+  /** The answer to a cached read of a feed whose events are whole states. */
+  protected async stateOf(feed: StateFeed, wait: Wait | undefined): Promise<FeedState> {
+    await wait?.(feed);
+    return { event: feed.event!, isCurrent: this.ensemble.isConnected };
+  }
+
+  #answer(operation: DeclaredOperation, request: object, call: Call): unknown {
+    const { answer, isCancellable, name, workMs } = operation;
+    const method = (this.operations as Record<string, Method>)[name]!;
+    const waitMs = operation.waitMs?.(request as Fields);
+    const wait = answer === 'state' ? call.longPoll?.(request) : undefined;
+    const perform = (connected?: AbortSignal): unknown => {
+      const work = (limit: AbortSignal): unknown => {
+        const signal = isCancellable ? AbortSignal.any([connected!, limit]) : limit;
+        return this.observe(operation, method(request, { actor: actorOf(call.caller), call, signal }, wait));
+      };
+      const deadline = this.ensemble.deadline((workMs ?? ANSWER_MS_MAX) + (waitMs ?? 0));
+      return workMs === undefined
+        ? work(deadline)
+        : this.ensemble.allowingWork({ deadline }, async (limit) => work(limit));
+    };
     // A request that waits counts as a stream, so that it does not keep other writes out of the write window.
-    return isCancellable || waitMs !== undefined ? call.whileConnected(perform) : perform();
+    return isCancellable || waitMs !== undefined
+      ? call.whileConnected(async (connected) => perform(connected))
+      : perform();
   }
 
-  /** Sees every operation that has just begun. */
-  protected observe<T>(_operation: DeclaredOperation, result: Promise<T>): Promise<T> {
-    return result;
+  #stream(operation: DeclaredOperation, request: object, call: Call, watcher: Watcher): Promise<void> {
+    const method = (this.operations as Record<string, Method>)[operation.name]!;
+    const served = new StreamCall(call);
+    const resumed = operation.isLog && watcher.revision !== undefined;
+    const answer = method(resumed ? { ...request, cursor: cursorOf(watcher.revision) } : request, served, watcher);
+    const sending =
+      answer instanceof Promise
+        ? (answer as Promise<void>)
+        : this.#sendItems(operation, answer as AsyncIterable<object>, watcher);
+    return sending.finally(() => served.end());
   }
 
-  /** Those of the names that the caller may read. */
-  protected readable({ caller }: Call, names: readonly string[]): string[] {
-    return names.filter((name) => mayDo(caller, 'reader', this.subject.of(name)));
+  async #sendItems(
+    { events, isLog }: DeclaredOperation,
+    items: AsyncIterable<object>,
+    watcher: Watcher,
+  ): Promise<void> {
+    const feed = new ItemFeed(items, (item, index) => ({
+      revision: String(isLog ? (item as { readonly cursor: number }).cursor : index),
+      kind: events![0],
+      text: JSON.stringify(item),
+    }));
+    try {
+      await feed.ready(this.ensemble.deadline());
+      await feed.sendTo(watcher.follow);
+    } finally {
+      feed.close();
+    }
+  }
+}
+
+/** Thousands of streams follow shared feeds, and those use neither the actor nor the signal, so both are made on demand. */
+class StreamCall implements ServedCall {
+  #ended: AbortController | undefined;
+
+  constructor(readonly call: Call) {}
+
+  get actor(): Actor {
+    return actorOf(this.call.caller);
   }
 
-  #inTime<T>({ workMs }: DeclaredOperation, waitMs = 0, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const deadline = this.ensemble.deadline((workMs ?? ANSWER_MS_MAX) + waitMs);
-    return workMs === undefined ? work(deadline) : this.ensemble.allowingWork({ deadline }, work);
+  get signal(): AbortSignal {
+    return (this.#ended ??= new AbortController()).signal;
   }
+
+  end(): void {
+    this.#ended?.abort();
+  }
+}
+
+function cursorOf(revision: string): number {
+  if (!/^\d{1,15}$/u.test(revision)) throw invalidField('Last-Event-ID', 'must be the cursor of a page');
+  return Number(revision);
 }

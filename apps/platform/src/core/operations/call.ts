@@ -1,11 +1,6 @@
+import type { LongPollQuery, Subject } from '@corral/api/internal';
 import type { Feed, FeedEvent } from '../feeds/feed.js';
-import type { Requester, Subject } from '../security/access.js';
-
-/**
- * Which limit of its caller a call counts against. `renewals` keep a lease alive, so they never wait in the queue, and no other traffic
- * uses up their limit. Like `reads`, they are logged and audited only on request.
- */
-export type RateClass = 'reads' | 'renewals' | 'writes';
+import type { Requester } from '../security/access.js';
 
 /** An authenticated HTTP request or gRPC call, as an operation sees it. */
 export interface Call extends Requester {
@@ -13,8 +8,14 @@ export interface Call extends Requester {
   subject: Subject | undefined;
   /** The answer is the last known state. Only HTTP has a header for that. */
   markStale?(): void;
-  /** How the client names itself among the callers of a service. Only HTTP has a header for that. */
+  /** The client names itself among the callers of a service with this header. */
   readonly callerHeader?: string | undefined;
+  /** Set it for a stream that must stay at this platform when connections are rebalanced. */
+  isPinned?: boolean;
+  /** Only HTTP has long polls. The result is `undefined` for a query without an index, which is answered at once. */
+  longPoll?(query: LongPollQuery): Wait | undefined;
+  /** Throws if the caller may open no further stream, so that nothing is stored for one. A gRPC stream has been counted already. */
+  checkRoom?(): void;
   /** Throws if the caller has hung up. */
   checkConnected(): void;
   /**
@@ -31,8 +32,21 @@ export interface Call extends Requester {
  */
 export type Wait = (feed: Feed, stateOf?: () => FeedState, onWaiting?: (end: () => void) => void) => Promise<void>;
 
-/** A watch: sends the events of the feed until the caller is gone. */
-export type Follow = (feed: Feed) => Promise<void>;
+/** Where a stream of a feed begins and ends, if that is not at the watcher's revision and when the watcher is gone. */
+export interface FollowOptions {
+  /** Without a revision, the stream begins with the whole state. */
+  readonly from: string | undefined;
+  /** The signal aborts when the session that the watcher is registered by is lost. The watcher then connects again. */
+  readonly until?: AbortSignal | undefined;
+}
+
+/** The caller of a stream, whichever transport it uses. */
+export interface Watcher {
+  /** This is the last revision that the watcher has, if it resumes a stream. */
+  readonly revision: string | undefined;
+  /** Sends the events of the feed until the watcher is gone. */
+  readonly follow: (feed: Feed, options?: FollowOptions) => Promise<void>;
+}
 
 /** The whole state of a feed. */
 export interface FeedState {

@@ -1,5 +1,6 @@
+import type { Subject } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
-import { type Caller, ANONYMOUS, type Grant, mayDo, type Role, type Subject } from './access.js';
+import { ANONYMOUS, type Caller, type Grant, mayDo, type Role } from './access.js';
 
 const with_ = (...grants: Grant[]): Caller => ({ name: 'test', grants });
 const namespace = (name: string): Subject => ({ kind: 'namespace', namespace: name });

@@ -1,3 +1,5 @@
+import type { Subject } from '@corral/api/internal';
+
 /** Who may do what: roles, what they are granted on, and the decision. */
 
 /**
@@ -23,19 +25,6 @@ export interface Grant {
   /** A prefix of shard group names, or `*` for all. */
   readonly sharding?: string | undefined;
 }
-
-/** What a request is about. */
-export type Subject =
-  | { readonly kind: 'namespace'; readonly namespace: string }
-  | { readonly kind: 'service'; readonly service: string }
-  /** A lock, a semaphore or an election. */
-  | { readonly kind: 'lock'; readonly lock: string }
-  | { readonly kind: 'failover-group'; readonly group: string }
-  | { readonly kind: 'shard-group'; readonly group: string }
-  /** Znodes and sessions, whatever they belong to: for callers with the role on all there is. */
-  | { readonly kind: 'everything' }
-  /** Lists and metrics, for callers with any grant. Lists show only what the caller may read. */
-  | { readonly kind: 'anything' };
 
 /** An authenticated caller. */
 export interface Caller {
@@ -79,6 +68,11 @@ export function ownerOf(caller: Caller): string | undefined {
 /** Whether the caller may use an operation for this role. Operations for `reader` are open to viewers; see `hasRole`. */
 export function mayDo(caller: Caller, role: Role, subject: Subject): boolean {
   return hasRole(caller, role === 'reader' ? 'viewer' : role, subject);
+}
+
+/** Those of the items whose subjects the caller may read. */
+export function readable<Item>(caller: Caller, items: readonly Item[], subjectOf: (item: Item) => Subject): Item[] {
+  return items.filter((item) => mayDo(caller, 'reader', subjectOf(item)));
 }
 
 /** Whether the caller has the role, or a higher one, on the subject. Secrets and acknowledgements require `reader` in this sense. */

@@ -1,6 +1,7 @@
 import type { ProblemKind } from '@corral/api';
+import type { Subject } from '@corral/api/internal';
 import type { Audit } from '@corral/primitives';
-import { ANONYMOUS, type Requester, type Subject } from './access.js';
+import { ANONYMOUS, type Requester } from './access.js';
 
 /** Refusals are recorded of reads, too. */
 const REFUSALS: ReadonlySet<string | undefined> = new Set<ProblemKind>([

@@ -25,6 +25,11 @@ export class Authenticator {
     this.#nowMs = nowMs;
   }
 
+  /** Whether authentication is off. */
+  get isOpen(): boolean {
+    return this.#tokens.isOpen;
+  }
+
   /** To be waited for before `identify`, when a new token has to be verified; usually there is nothing to wait for. Rejects with a `ProblemError`. */
   verify(authorization: string | undefined): Promise<void> | undefined {
     if (this.#tokens.verify === undefined || authorization === undefined) return undefined;

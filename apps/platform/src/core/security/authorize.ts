@@ -1,5 +1,6 @@
 import { ProblemError } from '@corral/api';
-import { type Caller, hasRole, mayDo, type Role, type Subject } from './access.js';
+import type { Subject } from '@corral/api/internal';
+import { type Caller, hasRole, mayDo, type Role } from './access.js';
 
 /** @throws ProblemError forbidden */
 export function authorize(caller: Caller, role: Role, subject: Subject): void {

@@ -1,12 +1,11 @@
-import { Controller, Get, Req } from '@nestjs/common';
+import { Controller, Get } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
-import type { HttpRequest } from '../../transport/http/exchange.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
-import { OpenToAll, Serves } from '../../transport/serves.decorator.js';
+import { OpenToAll } from '../../transport/serves.decorator.js';
 import { AdminService } from './admin.service.js';
-import type { Liveness, Me, Readiness } from './responses.js';
+import type { Liveness, Readiness } from './responses.js';
 
-/** Liveness for supervisors, readiness for load balancers, and the caller's roles. */
+/** These routes are handwritten because supervisors and load balancers have no token, and every row requires a role. */
 @ApiTags('operation')
 @Controller()
 export class AdminController {
@@ -30,14 +29,5 @@ export class AdminController {
   @RespondsWith(200, 'Readiness', 'The platform is ready')
   ready(): Promise<Readiness> {
     return this.admin.readiness();
-  }
-
-  /** So that a program offers only what its user may do. */
-  @Get('v1/me')
-  @Serves(AdminService, 'me')
-  @ApiOperation({ operationId: 'getCaller', summary: "Get the caller's identity and roles" })
-  @RespondsWith(200, 'Me', 'The caller')
-  who(@Req() { call }: HttpRequest): Me {
-    return this.admin.me(call);
   }
 }

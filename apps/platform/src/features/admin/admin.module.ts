@@ -1,7 +1,8 @@
 import { Module } from '@nestjs/common';
+import { apiControllers } from '../../transport/api-controller.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { AdminController } from './admin.controller.js';
-import { AdminService } from './admin.service.js';
+import { AdminService, CALLER } from './admin.service.js';
 import { EnsembleAccess } from './ensemble-access.js';
 import { FleetMetrics } from './fleet-metrics.js';
 import { MembersModule } from './members/members.module.js';
@@ -12,7 +13,7 @@ import { ZnodesModule } from './znodes/znodes.module.js';
 /** What operators need beside the features: health, members, sessions, znodes and recent changes. */
 @Module({
   imports: [MembersModule, OverviewModule, ZnodesModule, SessionsModule, RegistryModule],
-  controllers: [AdminController],
+  controllers: [AdminController, ...apiControllers(CALLER, AdminService)],
   providers: [AdminService, EnsembleAccess, FleetMetrics],
 })
 export class AdminModule {}

@@ -1,10 +1,10 @@
 import { ProblemError } from '@corral/api';
+import { anyGrant, everything, type Feature, type Nothing, type Operation } from '@corral/api/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
-import type { Call } from '../../core/operations/call.js';
-import { anyGrant, everything, Operation } from '../../core/operations/operation.decorator.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { ANONYMOUS, mayDo } from '../../core/security/access.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { EnsembleAccess } from './ensemble-access.js';
@@ -13,25 +13,46 @@ import type { Me, Readiness } from './responses.js';
 /** Covers an election, and the time until a member that is cut off becomes read-only. */
 const READY_GRACE_MS = 30_000;
 
+export interface CallerOperations {
+  /** A program asks this so that it offers only what its user may do. */
+  readonly me: Operation<Nothing, Me>;
+}
+
+export const CALLER: Feature<CallerOperations> = {
+  name: 'caller',
+  tag: 'operation',
+  operations: {
+    me: {
+      id: 'getCaller',
+      summary: "Get the caller's identity and roles",
+      http: 'GET /v1/me',
+      role: 'reader',
+      on: anyGrant,
+    },
+  },
+};
+
 /** What a platform says of itself and of its caller. */
 @Injectable()
-export class AdminService {
+export class AdminService extends ApiService<CallerOperations> {
+  protected readonly operations: Served<CallerOperations> = {
+    me: (_request, { call: { caller } }) => {
+      const isAdminOfEverything = mayDo(caller, 'admin', everything());
+      return { name: caller.name, isAuthenticated: caller !== ANONYMOUS, isAdminOfEverything, grants: caller.grants };
+    },
+  };
+
   /** When a member was last known to answer. */
   #answeredAtMs = -Infinity;
 
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly access: EnsembleAccess,
     private readonly streams: OpenStreams,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
   ) {
+    super(CALLER, ensemble);
     ensemble.onConnection(() => (this.#answeredAtMs = this.ensemble.clock.nowMs()));
-  }
-
-  @Operation({ role: 'reader', on: anyGrant })
-  me({ caller }: Call): Me {
-    const isAdminOfEverything = mayDo(caller, 'admin', everything());
-    return { name: caller.name, isAuthenticated: caller !== ANONYMOUS, isAdminOfEverything, grants: caller.grants };
   }
 
   /** Not an operation: load balancers have no token. @throws ProblemError */

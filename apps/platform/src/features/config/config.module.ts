@@ -10,18 +10,18 @@ import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import { apiController } from '../../transport/api-controller.js';
+import { apiControllers } from '../../transport/api-controller.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { ConfigService } from './config.service.js';
 import { ReleasesGrpcController } from './releases.grpc-controller.js';
+import { ROLLOUT_PROGRESS, RolloutProgressService } from './rollout-progress.service.js';
 import { ScopeSummaries } from './scope-summaries.js';
-import { SpringController } from './spring/spring.controller.js';
-import { SpringService } from './spring/spring.service.js';
+import { SPRING, SpringService } from './spring/spring.service.js';
 import { StoredDocuments } from './stored-documents.js';
 import { ConfigFeeds } from './subscriptions/config-feeds.js';
-import { SubscriptionsController } from './subscriptions/subscriptions.controller.js';
 import { SubscriptionsGrpcController } from './subscriptions/subscriptions.grpc-controller.js';
 import { SubscriptionsService } from './subscriptions/subscriptions.service.js';
+import { SUBSCRIPTIONS } from './subscriptions/subscriptions.table.js';
 
 const inject = [Ensemble, PLATFORM_CONFIG, LOG, SECRETS];
 
@@ -34,11 +34,12 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
 @Module({
   imports: [RegistryModule],
   controllers: [
-    apiController(CONFIG, ConfigService),
+    ...apiControllers(CONFIG, ConfigService),
+    ...apiControllers(SUBSCRIPTIONS, SubscriptionsService),
+    ...apiControllers(ROLLOUT_PROGRESS, RolloutProgressService),
+    ...apiControllers(SPRING, SpringService),
     ReleasesGrpcController,
-    SubscriptionsController,
     SubscriptionsGrpcController,
-    SpringController,
   ],
   providers: [
     ScopeSummaries,
@@ -66,6 +67,7 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
         new ConfigFeeds(ensemble, optionsOf(...from), from[0].streamsMax),
     },
     ConfigService,
+    RolloutProgressService,
     SpringService,
     StoredDocuments,
     SubscriptionsService,

@@ -1,25 +1,24 @@
 import { isProblem } from '@corral/api';
-import { CONFIG, invalidFields, StageDto } from '@corral/api/internal';
+import { CONFIG, invalidFields, type StageDto } from '@corral/api/internal';
 import type { ReleaseResult } from '@corral/live-config';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
-import { once } from 'node:events';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message, UncheckedMessage } from '../../transport/grpc/message.decorator.js';
-import { Serves, ServesOperation } from '../../transport/serves.decorator.js';
+import { Serves } from '../../transport/serves.decorator.js';
 import { ConfigService } from './config.service.js';
-import { PromoteInput, RemoveInput, WatchRolloutInput } from './dto/config.input.js';
+import { PromoteInput, RemoveInput } from './dto/config.input.js';
 import type * as proto from './dto/config.proto-types.js';
 
-const SERVICE = CONFIG.grpcService;
+const SERVICE = CONFIG.grpcService!;
 
-/** The methods of config.proto whose messages differ from the requests and results of the API. */
+/** These methods are handwritten because their released messages differ from the requests and results of their rows. */
 @Controller()
 export class ReleasesGrpcController {
   constructor(private readonly config: ConfigService) {}
 
   @GrpcMethod(SERVICE, 'Publish')
-  @ServesOperation(CONFIG.operations.publish)
+  @Serves(CONFIG, 'publish')
   async publish(
     @UncheckedMessage() message: { rollout: proto.Rollout | null },
     @Ctx() call: GrpcCall,
@@ -30,25 +29,14 @@ export class ReleasesGrpcController {
     );
   }
 
-  @GrpcMethod(SERVICE, 'WatchRollout')
-  @Serves(ConfigService, 'watchRollout')
-  watchRollout(@Message() { release, ...scope }: WatchRolloutInput, @Ctx() call: GrpcCall): Promise<void> {
-    const watching = this.config.watchRollout(call, scope, release, async (progress: proto.RolloutProgress, signal) => {
-      if (!call.stream.write(progress)) await once(call.stream, 'drain', { signal });
-    });
-    return watching.catch((error: unknown) => {
-      if (!call.stream.cancelled) throw error;
-    });
-  }
-
   @GrpcMethod(SERVICE, 'Promote')
-  @ServesOperation(CONFIG.operations.promote)
+  @Serves(CONFIG, 'promote')
   async promote(@Message() { stage, ...request }: PromoteInput, @Ctx() call: GrpcCall): Promise<proto.RolloutResponse> {
     return { release: (await this.config.run(call, 'promote', { ...request, stage: stage && stage - 1 })).release };
   }
 
   @GrpcMethod(SERVICE, 'Remove')
-  @ServesOperation(CONFIG.operations.remove)
+  @Serves(CONFIG, 'remove')
   async remove(@Message() request: RemoveInput, @Ctx() call: GrpcCall): Promise<proto.RemoveResponse> {
     return { release: (await this.config.run(call, 'remove', request)).removal?.release };
   }

@@ -1,4 +1,4 @@
-import { COORDINATION, HOLDING_KINDS } from '@corral/api/internal';
+import { COORDINATION, HOLDING_KINDS, HOLDINGS } from '@corral/api/internal';
 import { GrantLeases } from '@corral/recipes/internal';
 import { Inject, Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -8,18 +8,20 @@ import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
-import { apiController } from '../../transport/api-controller.js';
-import { CoordinationGrpcController } from './coordination.grpc-controller.js';
+import { apiControllers } from '../../transport/api-controller.js';
+import { grpcController } from '../../transport/grpc/grpc-controller.js';
+import { httpController } from '../../transport/http/http-controller.js';
 import { CoordinationService } from './coordination.service.js';
 import { HoldersFeeds } from './holders-feed.js';
-import { holdingControllers } from './holding.controller.js';
+import { HoldingsService } from './holdings.service.js';
 
 /** Locks, semaphores and elections, held by leases, for programs in any language. */
 @Module({
   controllers: [
-    ...HOLDING_KINDS.flatMap(holdingControllers),
-    apiController(COORDINATION, CoordinationService),
-    CoordinationGrpcController,
+    ...HOLDING_KINDS.map((kind) => httpController(HOLDINGS[kind], HoldingsService)),
+    // One gRPC method serves all kinds.
+    grpcController(HOLDINGS.lock, HoldingsService),
+    ...apiControllers(COORDINATION, CoordinationService),
   ],
   providers: [
     {
@@ -32,6 +34,7 @@ import { holdingControllers } from './holding.controller.js';
         }),
     },
     HoldersFeeds,
+    HoldingsService,
     CoordinationService,
   ],
   exports: [GrantLeases],

@@ -1,5 +1,6 @@
 import type { EventSubject, TimelineEvent } from '@corral/api';
-import { type Caller, mayDo, type Subject } from '../../core/security/access.js';
+import type { Subject } from '@corral/api/internal';
+import { type Caller, mayDo } from '../../core/security/access.js';
 
 /** What a caller must be allowed to read to hear of an event. */
 export function accessSubjectOf({ kind, name }: EventSubject): Subject {

@@ -8,12 +8,11 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import { apiController } from '../../transport/api-controller.js';
+import { apiControllers } from '../../transport/api-controller.js';
 import { EnsembleSurvey } from '../admin/members/ensemble-survey.js';
 import { MembersModule } from '../admin/members/members.module.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { Workers } from '../workers/workers.js';
-import { EventsController } from './events.controller.js';
 import { EventsService } from './events.service.js';
 import { createRecorder } from './recorder/create-recorder.js';
 
@@ -43,7 +42,7 @@ function recorderWorkers(...[ensemble, registry, survey, config, log, metrics]: 
 /** Records and serves the timeline. */
 @Module({
   imports: [RegistryModule, MembersModule],
-  controllers: [apiController(EVENTS, EventsService), EventsController],
+  controllers: apiControllers(EVENTS, EventsService),
   providers: [
     { provide: EventLog, inject: [Ensemble], useFactory: ({ client }: Ensemble) => new EventLog(client) },
     {

@@ -3,14 +3,14 @@ import { Journal } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { apiController } from '../../transport/api-controller.js';
+import { apiControllers } from '../../transport/api-controller.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { EvacuationKeeper } from './evacuation-keeper.js';
 import { HostsService } from './hosts.service.js';
 
 @Module({
   imports: [RegistryModule],
-  controllers: [apiController(HOSTS, HostsService)],
+  controllers: apiControllers(HOSTS, HostsService),
   providers: [
     {
       provide: Evacuations,

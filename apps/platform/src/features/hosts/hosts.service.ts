@@ -4,16 +4,15 @@ import { Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { everything } from '../../core/operations/operation.decorator.js';
 import { type Caller, mayDo } from '../../core/security/access.js';
 
-/** A host may run the processes of any team, so its evacuation requires the role on everything. */
+/** Evacuations of hosts, and approvals of stops. */
 @Injectable()
 export class HostsService extends ApiService<HostsApi> {
   protected readonly operations: Served<HostsApi>;
 
   constructor(ensemble: Ensemble, registry: Registry, evacuations: Evacuations) {
-    super(HOSTS, ensemble, { field: 'host', of: everything });
+    super(HOSTS, ensemble);
     this.operations = {
       ...hostOperations(ensemble.client, registry, evacuations),
       mayStop: ({ id, reserveMs }, { call, signal }) =>

@@ -8,14 +8,14 @@ import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import { IdentityController } from './identity.controller.js';
-import { IdentityService } from './identity.service.js';
+import { apiControllers } from '../../transport/api-controller.js';
+import { IDENTITY, IdentityService } from './identity.service.js';
 import { keyRingCipher } from './key-ring-cipher.js';
 import { TrustDomain } from './trust-domain.js';
 
 /** SPIFFE certificates for the services of the mesh. */
 @Module({
-  controllers: [IdentityController],
+  controllers: apiControllers(IDENTITY, IdentityService),
   providers: [
     {
       provide: CertificateAuthority,

@@ -1,5 +1,15 @@
 import { ProblemError } from '@corral/api';
-import { invalidField } from '@corral/api/internal';
+import {
+  anyGrant,
+  everything,
+  type Feature,
+  INSTANCE_NAME,
+  invalidField,
+  type Nothing,
+  type Operation,
+  type ServiceRef,
+  theService,
+} from '@corral/api/internal';
 import {
   AUTHORITIES_PATH,
   type AuthorityStatus,
@@ -7,14 +17,13 @@ import {
   type IssuedCertificate,
   type TrustBundle,
 } from '@corral/identity';
-import type { JournalAct } from '@corral/recipes/internal';
+import { Journal, type JournalAct } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import type { Call } from '../../core/operations/call.js';
-import { anyGrant, everything, Operation } from '../../core/operations/operation.decorator.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import type { RotateDto, SigningRequestDto } from './dto/identity.dto.js';
+import { RotateDto, SigningRequestDto } from './dto/identity.dto.js';
 
 export const IDENTITY_DISABLED = 'this platform issues no certificates; set platform.identity.enabled';
 
@@ -34,36 +43,84 @@ export interface IdentityStatus {
   readonly problem?: string | undefined;
 }
 
+export interface IdentityOperations {
+  readonly status: Operation<Nothing, IdentityStatus>;
+  readonly trustBundle: Operation<Nothing, TrustBundle>;
+  /** A certificate requires what registering the service requires. */
+  readonly issue: Operation<ServiceRef & SigningRequestDto, IssuedCertificate>;
+  readonly rotate: Operation<RotateDto, IdentityStatus>;
+}
+
+export const IDENTITY: Feature<IdentityOperations> = {
+  name: 'identity',
+  names: { service: INSTANCE_NAME },
+  operations: {
+    status: {
+      id: 'getCertificateAuthority',
+      summary: "Get the state of the mesh's certificate authority",
+      http: 'GET /v1/identity',
+      role: 'reader',
+      on: anyGrant,
+    },
+    trustBundle: {
+      id: 'getTrustBundle',
+      summary: 'Get the trusted roots',
+      http: 'GET /v1/identity/bundle',
+      role: 'reader',
+      on: anyGrant,
+    },
+    issue: {
+      id: 'issueCertificate',
+      summary: 'Issue a SPIFFE certificate for a service',
+      http: 'POST /v1/identity/services/{service}/certificates',
+      status: 201,
+      input: SigningRequestDto,
+      role: 'writer',
+      on: theService,
+    },
+    rotate: {
+      id: 'rotateCertificateAuthority',
+      summary: "Rotate to a new built-in root, or to an operator's intermediate",
+      http: 'POST /v1/identity/rotate',
+      input: RotateDto,
+      role: 'admin',
+      on: everything,
+    },
+  },
+};
+
 /** The mesh's certificate authority. Only a rotation requires a quorum. */
 @Injectable()
-export class IdentityService {
+export class IdentityService extends ApiService<IdentityOperations> {
+  protected readonly operations: Served<IdentityOperations> = {
+    status: async () => {
+      if (this.config.identityEnabled) await this.#loaded();
+      return this.#status();
+    },
+    trustBundle: async () => {
+      await this.#loaded();
+      return this.ca.trustBundle();
+    },
+    issue: async ({ csr, service }) => {
+      await this.#loaded();
+      return this.ca.issue(service, csr);
+    },
+    rotate: async (request, { actor }) => {
+      await this.#rotate(request);
+      this.journal.record(rotation(request), actor.name);
+      return this.#status();
+    },
+  };
+
   constructor(
     private readonly ca: CertificateAuthority,
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
+    private readonly journal: Journal,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
-  ) {}
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async status(_call: Call): Promise<IdentityStatus> {
-    if (this.config.identityEnabled) await this.#loaded();
-    return this.#status();
+  ) {
+    super(IDENTITY, ensemble);
   }
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async trustBundle(_call: Call): Promise<TrustBundle> {
-    await this.#loaded();
-    return this.ca.trustBundle();
-  }
-
-  /** Requires what registering the service requires. */
-  @Operation({ role: 'writer', on: (service: string) => ({ kind: 'service', service }) })
-  async issue(_call: Call, service: string, { csr }: SigningRequestDto): Promise<IssuedCertificate> {
-    await this.#loaded();
-    return this.ca.issue(service, csr);
-  }
-
-  @Operation({ role: 'admin', on: everything, journal: rotation })
-  async rotate(_call: Call, { builtIn, certificate, force, key }: RotateDto): Promise<IdentityStatus> {
+  async #rotate({ builtIn, certificate, force, key }: RotateDto): Promise<void> {
     const intermediate = certificate === undefined || key === undefined ? undefined : { certificate, key };
     if (intermediate === undefined && (certificate ?? key) !== undefined) {
       throw invalidField(key === undefined ? 'key' : 'certificate', 'is missing: give both certificate and key');
@@ -71,7 +128,6 @@ export class IdentityService {
     if (intermediate !== undefined && builtIn === true) throw invalidField('builtIn', 'excludes certificate and key');
     await this.#loaded();
     await this.ca.rotate({ intermediate, builtIn, force, signal: this.ensemble.deadline() });
-    return this.#status();
   }
 
   #status(): IdentityStatus {

@@ -1,21 +1,32 @@
-import { invalidField } from '@corral/api/internal';
+import { invalidField, type RegisterDto } from '@corral/api/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
+import type { GrantOptions, LeaseKeeper } from '@corral/registry/internal';
 import { type Caller, ownerOf } from '../../core/security/access.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
-import type { InstanceLeases } from './instance-leases.js';
+
+/** What a held registration needs of the platform's leases. */
+export interface LeaseHolder {
+  readonly leases: LeaseKeeper;
+  readonly isConnected: boolean;
+  register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease>;
+  checkOwner(leaseId: string, service: string, caller: Caller): Promise<void>;
+  shown(lease: Lease): Promise<Lease>;
+  whyOver(lease: Lease, error: unknown): Promise<unknown>;
+  end(lease: Lease): Promise<void>;
+}
 
 /** A registration that a stream keeps: the caller has been authorized for its service, and for no other. */
 export class HeldRegistration {
-  readonly #instances: InstanceLeases;
+  readonly #instances: LeaseHolder;
   #lease: Lease;
 
-  private constructor(instances: InstanceLeases, lease: Lease) {
+  private constructor(instances: LeaseHolder, lease: Lease) {
     this.#instances = instances;
     this.#lease = lease;
   }
 
   /** Registers the instance, or resumes the lease of a stream that broke. */
-  static async open(instances: InstanceLeases, input: RegisterInput, caller: Caller): Promise<HeldRegistration> {
+  static async open(instances: LeaseHolder, input: RegisterInput, caller: Caller): Promise<HeldRegistration> {
     const { instance, leaseId, ttlMs } = input;
     const { service, ...fields } = instance;
     if (leaseId !== undefined) {

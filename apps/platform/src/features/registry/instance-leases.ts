@@ -1,12 +1,16 @@
-import { type GoneInstance, type HeartbeatsReport, ProblemError } from '@corral/api';
-import type { DrainDto, RegisterDto, UpdateInstanceDto } from '@corral/api/internal';
+import { type GoneInstance, type HeartbeatsReport, type LeaseView, ProblemError } from '@corral/api';
+import { type LeaseOperations, LEASES, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
+import { Journal } from '@corral/recipes/internal';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
-import { type GrantOptions, LeaseKeeper, type RegistrationRef } from '@corral/registry/internal';
-import { Injectable } from '@nestjs/common';
+import { type GrantOptions, hasChecks, LeaseKeeper, type RegistrationRef } from '@corral/registry/internal';
+import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { type Caller, mayDo } from '../../core/security/access.js';
+import { type Caller, mayDo, ownerOf } from '../../core/security/access.js';
+import type { RegisterInput } from './dto/registry.input.js';
+import { HeldRegistration } from './held-registration.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
 /** How long an instance stays after its last heartbeat when it does not say otherwise. */
@@ -16,14 +20,47 @@ const SHOWN_MS_MAX = 2_000;
 
 /** Registrations without a session: leases, as callers of the platform ask for them. */
 @Injectable()
-export class InstanceLeases {
+export class InstanceLeases extends ApiService<LeaseOperations> {
+  @Inject(Journal) private readonly journal!: Journal;
+
+  protected readonly operations: Served<LeaseOperations> = {
+    register: async ({ service, ...input }, { call }) => {
+      const options = { owner: ownerOf(call.caller), checkWanted: () => call.checkConnected() };
+      return viewOf(await this.register(service, input, options));
+    },
+    heartbeat: (registration) => {
+      const lease = this.heartbeat(registration);
+      return lease instanceof Promise ? lease.then((renewed) => this.#withHealth(renewed)) : this.#withHealth(lease);
+    },
+    heartbeats: ({ heartbeats }) => this.heartbeats(heartbeats),
+    update: async ({ id, leaseId, service, ...patch }, { actor, call }) => {
+      const lease = await this.#update({ service, id, leaseId }, patch, call);
+      // A report of activity is the work of a machine, and no change that an operator would look for.
+      if (Object.keys(patch).join() !== 'drain')
+        this.journal.record({ kind: 'service', name: service, text: `changed instance ${id}` }, actor.name);
+      return viewOf(lease);
+    },
+    drain: async (request, { actor }) => {
+      const { graceMs, id, service } = request;
+      const lease = await this.shown(await this.#withLease(request, (leaseId) => this.leases.drain(leaseId, graceMs)));
+      this.journal.record({ kind: 'service', name: service, text: `drained instance ${id}` }, actor.name);
+      return viewOf(lease);
+    },
+    leave: async (registration) => {
+      const leaseId = await this.#currentLeaseId(registration);
+      await this.ensemble.within(this.leases.revoke(leaseId));
+      await this.caughtUp(registration);
+    },
+  };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly registry: Registry,
     readonly leases: LeaseKeeper,
     private readonly feeds: RegistryFeeds,
-  ) {}
-
+  ) {
+    super(LEASES, ensemble);
+  }
   get isConnected(): boolean {
     return this.ensemble.isConnected;
   }
@@ -33,6 +70,21 @@ export class InstanceLeases {
     if (!this.isConnected) await this.ensemble.connected();
     const granted = this.leases.grant(Object.assign({}, input, { service }), input.ttlMs ?? TTL_MS_DEFAULT, options);
     return this.shown(await this.ensemble.within(granted));
+  }
+
+  /** Serves `register` to a caller whose gRPC stream keeps the lease. */
+  hold(call: Call, input: RegisterInput): Promise<HeldRegistration> {
+    this.authorize(call, 'register', input.instance);
+    return HeldRegistration.open(this, input, call.caller);
+  }
+
+  /** The answer to its heartbeat is where an instance learns what its checks have found. */
+  #withHealth(lease: Lease): LeaseView {
+    const { instance, leaseId } = lease;
+    const listed = hasChecks(instance) ? this.feeds.get(instance.service).state?.instances.get(instance.id) : undefined;
+    if (listed?.lease?.leaseId !== leaseId) return viewOf(lease);
+    const { checkResults, health, healthReason } = listed;
+    return viewOf({ ...lease, instance: { ...instance, health, healthReason, checkResults } });
   }
 
   /** Keeps an instance alive for another while. @throws ProblemError when it is gone, or has no such lease */
@@ -84,7 +136,7 @@ export class InstanceLeases {
   }
 
   /** Changes an instance in place. Status and weight are open to every writer, as they are for operators. @throws ProblemError */
-  async update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
+  async #update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
     const isAvailability = Object.keys(patch).every((field) => field === 'status' || field === 'weight');
     const update = async (leaseId: string): Promise<Lease> => {
       if (!isAvailability) await this.checkOwner(leaseId, registration.service, call.caller);
@@ -99,18 +151,6 @@ export class InstanceLeases {
     if (owner === undefined || owner === caller.name || mayDo(caller, 'admin', { kind: 'service', service })) return;
     const detail = `another token has registered the instance; only that token or an admin of service "${service}" can change more than its status and weight`;
     throw new ProblemError('forbidden', detail);
-  }
-
-  /** Shows an instance as draining, and lets it leave after the grace. */
-  async drain(registration: RegistrationRef, { graceMs }: DrainDto): Promise<Lease> {
-    return this.shown(await this.#withLease(registration, (leaseId) => this.leases.drain(leaseId, graceMs)));
-  }
-
-  /** Takes an instance out at once. */
-  async leave(registration: RegistrationRef): Promise<void> {
-    const leaseId = await this.#currentLeaseId(registration);
-    await this.ensemble.within(this.leases.revoke(leaseId));
-    await this.caughtUp(registration);
   }
 
   /** Takes the instance of a lease out at once. */
@@ -179,6 +219,10 @@ export class InstanceLeases {
     if (leaseId !== undefined && leaseId !== instance.lease.leaseId) throw replaced(instance);
     return instance.lease.leaseId;
   }
+}
+
+function viewOf({ instance, leaseId, ttlMs }: Lease): LeaseView {
+  return { instance, lease: { leaseId, ttlMs, heartbeatEveryMs: Math.floor(ttlMs / 3) } };
 }
 
 /** Tells a process that another one has registered under its id. */

@@ -1,6 +1,6 @@
 import type { InstanceList } from '@corral/api';
-import { unpooled } from '@corral/client/internal';
 import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
+import type { FeedEvent } from '../../core/feeds/feed.js';
 import type { ServiceState } from './service-feed.js';
 
 /** Which instances are asked for. */
@@ -8,26 +8,43 @@ export interface InstanceFilter extends LibraryFilter {
   readonly status?: string;
 }
 
-/** Answers kept for one state of a service; beyond, those to further filters are made anew for each request. */
-const ANSWERS_MAX = 64;
+/** One state of a service keeps this many selections. Those for further filters are made anew for each request. */
+const SELECTIONS_MAX = 64;
 
-/** A state is a new object after every change, so its answers go with it. */
-const answers = new WeakMap<ServiceState, Map<string, unknown>>();
+/** A state is a new object after every change, so its selections go with it. */
+const selections = new WeakMap<ServiceState, Map<string, InstanceSelection>>();
 
-/** An answer that is made once for each state of a service; the key says what was asked for, and in which form. */
-export function onceForState<Answer>(state: ServiceState, key: string, make: () => Answer): Answer {
-  const known = answers.get(state) ?? new Map<string, unknown>();
-  answers.set(state, known);
-  const found = known.get(key);
-  if (found !== undefined) return found as Answer;
-  const made = make();
-  const answer = Buffer.isBuffer(made) ? (unpooled(made) as Answer) : made;
-  if (known.size < ANSWERS_MAX) known.set(key, answer);
-  return answer;
+/** The instances of one state that fit a filter. Each transport encodes a selection once, and gRPC has no use for its JSON. */
+export class InstanceSelection implements FeedEvent {
+  readonly kind = 'full';
+
+  constructor(readonly list: InstanceList) {}
+
+  get revision(): string {
+    return this.list.revision;
+  }
+
+  get text(): string {
+    return JSON.stringify(this.list);
+  }
 }
 
-/** Tells filters apart. */
-export function filterKey(filter: InstanceFilter): string {
+/** Returns the same object for the same state and filter, so that its encoded bytes are shared. */
+export function selectionOf(service: string, state: ServiceState, filter: InstanceFilter): InstanceSelection {
+  let known = selections.get(state);
+  if (known === undefined) selections.set(state, (known = new Map<string, InstanceSelection>()));
+  const key = filterKey(filter);
+  let selection = known.get(key);
+  if (selection === undefined) {
+    const { preserved, revision } = state;
+    const instances = [...state.instances.values()].filter((instance) => fits(instance, filter));
+    selection = new InstanceSelection({ service, revision, preserved, guarded: preserved, instances });
+    if (known.size < SELECTIONS_MAX) known.set(key, selection);
+  }
+  return selection;
+}
+
+function filterKey(filter: InstanceFilter): string {
   const { status, zone, version, healthy, tags, metadata } = filter;
   return isFiltered(filter) ? JSON.stringify([status, zone, version, healthy, tags, metadata]) : '';
 }
@@ -35,26 +52,6 @@ export function filterKey(filter: InstanceFilter): string {
 /** Whether anything is left out at all. */
 export function isFiltered({ status, zone, version, healthy, tags, metadata }: InstanceFilter): boolean {
   return (status ?? zone ?? version ?? healthy ?? tags ?? metadata) !== undefined;
-}
-
-/** The instances that fit. */
-export function filterInstances(state: ServiceState, filter: InstanceFilter): ServiceInstance[] {
-  return [...state.instances.values()].filter((instance) => fits(instance, filter));
-}
-
-/** The answer to a list with a filter, as JSON: encoded once for each state of a service and each filter. */
-export function filteredListBytes(service: string, state: ServiceState, filter: InstanceFilter): Buffer {
-  return onceForState(state, `json ${filterKey(filter)}`, () => {
-    const { revision, preserved } = state;
-    const list: InstanceList = {
-      service,
-      revision,
-      preserved,
-      guarded: preserved,
-      instances: filterInstances(state, filter),
-    };
-    return Buffer.from(JSON.stringify(list));
-  });
 }
 
 function fits(instance: ServiceInstance, filter: InstanceFilter): boolean {

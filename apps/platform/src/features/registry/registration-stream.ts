@@ -8,8 +8,8 @@ import type { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { firstMessage, StreamBrokenError } from '../../transport/grpc/stream-aborts.js';
 import { RegisterInput } from './dto/registry.input.js';
 import type { HeldRegistration } from './held-registration.js';
+import type { InstanceLeases } from './instance-leases.js';
 import { registerResponseOf, withoutAnswerFields } from './registry-messages.js';
-import type { RegistryService } from './registry.service.js';
 
 /** Several renewals fit into a lease, so that one that is late does no harm. */
 const RENEWALS_PER_LEASE = 3;
@@ -20,14 +20,14 @@ const CUT_OFF_MS = 50;
  * An instance that is registered for as long as its stream is open. Ended by the caller: it leaves. Broken, or ended because the
  * platform stops: the lease runs on, and the caller resumes it with a new stream under the same id, at any platform.
  */
-export async function serveRegistration(call: GrpcCall, open: OpenStream, registry: RegistryService): Promise<void> {
+export async function serveRegistration(call: GrpcCall, open: OpenStream, leases: InstanceLeases): Promise<void> {
   const { clock, stream } = call;
   const { signal } = open;
   // Not `for await`: leaving that would destroy the call, and with it the status that tells why.
   const messages = stream[Symbol.asyncIterator]() as AsyncIterator<object>;
   let next = await firstMessage(messages, signal);
   if (next.done === true) return;
-  const held = await registry.hold(call, inputOf(next.value));
+  const held = await leases.hold(call, inputOf(next.value));
   const stopRenewing = renewEvery(held, sessionOf(stream), clock, (error) => open.abort(error));
   try {
     for (;;) {

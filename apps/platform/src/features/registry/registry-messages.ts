@@ -2,10 +2,10 @@
 import type { Lease, ServiceInstance } from '@corral/registry';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
+import type { FeedState } from '../../core/operations/call.js';
 import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import type * as proto from './dto/registry.proto-types.js';
-import { filterInstances, filterKey, type InstanceFilter, onceForState } from './instance-list.js';
-import type { ServiceState } from './service-feed.js';
+import type { InstanceSelection } from './instance-list.js';
 
 /** What an event of a service's feed says, read back from its JSON. */
 interface ServiceEvent {
@@ -59,19 +59,21 @@ export function registerResponseOf({ instance, leaseId, ttlMs }: Lease): proto.R
 }
 
 /** `ListResponse`, encoded once for each state of a service and each filter. */
-export function listResponseOf(state: ServiceState, filter: InstanceFilter, isCurrent: boolean): Buffer {
-  const stale = state.stale || !isCurrent;
-  return onceForState(state, `grpc ${stale} ${filterKey(filter)}`, () => {
-    const { revision, preserved } = state;
-    const instances = filterInstances(state, filter).map(instanceMessage);
-    return encodeAnswer('/corral.registry.v1.Registry/List', {
-      revision,
-      preserved,
-      guarded: preserved,
-      instances,
-      stale,
-    } satisfies proto.ListResponse);
-  });
+export function listResponseOf({ event, isCurrent }: FeedState): Buffer {
+  return (isCurrent ? currentListOf : staleListOf)(event as InstanceSelection);
+}
+
+const currentListOf = onceForEach((selection: InstanceSelection) => encodeList(selection, false));
+const staleListOf = onceForEach((selection: InstanceSelection) => encodeList(selection, true));
+
+function encodeList({ list: { instances, preserved, revision } }: InstanceSelection, stale: boolean): Buffer {
+  return encodeAnswer('/corral.registry.v1.Registry/List', {
+    revision,
+    preserved,
+    guarded: preserved,
+    instances: instances.map(instanceMessage),
+    stale,
+  } satisfies proto.ListResponse);
 }
 
 /** `WatchResponse`, encoded once for all watchers. */

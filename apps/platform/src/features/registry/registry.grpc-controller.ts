@@ -1,12 +1,14 @@
-import { REGISTRY } from '@corral/api/internal';
+import { HeartbeatDto, INSTANCES, LEASES, REGISTRY, REGISTRY_SERVICE } from '@corral/api/internal';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod, GrpcStreamCall } from '@nestjs/microservices';
+import type { FeedEvent } from '../../core/feeds/feed.js';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message } from '../../transport/grpc/message.decorator.js';
-import { Serves, ServesOperation } from '../../transport/serves.decorator.js';
-import { HeartbeatDto, HeartbeatsDto } from './dto/heartbeats.dto.js';
+import { Serves } from '../../transport/serves.decorator.js';
 import { ListInput, RegisterStaticInput, ServiceWatchInput } from './dto/registry.input.js';
 import type * as proto from './dto/registry.proto-types.js';
+import { InstanceLeases } from './instance-leases.js';
+import { InstancesService } from './instances.service.js';
 import { serveRegistration } from './registration-stream.js';
 import {
   instanceMessage,
@@ -15,40 +17,34 @@ import {
   watchResponseOf,
   withoutAnswerFields,
 } from './registry-messages.js';
-import { isFiltered } from './instance-list.js';
 import { RegistryService } from './registry.service.js';
 
-const SERVICE = REGISTRY.grpcService;
-
-/** The registry over gRPC. */
+/**
+ * These methods are handwritten because their released messages differ from the requests and results of their rows. An instance is a
+ * nested message, a watch has a `oneof`, and the stream of `Register` is itself the lease.
+ */
 @Controller()
 export class RegistryGrpcController {
-  constructor(private readonly registry: RegistryService) {}
+  constructor(
+    private readonly registry: RegistryService,
+    private readonly instances: InstancesService,
+    private readonly leases: InstanceLeases,
+  ) {}
 
-  @GrpcStreamCall(SERVICE, 'Register')
-  @Serves(RegistryService, 'hold')
+  @GrpcStreamCall(REGISTRY_SERVICE, 'Register')
+  @Serves(LEASES, 'register')
   register(@Ctx() call: GrpcCall): Promise<void> {
-    return call.whileOpen((open) => serveRegistration(call, open, this.registry));
+    return call.whileOpen((open) => serveRegistration(call, open, this.leases));
   }
 
-  @GrpcMethod(SERVICE, 'Heartbeat')
-  @Serves(RegistryService, 'heartbeat')
+  @GrpcMethod(REGISTRY_SERVICE, 'Heartbeat')
+  @Serves(LEASES, 'heartbeat')
   async heartbeat(@Message() registration: HeartbeatDto, @Ctx() call: GrpcCall): Promise<proto.HeartbeatResponse> {
-    const { ttlMs } = await this.registry.heartbeat(call, registration);
-    return { ttlMs };
+    return { ttlMs: (await this.leases.run(call, 'heartbeat', registration)).lease.ttlMs };
   }
 
-  @GrpcMethod(SERVICE, 'BatchHeartbeat')
-  @Serves(RegistryService, 'heartbeats')
-  batchHeartbeat(
-    @Message() { heartbeats }: HeartbeatsDto,
-    @Ctx() call: GrpcCall,
-  ): Promise<proto.BatchHeartbeatResponse> {
-    return this.registry.heartbeats(call, heartbeats);
-  }
-
-  @GrpcMethod(SERVICE, 'RegisterStatic')
-  @ServesOperation(REGISTRY.operations.registerStatic)
+  @GrpcMethod(REGISTRY_SERVICE, 'RegisterStatic')
+  @Serves(REGISTRY, 'registerStatic')
   async registerStatic(
     @Message(withoutAnswerFields) { instance }: RegisterStaticInput,
     @Ctx() call: GrpcCall,
@@ -56,18 +52,16 @@ export class RegistryGrpcController {
     return { instance: instanceMessage(await this.registry.run(call, 'registerStatic', { ...instance })) };
   }
 
-  @GrpcMethod(SERVICE, 'List')
-  @Serves(RegistryService, 'instances')
-  async list(@Message() input: ListInput, @Ctx() call: GrpcCall): Promise<Buffer> {
-    const filter = isFiltered(input) ? input : undefined;
-    const { feed, isConnected } = await this.registry.instances(call, input.service, undefined, undefined, filter);
-    return listResponseOf(feed.state!, input, isConnected);
+  @GrpcMethod(REGISTRY_SERVICE, 'List')
+  @Serves(INSTANCES, 'list')
+  async list(@Message() request: ListInput, @Ctx() call: GrpcCall): Promise<Buffer> {
+    return listResponseOf(await this.instances.run(call, 'list', request));
   }
 
-  @GrpcMethod(SERVICE, 'Watch')
-  @Serves(RegistryService, 'watch')
-  watch(@Message() { service, revision, ...filter }: ServiceWatchInput, @Ctx() call: GrpcCall): Promise<void> {
-    const follow = call.messages(revision, (event) => (call.isStale ? staleWatchResponseOf : watchResponseOf)(event));
-    return this.registry.watch(call, service, follow, filter, revision);
+  @GrpcMethod(REGISTRY_SERVICE, 'Watch')
+  @Serves(INSTANCES, 'watch')
+  watch(@Message() request: ServiceWatchInput, @Ctx() call: GrpcCall): Promise<void> {
+    const encode = (event: FeedEvent): Buffer => (call.isStale ? staleWatchResponseOf : watchResponseOf)(event);
+    return this.instances.run(call, 'watch', request, call.watcher(request.revision, encode));
   }
 }

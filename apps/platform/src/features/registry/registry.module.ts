@@ -1,4 +1,4 @@
-import { REGISTRY } from '@corral/api/internal';
+import { INSTANCES, LEASES, REGISTRY } from '@corral/api/internal';
 import { ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { CheckReports, LeaseKeeper } from '@corral/registry/internal';
@@ -9,23 +9,21 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { RequestQueue } from '../../core/limits/request-queue.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
-import { SECRETS, type Secrets } from '../../core/security/secrets.js';
+import { type Secrets, SECRETS } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { PLATFORM_BUILD } from '../../core/version.js';
-import { apiController } from '../../transport/api-controller.js';
-import { HeartbeatsController } from './heartbeats.controller.js';
+import { apiControllers } from '../../transport/api-controller.js';
+import { PlatformCallers } from './callers/platform-callers.js';
+import { EvacuatedHosts } from './evacuated-hosts.js';
 import { HealthRecords } from './history/health-records.js';
-import { HistoryController } from './history/history.controller.js';
+import { HISTORY, HistoryService } from './history/history.service.js';
 import { ServiceHistories } from './history/service-histories.js';
 import { SummaryFeeds } from './history/summary-feeds.js';
 import { InstanceLeases } from './instance-leases.js';
-import { InstancesController } from './instances.controller.js';
-import { LeasesController } from './leases.controller.js';
+import { InstancesService } from './instances.service.js';
 import { RegistryFeeds } from './registry-feeds.js';
 import { RegistryGrpcController } from './registry.grpc-controller.js';
 import { RegistryService } from './registry.service.js';
-import { PlatformCallers } from './callers/platform-callers.js';
-import { EvacuatedHosts } from './evacuated-hosts.js';
 
 /** How long the keeper of leases may take to stop. */
 const STOP_MS_MAX = 1_000;
@@ -35,11 +33,10 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
 /** The registry: its operations, and the providers that other features share with it. */
 @Module({
   controllers: [
-    HistoryController,
-    apiController(REGISTRY, RegistryService),
-    InstancesController,
-    LeasesController,
-    HeartbeatsController,
+    ...apiControllers(HISTORY, HistoryService),
+    ...apiControllers(REGISTRY, RegistryService),
+    ...apiControllers(INSTANCES, InstancesService),
+    ...apiControllers(LEASES, InstanceLeases),
     RegistryGrpcController,
   ],
   providers: [
@@ -78,7 +75,9 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     PlatformCallers,
     EvacuatedHosts,
     HealthRecords,
+    HistoryService,
     InstanceLeases,
+    InstancesService,
     RegistryFeeds,
     RegistryService,
     ServiceHistories,

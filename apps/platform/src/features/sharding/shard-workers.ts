@@ -4,30 +4,44 @@ import { type GrantLease, LeaseEndedError } from '@corral/recipes/internal';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
+import type { Call, Wait } from '../../core/operations/call.js';
 import { heldLeaseOf } from '../coordination/held-lease.js';
-import { type AssignmentFeed, AssignmentFeeds } from './assignment-feeds.js';
-import { type HeldShardDto, type JoinDto, partsOf, type ReportFieldsDto, shardKeysOf } from './dto/worker.dto.js';
+import { AssignmentFeeds } from './assignment-feeds.js';
+import { type JoinDto, partsOf, shardKeysOf } from './dto/worker.dto.js';
 import { ShardControllers } from './shard-controllers.js';
+import { SHARD_WORKERS, type WorkerOperations, type WorkerReport } from './shard-workers.table.js';
 import { whileLeased } from './while-leased.js';
 
-/** Waits until the worker is to have something else than in this revision of its assignment. */
-export type AssignmentWait = (feed: AssignmentFeed, revision: string, ttlMs: number) => Promise<void>;
-
-/** What a worker has now. */
-export type WorkerReport = ReportFieldsDto & { readonly shards: readonly HeldShardDto[] };
+/** The lease must be renewed before its time is over, also by a worker that waits. */
+const WAITS_PER_TTL = 3;
 
 /** Workers in any language, which hold their shards by a lease. */
 @Injectable()
-export class ShardWorkers {
+export class ShardWorkers extends ApiService<WorkerOperations> {
+  protected readonly operations: Served<WorkerOperations> = {
+    // A worker whose lease does not reach it leaves again.
+    join: ({ group, ...input }, { call }) =>
+      call.whileConnected(
+        (signal) => this.#join(group, input, signal),
+        ({ leaseId }) => void this.#leave(group, leaseId).catch(() => undefined),
+      ),
+    report: (report, { call }) => this.#report(report, call),
+    watchAssignment: async ({ group, leaseId }, _served, { follow }) =>
+      this.feeds.duringLease(await this.#find(group, leaseId), follow),
+    leave: ({ group, leaseId }) => this.#leave(group, leaseId),
+  };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly workers: LeasedWorkers,
     private readonly feeds: AssignmentFeeds,
     private readonly controllers: ShardControllers,
-  ) {}
-
+  ) {
+    super(SHARD_WORKERS, ensemble);
+  }
   /** @throws UnknownGroupError, ProblemError held, the signal's reason */
-  async join(group: string, { ttlMs, waitMs = 0, ...worker }: JoinDto, signal: AbortSignal): Promise<WorkerLease> {
+  async #join(group: string, { ttlMs, waitMs = 0, ...worker }: JoinDto, signal: AbortSignal): Promise<WorkerLease> {
     const limited = waitMs === 0 ? AbortSignal.any([signal, this.ensemble.deadline()]) : signal;
     try {
       const joined = await this.workers.join(group, worker, { ttlMs, waitMs, signal: limited });
@@ -41,11 +55,11 @@ export class ShardWorkers {
   }
 
   /** Renews the lease, and says what the worker is to have. @throws ProblemError when the lease has ended */
-  async report(group: string, leaseId: string, input: WorkerReport, wait?: AssignmentWait): Promise<WorkerLease> {
+  async #report(input: WorkerReport, call: Call): Promise<WorkerLease> {
     const askedAtMs = this.ensemble.clock.nowMs();
-    const { problems, revision, shards, ...fields } = input;
+    const { group, leaseId, problems, revision, shards = [], waitMs = 0, ...fields } = input;
     const last = partsOf(revision);
-    const lease = await this.find(group, leaseId);
+    const lease = await this.#find(group, leaseId);
     const holdings = new Map(
       shards.map(({ epoch, keys, role, shard }) => [shard, { role, epoch, keys: shardKeysOf(keys) }]),
     );
@@ -55,13 +69,12 @@ export class ShardWorkers {
       this.ensemble.within(this.workers.report(lease, report)),
     );
     this.controllers.keep(group);
-    return this.#answer(lease, version, askedAtMs, (feed) =>
-      isAccepted ? wait?.(feed, last.assignment, lease.ttlMs) : undefined,
-    );
+    const poll = { index: last.assignment, wait: Math.min(waitMs, lease.ttlMs / WAITS_PER_TTL) };
+    return this.#answer(lease, version, askedAtMs, isAccepted && waitMs > 0 ? call.longPoll?.(poll) : undefined);
   }
 
   /** Leaving again does nothing. */
-  async leave(group: string, leaseId: string): Promise<void> {
+  async #leave(group: string, leaseId: string): Promise<void> {
     try {
       await this.ensemble.within(this.workers.find(group, leaseId).then((lease) => this.workers.leave(lease)));
     } catch (error) {
@@ -70,18 +83,13 @@ export class ShardWorkers {
   }
 
   /** @throws ProblemError when the lease has ended */
-  find(group: string, leaseId: string): Promise<GrantLease> {
+  #find(group: string, leaseId: string): Promise<GrantLease> {
     return whileLeased(leaseId, this.ensemble.within(this.workers.find(group, leaseId)));
   }
 
-  #answer(
-    lease: GrantLease,
-    version: number,
-    askedAtMs: number,
-    wait: (feed: AssignmentFeed) => Promise<void> | undefined = () => undefined,
-  ): Promise<WorkerLease> {
+  #answer(lease: GrantLease, version: number, askedAtMs: number, wait?: Wait): Promise<WorkerLease> {
     return this.feeds.duringLease(lease, async (feed) => {
-      await wait(feed);
+      await wait?.(feed);
       const revision = `${version}.${feed.event!.revision}`;
       return { ...heldLeaseOf(lease, askedAtMs, this.ensemble.clock), revision, shards: feed.shards };
     });

@@ -3,15 +3,15 @@ import { GrantLeases } from '@corral/recipes/internal';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { apiController } from '../../transport/api-controller.js';
+import { apiControllers } from '../../transport/api-controller.js';
 import { CoordinationModule } from '../coordination/coordination.module.js';
 import { AssignmentFeeds } from './assignment-feeds.js';
 import { GroupThreads } from './group-threads.js';
 import { OwnersFeeds } from './owners-feeds.js';
+import { OwnersService, SHARD_OWNERS } from './owners.service.js';
 import { ShardControllers } from './shard-controllers.js';
-import { ShardOwnersController } from './shard-owners.controller.js';
-import { ShardWorkersController } from './shard-workers.controller.js';
 import { ShardWorkers } from './shard-workers.js';
+import { SHARD_WORKERS } from './shard-workers.table.js';
 import { ShardingGrpcController } from './sharding.grpc-controller.js';
 import { ShardingService } from './sharding.service.js';
 
@@ -19,9 +19,9 @@ import { ShardingService } from './sharding.service.js';
 @Module({
   imports: [CoordinationModule],
   controllers: [
-    apiController(SHARDING, ShardingService),
-    ShardOwnersController,
-    ShardWorkersController,
+    ...apiControllers(SHARDING, ShardingService),
+    ...apiControllers(SHARD_OWNERS, OwnersService),
+    ...apiControllers(SHARD_WORKERS, ShardWorkers),
     ShardingGrpcController,
   ],
   providers: [
@@ -32,6 +32,7 @@ import { ShardingService } from './sharding.service.js';
     },
     GroupThreads,
     OwnersFeeds,
+    OwnersService,
     AssignmentFeeds,
     ShardControllers,
     ShardWorkers,

@@ -1,8 +1,8 @@
 import { Module } from '@nestjs/common';
+import { apiControllers } from '../../transport/api-controller.js';
 import { RegistryModule } from '../registry/registry.module.js';
-import { StopsController } from './stops.controller.js';
-import { StopsService } from './stops.service.js';
+import { STOPS, StopsService } from './stops.service.js';
 
 /** Asks the registry, failover and sharding whether an instance may stop. */
-@Module({ imports: [RegistryModule], controllers: [StopsController], providers: [StopsService] })
+@Module({ imports: [RegistryModule], controllers: apiControllers(STOPS, StopsService), providers: [StopsService] })
 export class StopsModule {}

@@ -1,34 +1,89 @@
 import { ProblemError, type StopAnswer } from '@corral/api';
-import { mayStop } from '@corral/api/internal';
+import {
+  DurationField,
+  type Feature,
+  INSTANCE_NAME,
+  type InstanceRef,
+  mayStop,
+  NAME,
+  type Operation,
+  SERVICE_PATH,
+  type ShardGroupRef,
+  theService,
+  theShardGroup,
+} from '@corral/api/internal';
 import { Registry } from '@corral/registry';
 import { Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { Operation } from '../../core/operations/operation.decorator.js';
 
 const ASK_AGAIN_MS = 1000;
 
+class MayStopQuery {
+  @DurationField({
+    description: 'How long to wait for approval: 500ms, 30s or milliseconds. Default: no wait',
+    optional: true,
+    example: '25s',
+    max: 300_000,
+  })
+  readonly wait?: number;
+}
+
+/** These routes are for preStop hooks, so a refusal is an error status. */
+export interface StopOperations {
+  readonly mayInstanceStop: Operation<InstanceRef & MayStopQuery, StopAnswer>;
+  readonly mayWorkerStop: Operation<ShardGroupRef & { readonly id: string } & MayStopQuery, StopAnswer>;
+}
+
+export const STOPS: Feature<StopOperations> = {
+  name: 'stops',
+  tag: 'registry',
+  operations: {
+    mayInstanceStop: {
+      id: 'mayStopInstance',
+      summary: 'Request approval to stop an instance',
+      http: `POST ${SERVICE_PATH}/instances/{id}/may-stop`,
+      query: MayStopQuery,
+      names: { service: INSTANCE_NAME, id: INSTANCE_NAME },
+      role: 'writer',
+      on: theService,
+    },
+    mayWorkerStop: {
+      id: 'mayStopWorker',
+      summary: 'Request approval to stop a shard worker',
+      http: 'POST /v1/sharding/{group}/workers/{id}/may-stop',
+      tag: 'sharding',
+      query: MayStopQuery,
+      names: { group: NAME, id: NAME },
+      role: 'writer',
+      on: theShardGroup,
+    },
+  },
+};
+
 /** Whether an instance may stop. The caller has a role on one service or group only, so the instance must belong to that. */
 @Injectable()
-export class StopsService {
+export class StopsService extends ApiService<StopOperations> {
+  protected readonly operations: Served<StopOperations> = {
+    mayInstanceStop: async ({ id, service, wait = 0 }, { call, signal }) => {
+      const instances = await this.registry.instances(service, { signal });
+      if (instances.some((instance) => instance.id === id)) return this.#ask(call, id, wait);
+      throw new ProblemError('not-found', `service ${service} has no instance ${id}`);
+    },
+    mayWorkerStop: async ({ group, id, wait = 0 }, { call, signal }) => {
+      const stat = await this.ensemble.client.exists(new Layout(group).worker(id), { signal });
+      if (stat !== undefined) return this.#ask(call, id, wait);
+      throw new ProblemError('not-found', `group ${group} has no worker ${id}`);
+    },
+  };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly registry: Registry,
-  ) {}
-
-  @Operation({ role: 'writer', on: (service: string) => ({ kind: 'service', service }) })
-  async mayInstanceStop(call: Call, service: string, id: string, waitMs: number): Promise<StopAnswer> {
-    const instances = await this.registry.instances(service, { signal: this.ensemble.deadline() });
-    if (instances.some((instance) => instance.id === id)) return this.#ask(call, id, waitMs);
-    throw new ProblemError('not-found', `service ${service} has no instance ${id}`);
-  }
-
-  @Operation({ role: 'writer', on: (group: string) => ({ kind: 'shard-group', group }) })
-  async mayWorkerStop(call: Call, group: string, id: string, waitMs: number): Promise<StopAnswer> {
-    const stat = await this.ensemble.client.exists(new Layout(group).worker(id), { signal: this.ensemble.deadline() });
-    if (stat !== undefined) return this.#ask(call, id, waitMs);
-    throw new ProblemError('not-found', `group ${group} has no worker ${id}`);
+  ) {
+    super(STOPS, ensemble);
   }
 
   #ask(call: Call, id: string, waitMs: number): Promise<StopAnswer> {

@@ -1,5 +1,5 @@
 import type { CheckReport } from '@corral/registry';
-import type { Admission } from '../../transport/serves.decorator.js';
+import type { Admission } from '../../core/admission/admission-control.js';
 import type { AgentReads } from './agent/agent-reads.js';
 import type { AgentWrites } from './agent/agent-writes.js';
 import { CATALOG_QUERIES } from './catalog/catalog-queries.js';
@@ -13,6 +13,7 @@ const get = (path: string, handle: Handler, admission: Admission = 'reads'): Rou
   method: 'GET',
   path: `/v1/${path}`,
   admission,
+  role: 'reader',
   handle,
 });
 
@@ -22,6 +23,7 @@ const json = (path: string, read: (call: ConsulCall) => unknown, admission?: Adm
 const put = (path: string, write: (call: ConsulCall) => Promise<void>, admission: Admission = 'writes'): Route => ({
   ...get(path, (call) => write(call).then(() => DONE), admission),
   method: 'PUT',
+  role: 'writer',
 });
 
 /** Everything that is served. The first route whose path fits is taken, so the frequent ones come first. */

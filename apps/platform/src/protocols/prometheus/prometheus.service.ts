@@ -1,40 +1,65 @@
+import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { matchesFilter } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
-import type { Call } from '../../core/operations/call.js';
-import { anyGrant, Operation } from '../../core/operations/operation.decorator.js';
-import { mayDo, type Subject } from '../../core/security/access.js';
-import { filterOfQuery } from '../../features/registry/dto/filter-fields.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
+import { mayDo } from '../../core/security/access.js';
 import { ServiceHistories } from '../../features/registry/history/service-histories.js';
 import { type TargetGroup, targetGroupOf } from './target-group.js';
 import { TargetsQuery } from './targets.query.js';
 
-const theService = (service: string): Subject => ({ kind: 'service', service });
+export interface PrometheusOperations {
+  readonly scrape: Operation<Nothing, string>;
+  /** This is the URL for `http_sd_configs`. */
+  readonly targets: Operation<TargetsQuery, readonly TargetGroup[]>;
+}
+
+export const PROMETHEUS: Feature<PrometheusOperations> = {
+  name: 'prometheus',
+  tag: 'registry',
+  operations: {
+    scrape: {
+      id: 'getMetrics',
+      summary: 'Prometheus metrics',
+      role: 'reader',
+      on: anyGrant,
+      rate: 'reads',
+    },
+    targets: {
+      id: 'listPrometheusTargets',
+      summary: "List instances for Prometheus's HTTP service discovery",
+      http: 'GET /v1/prometheus/targets',
+      input: TargetsQuery,
+      role: 'reader',
+      on: ({ services }) => services?.map((service) => theService({ service })) ?? anyGrant(),
+    },
+  },
+};
 
 /** Metrics, and Prometheus's HTTP service discovery. Both are answered from memory, so also while the ensemble is unreachable. */
 @Injectable()
-export class PrometheusService {
+export class PrometheusService extends ApiService<PrometheusOperations> {
+  protected readonly operations: Served<PrometheusOperations> = {
+    scrape: () => this.metrics.scrape(),
+    // Failing and draining instances are included, because their `up` is what alerts need.
+    targets: async (query, { call: { caller } }) => {
+      // Prometheus keeps its targets after an error, but would drop those that a partial list lacks.
+      await this.ensemble.within(this.services.loaded());
+      return [...this.services.instances()]
+        .filter(
+          (instance) => query.services?.includes(instance.service) ?? mayDo(caller, 'reader', theService(instance)),
+        )
+        .filter((instance) => matchesFilter(instance, query))
+        .flatMap((instance) => targetGroupOf(instance, query.portName) ?? []);
+    },
+  };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly services: ServiceHistories,
     private readonly metrics: PlatformMetrics,
-  ) {}
-
-  @Operation({ role: 'reader', on: anyGrant })
-  scrape(_call: Call): Promise<string> {
-    return this.metrics.scrape();
-  }
-
-  /** Failing and draining instances are included: their `up` is what alerts need. */
-  @Operation({ role: 'reader', on: ({ services }: TargetsQuery) => services?.map(theService) ?? anyGrant() })
-  async targets({ caller }: Call, query: TargetsQuery): Promise<readonly TargetGroup[]> {
-    // Prometheus keeps its targets after an error, but would drop those that a partial list lacks.
-    await this.ensemble.within(this.services.loaded());
-    const filter = filterOfQuery(query);
-    return [...this.services.instances()]
-      .filter(({ service }) => query.services?.includes(service) ?? mayDo(caller, 'reader', theService(service)))
-      .filter((instance) => matchesFilter(instance, filter))
-      .flatMap((instance) => targetGroupOf(instance, query.portName) ?? []);
+  ) {
+    super(PROMETHEUS, ensemble);
   }
 }

@@ -1,6 +1,5 @@
-import { FromCommas, NameField, PORT_NAME, TextsField } from '@corral/api/internal';
+import { FromCommas, MetadataParameter, NameField, PORT_NAME, TagsParameter, TextsField } from '@corral/api/internal';
 import { limits } from '@corral/registry/internal';
-import { MetadataParameter, TagsParameter } from '../../features/registry/dto/filter-fields.js';
 
 const SERVICES_MAX = 100;
 
@@ -25,5 +24,5 @@ export class TargetsQuery {
   readonly tags?: readonly string[];
 
   @MetadataParameter()
-  readonly metadata?: readonly string[];
+  readonly metadata?: Readonly<Record<string, string>>;
 }

@@ -5,21 +5,21 @@ import { ConfigModule } from '../../features/config/config.module.js';
 import { FailoverModule } from '../../features/failover/failover.module.js';
 import { IdentityModule } from '../../features/identity/identity.module.js';
 import { RegistryModule } from '../../features/registry/registry.module.js';
-import { DelayedProxies } from './stream/delayed-proxies.js';
-import { IdentitySecrets } from './secrets/identity-secrets.js';
+import { apiControllers } from '../../transport/api-controller.js';
 import { MeshGroups } from './endpoints/mesh-groups.js';
-import { MeshReleases } from './resources/mesh-releases.js';
 import { MeshServices } from './endpoints/mesh-services.js';
-import { MeshStatusController } from './status/mesh-status.controller.js';
-import { MeshStatusService } from './status/mesh-status.service.js';
 import { MeshService } from './mesh.service.js';
+import { MeshReleases } from './resources/mesh-releases.js';
+import { IdentitySecrets } from './secrets/identity-secrets.js';
 import { SecretSources } from './secrets/proxy-secrets.js';
+import { MESH_STATUS, MeshStatusService } from './status/mesh-status.service.js';
+import { DelayedProxies } from './stream/delayed-proxies.js';
 import { XdsGrpcController } from './xds.grpc-controller.js';
 
 /** What the proxies of a service mesh are told. */
 @Module({
   imports: [RegistryModule, ConfigModule, FailoverModule, IdentityModule],
-  controllers: [XdsGrpcController, MeshStatusController],
+  controllers: [XdsGrpcController, ...apiControllers(MESH_STATUS, MeshStatusService)],
   providers: [
     { provide: MeshServices, inject: [Registry], useFactory: (registry: Registry) => new MeshServices(registry) },
     { provide: SecretSources, useClass: IdentitySecrets },

@@ -1,4 +1,4 @@
-import { invalidField } from '@corral/api/internal';
+import { type Feature, invalidField, type Operation, theNamespace } from '@corral/api/internal';
 import { unlessAborted } from '@corral/client/internal';
 import { SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { DENY_ALL } from '@corral/mesh';
@@ -6,29 +6,29 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStream } from '../../core/limits/open-streams.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { Operation } from '../../core/operations/operation.decorator.js';
 import { type Caller, ownerOf, type Requester } from '../../core/security/access.js';
-import { authorize, authorizeReader } from '../../core/security/authorize.js';
-import { ConfigFeed } from '../../features/config/subscriptions/config-feed.js';
+import { authorize } from '../../core/security/authorize.js';
+import type { ConfigFeed } from '../../features/config/subscriptions/config-feed.js';
 import { ConfigFeeds } from '../../features/config/subscriptions/config-feeds.js';
-import { AnswerPace } from './stream/answer-pace.js';
-import { DelayedProxies } from './stream/delayed-proxies.js';
+import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 import { MeshGroups } from './endpoints/mesh-groups.js';
-import { MeshRelease } from './resources/mesh-release.js';
-import { MeshReleases } from './resources/mesh-releases.js';
 import { MeshServices } from './endpoints/mesh-services.js';
-import { ProxyMessages } from './stream/proxy-messages.js';
-import type { DiscoveryMessage } from './stream/proxy-request.js';
+import { VisibleServices } from './endpoints/visible-services.js';
+import { proxyCaller } from './proxy/proxy-caller.js';
 import { ProxyResources } from './proxy/proxy-resources.js';
-import { NO_SECRETS, SecretSources } from './secrets/proxy-secrets.js';
-import { ProxyStream } from './stream/proxy-stream.js';
 import { factsOf, ProxySubscriber } from './proxy/proxy-subscriber.js';
 import type { Proxy } from './proxy/proxy.js';
+import { MeshRelease } from './resources/mesh-release.js';
+import { MeshReleases } from './resources/mesh-releases.js';
 import type { DiscoveryVariant } from './resources/resource-encoder.js';
-import { VisibleServices } from './endpoints/visible-services.js';
-import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
-import { proxyCaller } from './proxy/proxy-caller.js';
+import { NO_SECRETS, SecretSources } from './secrets/proxy-secrets.js';
+import { AnswerPace } from './stream/answer-pace.js';
+import { DelayedProxies } from './stream/delayed-proxies.js';
+import type { ProxyMessages } from './stream/proxy-messages.js';
+import type { DiscoveryMessage } from './stream/proxy-request.js';
+import { ProxyStream } from './stream/proxy-stream.js';
 
 /** The stream of a proxy that has sent its first message. */
 export interface ProxyConnection {
@@ -48,28 +48,48 @@ interface Follower {
   readonly feed: ConfigFeed;
 }
 
+export interface XdsOperations {
+  readonly follow: Operation<{ readonly proxy: Proxy; readonly connection: ProxyConnection }, void>;
+}
+
+export const XDS: Feature<XdsOperations> = {
+  name: 'xds',
+  operations: {
+    follow: {
+      id: 'followMesh',
+      summary: 'Serve a proxy until it ends its stream',
+      role: 'reader',
+      on: ({ proxy }) => theNamespace(proxy),
+      viewersMayNot: 'subscribe',
+      rate: 'reads',
+    },
+  },
+};
+
 /** Tells proxies where requests go. */
 @Injectable()
-export class MeshService {
+export class MeshService extends ApiService<XdsOperations> {
   @Inject(DelayedProxies) private readonly delays!: DelayedProxies;
   @Inject(PlatformCallers) private readonly callers!: PlatformCallers;
   @Inject(MeshGroups) private readonly groups!: MeshGroups;
   @Inject(SecretSources) private readonly secrets!: SecretSources;
 
+  protected readonly operations: Served<XdsOperations> = {
+    follow: ({ connection, proxy }, { call }) => this.#follow(call, proxy, connection),
+  };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly feeds: ConfigFeeds,
     private readonly hosted: SessionlessSubscribers,
     private readonly services: MeshServices,
     private readonly releases: MeshReleases,
-  ) {}
-
-  /** Serves the proxy until it ends its stream. */
-  @Operation({ role: 'reader', on: ({ namespace }: Proxy) => ({ kind: 'namespace', namespace }) })
-  async follow(requester: Call, proxy: Proxy, connection: ProxyConnection): Promise<void> {
+  ) {
+    super(XDS, ensemble);
+  }
+  async #follow(requester: Call, proxy: Proxy, connection: ProxyConnection): Promise<void> {
     const { caller } = requester;
     const { ensemble, feeds, hosted, releases } = this;
-    authorizeReader(caller, { kind: 'namespace', namespace: proxy.namespace }, 'subscribe');
     this.#check(caller, proxy);
     await releases.ready();
     const { id: instanceId, labels, namespace } = proxy;

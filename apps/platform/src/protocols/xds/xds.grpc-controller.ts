@@ -4,30 +4,30 @@ import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { TokenInFirstMessage } from '../../transport/grpc/grpc.guard.js';
 import { firstMessage } from '../../transport/grpc/stream-aborts.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { MeshService, type ProxyConnection } from './mesh.service.js';
-import { ProxyMessages } from './stream/proxy-messages.js';
-import type { DiscoveryMessage } from './stream/proxy-request.js';
+import { MeshService, type ProxyConnection, XDS } from './mesh.service.js';
 import { authorizationIn, proxyOf } from './proxy/proxy.js';
 import type { DiscoveryVariant } from './resources/resource-encoder.js';
+import { ProxyMessages } from './stream/proxy-messages.js';
+import type { DiscoveryMessage } from './stream/proxy-request.js';
 
 const SERVICE = 'envoy.service.discovery.v3.AggregatedDiscoveryService';
 
 const tokenIn = ({ node }: DiscoveryMessage): string | undefined => authorizationIn(node);
 
-/** The aggregated discovery service (xDS v3) for Envoy and proxyless gRPC. */
+/** The aggregated discovery service (xDS v3) for Envoy and proxyless gRPC. It is handwritten because it streams both ways. */
 @Controller()
 export class XdsGrpcController {
   constructor(private readonly mesh: MeshService) {}
 
   @GrpcStreamCall(SERVICE, 'StreamAggregatedResources')
-  @Serves(MeshService, 'follow')
+  @Serves(XDS, 'follow')
   @TokenInFirstMessage(tokenIn)
   stream(@Ctx() call: GrpcCall): Promise<void> {
     return this.#serve(call, 'state-of-the-world');
   }
 
   @GrpcStreamCall(SERVICE, 'DeltaAggregatedResources')
-  @Serves(MeshService, 'follow')
+  @Serves(XDS, 'follow')
   @TokenInFirstMessage(tokenIn)
   streamChanges(@Ctx() call: GrpcCall): Promise<void> {
     return this.#serve(call, 'incremental');
@@ -41,7 +41,7 @@ export class XdsGrpcController {
       if (next.done === true) return;
       const first = next.value as DiscoveryMessage;
       const connection = { call: duplex, variant, messages, first, stream, admit: () => call.limit() };
-      await this.mesh.follow(call, proxyOf(first.node), connection);
+      await this.mesh.run(call, 'follow', { proxy: proxyOf(first.node), connection });
     });
   }
 }

@@ -3,12 +3,11 @@ import { ServerCredentials } from '@grpc/grpc-js';
 import type { INestApplication } from '@nestjs/common';
 import type { NestMicroservice } from '@nestjs/microservices';
 import type { Http2SecureServer } from 'node:http2';
+import { AdmissionControl } from '../../core/admission/admission-control.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
 import { OpenConnections } from '../../core/limits/open-connections.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
-import { RateLimits } from '../../core/limits/rate-limiter.js';
-import { RequestQueue } from '../../core/limits/request-queue.js';
 import { TurnSlices } from '../../core/limits/turn-slices.js';
 import { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { PortTls } from '../../core/security/port-tls.js';
@@ -27,7 +26,6 @@ export async function connectGrpc(
   listener: GrpcListener = GRPC_ON_SOCKETS,
 ): Promise<number> {
   const host = config.grpcAddress.includes(':') ? `[${config.grpcAddress}]` : config.grpcAddress;
-  const queue = application.get(RequestQueue);
   const strategy = new GrpcTransport(
     {
       package: PROTO_PACKAGES,
@@ -37,9 +35,8 @@ export async function connectGrpc(
     },
     {
       limits: {
-        rates: application.get(RateLimits),
+        control: application.get(AdmissionControl),
         streams: application.get(OpenStreams),
-        queue,
         ensemble: application.get(Ensemble),
         slices: new TurnSlices(application.get(HostClock)),
         reportsOutages: config.region !== undefined,

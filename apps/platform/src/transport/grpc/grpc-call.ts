@@ -1,17 +1,21 @@
+import type { ProblemKind } from '@corral/api';
+import type { Subject } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
+import type { Socket } from 'node:net';
+import type { Admission, AdmissionControl, ArrivingCall } from '../../core/admission/admission-control.js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import { StateFeed } from '../../core/feeds/state-feed.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
-import type { RateLimits } from '../../core/limits/rate-limiter.js';
-import type { RequestQueue } from '../../core/limits/request-queue.js';
 import type { TurnSlices } from '../../core/limits/turn-slices.js';
-import type { Call, Follow, RateClass } from '../../core/operations/call.js';
-import { ANONYMOUS, type Caller, type Subject } from '../../core/security/access.js';
+import type { Call, Watcher } from '../../core/operations/call.js';
+import { ANONYMOUS, type Caller } from '../../core/security/access.js';
+import { pathOf } from '../../core/security/audit-trail.js';
 import { requestIdOf } from '../request-id.js';
 import { streamOf } from './caller-session.js';
+import type { EncodedRequest } from './encoded-messages.js';
 import { StreamBrokenError } from './stream-aborts.js';
 
 /** A call of grpc-js. Unary calls have no more of it than metadata, peer and cancellation. */
@@ -19,9 +23,8 @@ export type CallStream = ServerDuplexStream<object, object>;
 
 /** The limits that all calls share. */
 export interface CallLimits {
-  readonly rates: RateLimits;
+  readonly control: AdmissionControl;
   readonly streams: OpenStreams;
-  readonly queue: RequestQueue;
   readonly ensemble: Ensemble;
   /** One for all calls, as the event loop is. */
   readonly slices: TurnSlices;
@@ -30,14 +33,13 @@ export interface CallLimits {
 }
 
 /** A gRPC call as a `Call`, with the ways of gRPC to answer from a feed. Controllers take it from `@Ctx()`. */
-export class GrpcCall implements Call {
-  /** Anonymous until `GrpcGuard` has authenticated it. */
+export class GrpcCall implements Call, ArrivingCall {
   caller: Caller = ANONYMOUS;
   subject: Subject | undefined;
   /** Set by `GrpcGuard`, from the operation. */
-  rate: RateClass = 'writes';
+  admission: Admission | undefined;
   /** `OK`, `cancelled`, or the kind of the problem that ended it. */
-  outcome = 'OK';
+  outcome: ProblemKind | 'OK' | 'cancelled' = 'OK';
   isPinned = false;
   readonly clock: HostClock;
   readonly startedAtMs: number;
@@ -61,6 +63,30 @@ export class GrpcCall implements Call {
     return streamOf(this.stream).session;
   }
 
+  get socket(): Socket | undefined {
+    return streamOf(this.stream).session?.socket;
+  }
+
+  get isGone(): boolean {
+    return this.stream.cancelled;
+  }
+
+  get bodyBytes(): number {
+    return (this.stream as { readonly request?: EncodedRequest }).request?.bytes ?? 0;
+  }
+
+  /** This is half of the time until the call's deadline, which leaves the other half for another platform. */
+  get patienceMs(): number {
+    // eslint-disable-next-line no-restricted-syntax -- grpc-js computes the deadline with this clock
+    return (Number(this.stream.getDeadline()) - Date.now() + this.clock.nowMs() - this.startedAtMs) / 2;
+  }
+
+  describe(): ReturnType<ArrivingCall['describe']> {
+    const { method, outcome, subject } = this;
+    const problem = outcome === 'OK' || outcome === 'cancelled' ? undefined : outcome;
+    return { port: 'grpc', operation: method, path: subject && pathOf(subject), problem };
+  }
+
   /** Most calls are neither logged nor fail, and need none. */
   get requestId(): string {
     this.#requestId ??= requestIdOf(String(this.stream.metadata.get('x-request-id')[0] ?? ''));
@@ -69,7 +95,7 @@ export class GrpcCall implements Call {
 
   /** Counts the call, or another message of its stream, against the caller's rate. @throws ProblemError */
   limit(): void {
-    this.#limits.rates.take(this.rate, this);
+    this.#limits.control.limit(this);
   }
 
   /** Counts as an open stream while `work` runs. When the caller is gone, that aborts with a `StreamBrokenError`. */
@@ -107,17 +133,21 @@ export class GrpcCall implements Call {
     if (this.isStale) await this.#limits.ensemble.client.connected({ signal });
   }
 
-  /** Messages after the revision that the watcher has, no faster than it reads. A watch ends well when the watcher hangs up. */
-  messages(from: string | undefined, encode: (event: FeedEvent) => object): Follow {
-    return (feed) => {
-      // A delta that waited could follow the newer whole state of `#reportOutages`.
-      const schedule = feed instanceof StateFeed ? this.#limits.slices.run : undefined;
-      return this.whileOpen(({ signal }) =>
-        sendFeed(feed, this.stream, { from, encode, signal, schedule }).finally(this.#reportOutages(feed, encode)),
-      ).catch((error: unknown) => {
-        if (!this.stream.cancelled) throw error;
-      });
-    };
+  /** The caller of a stream of messages. An empty revision is none, as everywhere in proto3. */
+  watcher(seen: string | undefined, encode: (event: FeedEvent) => object): Watcher {
+    const revision = seen === '' ? undefined : seen;
+    return { revision, follow: (feed, { from } = { from: revision }) => this.#follow(feed, from, encode) };
+  }
+
+  /** Sends messages no faster than the watcher reads them. A watch ends well when the watcher hangs up. */
+  #follow(feed: Feed, from: string | undefined, encode: (event: FeedEvent) => object): Promise<void> {
+    // A delta that waited could follow the newer whole state of `#reportOutages`.
+    const schedule = feed instanceof StateFeed ? this.#limits.slices.run : undefined;
+    return this.whileOpen(({ signal }) =>
+      sendFeed(feed, this.stream, { from, encode, signal, schedule }).finally(this.#reportOutages(feed, encode)),
+    ).catch((error: unknown) => {
+      if (!this.stream.cancelled) throw error;
+    });
   }
 
   /** Sends the whole state again, with its mark, whenever an outage begins or ends. The returned function stops that. */

@@ -73,7 +73,7 @@ export class GrpcTransport extends ServerGrpc {
     return (stream: CallStream & { readonly request?: unknown }, callback?: sendUnaryData<unknown>): void => {
       const call = new GrpcCall(method, stream, limits);
       const ended = (): void => {
-        if (call.rate === 'writes') limits.queue.finished(call);
+        limits.control.finish(call);
         records.ended(call);
       };
       const fail = (status: Error): void => {

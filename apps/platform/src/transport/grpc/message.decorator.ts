@@ -21,7 +21,7 @@ export function Message(prepare: Prepare = (message) => message): ParameterDecor
   };
 }
 
-/** The decoded request, for `ApiService.runMessage`, which validates it. */
+/** The decoded request, for a handler that validates it by its row. */
 export const UncheckedMessage = createParamDecorator((_data: unknown, context: ExecutionContext) =>
   decode(context.getArgByIndex<EncodedRequest>(0)),
 );

@@ -1,16 +1,15 @@
+import { CALLER_HEADER, type LongPollQuery, type Subject, waitMsOf } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
-import { CALLER_HEADER } from '@corral/api/internal';
+import type { Socket } from 'node:net';
+import type { Admission, ArrivingCall } from '../../core/admission/admission-control.js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
-import type { Feed } from '../../core/feeds/feed.js';
-import { type LongPollQuery, waitMsOf } from '../../core/input/long-poll.query.js';
 import type { OpenStreams } from '../../core/limits/open-streams.js';
-import type { Call, FeedState, Follow, Wait } from '../../core/operations/call.js';
-import { ANONYMOUS, type Caller, type Subject } from '../../core/security/access.js';
-import type { Admission } from '../serves.decorator.js';
+import type { Call, FeedState, Wait, Watcher } from '../../core/operations/call.js';
+import { ANONYMOUS, type Caller } from '../../core/security/access.js';
 import { KEEPALIVE_MS, sendEvents, WatcherGoneError } from './event-stream.js';
-import type { HttpReply } from './exchange.js';
+import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
 import { waitForChange } from './long-poll.js';
-import { answerOf, sendState } from './send-state.js';
+import { answerOf, sendJson, sendState } from './send-state.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -21,9 +20,15 @@ declare module 'fastify' {
   }
 }
 
+/** A proxy reuses a connection for other callers, who have ignored nothing. */
+const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-proto'];
+const PROXIED_PATIENCE_MS = 10_000;
+
+/** Metrics and the audit log have this for a path that no route fits. */
+export const NO_ROUTE = 'none';
+
 /** A request as a `Call`, with the ways of HTTP to answer from a feed. Controllers take it from `@Req()` or `@Res()`. */
-export class HttpCall implements Call {
-  /** Anonymous until `RequestEdge` has authenticated it. */
+export class HttpCall implements Call, ArrivingCall {
   caller: Caller = ANONYMOUS;
   subject: Subject | undefined;
   /** Set by `RequestEdge`, from the route. */
@@ -32,6 +37,7 @@ export class HttpCall implements Call {
   route: string | undefined;
   bodyBytes = 0;
   isPinned = false;
+  #isStale = false;
   readonly #reply: HttpReply;
   readonly #streams: OpenStreams;
   readonly #ensemble: Ensemble;
@@ -56,6 +62,25 @@ export class HttpCall implements Call {
 
   get connection(): object {
     return this.#reply.request.socket;
+  }
+
+  get socket(): Socket {
+    return this.#reply.request.socket;
+  }
+
+  get isGone(): boolean {
+    return this.socket.destroyed;
+  }
+
+  get patienceMs(): number {
+    const { headers } = this.#reply.request.raw;
+    return PROXY_HEADERS.some((name) => name in headers) ? PROXIED_PATIENCE_MS : Infinity;
+  }
+
+  describe(): ReturnType<ArrivingCall['describe']> {
+    const request = this.#reply.request as HttpRequest;
+    const operation = `${request.method} ${this.route ?? NO_ROUTE}`;
+    return { port: 'http', operation, path: pathOf(request), problem: request.problem };
   }
 
   checkConnected(): void {
@@ -84,41 +109,39 @@ export class HttpCall implements Call {
   }
 
   markStale(): void {
+    this.#isStale = true;
     void this.#reply.header('X-Corral-Stale', 'true');
   }
 
-  /** That the caller may open another stream, before anything is done for it. @throws ProblemError */
   checkRoom(): void {
     this.#streams.checkRoom(this);
   }
 
-  /** `undefined` for a query without an index, which is answered at once. */
   longPoll(query: LongPollQuery): Wait | undefined {
     const { index } = query;
     if (index === undefined) return undefined;
     return (feed, stateOf, onWaiting) => {
-      const answer = stateOf && ((): void => this.send(stateOf()));
+      const answer = stateOf && ((): void => this.sendState(stateOf()));
       return waitForChange(feed, { index, waitMs: waitMsOf(query), answer, onWaiting }, this.#reply, this.#streams);
     };
   }
 
-  /** Server-sent events after the revision that the watcher has. */
-  events(index?: string): Follow {
-    return (feed) => this.sendEvents(feed, this.lastSeen ?? index);
-  }
-
-  /** The last event that a watcher has, when it connects again. */
-  get lastSeen(): string | undefined {
+  /** The caller of a stream of server-sent events. When it connects again, its header names a newer revision than its query. */
+  watcher({ index }: LongPollQuery): Watcher {
     const lastSeen = this.#reply.request.headers['last-event-id'];
-    return typeof lastSeen === 'string' ? lastSeen : undefined;
-  }
-
-  sendEvents(feed: Feed, from: string | undefined, until?: AbortSignal): Promise<void> {
-    return sendEvents(feed, { reply: this.#reply, streams: this.#streams, ensemble: this.#ensemble, from, until });
+    const revision = typeof lastSeen === 'string' ? lastSeen : index;
+    const stream = { reply: this.#reply, streams: this.#streams, ensemble: this.#ensemble };
+    return { revision, follow: (feed, options = { from: revision }) => sendEvents(feed, { ...stream, ...options }) };
   }
 
   /** Does nothing after a long poll that has answered already. */
-  send({ event, isCurrent }: FeedState): void {
+  sendState({ event, isCurrent }: FeedState): void {
     if (!this.#reply.sent) sendState(this.#reply, answerOf(event), isCurrent);
+  }
+
+  /** Answers with the result of an operation. A `Buffer` is JSON already. */
+  sendResult(result: unknown): void {
+    if (result === undefined) void this.#reply.send();
+    else sendJson(this.#reply, Buffer.isBuffer(result) ? result : JSON.stringify(result), this.#isStale);
   }
 }

@@ -1,17 +1,13 @@
 import { ProblemError } from '@corral/api';
-import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { isForeignWrite, isOwnHost } from '@corral/primitives';
 import { Inject, Injectable } from '@nestjs/common';
+import { type Admission, AdmissionControl } from '../../core/admission/admission-control.js';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { EarlyReturns } from '../../core/limits/early-returns.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
-import { RateLimits } from '../../core/limits/rate-limiter.js';
-import { RequestQueue } from '../../core/limits/request-queue.js';
-import type { RateClass } from '../../core/operations/call.js';
-import { Authenticator } from '../../core/security/authenticator.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import { type Admission, undeclared } from '../serves.decorator.js';
 import { isConsoleRoute } from './console/serve-console.js';
 import type { HttpReply, HttpRequest } from './exchange.js';
 import { HttpCall } from './http-call.js';
@@ -22,11 +18,7 @@ import { sendProblem } from './send-problem.js';
 /** The documentation and the console have no controllers, and need no token. */
 const DOCS_ROUTES = /^\/(docs(\/|$)|openapi\.json$)/;
 
-/** A proxy reuses a connection for other callers, who have ignored nothing. */
-const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-proto'];
-const PROXIED_PATIENCE_MS = 10_000;
-
-/** What every request passes before its handler: an id, authentication, the rate limit, the queue. */
+/** Gives every HTTP request its id, rejects those of foreign web pages, and passes the others through `AdmissionControl`. */
 @Injectable()
 export class RequestEdge {
   @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
@@ -36,10 +28,8 @@ export class RequestEdge {
   #lastOwnHost: string | undefined;
 
   constructor(
-    private readonly authenticator: Authenticator,
-    private readonly limits: RateLimits,
+    private readonly control: AdmissionControl,
     private readonly streams: OpenStreams,
-    private readonly queue: RequestQueue,
     private readonly records: RequestRecords,
   ) {}
 
@@ -49,56 +39,38 @@ export class RequestEdge {
     request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble);
     // Fastify builds these options anew for each read.
     const { routeOptions } = request;
-    const admission = (request.call.admission = admissionFor(request.method, routeOptions));
+    request.call.admission = admissionFor(request.method, routeOptions);
     request.call.route = routeOptions.url;
     reply.header('X-Request-Id', request.id);
     reply.raw.on('close', () => {
-      if (admission === 'writes') this.queue.finished(request.call);
-      this.records.ended(request, reply, admission !== 'writes', this.ensemble.clock.nowMs() - startedAtMs);
+      this.control.finish(request.call);
+      this.records.ended(request, reply, this.ensemble.clock.nowMs() - startedAtMs);
     });
-    const verification = this.authenticator.verify(request.headers.authorization);
-    if (verification === undefined) this.#enter(request, reply, admission, next);
-    else {
-      const enter = (): void => this.#enter(request, reply, admission, next);
-      verification.then(enter, (error: unknown) =>
-        admission === 'open' ? enter() : sendProblem(reply, problemOf(error)),
-      );
+    let admitting: Promise<void> | undefined;
+    try {
+      admitting = this.#admit(request);
+    } catch (error) {
+      return sendProblem(reply, problemOf(error));
     }
+    if (admitting === undefined) next();
+    else
+      admitting.then(
+        () => next(),
+        (error: unknown) => sendProblem(reply, problemOf(error)),
+      );
   };
 
   /** A hook of Fastify's, for when the body has been read: a caller that sends slowly must not occupy the write window. */
-  readonly awaitTurn = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
-    const { call, raw } = request;
-    const { admission } = call;
-    if (admission === 'renewals') this.earlyReturns.exempt(raw.socket);
-    if (admission === undefined || admission === 'open' || this.queue.tryStart(admission, call)) return next();
-    const arrivedAtMs = this.ensemble.clock.nowMs();
-    this.queue.enqueue(admission, {
-      requester: call,
-      bytes: call.bodyBytes,
-      start: () => {
-        if (raw.socket.destroyed) return false;
-        next();
-        return true;
-      },
-      reject: (problem) => {
-        const patienceMs = PROXY_HEADERS.some((name) => name in raw.headers) ? PROXIED_PATIENCE_MS : Infinity;
-        const rejected = { connection: raw.socket, arrivedAtMs, bytes: call.bodyBytes, patienceMs };
-        this.earlyReturns.reject(rejected, problem, () => sendProblem(reply, problem));
-      },
-    });
+  readonly awaitTurn = ({ call }: HttpRequest, reply: HttpReply, next: () => void): void => {
+    // HTTP/1.1 answers in order, so a rejection that is held back would delay the connection's next heartbeat.
+    if (call.admission === 'renewals') this.earlyReturns.exempt(call.socket);
+    const turn = this.control.awaitTurn(call);
+    if (turn === undefined) return next();
+    turn.then(
+      (isPresent) => (isPresent ? next() : undefined),
+      (error: unknown) => sendProblem(reply, problemOf(error)),
+    );
   };
-
-  #enter(request: HttpRequest, reply: HttpReply, admission: Admission | undefined, next: () => void): void {
-    try {
-      this.checkBrowser(request);
-      if (admission !== 'open') this.#admit(request, admission);
-    } catch (error) {
-      sendProblem(reply, problemOf(error));
-      return;
-    }
-    next();
-  }
 
   /** Without this, a web page could use a platform through the browser of a person who can reach it. */
   checkBrowser({ method, headers }: Pick<HttpRequest, 'headers' | 'method'>): void {
@@ -115,11 +87,14 @@ export class RequestEdge {
     }
   }
 
-  #admit({ call, headers, ip, socket }: HttpRequest, rate: RateClass | undefined): void {
-    call.caller = this.authenticator.identify(headers.authorization, ip, socket);
-    if (rate === undefined) throw undeclared();
-    this.limits.take(rate, call);
+  #admit(request: HttpRequest): Promise<void> | undefined {
+    const { call, headers } = request;
+    this.checkBrowser(request);
+    if (call.admission === 'open') return undefined;
+    const verification = this.control.admit(call, headers.authorization);
+    if (verification !== undefined) return verification.then(() => checkBodyType(headers));
     checkBodyType(headers);
+    return undefined;
   }
 }
 

@@ -1,37 +1,25 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
+import { logLevelOf } from '../../core/admission/admission-control.js';
 import { LOG } from '../../core/core.tokens.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
-import { AuditTrail } from '../../core/security/audit-trail.js';
-import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
+import type { HttpReply, HttpRequest } from './exchange.js';
+import { NO_ROUTE } from './http-call.js';
 
-const NO_ROUTE = 'none';
-
-/** What is written down of every request: a log line, a metric, and an audit event. */
+/** Writes the log line and the metric of every request. */
 @Injectable()
 export class RequestRecords {
   constructor(
-    private readonly audit: AuditTrail,
     private readonly metrics: PlatformMetrics,
     @Inject(LOG) private readonly log: Logger,
   ) {}
 
-  ended(request: HttpRequest, reply: HttpReply, isRead: boolean, durationMs: number): void {
+  ended(request: HttpRequest, reply: HttpReply, durationMs: number): void {
     const { metrics, log } = this;
     const status = reply.raw.statusCode;
     const route = request.call.route ?? NO_ROUTE;
     metrics.httpRequest(request.method, route, status, durationMs);
-    if (this.audit.isEnabled) {
-      this.audit.record({
-        port: 'http',
-        requester: request.call,
-        operation: `${request.method} ${route}`,
-        path: pathOf(request),
-        isRead,
-        problem: request.problem,
-      });
-    }
-    const level = status >= 500 ? 'warn' : isRead || status === 429 ? 'debug' : 'info';
+    const level = logLevelOf(request.call, status);
     if (!log.isLevelEnabled(level)) return;
     log[level](
       {

@@ -39,14 +39,12 @@ export function sendState(reply: HttpReply, { revision, body }: StateAnswer, isC
 }
 
 /**
- * Answers a frequent request: Fastify's hooks have nothing to do for a short body, and would take a tenth of a heartbeat's time. The
- * handler returns the result, so that `RespondsWith` checks its type.
+ * Answers with JSON. A short body goes past Fastify, whose hooks have nothing to do for it and would take a tenth of a heartbeat's time.
+ * `hasHeaders` says that the reply has headers of its own, which only Fastify sends.
  */
-export function sendJson<T extends object>(reply: HttpReply, value: T): T {
-  const text = JSON.stringify(value);
-  if (text.length >= COUNTED_BYTES_MIN) reply.type(JSON_TYPE).send(text);
-  else end(reply.hijack(), ['X-Request-Id', reply.request.id, 'Content-Type', JSON_TYPE], text);
-  return value;
+export function sendJson(reply: HttpReply, json: Buffer | string, hasHeaders: boolean): void {
+  if (hasHeaders || json.length >= COUNTED_BYTES_MIN) void reply.type(JSON_TYPE).send(json);
+  else end(reply.hijack(), ['X-Request-Id', reply.request.id, 'Content-Type', JSON_TYPE], json);
 }
 
 function end({ raw }: HttpReply, headers: string[], body: Buffer | string): void {

@@ -13,6 +13,7 @@ import {
 } from '../input/fields.js';
 import { NAME, type NameRule } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
+import { anyGrant, theNamespace } from '../subject.js';
 import { ReleaseNoteDto } from './release-inputs.js';
 import type { ApplicationList, DocumentList, NamespaceList, Reencryption, RevealedValue } from './responses.js';
 import { NAMESPACE_PATH, type NamespaceRef, RELEASE_MAX, RELEASE_WORK_MS, type Scope, SCOPE_PATH } from './scope.js';
@@ -121,13 +122,20 @@ const REVEALING = { role: 'reader', viewersMayNot: 'see secrets', effect: 'reads
 const BINDING = { names: { name: SCHEMA_NAME }, role: 'admin', workMs: RELEASE_WORK_MS } as const;
 
 export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
-  namespaces: { id: 'listNamespaces', summary: 'List namespaces', http: 'GET /v1/config/namespaces', role: 'reader' },
+  namespaces: {
+    id: 'listNamespaces',
+    summary: 'List namespaces',
+    http: 'GET /v1/config/namespaces',
+    role: 'reader',
+    on: anyGrant,
+  },
   applications: {
     id: 'listApplications',
     summary: 'List the applications of a namespace',
     http: `GET ${NAMESPACE_PATH}/applications`,
     input: ApplicationsQuery,
     role: 'reader',
+    on: theNamespace,
   },
   documents: {
     id: 'listDocuments',
@@ -135,6 +143,7 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     http: `GET ${SCOPE_PATH}/documents`,
     input: ReleaseQuery,
     role: 'reader',
+    on: theNamespace,
   },
   document: {
     id: 'getDocument',
@@ -142,11 +151,13 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     http: `GET ${SCOPE_PATH}/documents/{name}`,
     input: DocumentQuery,
     role: 'reader',
+    on: theNamespace,
   },
   revealValue: {
     id: 'revealValue',
     summary: 'Decrypt one value of the effective configuration; audited',
     http: `POST ${SCOPE_PATH}/reveal`,
+    on: theNamespace,
     input: RevealValueDto,
     ...REVEALING,
   },
@@ -154,6 +165,7 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     id: 'revealDocument',
     summary: 'Decrypt a document for editing or copying; audited',
     http: `POST ${SCOPE_PATH}/documents/{name}/reveal`,
+    on: theNamespace,
     input: RevealDocumentDto,
     ...REVEALING,
   },
@@ -163,6 +175,7 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     http: `POST ${SCOPE_PATH}/documents/{name}/encrypt`,
     input: EncryptDocumentDto,
     role: 'writer',
+    on: theNamespace,
     effect: 'reads',
     workMs: RELEASE_WORK_MS,
   },
@@ -172,6 +185,7 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     http: `POST ${SCOPE_PATH}/reencrypt`,
     input: ReleaseNoteDto,
     role: 'writer',
+    on: theNamespace,
     workMs: RELEASE_WORK_MS,
   },
   schema: {
@@ -180,7 +194,21 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     http: `GET ${SCHEMA_PATH}`,
     names: BINDING.names,
     role: 'reader',
+    on: theNamespace,
   },
-  setSchema: { id: 'setSchema', summary: 'Set a schema', http: `PUT ${SCHEMA_PATH}`, input: SchemaDto, ...BINDING },
-  removeSchema: { id: 'removeSchema', summary: 'Remove a schema', http: `DELETE ${SCHEMA_PATH}`, ...BINDING },
+  setSchema: {
+    id: 'setSchema',
+    summary: 'Set a schema',
+    http: `PUT ${SCHEMA_PATH}`,
+    input: SchemaDto,
+    ...BINDING,
+    on: theNamespace,
+  },
+  removeSchema: {
+    id: 'removeSchema',
+    summary: 'Remove a schema',
+    http: `DELETE ${SCHEMA_PATH}`,
+    ...BINDING,
+    on: theNamespace,
+  },
 };

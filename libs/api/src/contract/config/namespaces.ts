@@ -2,6 +2,7 @@ import type { Approval, ApprovalDetails, NamespacePlan, NamespacePolicy } from '
 import { limits } from '@corral/live-config/internal';
 import { FlagField, NameField, ObjectField, PartField, PartsField, TextField } from '../input/fields.js';
 import type { Feature, Operation } from '../operation.js';
+import { theNamespace } from '../subject.js';
 import { ChangeDto } from './release-inputs.js';
 import type { ApprovalList } from './responses.js';
 import { RolloutDto } from './rollouts.js';
@@ -91,6 +92,7 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     http: `POST ${NAMESPACE_PATH}/plan`,
     input: PlanDto,
     role: 'reader',
+    on: theNamespace,
     // A plan tells whether a guess equals a secret.
     viewersMayNot: 'compare secrets',
     effect: 'reads',
@@ -102,6 +104,7 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     summary: 'Get the rollout strategies and requirements of a namespace',
     http: `GET ${NAMESPACE_PATH}/policy`,
     role: 'reader',
+    on: theNamespace,
   },
   setPolicy: {
     id: 'setPolicy',
@@ -109,6 +112,7 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     http: `PUT ${NAMESPACE_PATH}/policy`,
     input: PolicyDto,
     role: 'admin',
+    on: theNamespace,
     effect: 'idempotent',
   },
   approvals: {
@@ -116,18 +120,21 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     summary: 'List pending and recently decided changes, newest first',
     http: `GET ${NAMESPACE_PATH}/approvals`,
     role: 'reader',
+    on: theNamespace,
   },
   approval: {
     id: 'getApproval',
     summary: 'Get a proposed change with its diff',
     http: `GET ${APPROVAL_PATH}`,
     role: 'reader',
+    on: theNamespace,
   },
   approve: {
     id: 'approveChange',
     summary: 'Approve and release a change; 403 for its proposer, 409 if it is outdated',
     http: `POST ${APPROVAL_PATH}/approve`,
     role: 'writer',
+    on: theNamespace,
     workMs: RELEASE_WORK_MS,
   },
   reject: {
@@ -136,5 +143,6 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     http: `POST ${APPROVAL_PATH}/reject`,
     input: RejectDto,
     role: 'writer',
+    on: theNamespace,
   },
 };

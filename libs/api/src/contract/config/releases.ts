@@ -7,6 +7,7 @@ import type {
 } from '@corral/live-config';
 import { checkWait, type ReleaseDiff } from '@corral/live-config/internal';
 import type { Feature, Operation } from '../operation.js';
+import { theNamespace } from '../subject.js';
 import {
   CheckReleaseDto,
   DiffQuery,
@@ -53,6 +54,7 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `POST ${SCOPE_PATH}/releases`,
     input: PublishDto,
     role: publisher,
+    on: theNamespace,
     ...RELEASING,
   },
   check: {
@@ -61,6 +63,7 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `POST ${SCOPE_PATH}/check`,
     input: CheckReleaseDto,
     role: publisher,
+    on: theNamespace,
     effect: 'reads',
     workMs: RELEASE_WORK_MS,
   },
@@ -70,6 +73,7 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `POST ${SCOPE_PATH}/preflight`,
     input: PreflightDto,
     role: 'writer',
+    on: theNamespace,
     effect: 'reads',
     workMs: RELEASE_WORK_MS,
     waitMs: ({ timeoutMs = 5000 }) => timeoutMs,
@@ -80,13 +84,21 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `GET ${SCOPE_PATH}/releases`,
     input: HistoryQuery,
     role: 'reader',
+    on: theNamespace,
   },
-  release: { id: 'getRelease', summary: 'Get a release', http: `GET ${RELEASE_PATH}`, role: 'reader' },
+  release: {
+    id: 'getRelease',
+    summary: 'Get a release',
+    http: `GET ${RELEASE_PATH}`,
+    role: 'reader',
+    on: theNamespace,
+  },
   acknowledgement: {
     id: 'getAcknowledgements',
     summary: 'Get the acknowledgements of a release',
     http: `GET ${RELEASE_PATH}/acknowledgement`,
     role: 'reader',
+    on: theNamespace,
   },
   diff: {
     id: 'diffReleases',
@@ -94,6 +106,7 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `GET ${SCOPE_PATH}/diff`,
     input: DiffQuery,
     role: 'reader',
+    on: theNamespace,
   },
   rollback: {
     id: 'rollBack',
@@ -101,6 +114,7 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `POST ${RELEASE_PATH}/rollback`,
     input: RollbackDto,
     role: ({ withSchemas }) => (withSchemas === true ? 'admin' : 'writer'),
+    on: theNamespace,
     ...RELEASING,
   },
   emergencyRollback: {
@@ -109,6 +123,7 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `POST ${RELEASE_PATH}/emergency-rollback`,
     input: EmergencyRollbackDto,
     role: 'writer',
+    on: theNamespace,
     ...RELEASING,
   },
   remove: {
@@ -117,6 +132,7 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `DELETE ${SCOPE_PATH}`,
     input: RemovalQuery,
     role: 'admin',
+    on: theNamespace,
     workMs: RELEASE_WORK_MS,
   },
 };

@@ -12,6 +12,7 @@ import {
 } from '../input/fields.js';
 import { NAME } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
+import { anyGrant, theNamespace } from '../subject.js';
 import type { RolloutList, SubscriberList } from './responses.js';
 import { RELEASE_MAX, type Scope, SCOPE_PATH } from './scope.js';
 
@@ -124,24 +125,28 @@ export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
     summary: 'List rollouts in progress',
     http: 'GET /v1/config/rollouts',
     role: 'reader',
+    on: anyGrant,
   },
   status: {
     id: 'getConfigStatus',
     summary: 'Get the current release and rollout status',
     http: `GET ${SCOPE_PATH}/status`,
     role: 'reader',
+    on: theNamespace,
   },
   subscribers: {
     id: 'listSubscribers',
     summary: 'List present subscribers with their releases, and those that have ended',
     http: `GET ${SCOPE_PATH}/subscribers`,
     role: 'reader',
+    on: theNamespace,
   },
   removeSubscriber: {
     id: 'removeSubscriber',
     summary: 'End the subscribers with a name, so that no release waits for them; one that is alive subscribes again',
     http: `POST ${SCOPE_PATH}/subscribers/{name}/revoke`,
     role: 'admin',
+    on: theNamespace,
   },
   promote: {
     id: 'promoteRollout',
@@ -149,6 +154,7 @@ export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
     http: `POST ${SCOPE_PATH}/rollout/promote`,
     input: PromoteDto,
     role: 'writer',
+    on: theNamespace,
   },
   abort: {
     id: 'abortRollout',
@@ -157,6 +163,7 @@ export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
     grpc: 'Abort',
     input: AbortDto,
     role: 'writer',
+    on: theNamespace,
   },
 };
 

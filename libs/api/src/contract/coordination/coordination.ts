@@ -3,6 +3,7 @@ import { IntegerField, TextField } from '../input/fields.js';
 import { checkName, type NameRule, ZNODE_NAME } from '../input/names.js';
 import { type CallOptions, checkRequest, type Feature, type Operation, WAIT_MS_MAX } from '../operation.js';
 import { invalidField, ProblemError } from '../problem.js';
+import { theLock } from '../subject.js';
 import type { ContenderInfo, NameList } from './responses.js';
 
 export const HOLDING_KINDS = ['lock', 'semaphore', 'election'] as const;
@@ -120,6 +121,7 @@ export const COORDINATION: Feature<CoordinationOperations> = {
       status: 204,
       input: PermitsDto,
       role: 'writer',
+      on: theLock,
       effect: 'idempotent',
     },
   },
@@ -133,8 +135,11 @@ const KIND: NameRule = {
 /** Outlasts a leader election and the timeout at one silent platform. */
 const TTL_MS_DEFAULT = 20_000;
 
-/** The last part of the routes of a kind, and the znode below which its names are. @throws ProblemError invalid-input */
-export const pluralOf = (kind: HoldingKind): `${HoldingKind}s` => `${checkName('kind', kind, KIND)}s`;
+/** @throws ProblemError invalid-input */
+export const checkKind = (kind: HoldingKind): HoldingKind => checkName('kind', kind, KIND);
+
+/** The znode below which the names of a kind are. @throws ProblemError invalid-input */
+export const pluralOf = (kind: HoldingKind): `${HoldingKind}s` => `${checkKind(kind)}s`;
 
 /** The valid fields of a request. Its name is checked where it is used. @throws ProblemError invalid-input */
 export function termsOf({ kind, name: _name, waitMs, ...terms }: AcquireRequest): AcquireDto & Partial<PermitsDto> {

@@ -12,7 +12,8 @@ import {
   TextsField,
 } from '../input/fields.js';
 import { ZNODE_NAME } from '../input/names.js';
-import type { Feature, Operation, WatchOptions } from '../operation.js';
+import type { Feature, Operation, Stream } from '../operation.js';
+import { anyGrant } from '../subject.js';
 
 export const EVENTS_PER_PAGE_MAX = 1000;
 const WHOLE = { optional: true, min: 0, max: 10 ** 15 - 1 } as const;
@@ -70,17 +71,15 @@ export class ListEventsDto extends WatchEventsDto {
 
 export interface EventOperations {
   readonly list: Operation<ListEventsDto, EventPage>;
+  /** Pages in order; only the first may be empty. Without `cursor` and `sinceMs` it begins now. Once it has begun, it outlasts outages. */
+  readonly watch: Stream<WatchEventsDto, EventPage>;
 }
 
-export interface EventsApi extends EventOperations {
-  /** Pages in order; only the first may be empty. Without `cursor` and `sinceMs` it begins now. Once it has begun, it outlasts outages. */
-  watch(request: WatchEventsDto, options?: Pick<WatchOptions, 'signal'>): AsyncIterable<EventPage>;
-}
+export type EventsApi = EventOperations;
 
 export const EVENTS: Feature<EventOperations> = {
   name: 'events',
   grpcService: 'corral.events.v1.Events',
-  names: {},
   operations: {
     list: {
       id: 'listEvents',
@@ -88,7 +87,20 @@ export const EVENTS: Feature<EventOperations> = {
       http: 'GET /v1/events',
       grpc: 'List',
       role: 'reader',
+      on: anyGrant,
       input: ListEventsDto,
+    },
+    watch: {
+      id: 'watchEvents',
+      summary: 'Server-sent events: the timeline from a cursor, or from now',
+      description: 'The first page may be empty. Each later page has new events.',
+      http: 'GET /v1/events/watch',
+      grpc: 'Watch',
+      input: WatchEventsDto,
+      events: ['page'],
+      isLog: true,
+      role: 'reader',
+      on: anyGrant,
     },
   },
 };

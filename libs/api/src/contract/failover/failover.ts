@@ -2,6 +2,7 @@ import type { GroupStatus, HandBackPlan, Reseed, Transition } from '@corral/fail
 import { FlagField, IntegerField, NameField, TextField } from '../input/fields.js';
 import { ZNODE_NAME } from '../input/names.js';
 import { type Feature, type Nothing, type Operation, WAIT_MS_MAX, type WatchOptions } from '../operation.js';
+import { anyGrant, theFailoverGroup } from '../subject.js';
 import type { GroupList } from './responses.js';
 
 export interface FailoverGroupRef {
@@ -115,12 +116,19 @@ export const FAILOVER: Feature<FailoverOperations> = {
   grpcService: 'corral.failover.v1.Failover',
   names: { group: ZNODE_NAME },
   operations: {
-    list: { id: 'listFailoverGroups', summary: 'List failover groups', http: 'GET /v1/failover', role: 'reader' },
+    list: {
+      id: 'listFailoverGroups',
+      summary: 'List failover groups',
+      http: 'GET /v1/failover',
+      role: 'reader',
+      on: anyGrant,
+    },
     switchover: {
       id: 'switchOver',
       summary: 'Switch over to a healthy standby, and wait until it is active',
       http: 'POST /v1/failover/{group}/switchover',
       role: 'writer',
+      on: theFailoverGroup,
       ...SWITCHING,
     },
     failover: {
@@ -128,6 +136,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       summary: 'Force a failover: without an active, to an unhealthy standby, or during quarantine',
       http: 'POST /v1/failover/{group}/failover',
       role: 'admin',
+      on: theFailoverGroup,
       ...SWITCHING,
     },
     pause: {
@@ -137,6 +146,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       status: 204,
       grpc: 'Pause',
       role: 'writer',
+      on: theFailoverGroup,
     },
     resume: {
       id: 'resumeFailover',
@@ -145,6 +155,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       status: 204,
       grpc: 'Resume',
       role: 'writer',
+      on: theFailoverGroup,
     },
     confirmFenced: {
       id: 'confirmFenced',
@@ -153,6 +164,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       status: 204,
       grpc: 'ConfirmFenced',
       role: 'admin',
+      on: theFailoverGroup,
     },
     reseed: {
       id: 'reseedFailoverCandidate',
@@ -160,6 +172,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       http: 'POST /v1/failover/{group}/reseed',
       grpc: 'Reseed',
       role: 'admin',
+      on: theFailoverGroup,
       input: ReseedDto,
       waitMs: () => MAINTENANCE_WAIT_MS,
     },
@@ -170,6 +183,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       status: 204,
       grpc: 'RestartStandby',
       role: 'admin',
+      on: theFailoverGroup,
       input: RestartStandbyDto,
       waitMs: ({ timeoutMs = RESTART_MS_DEFAULT }) => timeoutMs,
       isCancellable: true,
@@ -181,6 +195,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       status: 204,
       grpc: 'StartMaintenance',
       role: 'admin',
+      on: theFailoverGroup,
       waitMs: () => MAINTENANCE_WAIT_MS,
     },
     endMaintenance: {
@@ -189,6 +204,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       http: 'POST /v1/failover/{group}/end-maintenance',
       grpc: 'EndMaintenance',
       role: 'admin',
+      on: theFailoverGroup,
       input: EndMaintenanceDto,
       waitMs: () => MAINTENANCE_WAIT_MS,
     },

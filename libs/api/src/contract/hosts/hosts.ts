@@ -2,6 +2,7 @@ import { FlagField, IntegerField, TextsField } from '../input/fields.js';
 import type { NameRule } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
 import { INSTANCE_NAME } from '../registry/inputs.js';
+import { anyGrant, everything } from '../subject.js';
 import type { Evacuation, EvacuationList, StopAnswer } from './responses.js';
 
 export interface HostRef {
@@ -79,11 +80,11 @@ export interface HostOperations {
 
 /** A call may include a switchover, or wait for one. */
 export const EVACUATION_WORK_MS = 45_000;
+/** A host may run the processes of any team, so its evacuation requires the role on everything. */
 const ON_HOST = { role: 'admin', workMs: EVACUATION_WORK_MS, isCancellable: true } as const;
 
-export const HOSTS: Feature<HostsApi> = {
+export const HOSTS: Feature<HostOperations> = {
   name: 'hosts',
-  grpcService: '',
   names: { host: HOST_NAME, id: INSTANCE_NAME },
   operations: {
     evacuations: {
@@ -91,11 +92,13 @@ export const HOSTS: Feature<HostsApi> = {
       summary: 'List evacuated hosts',
       http: 'GET /v1/evacuations',
       role: 'reader',
+      on: anyGrant,
     },
     evacuate: {
       id: 'evacuateHost',
       summary: 'Begin or continue to move all work off a host',
       http: 'PUT /v1/evacuations/{host}',
+      on: everything,
       input: EvacuateDto,
       effect: 'idempotent',
       ...ON_HOST,
@@ -104,12 +107,14 @@ export const HOSTS: Feature<HostsApi> = {
       id: 'getEvacuation',
       summary: 'Check whether a host can be switched off, and what blocks that',
       http: 'GET /v1/evacuations/{host}',
+      on: everything,
       ...ON_HOST,
     },
     undoEvacuation: {
       id: 'undoEvacuation',
       summary: 'Put an evacuated host back in service',
       http: 'DELETE /v1/evacuations/{host}',
+      on: everything,
       status: 204,
       ...ON_HOST,
     },
@@ -119,6 +124,8 @@ export const HOSTS: Feature<HostsApi> = {
       http: 'POST /v1/stops/{id}',
       input: MayStopDto,
       role: 'writer',
+      // The platform also requires the role on each service and group that turns out to have the id.
+      on: anyGrant,
       effect: 'idempotent',
     },
   },

@@ -155,14 +155,20 @@ export function IntegersField(
   ]);
 }
 
-/** Labels in a query, `key:value`. */
+/** Labels in a query. They are written as `key:value`, and read as a map. */
 export function LabelsField(options: FieldOptions): PropertyDecorator {
   return field(options, { type: 'array', items: { type: 'string' }, maxItems: LABELS_MAX }, [
     MustBe(
       (value) => Array.isArray(value) && value.length <= LABELS_MAX && value.every(isLabel),
       `must be at most ${LABELS_MAX} of key:value with commas between them`,
     ),
+    Converted({ fromValid: mapOfPairs }),
   ]);
+}
+
+/** A query holds a map as a list of `key:value`. Only the first colon separates, so a value may contain others. */
+export function mapOfPairs(pairs: readonly string[]): Record<string, string> {
+  return Object.fromEntries(pairs.map((text) => [text.slice(0, text.indexOf(':')), text.slice(text.indexOf(':') + 1)]));
 }
 
 /** How large a map of texts may be. */

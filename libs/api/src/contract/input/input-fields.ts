@@ -7,6 +7,8 @@ export type InputClass<T extends object = object> = new () => T;
 export interface Conversion {
   /** Reads the text of a query. */
   readonly fromText?: (value: unknown) => unknown;
+  /** Converts a value that has passed its constraints, where a query can hold it only in another form. */
+  readonly fromValid?: (value: never) => unknown;
   /** The class of a nested object, or of the items of a list. */
   readonly part?: () => InputClass;
   /** The keys of the object are the caller's own. */

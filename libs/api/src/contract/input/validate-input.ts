@@ -65,10 +65,11 @@ function readObject(inputClass: InputClass, plain: Fields, prefix: string, readi
   }
   if (problems.length >= PROBLEMS_MAX) return input;
   const errors = passesFastPath(inputClass, input) ? undefined : validateSync(input, OPTIONS);
-  for (const [name, { hasAnyKeys, part }] of fields) {
+  for (const [name, { fromValid, hasAnyKeys, part }] of fields) {
     const error = errors?.find(({ property }) => property === name);
     const value = input[name];
     if (error !== undefined) problems.push({ field: prefix + name, message: messageOf(error) });
+    else if (fromValid !== undefined && value !== undefined) input[name] = fromValid(value as never);
     else if (hasAnyKeys === true) checkKeys(value, prefix + name, problems);
     else if (part !== undefined && isObject(value)) input[name] = readPart(part(), value, prefix + name, reading);
   }

@@ -6,6 +6,7 @@ import type {
   ServiceInstance,
   ServiceUpdate,
 } from '@corral/registry';
+import type { InputClass } from '../input/input-fields.js';
 import {
   type CallOptions,
   checkRequest,
@@ -14,7 +15,8 @@ import {
   type Operation,
   type WatchOptions,
 } from '../operation.js';
-import type { InputClass } from '../input/input-fields.js';
+import { anyGrant, theService } from '../subject.js';
+import type { CallerProgress } from './caller-progress.js';
 import {
   CheckReportDto,
   INSTANCE_NAME,
@@ -25,7 +27,6 @@ import {
   type WatchFilterDto,
 } from './inputs.js';
 import type { ServiceList } from './responses.js';
-import type { CallerProgress } from './caller-progress.js';
 
 export interface ServiceRef {
   readonly service: string;
@@ -82,67 +83,81 @@ export interface RegistryApi extends RegistryOperations {
   register(request: ServiceRef & RegisterDto, options?: RegisterOptions): Promise<Registration>;
 }
 
-const SERVICE = '/v1/registry/services/{service}';
+export const REGISTRY_SERVICE = 'corral.registry.v1.Registry';
+export const SERVICE_PATH = '/v1/registry/services/{service}';
 const SURVEY = { role: 'reader', waitMs: (): number => 1000 } as const;
 
 export const REGISTRY: Feature<RegistryOperations> = {
   name: 'registry',
-  grpcService: 'corral.registry.v1.Registry',
+  grpcService: REGISTRY_SERVICE,
   names: { service: INSTANCE_NAME, id: INSTANCE_NAME, check: INSTANCE_NAME },
   operations: {
-    services: { id: 'listServices', summary: 'List services', http: 'GET /v1/registry/services', role: 'reader' },
+    services: {
+      id: 'listServices',
+      summary: 'List services',
+      http: 'GET /v1/registry/services',
+      role: 'reader',
+      on: anyGrant,
+    },
     callers: {
       id: 'listCallers',
       summary: 'List the callers of a service, each with its revision',
-      http: `GET ${SERVICE}/callers`,
+      http: `GET ${SERVICE_PATH}/callers`,
+      on: theService,
       ...SURVEY,
     },
     callGraph: {
       id: 'getCallGraph',
       summary: 'Get the call graph of all services',
       http: 'GET /v1/registry/calls',
+      on: anyGrant,
       ...SURVEY,
     },
     confirmations: {
       id: 'getDrainConfirmations',
       summary: 'List the callers that still use a draining instance; waits up to a second for them',
-      http: `GET ${SERVICE}/instances/{id}/confirmations`,
+      http: `GET ${SERVICE_PATH}/instances/{id}/confirmations`,
+      on: theService,
       ...SURVEY,
     },
     registerStatic: {
       id: 'registerStaticInstance',
       summary: 'Register or replace an instance that stays until it is removed',
-      http: `PUT ${SERVICE}/static-instances/{id}`,
+      http: `PUT ${SERVICE_PATH}/static-instances/{id}`,
       input: StaticInstanceDto,
       role: 'writer',
+      on: theService,
       effect: 'idempotent',
     },
     deregisterStatic: {
       id: 'deregisterStaticInstance',
       summary: 'Remove a static instance',
-      http: `DELETE ${SERVICE}/static-instances/{id}`,
+      http: `DELETE ${SERVICE_PATH}/static-instances/{id}`,
       status: 204,
       grpc: 'DeregisterStatic',
       role: 'writer',
+      on: theService,
     },
     changeAvailability: {
       id: 'changeAvailability',
       summary: 'Override the status or weight of an instance; the status UP ends the override',
-      http: `PATCH ${SERVICE}/instances/{id}/availability`,
+      http: `PATCH ${SERVICE_PATH}/instances/{id}/availability`,
       input: OperatorChangeDto,
       role: 'writer',
+      on: theService,
       effect: 'idempotent',
     },
     reportCheck: {
       id: 'reportCheck',
       summary: 'Report a check of kind ttl; repeat it within its TTL',
-      http: `PUT ${SERVICE}/instances/{id}/checks/{check}`,
+      http: `PUT ${SERVICE_PATH}/instances/{id}/checks/{check}`,
       status: 204,
       grpc: 'ReportCheck',
       input: CheckReportDto,
       role: 'writer',
+      on: theService,
       effect: 'idempotent',
-      isRenewal: true,
+      rate: 'renewals',
     },
   },
 };

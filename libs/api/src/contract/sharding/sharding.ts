@@ -3,6 +3,7 @@ import { FastPath } from '../input/fast-path.js';
 import { TextField } from '../input/fields.js';
 import { ZNODE_NAME } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
+import { anyGrant, theShardGroup } from '../subject.js';
 import { ApplyDto, ChangeGroupDto, MOVE_MS_DEFAULT, MoveDto } from './change-group.js';
 import { CreateGroupDto } from './create-group.js';
 import { KEY_LENGTH_MAX } from './limits.js';
@@ -40,12 +41,19 @@ export const SHARDING: Feature<ShardingOperations> = {
   grpcService: 'corral.sharding.v1.Sharding',
   names: { group: ZNODE_NAME },
   operations: {
-    list: { id: 'listShardGroups', summary: 'List shard groups', http: 'GET /v1/sharding', role: 'reader' },
+    list: {
+      id: 'listShardGroups',
+      summary: 'List shard groups',
+      http: 'GET /v1/sharding',
+      role: 'reader',
+      on: anyGrant,
+    },
     status: {
       id: 'getShardGroup',
       summary: 'Get the definition, the workers with their problems, and the shards that are not served',
       http: `GET ${GROUP}`,
       role: 'reader',
+      on: theShardGroup,
     },
     create: {
       id: 'createShardGroup',
@@ -53,6 +61,7 @@ export const SHARDING: Feature<ShardingOperations> = {
       http: `PUT ${GROUP}`,
       input: CreateGroupDto,
       role: 'writer',
+      on: theShardGroup,
     },
     delete: {
       id: 'deleteShardGroup',
@@ -60,6 +69,7 @@ export const SHARDING: Feature<ShardingOperations> = {
       http: `DELETE ${GROUP}`,
       status: 204,
       role: 'admin',
+      on: theShardGroup,
     },
     plan: {
       id: 'planShardChange',
@@ -67,6 +77,7 @@ export const SHARDING: Feature<ShardingOperations> = {
       http: `POST ${GROUP}/plan`,
       input: ChangeGroupDto,
       role: 'reader',
+      on: theShardGroup,
       effect: 'reads',
     },
     apply: {
@@ -75,6 +86,7 @@ export const SHARDING: Feature<ShardingOperations> = {
       http: `POST ${GROUP}/apply`,
       input: ApplyDto,
       role: 'writer',
+      on: theShardGroup,
     },
     move: {
       id: 'moveShard',
@@ -83,6 +95,7 @@ export const SHARDING: Feature<ShardingOperations> = {
       status: 204,
       input: MoveDto,
       role: 'writer',
+      on: theShardGroup,
       waitMs: ({ timeoutMs = MOVE_MS_DEFAULT }) => timeoutMs,
       isCancellable: true,
     },
@@ -93,6 +106,7 @@ export const SHARDING: Feature<ShardingOperations> = {
       grpc: 'FindOwner',
       input: KeyQuery,
       role: 'reader',
+      on: theShardGroup,
     },
   },
 };

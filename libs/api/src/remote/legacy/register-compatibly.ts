@@ -1,6 +1,6 @@
 import { isProblem } from '../../contract/problem.js';
 import type { RegisterDto } from '../../contract/registry/inputs.js';
-import { rejectsIncarnation } from '../connection.js';
+import { rejectsIncarnation } from './rejected-fields.js';
 
 /**
  * Platforms reject fields that they do not know: release 263d0b71 `drain` and `hostAddresses`, and release 14f5a8b7 also `host` and

@@ -1,10 +1,11 @@
+import { anyGrant, type Feature, type Operation } from '@corral/api/internal';
 import { Failover, type Transition } from '@corral/failover';
 import { EventLog, Journal } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { inBatches } from '../../../core/in-batches.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
 import { mayDo } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { accessSubjectOf, readableBy } from '../../events/event-access.js';
@@ -16,23 +17,43 @@ const LIMIT_DEFAULT = 20;
 /** Callers that ask within this time share an answer. */
 const SHARED_MS = 2_000;
 
+export interface ChangeOperations {
+  readonly list: Operation<ChangesQuery, ChangeList>;
+}
+
+export const CHANGES: Feature<ChangeOperations> = {
+  name: 'changes',
+  tag: 'operation',
+  operations: {
+    list: {
+      id: 'listChanges',
+      summary: 'List recent changes: releases, registrations, failovers and administration',
+      http: 'GET /v1/changes',
+      input: ChangesQuery,
+      role: 'reader',
+      on: anyGrant,
+    },
+  },
+};
+
 /** Puts together what the ensemble knows of the recent past. */
 @Injectable()
-export class ChangesService {
+export class ChangesService extends ApiService<ChangeOperations> {
+  protected readonly operations: Served<ChangeOperations> = { list: (query, { call }) => this.#list(call, query) };
   @Inject(EventLog) private readonly log!: EventLog;
   #last: { readonly atMs: number; readonly changes: Promise<readonly ChangeView[]> } | undefined;
 
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly scopes: ScopeSummaries,
     private readonly failover: Failover,
     private readonly registrations: Registrations,
     private readonly journal: Journal,
-  ) {}
-
+  ) {
+    super(CHANGES, ensemble);
+  }
   /** Newest first. */
-  @Operation({ role: 'reader', on: anyGrant })
-  async list({ caller }: Call, { limit = LIMIT_DEFAULT }: ChangesQuery): Promise<ChangeList> {
+  async #list({ caller }: Call, { limit = LIMIT_DEFAULT }: ChangesQuery): Promise<ChangeList> {
     const query = { order: 'newest', kinds: INSTANCE_KINDS, expand: true, limit, mayRead: readableBy(caller) } as const;
     const [shared, { events }] = await Promise.all([
       this.#shared(),

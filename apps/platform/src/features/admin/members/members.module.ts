@@ -1,13 +1,13 @@
 import { Module } from '@nestjs/common';
+import { apiControllers } from '../../../transport/api-controller.js';
 import { EnsembleFeeds } from './ensemble-feed.js';
 import { EnsembleSampler } from './ensemble-sampler.js';
 import { EnsembleSurvey } from './ensemble-survey.js';
-import { MembersController } from './members.controller.js';
-import { MembersService } from './members.service.js';
+import { MEMBERS, MembersService } from './members.service.js';
 
 /** What operators want to know of the ensemble itself. */
 @Module({
-  controllers: [MembersController],
+  controllers: apiControllers(MEMBERS, MembersService),
   providers: [EnsembleSurvey, EnsembleSampler, EnsembleFeeds, MembersService],
   exports: [EnsembleSurvey],
 })

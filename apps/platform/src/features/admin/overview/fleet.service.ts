@@ -1,10 +1,11 @@
+import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { EventLog } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
-import { mayDo } from '../../../core/security/access.js';
+import { mayDo, readable } from '../../../core/security/access.js';
 import { stateOf } from '../../registry/history/instance-state.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
 import type { DepartureList, HostList, ServiceDepartures } from '../responses.js';
@@ -13,9 +14,42 @@ import { DepartureTally, TALLIED_KINDS } from './departure-tally.js';
 const SHARED_MS = 1_000;
 const PAGE_SIZE = 10_000;
 
+export interface FleetOperations {
+  readonly departures: Operation<Nothing, DepartureList>;
+  readonly hosts: Operation<Nothing, HostList>;
+}
+
+export const FLEET: Feature<FleetOperations> = {
+  name: 'fleet',
+  tag: 'operation',
+  operations: {
+    departures: {
+      id: 'listDepartures',
+      summary: 'List services that have lost instances, or were stopped',
+      http: 'GET /v1/overview/departures',
+      role: 'reader',
+      on: anyGrant,
+    },
+    hosts: {
+      id: 'listHosts',
+      summary: 'List the hosts of instances',
+      http: 'GET /v1/overview/hosts',
+      role: 'reader',
+      on: anyGrant,
+    },
+  },
+};
+
 /** Hosts, and how instances have ended. It catches up with the timeline only when it is asked. */
 @Injectable()
-export class FleetService {
+export class FleetService extends ApiService<FleetOperations> {
+  protected readonly operations: Served<FleetOperations> = {
+    departures: async (_request, { call }) => ({
+      services: readable(call.caller, await this.#departures(), theService),
+    }),
+    hosts: (_request, { call }) => this.#hosts(call),
+  };
+
   readonly #tally = new DepartureTally();
   #cursor = 0;
   readonly #departures = sharedRead(
@@ -25,19 +59,13 @@ export class FleetService {
   );
 
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly log: EventLog,
     private readonly services: ServiceHistories,
-  ) {}
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async departures({ caller }: Call): Promise<DepartureList> {
-    const all = await this.#departures();
-    return { services: all.filter(({ service }) => mayDo(caller, 'reader', { kind: 'service', service })) };
+  ) {
+    super(FLEET, ensemble);
   }
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async hosts(call: Call): Promise<HostList> {
+  async #hosts(call: Call): Promise<HostList> {
     const hosts = new Map<string, { instances: number; healthy: number; readonly services: Set<string> }>();
     const add = (host: string, service: string, instances: number, healthy: number): void => {
       const sum = hosts.get(host) ?? { instances: 0, healthy: 0, services: new Set<string>() };
@@ -46,7 +74,7 @@ export class FleetService {
       sum.services.add(service);
       hosts.set(host, sum);
     };
-    for (const lost of (await this.departures(call)).services)
+    for (const lost of readable(call.caller, await this.#departures(), theService))
       for (const host of lost.hosts) add(host, lost.service, 0, 0);
     for (const instance of this.services.instances()) {
       const { address, host = address, service } = instance;

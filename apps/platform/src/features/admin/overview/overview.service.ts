@@ -1,35 +1,73 @@
-import { DEFAULTS } from '@corral/api/internal';
+import { anyGrant, DEFAULTS, type Feature, type Nothing, type Operation } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { anyGrant, Operation } from '../../../core/operations/operation.decorator.js';
-import { type Caller, mayDo } from '../../../core/security/access.js';
+import { type Caller, mayDo, readable } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
-import { ServiceHistories } from '../../registry/history/service-histories.js';
 import { accessSubjectOf } from '../../events/event-access.js';
+import { ServiceHistories } from '../../registry/history/service-histories.js';
 import type { ApplicationSummaries, ProblemList, SearchMatch, SearchMatches } from '../responses.js';
 import { SearchQuery } from './dto/search.query.js';
 import { Problems } from './problems.js';
 
 const MATCHES_MAX = 10;
 
+export interface OverviewOperations {
+  readonly problems: Operation<Nothing, ProblemList>;
+  readonly applications: Operation<Nothing, ApplicationSummaries>;
+  readonly search: Operation<SearchQuery, SearchMatches>;
+}
+
+export const OVERVIEW: Feature<OverviewOperations> = {
+  name: 'overview',
+  tag: 'operation',
+  operations: {
+    problems: {
+      id: 'listProblems',
+      summary: 'List rejected releases, unserved shards and failover groups that need attention',
+      http: 'GET /v1/overview/problems',
+      role: 'reader',
+      on: anyGrant,
+    },
+    applications: {
+      id: 'listApplicationSummaries',
+      summary: 'List the applications of all namespaces with their releases',
+      http: 'GET /v1/overview/applications',
+      role: 'reader',
+      on: anyGrant,
+    },
+    search: {
+      id: 'search',
+      summary: 'Find applications by name, and instances by id or address',
+      http: 'GET /v1/overview/search',
+      input: SearchQuery,
+      role: 'reader',
+      on: anyGrant,
+    },
+  },
+};
+
 /** Views across all modules, each reduced to what the caller may read. */
 @Injectable()
-export class OverviewService {
+export class OverviewService extends ApiService<OverviewOperations> {
+  protected readonly operations: Served<OverviewOperations> = {
+    problems: async (_request, { call }) => ({
+      problems: readable(call.caller, await this.found.all(), accessSubjectOf),
+    }),
+    applications: (_request, { call }) => this.#applications(call),
+    search: (query, { call }) => this.#search(call, query),
+  };
+
   constructor(
+    ensemble: Ensemble,
     private readonly found: Problems,
     private readonly scopes: ScopeSummaries,
     private readonly services: ServiceHistories,
-  ) {}
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async problems({ caller }: Call): Promise<ProblemList> {
-    return {
-      problems: (await this.found.all()).filter((problem) => mayDo(caller, 'reader', accessSubjectOf(problem))),
-    };
+  ) {
+    super(OVERVIEW, ensemble);
   }
-
-  @Operation({ role: 'reader', on: anyGrant })
-  async applications({ caller }: Call): Promise<ApplicationSummaries> {
+  async #applications({ caller }: Call): Promise<ApplicationSummaries> {
     const applications = (await this.#scopesOf(caller)).map(
       ({ scope: { namespace, application = DEFAULTS }, status, releases }) => {
         const found = releases.find(({ release }) => release === status?.release);
@@ -41,8 +79,7 @@ export class OverviewService {
     return { applications };
   }
 
-  @Operation({ role: 'reader', on: anyGrant })
-  async search({ caller }: Call, { text = '' }: SearchQuery): Promise<SearchMatches> {
+  async #search({ caller }: Call, { text = '' }: SearchQuery): Promise<SearchMatches> {
     const isMatch = (name: string): boolean => name.toLowerCase().includes(text.toLowerCase());
     const applications = (await this.#scopesOf(caller)).filter(({ name }) => isMatch(name)).slice(0, MATCHES_MAX);
     const instances: SearchMatch[] = [];

@@ -1,14 +1,15 @@
 import { ProblemError } from '@corral/api';
+import { everything, type Feature, type Operation } from '@corral/api/internal';
 import { UnknownSessionError } from '@corral/client';
 import { endSession, readSessions } from '@corral/client/internal';
 import { sessionIdOf } from '@corral/primitives';
+import { Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { Call } from '../../../core/operations/call.js';
-import { everything, Operation } from '../../../core/operations/operation.decorator.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import { addressOf, EnsembleSurvey, type MemberAnswer } from '../members/ensemble-survey.js';
 import type { SessionPage, SessionView } from '../responses.js';
-import { SessionsQuery } from './dto/sessions.query.js';
+import { SESSION_ID, SESSION_ID_RULE, SessionsQuery } from './dto/sessions.query.js';
 import { MemberClients } from './member-clients.js';
 import { askWord, isCorral } from './member-words.js';
 import { type MemberPage, mergePages } from './merge-pages.js';
@@ -24,29 +25,61 @@ const LIMIT_DEFAULT = 100;
 const CLOSED_CHECKS_MAX = 40;
 const CLOSED_CHECK_MS = 50;
 
+export interface SessionOperations {
+  readonly page: Operation<SessionsQuery, SessionPage>;
+  readonly close: Operation<{ readonly id: string }, void>;
+}
+
+export const SESSIONS: Feature<SessionOperations> = {
+  name: 'sessions',
+  names: { id: { rule: SESSION_ID_RULE, accepts: (value) => typeof value === 'string' && SESSION_ID.test(value) } },
+  operations: {
+    page: {
+      id: 'listSessions',
+      summary: 'List client sessions',
+      http: 'GET /v1/sessions',
+      input: SessionsQuery,
+      role: 'admin',
+      on: everything,
+    },
+    close: {
+      id: 'closeSession',
+      summary: 'Close a session and delete its ephemeral znodes',
+      http: 'DELETE /v1/sessions/{id}',
+      status: 204,
+      role: 'admin',
+      on: everything,
+    },
+  },
+};
+
 /** The sessions of the ensemble. Each member knows how its own clients are connected, so all of them are asked. */
 @Injectable()
-export class SessionService {
+export class SessionService extends ApiService<SessionOperations> {
+  protected readonly operations: Served<SessionOperations> = {
+    page: (query) => this.#page(query),
+    close: async ({ id }, { actor }) => {
+      await this.#close(id);
+      this.journal.record({ kind: 'session', name: id, text: 'closed the session' }, actor.name);
+    },
+  };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly survey: EnsembleSurvey,
     private readonly clients: MemberClients,
-  ) {}
-
-  @Operation({ role: 'admin', on: everything, rate: 'reads' })
-  async page(_call: Call, { after = '0x0', limit = LIMIT_DEFAULT }: SessionsQuery): Promise<SessionPage> {
+    private readonly journal: Journal,
+  ) {
+    super(SESSIONS, ensemble);
+  }
+  async #page({ after = '0x0', limit = LIMIT_DEFAULT }: SessionsQuery): Promise<SessionPage> {
     const range = { after, limit };
     const members = (await this.survey.ask()).filter(({ isReached }) => isReached);
     return mergePages(await Promise.all(members.map((member) => this.#pageOf(member, range))), range);
   }
 
   /** Has the leader close a session, and waits until it is gone. @throws ProblemError */
-  @Operation({
-    role: 'admin',
-    on: everything,
-    journal: (name: string) => ({ kind: 'session', name, text: 'closed the session' }),
-  })
-  async close(_call: Call, id: string): Promise<void> {
+  async #close(id: string): Promise<void> {
     const members = (await this.survey.ask()).filter(isCorral);
     // The leader has enough to do.
     const member = members.find(({ report }) => report?.state === 'follower') ?? members[0];

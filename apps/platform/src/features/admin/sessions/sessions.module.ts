@@ -1,14 +1,14 @@
 import { Module } from '@nestjs/common';
+import { apiControllers } from '../../../transport/api-controller.js';
 import { MembersModule } from '../members/members.module.js';
 import { MemberClients } from './member-clients.js';
-import { SessionService } from './session.service.js';
-import { SessionsController } from './sessions.controller.js';
-import { WatcherService } from './watcher.service.js';
+import { SESSIONS, SessionService } from './session.service.js';
+import { WATCHERS, WatcherService } from './watcher.service.js';
 
 /** The clients of the ensemble, for operators. */
 @Module({
   imports: [MembersModule],
-  controllers: [SessionsController],
+  controllers: [...apiControllers(SESSIONS, SessionService), ...apiControllers(WATCHERS, WatcherService)],
   providers: [MemberClients, SessionService, WatcherService],
 })
 export class SessionsModule {}

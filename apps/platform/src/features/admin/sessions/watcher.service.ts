@@ -1,29 +1,51 @@
+import { everything, type Feature, type Operation } from '@corral/api/internal';
 import { readWatchers } from '@corral/client/internal';
 import { formatSessionId } from '@corral/primitives';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { Call } from '../../../core/operations/call.js';
-import { everything, Operation } from '../../../core/operations/operation.decorator.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import { checkReadable } from '../../../core/security/private-paths.js';
 import { addressOf, EnsembleSurvey, type MemberAnswer } from '../members/ensemble-survey.js';
 import type { SilentMember, WatcherList } from '../responses.js';
+import { PathQuery } from '../znodes/dto/znode.dto.js';
 import { MemberClients } from './member-clients.js';
 import { askWord, isCorral } from './member-words.js';
 import { readWatchersOf } from './session-words.js';
 
 type Told = Omit<WatcherList, 'silent'> | SilentMember;
 
+export interface WatcherOperations {
+  readonly list: Operation<PathQuery, WatcherList>;
+}
+
+export const WATCHERS: Feature<WatcherOperations> = {
+  name: 'watchers',
+  tag: 'znodes',
+  operations: {
+    list: {
+      id: 'listWatchers',
+      summary: 'List the sessions that watch a znode',
+      http: 'GET /v1/znodes/watchers',
+      input: PathQuery,
+      role: 'admin',
+      on: everything,
+    },
+  },
+};
+
 /** Who watches a znode. Each member knows the watches of its own clients, so all of them are asked. */
 @Injectable()
-export class WatcherService {
+export class WatcherService extends ApiService<WatcherOperations> {
+  protected readonly operations: Served<WatcherOperations> = { list: ({ path }) => this.#watchersOf(path) };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly survey: EnsembleSurvey,
     private readonly clients: MemberClients,
-  ) {}
-
-  @Operation({ role: 'admin', on: everything, rate: 'reads' })
-  async watchersOf(_call: Call, path: string): Promise<WatcherList> {
+  ) {
+    super(WATCHERS, ensemble);
+  }
+  async #watchersOf(path: string): Promise<WatcherList> {
     checkReadable(path);
     const members = (await this.survey.ask()).filter(({ isReached }) => isReached);
     const told = await Promise.all(members.map((member) => this.#ask(member, path)));

@@ -1,71 +1,67 @@
 import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
 import { BadVersionError, NodeExistsError, NoNodeError, NotEmptyError } from '@corral/client';
-import type { JournalAct } from '@corral/recipes/internal';
+import { Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { Call, FeedState, Follow } from '../../../core/operations/call.js';
-import { everything, Operation } from '../../../core/operations/operation.decorator.js';
+import { ApiService, type Served, type ServedCall } from '../../../core/operations/api.service.js';
 import { checkDeletable, checkReadable } from '../../../core/security/private-paths.js';
-import type { ChildPage, DescendantCount, WrittenZnode } from '../responses.js';
+import type { DescendantCount, WrittenZnode } from '../responses.js';
 import { ChildPages } from './child-pages.js';
 import { countBelow } from './count-below.js';
-import {
-  ChildrenQuery,
-  type CreateZnodeDto,
-  type DeleteQuery,
-  PathQuery,
-  type SetZnodeDto,
-  type ZnodeDataDto,
-} from './dto/znode.dto.js';
+import type { CreateZnodeDto, DeleteQuery, PathQuery, SetZnodeDto, ZnodeDataDto } from './dto/znode.dto.js';
 import { ZnodeFeeds } from './znode-feeds.js';
+import { type ZnodeOperations, ZNODES } from './znodes.table.js';
 
 /** Counting and deleting many znodes take their time. */
 const LONG_MS_MAX = 60_000;
 
 const LIMIT_DEFAULT = 100;
 
-const READ = { role: 'admin', on: everything, rate: 'reads' } as const;
-const act =
-  (text: string) =>
-  ({ path }: PathQuery): JournalAct => ({ kind: 'znode', name: path, text });
-
 /** The operations on the tree as it is. */
 @Injectable()
-export class ZnodeService {
+export class ZnodeService extends ApiService<ZnodeOperations> {
+  protected readonly operations: Served<ZnodeOperations> = {
+    read: ({ path }) => {
+      checkReadable(path);
+      return this.feeds.during(path, (feed) => {
+        feed.throwIfMissing();
+        return this.stateOf(feed, undefined);
+      });
+    },
+    watch: ({ path }, _served, { follow }) => {
+      checkReadable(path);
+      return this.feeds.during(path, follow);
+    },
+    children: ({ contains, limit = LIMIT_DEFAULT, offset = 0, path }) => {
+      checkReadable(path);
+      return this.pages.page(path, { offset, limit, contains });
+    },
+    count: ({ path }) => this.#count(path),
+    create: (request, served) => this.#recorded(this.#create(request), request, served, 'created the znode'),
+    set: (request, served) => this.#recorded(this.#set(request), request, served, 'changed the data'),
+    delete: (request, served) =>
+      this.#recorded(this.#delete(request), request, served, 'deleted the znode and what was below it'),
+  };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly feeds: ZnodeFeeds,
     private readonly pages: ChildPages,
-  ) {}
-
-  @Operation(READ)
-  read(_call: Call, path: string): Promise<FeedState> {
-    checkReadable(path);
-    return this.feeds.during(path, async (feed) => {
-      feed.throwIfMissing();
-      return { event: feed.event!, isCurrent: this.ensemble.isConnected };
-    });
+    private readonly journal: Journal,
+  ) {
+    super(ZNODES, ensemble);
   }
 
-  @Operation(READ)
-  watch(_call: Call, path: string, follow: Follow): Promise<void> {
-    checkReadable(path);
-    return this.feeds.during(path, follow);
-  }
-
-  @Operation(READ)
-  children(_call: Call, { contains, limit = LIMIT_DEFAULT, offset = 0, path }: ChildrenQuery): Promise<ChildPage> {
-    checkReadable(path);
-    return this.pages.page(path, { offset, limit, contains });
+  /** Makes the journal entry of a change once it has succeeded. */
+  async #recorded<T>(change: Promise<T>, { path }: PathQuery, { actor }: ServedCall, text: string): Promise<T> {
+    const result = await change;
+    this.journal.record({ kind: 'znode', name: path, text }, actor.name);
+    return result;
   }
 
   /** @throws ProblemError */
-  @Operation({ role: 'admin', on: everything, journal: act('created the znode') })
-  async create(
-    _call: Call,
-    { createParents = false, path, sequential = false, ...input }: CreateZnodeDto,
-  ): Promise<WrittenZnode> {
+  async #create({ createParents = false, path, sequential = false, ...input }: CreateZnodeDto): Promise<WrittenZnode> {
     checkReadable(path);
     const mode = sequential ? 'persistent-sequential' : 'persistent';
     const options = { mode, createParents, signal: this.ensemble.deadline() } as const;
@@ -74,8 +70,7 @@ export class ZnodeService {
   }
 
   /** @throws ProblemError, conflict when it has another version */
-  @Operation({ role: 'admin', on: everything, journal: act('changed the data') })
-  async set(_call: Call, { path, version, ...input }: SetZnodeDto): Promise<WrittenZnode> {
+  async #set({ path, version, ...input }: SetZnodeDto): Promise<WrittenZnode> {
     checkReadable(path);
     const options = { version, signal: this.ensemble.deadline() };
     const stat = await this.ensemble.client.set(path, bytesOf(input), options).catch(asProblem(path));
@@ -83,15 +78,13 @@ export class ZnodeService {
   }
 
   /** How many znodes are below a path. @throws ProblemError */
-  @Operation(READ)
-  async count(_call: Call, path: string): Promise<DescendantCount> {
+  async #count(path: string): Promise<DescendantCount> {
     checkReadable(path);
     return { descendants: await countBelow(this.ensemble.client, path, this.ensemble.deadline(LONG_MS_MAX)) };
   }
 
   /** Deletes a znode, and what is below it if that is no more than the caller knows of. @throws ProblemError */
-  @Operation({ role: 'admin', on: everything, journal: act('deleted the znode and what was below it') })
-  async delete(call: Call, { descendants = 0, path, version }: DeleteQuery): Promise<void> {
+  async #delete({ descendants = 0, path, version }: DeleteQuery): Promise<void> {
     checkDeletable(path);
     const { client } = this.ensemble;
     const signal = this.ensemble.deadline(LONG_MS_MAX);
@@ -100,7 +93,7 @@ export class ZnodeService {
     const stat = await client.exists(path, { signal });
     if (stat === undefined) throw missing(path);
     if (version !== undefined && version !== stat.version) throw outdated(path);
-    const { descendants: count } = await this.count(call, path);
+    const { descendants: count } = await this.#count(path);
     if (count > descendants) {
       const detail = `${count} znodes are below ${path}, and not ${descendants}; nothing was deleted`;
       throw new ProblemError('conflict', detail, { members: { descendants: count } });

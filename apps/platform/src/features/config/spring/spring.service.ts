@@ -1,43 +1,83 @@
 import { ProblemError, type SpringState, type SpringStates, type SpringTakeover } from '@corral/api';
-import { DEFAULTS, onBehalfOf } from '@corral/api/internal';
+import {
+  type Actor,
+  DEFAULTS,
+  type Feature,
+  NAME,
+  NAMESPACE_PATH,
+  type NamespaceRef,
+  onBehalfOf,
+  type Operation,
+  theNamespace,
+} from '@corral/api/internal';
 import { ConfigStore, type Scope } from '@corral/live-config';
 import { SpringImport, SpringView, type SpringWriteResult } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { Call } from '../../../core/operations/call.js';
-import { Operation } from '../../../core/operations/operation.decorator.js';
-import type { Subject } from '../../../core/security/access.js';
-import { actorOf, authorOf } from '../../../core/security/author.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { ConfigFeeds } from '../subscriptions/config-feeds.js';
-import type { SpringImportDto } from './spring-import.dto.js';
+import { SpringImportDto } from './spring-import.dto.js';
 
 /** All applications of a namespace are looked at or taken over in this time. */
 const ANSWER_MS_MAX = 60_000;
 
-const theNamespace = (namespace: string): Subject => ({ kind: 'namespace', namespace });
+export interface SpringOperations {
+  readonly state: Operation<NamespaceRef, SpringStates>;
+  readonly import: Operation<NamespaceRef & SpringImportDto, SpringTakeover>;
+}
+
+export const SPRING: Feature<SpringOperations> = {
+  name: 'spring',
+  tag: 'config',
+  names: { namespace: NAME },
+  operations: {
+    state: {
+      id: 'getSpringMirror',
+      summary: 'Get the status of the Spring Cloud Zookeeper mirror',
+      http: `GET ${NAMESPACE_PATH}/spring`,
+      description:
+        'By application: the release, its znodes, how many still differ, and what was skipped or refused and why.',
+      role: 'reader',
+      on: theNamespace,
+    },
+    import: {
+      id: 'importSpring',
+      summary: 'Import Spring Cloud Zookeeper data, with one release per application',
+      http: `POST ${NAMESPACE_PATH}/spring/import`,
+      input: SpringImportDto,
+      role: 'writer',
+      on: theNamespace,
+    },
+  },
+};
 
 /** Spring Cloud Zookeeper's layout of the one namespace that is kept written there: how it stands, and taking over what it holds. */
 @Injectable()
-export class SpringService {
+export class SpringService extends ApiService<SpringOperations> {
   @Inject(ConfigFeeds) private readonly feeds!: ConfigFeeds;
   readonly #view: SpringView;
   readonly #import: SpringImport;
 
+  protected readonly operations: Served<SpringOperations> = {
+    state: ({ namespace }) => this.#state(namespace),
+    import: ({ namespace, ...input }, { actor }) => this.#take(actor, namespace, input),
+  };
+
   constructor(
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly store: ConfigStore,
   ) {
+    super(SPRING, ensemble);
     const { springRoot: root, configRoot } = config;
     this.#view = new SpringView(ensemble.client, store, { root, configRoot });
     this.#import = new SpringImport(ensemble.client, store, { root });
   }
 
   /** How every application stands. @throws ProblemError when the namespace is not kept written */
-  @Operation({ role: 'reader', on: theNamespace })
-  async state(_call: Call, namespace: string): Promise<SpringStates> {
+  async #state(namespace: string): Promise<SpringStates> {
     this.#check(namespace);
     const signal = this.ensemble.deadline(ANSWER_MS_MAX);
     const names = await this.store.listApplications(namespace, { signal });
@@ -50,9 +90,8 @@ export class SpringService {
   }
 
   /** Makes releases of what stands in the layout. @throws ProblemError when the namespace is not kept written */
-  @Operation({ role: 'writer', on: theNamespace })
-  async take(
-    { caller }: Call,
+  async #take(
+    actor: Actor,
     namespace: string,
     { applications: names, defaults, document, author, comment }: SpringImportDto,
   ): Promise<SpringTakeover> {
@@ -61,9 +100,9 @@ export class SpringService {
     const importing = this.#import.run(namespace, {
       scopes: named === undefined || defaults !== true ? named : [{ namespace }, ...named],
       document,
-      author: authorOf(author, caller),
+      author: actor.authorOf(author),
       comment,
-      ...onBehalfOf({ actor: actorOf(caller), signal: this.ensemble.deadline(ANSWER_MS_MAX) }),
+      ...onBehalfOf({ actor, signal: this.ensemble.deadline(ANSWER_MS_MAX) }),
     });
     const { applications, skipped } = await this.feeds.writing(importing);
     return {

@@ -4,13 +4,6 @@ import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import type { FeedState } from '../../../core/operations/call.js';
 import { encodeAnswer } from '../../../transport/grpc/encoded-messages.js';
 import type * as proto from '../dto/config.proto-types.js';
-import type { FeedTarget } from './config-feeds.js';
-import type { TargetInput } from './inputs.js';
-
-/** For whom a message asks. */
-export function feedTargetOf({ namespace, application, profiles, instance, labels }: TargetInput): FeedTarget {
-  return { namespace, application, profiles: profiles ?? [], instanceId: instance, labels: labels ?? {} };
-}
 
 /** `EffectiveConfig`. While it is current, it is encoded once for all callers. */
 export function effectiveMessageOf({ event, isCurrent }: FeedState): Buffer | proto.EffectiveConfig {

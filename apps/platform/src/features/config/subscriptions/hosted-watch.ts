@@ -4,7 +4,7 @@ import type { Acknowledgement, ReleaseNumbers, SubscriberRegistration } from '@c
 import type { FeedTarget } from './config-feeds.js';
 
 /** A reader that counts as a subscriber must name its instance; `field` is where. @throws ProblemError */
-export function checkSubscriber({ instanceId }: FeedTarget, field: string): void {
+export function checkSubscriber(instanceId: string | undefined, field: string): void {
   if (instanceId === undefined)
     throw invalidField(field, 'is missing: a subscriber that acknowledges must name its instance');
 }

@@ -7,6 +7,7 @@ import {
   FromWord,
   IntegerField,
   LabelsField,
+  LongPollQuery,
   NameField,
   NamesField,
   PartField,
@@ -17,7 +18,6 @@ import {
   TextsField,
 } from '@corral/api/internal';
 import { limits } from '@corral/live-config/internal';
-import { LongPollQuery } from '../../../core/input/long-poll.query.js';
 
 /** Whose configuration is asked for. */
 export class EffectiveQuery extends LongPollQuery {
@@ -38,7 +38,7 @@ export class EffectiveQuery extends LongPollQuery {
     optional: true,
     example: ['zone:eu'],
   })
-  readonly labels?: string[];
+  readonly labels?: Readonly<Record<string, string>>;
 
   @FromWord()
   @FlagField({
@@ -91,7 +91,7 @@ export class SubscriptionQuery {
     optional: true,
     example: ['zone:eu'],
   })
-  readonly labels?: string[];
+  readonly labels?: Readonly<Record<string, string>>;
 
   @NameField({ description: 'Identifies this run of the process; a restart must use a new one', example: 'k3x9f2qa' })
   readonly incarnation!: string;

@@ -1,3 +1,4 @@
+import { applicationOf, invalidField, theNamespace } from '@corral/api/internal';
 import type { ConfigSnapshot, Scope } from '@corral/live-config';
 import {
   type Arrival,
@@ -8,33 +9,20 @@ import {
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Feed } from '../../../core/feeds/feed.js';
-import type { Call, FeedState, Wait } from '../../../core/operations/call.js';
-import { Operation } from '../../../core/operations/operation.decorator.js';
-import { hasRole, ownerOf, type Subject } from '../../../core/security/access.js';
-import { authorizeReader } from '../../../core/security/authorize.js';
-import { ConfigFeed, eventOf } from './config-feed.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
+import type { Call, FeedState, Wait, Watcher } from '../../../core/operations/call.js';
+import { hasRole, ownerOf } from '../../../core/security/access.js';
+import { type ConfigFeed, eventOf } from './config-feed.js';
 import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
 import { FallbackFeed } from './fallback-feed.js';
-import { instanceOf, numbersOf } from './hosted-watch.js';
-import { AcknowledgementDto, type LeaveQuery, type SubscriberQuery } from './inputs.js';
+import { checkSubscriber, instanceOf, numbersOf, resumeFrom } from './hosted-watch.js';
+import type { AcknowledgementDto, EffectiveQuery, SubscriberQuery } from './inputs.js';
 import { registerUnlessOutage } from './outage-registration.js';
 import { QuestionsFeed } from './questions-feed.js';
-
-/** What a watcher of a configuration is served from. */
-export interface ConfigWatch {
-  readonly feed: Feed;
-  /** Whether the ensemble is reachable now. */
-  readonly isConnected: () => boolean;
-  /** Of a watcher that counts as a subscriber. */
-  readonly registration: SubscriberRegistration | undefined;
-}
-
-const itsNamespace = ({ namespace }: Scope): Subject => ({ kind: 'namespace', namespace });
-
-const READER = { role: 'reader', on: itsNamespace } as const;
+import { type SubscriberRef, type SubscriptionOperations, SUBSCRIPTIONS } from './subscriptions.table.js';
 
 /** How a reader that counts as a subscriber connects. */
-export interface Subscribing extends Pick<Arrival, 'confirms' | 'heartbeats' | 'host' | 'incarnation'> {
+interface Subscribing extends Pick<Arrival, 'confirms' | 'heartbeats' | 'host' | 'incarnation'> {
   /** Whether it already has a configuration. */
   readonly isResuming: boolean;
 }
@@ -44,20 +32,49 @@ const runsNothing = (registration: SubscriberRegistration | undefined): boolean 
 
 /** Viewers never get secrets. */
 const asSeenBy = ({ caller }: Call, target: FeedTarget): FeedTarget =>
-  hasRole(caller, 'reader', itsNamespace(target)) ? target : { ...target, masksSecrets: true };
+  hasRole(caller, 'reader', theNamespace(target)) ? target : { ...target, masksSecrets: true };
 
 /** Effective configurations from memory, and the subscribers that follow them without a session. */
 @Injectable()
-export class SubscriptionsService {
+export class SubscriptionsService extends ApiService<SubscriptionOperations> {
+  protected readonly operations: Served<SubscriptionOperations> = {
+    effective: (request, { call }, wait) => {
+      const { acknowledge = false, earlier, index } = request;
+      if (earlier !== undefined && (acknowledge || index !== undefined))
+        throw invalidField('query.earlier', 'must not be combined with index or acknowledge');
+      if (earlier !== undefined) return this.#earlier(call, targetOf(request), earlier);
+      if (acknowledge && index !== undefined) call.checkRoom?.();
+      return this.#effective(call, targetOf(request), subscribingOf(request, index), wait);
+    },
+    watch: (request, { call }, watcher) =>
+      this.#watch(call, targetOf(request), subscribingOf(request, watcher.revision), watcher),
+    subscribe: (request, { call }, watcher) => {
+      const subscribing = { ...subscribingOf({ ...request, acknowledge: true }, watcher.revision)!, confirms: true };
+      return this.#watch(call, targetOf(request), subscribing, watcher);
+    },
+    acknowledge: (request, { call }) => this.#acknowledge(call, applicationOf(request), request.instance, request),
+    heartbeat: async (request, { call }) => {
+      const scope = applicationOf(request);
+      if (!this.ensemble.isConnected) await this.ensemble.connected();
+      return this.ensemble.within(this.hosted.heartbeat(scope, subscriberOf(request, call)));
+    },
+    leave: async (request, { call }) => {
+      const [scope, ending] = [applicationOf(request), request.failed === true ? 'lost' : 'left'] as const;
+      if (!this.ensemble.isConnected) await this.ensemble.connected();
+      return this.ensemble.within(this.hosted.leave(scope, subscriberOf(request, call), ending));
+    },
+  };
+
   constructor(
     private readonly feeds: ConfigFeeds,
     private readonly hosted: SessionlessSubscribers,
-    private readonly ensemble: Ensemble,
-  ) {}
+    ensemble: Ensemble,
+  ) {
+    super(SUBSCRIPTIONS, ensemble);
+  }
 
   /** With `subscribing` the caller stays a subscriber for a while after the answer. */
-  @Operation(READER)
-  async effective(call: Call, target: FeedTarget, subscribing?: Subscribing, wait?: Wait): Promise<FeedState> {
+  async #effective(call: Call, target: FeedTarget, subscribing?: Subscribing, wait?: Wait): Promise<FeedState> {
     const registration = subscribing && (await this.#host(call, target, subscribing, false));
     let isCalled = false;
     let endWait: (() => void) | undefined;
@@ -83,25 +100,25 @@ export class SubscriptionsService {
     }
   }
 
-  @Operation(READER)
-  async earlier(call: Call, target: FeedTarget, steps: number): Promise<FeedState> {
+  async #earlier(call: Call, target: FeedTarget, steps: number): Promise<FeedState> {
     const reading = { masksSecrets: asSeenBy(call, target).masksSecrets === true, signal: this.ensemble.deadline() };
     const snapshot = await this.ensemble.within(this.hosted.starts.earlier(instanceOf(target), steps, reading));
     return { event: eventOf(snapshot), isCurrent: true };
   }
 
   /** With `subscribing` the caller is a subscriber while it watches, and for a while after. */
-  @Operation(READER)
-  async watch(
+  async #watch(
     call: Call,
     target: FeedTarget,
     subscribing: Subscribing | undefined,
-    follow: (watch: ConfigWatch) => Promise<void>,
+    { follow, revision }: Watcher,
   ): Promise<void> {
+    // A caller without room for its stream does not become a subscriber either.
+    if (subscribing !== undefined) call.checkRoom?.();
     const registration = subscribing && (await this.#host(call, target, subscribing, true));
     const serve = (configs: ConfigFeed): Promise<void> => {
       const feed = subscribing?.confirms === true ? this.#withQuestions(configs, target, registration!) : configs;
-      return follow({ feed, isConnected: () => this.ensemble.isConnected, registration });
+      return follow(feed, registration && { from: resumeFrom(registration, revision), until: registration.lost });
     };
     try {
       await this.feeds.during(asSeenBy(call, target), this.ensemble.deadline(), async (shared) => {
@@ -124,10 +141,8 @@ export class SubscriptionsService {
     }
   }
 
-  @Operation(READER)
-  async acknowledge(call: Call, scope: Scope, instanceId: string, input: AcknowledgementDto): Promise<void> {
+  async #acknowledge(call: Call, scope: Scope, instanceId: string, input: AcknowledgementDto): Promise<void> {
     const { caller } = call;
-    authorizeReader(caller, itsNamespace(scope), 'acknowledge releases');
     const { error, harmful, incarnation, preflight, profiles = [], revision, running, soaked, unconfirmed } = input;
     const checkWanted = (): void => call.checkConnected();
     const subscriber = { instanceId, profiles, incarnation, owner: ownerOf(caller), checkWanted };
@@ -143,33 +158,6 @@ export class SubscriptionsService {
     };
     if (!this.ensemble.isConnected) await this.ensemble.connected();
     return this.ensemble.within(this.hosted.acknowledge(scope, subscriber, said));
-  }
-
-  @Operation({ ...READER, rate: 'renewals' })
-  async heartbeat(
-    { caller }: Call,
-    scope: Scope,
-    instanceId: string,
-    { incarnation, profiles = [] }: SubscriberQuery,
-  ): Promise<void> {
-    authorizeReader(caller, itsNamespace(scope), 'send heartbeats');
-    if (!this.ensemble.isConnected) await this.ensemble.connected();
-    return this.ensemble.within(
-      this.hosted.heartbeat(scope, { instanceId, profiles, incarnation, owner: ownerOf(caller) }),
-    );
-  }
-
-  @Operation(READER)
-  async leave(
-    { caller }: Call,
-    scope: Scope,
-    instanceId: string,
-    { failed, incarnation, profiles = [] }: LeaveQuery,
-  ): Promise<void> {
-    authorizeReader(caller, itsNamespace(scope), 'end subscriptions');
-    const subscriber = { instanceId, profiles, incarnation, owner: ownerOf(caller) };
-    if (!this.ensemble.isConnected) await this.ensemble.connected();
-    return this.ensemble.within(this.hosted.leave(scope, subscriber, failed === true ? 'lost' : 'left'));
   }
 
   #withQuestions(configs: ConfigFeed, target: FeedTarget, connection: HostedConnection): Feed {
@@ -188,7 +176,6 @@ export class SubscriptionsService {
   ): Promise<HostedConnection> {
     const { caller } = call;
     const { instanceId, labels, profiles, ...scope } = target;
-    authorizeReader(caller, itsNamespace(scope), 'subscribe');
     return registerUnlessOutage(this.ensemble, target, () =>
       this.hosted.host(scope, {
         instanceId: instanceId!,
@@ -213,4 +200,33 @@ export class SubscriptionsService {
       .catch(() => undefined);
     return feed.event!.revision === revision ? fallback : undefined;
   }
+}
+
+function subscribingOf(
+  { acknowledge, heartbeats, host, incarnation }: EffectiveQuery,
+  lastSeen: string | undefined,
+): Subscribing | undefined {
+  return acknowledge === true ? { isResuming: lastSeen !== undefined, incarnation, host, heartbeats } : undefined;
+}
+
+function targetOf(request: Scope & EffectiveQuery): FeedTarget {
+  const { acknowledge, instance: instanceId, labels = {}, profiles = [], secrets } = request;
+  const { namespace, application } = applicationOf(request);
+  const target = {
+    namespace,
+    application,
+    profiles,
+    instanceId,
+    labels,
+    masksSecrets: secrets === 'masked' || undefined,
+  };
+  if (acknowledge === true) checkSubscriber(instanceId, 'query.instance');
+  return target;
+}
+
+function subscriberOf(
+  { incarnation, instance, profiles = [] }: SubscriberRef & SubscriberQuery,
+  { caller }: Call,
+): Parameters<SessionlessSubscribers['heartbeat']>[1] {
+  return { instanceId: instance, profiles, incarnation, owner: ownerOf(caller) };
 }

@@ -1,18 +1,14 @@
 /** What the messages of sharding.proto must be, beyond their types. */
-import { NameField, PartsField, SHARDS_MAX, ZNODE_NAME } from '@corral/api/internal';
-import { GroupInput } from '../../../core/input/group.input.js';
-import { HeldShardDto, JoinDto, ReportFieldsDto } from './worker.dto.js';
+import { NameField, PartsField, SHARDS_MAX, TextField, ZNODE_NAME } from '@corral/api/internal';
+import { HeldShardDto, ReportFieldsDto } from './worker.dto.js';
 
-/** `JoinRequest` */
-export class JoinInput extends JoinDto {
+/** `OwnersRequest` */
+export class OwnersInput {
   @NameField({ description: 'group' }, ZNODE_NAME)
   readonly group!: string;
-}
 
-/** `WorkerRequest` */
-export class WorkerInput extends GroupInput {
-  @NameField({ description: 'lease_id' })
-  readonly leaseId!: string;
+  @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
+  readonly revision?: string;
 }
 
 /** `ReportRequest` */

@@ -1,11 +1,10 @@
 import { ProblemError, unlessMissing } from '@corral/api';
-import { invalidField } from '@corral/api/internal';
+import { invalidField, theService } from '@corral/api/internal';
 import { type CheckReport, Registry, type ServiceInstance } from '@corral/registry';
 import { CheckReports, escapeConsulId, limits, subjectOf, writeResult } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ownerOf } from '../../../core/security/access.js';
-import { authorize } from '../../../core/security/authorize.js';
 import { RegistryService } from '../../../features/registry/registry.service.js';
 import { Catalog } from '../catalog/catalog.js';
 import { NotServedError } from '../http/answer.js';
@@ -33,7 +32,8 @@ export class AgentWrites {
     const { address, caller, nodeName } = call;
     const wanted = readService(call.json(), { address, nodeName, owner: ownerOf(caller) });
     const { record, spec } = wanted;
-    authorize(caller, 'writer', (call.subject = { kind: 'service', service: spec.service }));
+    call.subject = theService(spec);
+    call.authorize(call.subject);
     const replacesChecks = call.flag('replace-existing-checks');
     await this.#inTurn(call, record.id, async () => {
       await this.catalog.catchUp();

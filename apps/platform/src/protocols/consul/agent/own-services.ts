@@ -1,9 +1,7 @@
 import { ProblemError } from '@corral/api';
-import { invalidField } from '@corral/api/internal';
+import { anyGrant, invalidField } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
-import { anyGrant } from '../../../core/operations/operation.decorator.js';
 import { type Caller, mayDo, ownerOf } from '../../../core/security/access.js';
-import { authorize } from '../../../core/security/authorize.js';
 import { Catalog } from '../catalog/catalog.js';
 import type { HealthRow } from '../catalog/rows.js';
 import type { ConsulCall } from '../http/consul-call.js';
@@ -34,7 +32,7 @@ export class OwnServices {
   /** The same as the ensemble has it now: another platform may have taken the registration. @throws ProblemError */
   async require(call: ConsulCall, kind: IdKind, id: string): Promise<AgentService> {
     if (id === '') throw invalidField(`the ${kind} ID`, 'is required');
-    authorize(call.caller, 'writer', anyGrant());
+    call.authorize(anyGrant());
     await this.catalog.catchUp();
     const found = this.find(call, kind, id);
     if (found !== undefined) return found;
@@ -48,8 +46,9 @@ export class OwnServices {
   }
 
   /** The instances of the node that the caller may read. Clients register again if theirs is missing, so the list must be current. */
-  async rows({ caller, node }: ConsulCall): Promise<HealthRow[]> {
-    authorize(caller, 'reader', anyGrant());
+  async rows(call: ConsulCall): Promise<HealthRow[]> {
+    const { caller, node } = call;
+    call.authorize(anyGrant());
     await this.catalog.catchUp();
     return this.catalog.agents
       .onNode(node)

@@ -1,8 +1,6 @@
-import { invalidField } from '@corral/api/internal';
+import { anyGrant, invalidField, type Subject } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
-import { anyGrant } from '../../../core/operations/operation.decorator.js';
-import { type Caller, mayDo, type Subject } from '../../../core/security/access.js';
-import { authorize } from '../../../core/security/authorize.js';
+import { type Caller, mayDo } from '../../../core/security/access.js';
 import { PlatformCallers } from '../../../features/registry/callers/platform-callers.js';
 import { type Answer, jsonAnswer } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
@@ -39,7 +37,7 @@ export class CatalogService {
   async read(call: ConsulCall, query: CatalogQuery): Promise<void> {
     const { caller, name, path } = call;
     if (name === '' && path.endsWith('/')) throw invalidField('the path', 'must end with a name');
-    authorize(caller, 'reader', query.isOfService ? subjectNamed(caller, name) : anyGrant());
+    call.authorize(query.isOfService ? subjectNamed(caller, name) : anyGrant());
     if (query.isOfService) this.#countAsCaller(call);
     const loading = this.catalog.loading();
     if (loading !== undefined) await loading;

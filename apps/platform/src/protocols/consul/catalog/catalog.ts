@@ -1,3 +1,4 @@
+import type { Subject } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
 import { AllServices } from '@corral/registry/internal';
@@ -7,7 +8,7 @@ import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import { libraryLogger } from '../../../core/logging/log.js';
-import { type Caller, mayDo, type Subject } from '../../../core/security/access.js';
+import { type Caller, mayDo } from '../../../core/security/access.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { AgentIndex } from '../agent/agent-index.js';
 import type { Answer } from '../http/answer.js';

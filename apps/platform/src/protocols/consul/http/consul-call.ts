@@ -1,21 +1,25 @@
 import { ProblemError } from '@corral/api';
-import { invalidField } from '@corral/api/internal';
+import { invalidField, type Subject } from '@corral/api/internal';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Admission, ArrivingCall } from '../../../core/admission/admission-control.js';
 import type { OpenStreams } from '../../../core/limits/open-streams.js';
 import type { UnreadBytes } from '../../../core/limits/unread-bytes.js';
 import type { Call } from '../../../core/operations/call.js';
-import { ANONYMOUS, type Caller, type Subject } from '../../../core/security/access.js';
+import { ANONYMOUS, type Caller } from '../../../core/security/access.js';
+import { authorize } from '../../../core/security/authorize.js';
 import { compressedBody, isCompressed } from '../../../transport/http/compressed-body.js';
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';
 import { COUNTED_BYTES_MIN } from '../../../transport/http/unread-answers.js';
 import type { Answer } from './answer.js';
+import type { Route } from './router.js';
 
 const NO_QUERY = new URLSearchParams();
 /** Answers that some connection has been charged for. Sending their bytes again takes no more memory. */
 const charged = new WeakSet<Answer>();
 
 /** One request to the Consul port. */
-export class ConsulCall implements Call {
+export class ConsulCall implements Call, ArrivingCall {
   caller: Caller = ANONYMOUS;
   subject: Subject | undefined;
   /** The name that the caller has given its host, if any. */
@@ -23,6 +27,10 @@ export class ConsulCall implements Call {
   /** The decoded end of the path: a service, an id or a key. */
   name = '';
   body = '';
+  /** It is absent until the route is found, and if there is none. */
+  route: Route | undefined;
+  /** Consul's clients do not know `Retry-After`, so they are not slowed down for ignoring it. */
+  readonly patienceMs = 0;
   /** The kind of the error that it was answered with. */
   problem: string | undefined;
   readonly address: string;
@@ -45,6 +53,38 @@ export class ConsulCall implements Call {
 
   get connection(): object {
     return this.request.socket;
+  }
+
+  get socket(): Socket {
+    return this.request.socket;
+  }
+
+  get isGone(): boolean {
+    return this.request.socket.destroyed;
+  }
+
+  get bodyBytes(): number {
+    return this.body.length;
+  }
+
+  get admission(): Admission {
+    return this.route?.admission ?? (this.request.method === 'GET' ? 'reads' : 'writes');
+  }
+
+  /** The route as metrics and the audit log name it. */
+  get label(): string {
+    return `consul:${this.route?.path ?? 'none'}`;
+  }
+
+  describe(): ReturnType<ArrivingCall['describe']> {
+    const { label, name, path, problem, request, subject } = this;
+    const about = name === '' && subject?.kind === 'service' ? `${path}/${subject.service}` : path;
+    return { port: 'http', operation: `${request.method} ${label}`, path: about, problem };
+  }
+
+  /** Requires the role of the route. Its handler calls this, because the subject stands in a body, a key or a registration. @throws ProblemError */
+  authorize(subject: Subject): void {
+    authorize(this.caller, this.route!.role, subject);
   }
 
   /** The caller's host, within which its ids are unique. */

@@ -4,16 +4,12 @@ import { HostClock } from '@corral/client/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from 'pino';
+import { AdmissionControl, logLevelOf } from '../../../core/admission/admission-control.js';
 import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import { problemOf } from '../../../core/errors/problem-of.js';
 import { OpenStreams } from '../../../core/limits/open-streams.js';
-import { RateLimits } from '../../../core/limits/rate-limiter.js';
-import { RequestQueue } from '../../../core/limits/request-queue.js';
 import { UnreadBytes } from '../../../core/limits/unread-bytes.js';
 import { PlatformMetrics } from '../../../core/metrics/platform-metrics.js';
-import type { RateClass } from '../../../core/operations/call.js';
-import { AuditTrail } from '../../../core/security/audit-trail.js';
-import { Authenticator } from '../../../core/security/authenticator.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';
 import { RequestEdge } from '../../../transport/http/request-edge.js';
@@ -30,8 +26,8 @@ export const CONSUL_ROUTES = Symbol('ConsulRoutes');
 const BODY_BYTES_MAX = 131_072;
 
 /**
- * Gives a request to the Consul port the authentication, limits, queue and records of the platform's own API. It is on Node's server,
- * because Consul's paths, bodies and errors follow none of the conventions of the controllers.
+ * Passes a request to the Consul port through `AdmissionControl`, and to its route. It is on Node's server, because Consul's paths, bodies
+ * and errors follow none of the conventions of the controllers.
  */
 @Injectable()
 export class ConsulEdge {
@@ -40,13 +36,10 @@ export class ConsulEdge {
   @Inject(LOG) private readonly log!: Logger;
   @Inject(HostClock) private readonly clock!: HostClock;
   @Inject(RequestEdge) private readonly edge!: RequestEdge;
-  @Inject(Authenticator) private readonly authenticator!: Authenticator;
-  @Inject(RateLimits) private readonly limits!: RateLimits;
-  @Inject(RequestQueue) private readonly queue!: RequestQueue;
+  @Inject(AdmissionControl) private readonly control!: AdmissionControl;
   @Inject(OpenStreams) private readonly streams!: OpenStreams;
   @Inject(UnreadBytes) private readonly unread!: UnreadBytes;
   @Inject(UnreadAnswers) private readonly answers!: UnreadAnswers;
-  @Inject(AuditTrail) private readonly audit!: AuditTrail;
   @Inject(PlatformMetrics) private readonly metrics!: PlatformMetrics;
 
   /** Never rejects. */
@@ -54,23 +47,21 @@ export class ConsulEdge {
     if (!this.answers.admits(request.socket, response)) return;
     const call = new ConsulCall(request, response, this.streams, this.unread);
     const startedAtMs = this.clock.nowMs();
-    let route: Route | undefined;
-    response.on('close', () => this.#ended(call, route, this.clock.nowMs() - startedAtMs));
+    response.on('close', () => this.#ended(call, this.clock.nowMs() - startedAtMs));
     try {
       this.edge.checkBrowser({ method: request.method!, headers: request.headers });
-      const { admission, handle, method } = (route = findRoute(this.routes, call));
+      const { admission, handle, method } = (call.route = findRoute(this.routes, call));
       if (admission !== 'open') {
         const { authorization, nodeName } = credentialsOf(call);
-        const verification = this.authenticator.verify(authorization);
+        const verification = this.control.admit(call, authorization);
         if (verification !== undefined) await verification;
-        call.caller = this.authenticator.identify(authorization, call.address, request.socket);
         call.nodeName = nodeName;
-        this.limits.take(admission, call);
         this.#checkDatacenter(call);
         if (method === 'PUT') call.body = await readBody(request, Math.min(BODY_BYTES_MAX, this.config.bodyBytesMax));
         // After its response has closed, nothing would take a write out of the write window.
         call.checkConnected();
-        if (!this.queue.tryStart(admission, call)) await this.#turn(call, admission);
+        const turn = this.control.awaitTurn(call);
+        if (turn !== undefined && !(await turn)) throw new WatcherGoneError();
       }
       const result = handle(call);
       const answer = result instanceof Promise ? await result : result;
@@ -84,18 +75,6 @@ export class ConsulEdge {
     const [wanted, own] = [query.get('dc') ?? '', this.config.consulDatacenter];
     if (wanted !== '' && wanted !== own) throw invalidField('dc', `must be ${own}; see platform.consul.datacenter`);
     if (query.get('peer')) throw new NotServedError('Corral has no cluster peering; one ensemble can span regions');
-  }
-
-  #turn(call: ConsulCall, rate: RateClass): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const start = (): boolean => {
-        const isGone = call.request.socket.destroyed;
-        if (isGone) reject(new WatcherGoneError());
-        else resolve();
-        return !isGone;
-      };
-      this.queue.enqueue(rate, { requester: call, bytes: call.body.length, start, reject });
-    });
   }
 
   #fail(call: ConsulCall, error: unknown): void {
@@ -114,19 +93,12 @@ export class ConsulEdge {
     call.send(textAnswer(detail, status), Object.entries(extras.headers ?? {}).flat());
   }
 
-  #ended(call: ConsulCall, route: Route | undefined, durationMs: number): void {
-    const { caller, path, problem } = call;
+  #ended(call: ConsulCall, durationMs: number): void {
+    const { caller, label, path } = call;
     const [method, status] = [call.request.method!, call.response.statusCode];
-    const isRead = route === undefined ? method === 'GET' : route.admission !== 'writes';
-    const label = `consul:${route?.path ?? 'none'}`;
-    if (!isRead) this.queue.finished(call);
+    this.control.finish(call);
     this.metrics.httpRequest(method, label, status, durationMs);
-    if (this.audit.isEnabled) {
-      const about = call.name === '' && call.subject?.kind === 'service' ? `${path}/${call.subject.service}` : path;
-      const operation = `${method} ${label}`;
-      this.audit.record({ port: 'http', requester: call, operation, path: about, isRead, problem });
-    }
-    const level = status >= 500 ? 'warn' : isRead || status === 429 ? 'debug' : 'info';
+    const level = logLevelOf(call, status);
     if (!this.log.isLevelEnabled(level)) return;
     this.log[level](
       { caller: caller.name, method, path, status, durationMs: Math.round(durationMs) },

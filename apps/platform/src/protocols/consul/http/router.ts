@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
-import type { Admission } from '../../../transport/serves.decorator.js';
+import type { Admission } from '../../../core/admission/admission-control.js';
 import { type Answer, NotServedError } from './answer.js';
 import type { ConsulCall } from './consul-call.js';
 
@@ -12,6 +12,8 @@ export interface Route {
   /** One that ends with a slash takes a name, which may have slashes itself. */
   readonly path: string;
   readonly admission: Admission;
+  /** `ConsulCall.authorize` requires this role. */
+  readonly role: 'reader' | 'writer';
   readonly handle: Handler;
 }
 

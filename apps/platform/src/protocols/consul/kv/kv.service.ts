@@ -1,12 +1,11 @@
+import { anyGrant } from '@corral/api/internal';
 import { ConfigStore, type Scope } from '@corral/live-config';
 import { describeScope } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import { inBatches } from '../../../core/in-batches.js';
-import { anyGrant } from '../../../core/operations/operation.decorator.js';
 import { type Caller, hasRole, mayDo } from '../../../core/security/access.js';
-import { authorize } from '../../../core/security/authorize.js';
 import { ConfigFeeds, type FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
 import { type Answer, MISSING } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
@@ -71,7 +70,7 @@ export class KvService {
   read(call: ConsulCall): Promise<void> {
     const request = readKvRequest(call.name, call.query);
     const { application, namespace } = request;
-    authorize(call.caller, 'reader', namespace === undefined ? anyGrant() : { kind: 'namespace', namespace });
+    call.authorize(namespace === undefined ? anyGrant() : { kind: 'namespace', namespace });
     if (application === undefined || application === SHARED_CONTEXT) return this.#readAcross(call, request);
     return this.#readOne(call, request, targetOf(call.caller, { namespace: namespace!, application }, call.nodeName));
   }

@@ -1,26 +1,46 @@
+import { type Feature, NAME, type NamespaceRef, type Operation, theNamespace } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { type Ack, loadTrafficCheck, SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { inboundPolicy, securityOf } from '@corral/mesh';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { Call } from '../../../core/operations/call.js';
-import { Operation } from '../../../core/operations/operation.decorator.js';
-import type { MeshStatus, ProxyStatus } from './mesh-status.dto.js';
-import { SecretSources } from '../secrets/proxy-secrets.js';
+import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { ProxyFacts } from '../proxy/proxy-subscriber.js';
+import { SecretSources } from '../secrets/proxy-secrets.js';
+import type { MeshStatus, ProxyStatus } from './mesh-status.dto.js';
+
+export interface MeshStatusOperations {
+  readonly status: Operation<NamespaceRef, MeshStatus>;
+}
+
+export const MESH_STATUS: Feature<MeshStatusOperations> = {
+  name: 'mesh',
+  names: { namespace: NAME },
+  operations: {
+    status: {
+      id: 'getMeshStatus',
+      summary: 'List the connected proxies and the authorization rules in force',
+      http: 'GET /v1/mesh/namespaces/{namespace}',
+      role: 'reader',
+      on: theNamespace,
+    },
+  },
+};
 
 /** Reports on the mesh from the ensemble, so that every platform also lists the proxies of the others. */
 @Injectable()
-export class MeshStatusService {
+export class MeshStatusService extends ApiService<MeshStatusOperations> {
+  protected readonly operations: Served<MeshStatusOperations> = { status: ({ namespace }) => this.#status(namespace) };
+
   constructor(
-    private readonly ensemble: Ensemble,
+    ensemble: Ensemble,
     private readonly store: ConfigStore,
     private readonly hosted: SessionlessSubscribers,
     private readonly secrets: SecretSources,
-  ) {}
-
-  @Operation({ role: 'reader', on: (namespace: string) => ({ kind: 'namespace', namespace }) })
-  async status(_call: Call, namespace: string): Promise<MeshStatus> {
+  ) {
+    super(MESH_STATUS, ensemble);
+  }
+  async #status(namespace: string): Promise<MeshStatus> {
     const check = await loadTrafficCheck();
     const scope = { namespace, application: TRAFFIC_APPLICATION };
     const options = { signal: this.ensemble.deadline() };

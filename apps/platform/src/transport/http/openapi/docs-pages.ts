@@ -20,7 +20,9 @@ export type Pages = (request: IncomingMessage, response: ServerResponse) => void
 /** The OpenAPI document. The types of `@corral/platform-client` are generated from it. */
 export function createApiDocument(application: INestApplication): swagger.OpenAPIObject {
   applyApiDecorators(swagger);
-  const document = withProblems(swagger.SwaggerModule.createDocument(application, frame()));
+  const document = withProblems(
+    swagger.SwaggerModule.createDocument(application, frame(), { autoTagControllers: false }),
+  );
   return JSON.parse(JSON.stringify(document), (_key, value: { readonly $ref?: string } | null) =>
     value?.$ref?.startsWith(RESULT_REF) === true ? RESULT_SCHEMAS[value.$ref.slice(RESULT_REF.length)] : value,
   ) as swagger.OpenAPIObject;

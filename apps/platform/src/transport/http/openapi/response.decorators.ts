@@ -32,27 +32,23 @@ export function RespondsWith<Name extends SchemaName>(
   return applyDecorators(HttpCode(status), ApiResponse({ status, description, schema: schemaRef(name) }));
 }
 
-/** The handler answers 204. */
-export function RespondsWithNothing(description: string): MethodDecorator {
-  return applyDecorators(HttpCode(204), ApiResponse({ status: 204, description }));
-}
+/** The document replaces a reference with this prefix by the schema that was generated from the type of a row. */
+export const RESULT_REF = '#/results/';
 
-/** The handler returns the result of this method of `Api`, such as `failover.switchover`. The document gets its schema from the type. */
-export function RespondsWithResult(status: number, method: string): MethodDecorator {
+/** The handler returns the result of a row, such as `failover.switchover`. */
+export function RespondsWithResult(status: number, row: string): MethodDecorator {
   return ApiResponse({
     status,
     description: 'Success',
-    ...(status !== 204 && { schema: { $ref: RESULT_REF + method } }),
+    ...(status !== 204 && { schema: { $ref: RESULT_REF + row } }),
   });
 }
 
-export const RESULT_REF = '#/results/';
-
-/** The handler answers by `sendState`. */
-export function RespondsWithState(name: SchemaName, description: string): MethodDecorator {
+/** The handler answers the cached read of a row. */
+export function RespondsWithState(row: string): MethodDecorator {
   return ApiOkResponse({
-    description,
-    schema: schemaRef(name),
+    description: 'The current state',
+    schema: { $ref: RESULT_REF + row },
     headers: {
       'X-Corral-Index': { description: 'The revision, for `index` of a long poll', schema: { type: 'string' } },
       'X-Corral-Stale': {
@@ -63,8 +59,9 @@ export function RespondsWithState(name: SchemaName, description: string): Method
   });
 }
 
-/** The handler answers by `sendEvents`. `events` has the schema of the data of each kind of event. */
-export function RespondsWithEvents(events: Readonly<Record<string, SchemaName>>, description: string): MethodDecorator {
+/** The handler sends the stream of a row as server-sent events with these names. */
+export function RespondsWithEvents(events: readonly string[], row: string): MethodDecorator {
+  const oneOf = events.map((event, index) => eventOf(event, events.length === 1 ? row : `${row}.${index}`));
   return applyDecorators(
     ApiHeader({
       name: 'Last-Event-ID',
@@ -73,13 +70,13 @@ export function RespondsWithEvents(events: Readonly<Record<string, SchemaName>>,
       schema: { type: 'string' },
     }),
     ApiOkResponse({
-      description,
-      content: { 'text/event-stream': { schema: { oneOf: Object.entries(events).map(eventOf) } } },
+      description: 'Events, for as long as the stream is open',
+      content: { 'text/event-stream': { schema: { oneOf } } },
     }),
   );
 }
 
-function eventOf([event, data]: [string, SchemaName]): object {
+function eventOf(event: string, item: string): object {
   return {
     type: 'object',
     description: 'The fields of one server-sent event; `data` is JSON',
@@ -87,7 +84,7 @@ function eventOf([event, data]: [string, SchemaName]): object {
     properties: {
       id: { type: 'string', description: 'The revision, for Last-Event-ID' },
       event: { type: 'string', enum: [event] },
-      data: schemaRef(data),
+      data: { $ref: RESULT_REF + item },
     },
   };
 }

@@ -1,6 +1,8 @@
 /** The fields by which requests select instances. */
-import { allOf, Converted, FromCommas, MustBe, TagsField, TextsField } from '@corral/api/internal';
 import { limits } from '@corral/registry/internal';
+import { allOf, FromCommas, mapOfPairs, MustBe, TextsField } from '../input/fields.js';
+import { Converted } from '../input/input-fields.js';
+import { TagsField } from './inputs.js';
 
 /** `tags=a,b` in a query. */
 export function TagsParameter(): PropertyDecorator {
@@ -13,26 +15,12 @@ export function MetadataParameter(): PropertyDecorator {
   const description = 'Only instances with this metadata entry, as key:value; repeat it for several';
   const entry = new RegExp(`^[^:]{1,${metadataKeyLengthMax}}:.{0,${metadataValueLengthMax}}$`, 'su');
   return allOf(
-    Converted({ fromText: (value) => (typeof value === 'string' ? [value] : value) }),
+    Converted({ fromText: (value) => (typeof value === 'string' ? [value] : value), fromValid: mapOfPairs }),
     TextsField({ description, optional: true, max, lengthMax: metadataKeyLengthMax + 1 + metadataValueLengthMax }),
     MustBe((entries) => (entries as string[]).every((text) => entry.test(text)), 'must be key:value'),
     MustBe((entries) => {
       const texts = entries as string[];
-      return Object.keys(metadataOf(texts)).length === texts.length;
+      return Object.keys(mapOfPairs(texts)).length === texts.length;
     }, 'must name each key once'),
-  );
-}
-
-/** A query with its `metadata` parameters as a map. */
-export function filterOfQuery<Query extends { readonly metadata?: readonly string[] }>(
-  query: Query,
-): Omit<Query, 'metadata'> & { readonly metadata?: Readonly<Record<string, string>> } {
-  const { metadata } = query;
-  return metadata === undefined ? (query as Omit<Query, 'metadata'>) : { ...query, metadata: metadataOf(metadata) };
-}
-
-function metadataOf(entries: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    entries.map((text) => [text.slice(0, text.indexOf(':')), text.slice(text.indexOf(':') + 1)]),
   );
 }

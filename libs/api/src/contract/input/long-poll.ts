@@ -1,6 +1,7 @@
-import { DurationField, FastPath, TextField } from '@corral/api/internal';
+import { FastPath } from './fast-path.js';
+import { DurationField, TextField } from './fields.js';
 
-const WAIT_MS_MAX = 300_000;
+const POLL_MS_MAX = 300_000;
 const WAIT_MS_DEFAULT = 30_000;
 
 /** What a long poll adds to a query. */
@@ -18,7 +19,7 @@ export class LongPollQuery {
     description: 'Maximum wait: 500ms, 30s, or a number of milliseconds',
     optional: true,
     example: '30s',
-    max: WAIT_MS_MAX,
+    max: POLL_MS_MAX,
   })
   readonly wait?: number;
 }

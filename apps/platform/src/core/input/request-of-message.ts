@@ -1,0 +1,38 @@
+import {
+  checkRequest,
+  type DeclaredOperation,
+  fieldsOf,
+  type InputClass,
+  TextField,
+  validateMessage,
+} from '@corral/api/internal';
+
+type Fields = Record<string, unknown>;
+
+/** A watch resumes after this field. A method that shares its message with a watch ignores it. */
+class WatchFields {
+  @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
+  readonly revision?: string;
+}
+
+/** The valid request in a gRPC message whose fields are those of a row. @throws ProblemError invalid-input */
+export function requestOfMessage(operation: DeclaredOperation, message: object): object {
+  if (operation.message !== undefined) return validateMessage(operation.message, message);
+  const fields: Fields = { ...message };
+  // In proto3, an empty name is none.
+  for (const field of Object.keys(operation.names)) if (fields[field] === '') fields[field] = undefined;
+  if (operation.input === undefined || !fieldsOf(operation.input).has('revision')) take(WatchFields, fields);
+  const query = operation.query && take(operation.query, fields);
+  const { input, names } = checkRequest(operation, fields, validateMessage);
+  return { ...input, ...query, ...names };
+}
+
+/** Validates the fields of a class, and clears them in the message. */
+function take(inputClass: InputClass, message: Fields): object {
+  const own: Fields = {};
+  for (const field of fieldsOf(inputClass).keys()) {
+    own[field] = message[field];
+    message[field] = undefined;
+  }
+  return validateMessage(inputClass, own);
+}

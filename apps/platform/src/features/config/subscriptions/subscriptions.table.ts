@@ -1,0 +1,111 @@
+import type { EffectiveDocument, PreflightQuestion, SoakQuestion } from '@corral/api';
+import {
+  APPLICATION,
+  type CachedRead,
+  type Feature,
+  NAME,
+  type Operation,
+  SCOPE_PATH,
+  type Stream,
+  theNamespace,
+} from '@corral/api/internal';
+import type { Scope } from '@corral/live-config';
+import {
+  AcknowledgementDto,
+  EffectiveQuery,
+  EffectiveReadQuery,
+  LeaveQuery,
+  SubscriberQuery,
+  SubscriptionQuery,
+} from './inputs.js';
+
+/** A subscriber of an application, by its name. */
+export type SubscriberRef = Scope & { readonly instance: string };
+
+const SUBSCRIBER = `${SCOPE_PATH}/subscribers/{instance}` as const;
+
+/** A reader that acknowledges counts as a subscriber, which releases wait for. */
+const subscribing = ({ acknowledge }: EffectiveQuery): string | undefined =>
+  acknowledge === true ? 'subscribe' : undefined;
+
+/** What an instance of an application sees, and what it says of each release if it has no session. */
+export interface SubscriptionOperations {
+  readonly effective: CachedRead<Scope & EffectiveReadQuery, EffectiveDocument>;
+  readonly watch: Stream<Scope & EffectiveQuery, EffectiveDocument>;
+  readonly subscribe: Stream<SubscriberRef & SubscriptionQuery, EffectiveDocument | SoakQuestion | PreflightQuestion>;
+  readonly acknowledge: Operation<SubscriberRef & AcknowledgementDto, void>;
+  readonly heartbeat: Operation<SubscriberRef & SubscriberQuery, void>;
+  readonly leave: Operation<SubscriberRef & LeaveQuery, void>;
+}
+
+export const SUBSCRIPTIONS: Feature<SubscriptionOperations> = {
+  name: 'subscriptions',
+  tag: 'config',
+  names: { namespace: NAME, application: APPLICATION, instance: NAME },
+  operations: {
+    effective: {
+      id: 'getEffectiveConfig',
+      summary: 'Get the effective configuration; with index, long-poll for a change',
+      http: `GET ${SCOPE_PATH}/effective`,
+      input: EffectiveReadQuery,
+      answer: 'state',
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: subscribing,
+    },
+    watch: {
+      id: 'watchConfig',
+      summary: 'Server-sent events: the configuration now (event: config), then every new one',
+      http: `GET ${SCOPE_PATH}/watch`,
+      input: EffectiveQuery,
+      events: ['config'],
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: subscribing,
+    },
+    subscribe: {
+      id: 'subscribeToConfig',
+      summary:
+        'Server-sent events for a subscriber that also confirms soak times and answers preflights in its acknowledgements',
+      http: `GET ${SUBSCRIBER}/events`,
+      input: SubscriptionQuery,
+      events: ['config', 'soak', 'preflight'],
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: 'subscribe',
+    },
+    acknowledge: {
+      id: 'acknowledgeRelease',
+      summary: 'Acknowledge or reject a release, as an instance that watches or polls with acknowledge',
+      http: `POST ${SUBSCRIBER}/acknowledgement`,
+      status: 204,
+      input: AcknowledgementDto,
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: 'acknowledge releases',
+      rate: 'reads',
+    },
+    heartbeat: {
+      id: 'sendSubscriberHeartbeat',
+      summary: 'Give a sign of life as a subscriber that watches with heartbeats; after 404, open the watch again',
+      http: `POST ${SUBSCRIBER}/heartbeat`,
+      status: 204,
+      query: SubscriberQuery,
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: 'send heartbeats',
+      rate: 'renewals',
+    },
+    leave: {
+      id: 'endSubscription',
+      summary: 'Leave as a subscriber, after the watch or the last poll has ended',
+      http: `DELETE ${SUBSCRIBER}`,
+      status: 204,
+      input: LeaveQuery,
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: 'end subscriptions',
+      rate: 'reads',
+    },
+  },
+};

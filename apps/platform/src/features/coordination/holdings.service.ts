@@ -1,0 +1,103 @@
+import { type HeldLease, type Holdable, ProblemError } from '@corral/api';
+import {
+  type AcquireDto,
+  type HoldingOperations,
+  HOLDINGS,
+  type HoldRef,
+  namesBelow,
+  obtainGrant,
+  pluralOf,
+  theLock,
+  znodeOf,
+} from '@corral/api/internal';
+import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/recipes/internal';
+import { Injectable } from '@nestjs/common';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
+import { ownerOf, readable } from '../../core/security/access.js';
+import { heldLeaseOf } from './held-lease.js';
+import { HoldersFeeds } from './holders-feed.js';
+
+/** A request for a lease, with the id by which others see the caller. */
+type Contender = AcquireDto & { readonly id: string; readonly owner: string | undefined };
+
+/** Locks, semaphores and elections that are held by leases. */
+@Injectable()
+export class HoldingsService extends ApiService<HoldingOperations> {
+  protected readonly operations: Served<HoldingOperations> = {
+    list: async ({ kind }, { call, signal }) => {
+      const names = await namesBelow(this.ensemble.client, `/${pluralOf(kind)}`, signal);
+      return { names: readable(call.caller, names, (name) => theLock({ name })) };
+    },
+    holders: (holdable, _served, wait) => this.feeds.duringHolders(holdable, (feed) => this.stateOf(feed, wait)),
+    watch: (holdable, _served, { follow }) => this.feeds.duringHolders(holdable, follow),
+    acquire: ({ kind, name, ...terms }, { call }) => {
+      const owner = ownerOf(call.caller);
+      const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner };
+      // A lease that does not reach the caller is released, so that the next in line need not wait for its end.
+      return call.whileConnected(
+        (signal) => this.#acquire({ kind, name }, contender, signal),
+        ({ leaseId }) => void this.#release({ kind, name, leaseId }).catch(() => undefined),
+      );
+    },
+    renew: async (hold, { call }) => {
+      const askedAtMs = this.ensemble.clock.nowMs();
+      try {
+        const lease = await this.#find(hold, hold.leaseId);
+        await this.ensemble.within(this.leases.renew({ ...lease, owner: ownerOf(call.caller) }));
+        return heldLeaseOf(lease, askedAtMs, this.ensemble.clock);
+      } catch (error) {
+        throw error instanceof LeaseEndedError ? ended(hold, hold.leaseId) : error;
+      }
+    },
+    release: (hold) => this.#release(hold),
+  };
+
+  constructor(
+    ensemble: Ensemble,
+    private readonly leases: GrantLeases,
+    private readonly feeds: HoldersFeeds,
+  ) {
+    // The tables of all kinds have the same roles, so any of them serves to authorize.
+    super(HOLDINGS.lock, ensemble);
+  }
+
+  /** Releasing a lease that has ended does nothing. */
+  async #release(hold: HoldRef): Promise<void> {
+    try {
+      await this.ensemble.within(this.leases.release(await this.#find(hold, hold.leaseId)));
+    } catch (error) {
+      if (!(error instanceof LeaseEndedError)) throw error;
+    }
+  }
+
+  async #acquire(holdable: Holdable, request: Contender, signal: AbortSignal): Promise<HeldLease> {
+    const { id, owner, ttlMs, waitMs = 0 } = request;
+    const limited = waitMs === 0 ? AbortSignal.any([signal, this.ensemble.deadline()]) : signal;
+    const grant = await obtainGrant(this.ensemble.client, { ...request, ...holdable, waitMs }, limited);
+    const askedAtMs = this.ensemble.clock.nowMs();
+    const keeping = this.leases.keep(grant, { id, owner, ttlMs });
+    try {
+      const lease = await this.ensemble.within(keeping);
+      signal.throwIfAborted();
+      return heldLeaseOf(lease, askedAtMs, this.ensemble.clock);
+    } catch (error) {
+      // The caller will not hear of it.
+      keeping.then((lease) => this.leases.release(lease)).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  async #find(holdable: Holdable, leaseId: string): Promise<GrantLease> {
+    const lease = await this.ensemble.within(this.leases.find(leaseId));
+    if (lease.fence.path.startsWith(`${znodeOf(holdable)}/`)) return lease;
+    throw new ProblemError('not-found', `lease ${leaseId} is not of ${holdable.kind} ${holdable.name}`);
+  }
+}
+
+function ended({ kind, name }: Holdable, leaseId: string): ProblemError {
+  return new ProblemError(
+    'not-found',
+    `lease ${leaseId} has ended, and another process may hold ${kind} ${name}; stop the work, and acquire it again`,
+  );
+}

@@ -1,0 +1,83 @@
+import {
+  type InstanceOperations,
+  INSTANCES,
+  type InstancesQuery,
+  noInstance,
+  type ServiceRef,
+} from '@corral/api/internal';
+import { Registry } from '@corral/registry';
+import type { InstanceSelector } from '@corral/registry/internal';
+import { Injectable } from '@nestjs/common';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
+import type { Call, FeedState, Wait } from '../../core/operations/call.js';
+import { PlatformCallers } from './callers/platform-callers.js';
+import { callerKey, streamCallerOf } from './callers/stream-caller.js';
+import { catchUp, isAhead } from './catch-up.js';
+import { type InstanceFilter, isFiltered, selectionOf } from './instance-list.js';
+import { RegistryFeeds } from './registry-feeds.js';
+import type { ServiceFeed, ServiceState } from './service-feed.js';
+
+/** A request's filter has further fields, which say nothing about the instances that its caller needs. */
+const selectorOf = ({ metadata, tags, version, zone }: InstanceFilter): InstanceSelector => ({
+  filter: { metadata, tags, version, zone },
+});
+
+/** Reads and watches of instances. They are answered from memory, which one watch for each service keeps up to date. */
+@Injectable()
+export class InstancesService extends ApiService<InstanceOperations> {
+  protected readonly operations: Served<InstanceOperations> = {
+    list: (request, { call }, wait) => this.#list(request, call, wait),
+    get: ({ id, service }, { signal }) =>
+      this.feeds.during(service, signal!, async ({ state }) => {
+        const found = state?.instances.get(id);
+        if (state === undefined || found === undefined) throw noInstance({ id, service });
+        const event = { revision: state.revision, kind: 'full', text: JSON.stringify(found) };
+        return { event, isCurrent: this.ensemble.isConnected && !state.stale };
+      }),
+    watch: (request, { call }, { follow, revision }) => {
+      const { service } = request;
+      const caller = { ...streamCallerOf(call, 'stream'), selector: selectorOf(request) };
+      const resume = async (feed: ServiceFeed): Promise<void> => {
+        if (isAhead(revision, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
+        return follow(feed).finally(this.callers.addStream(service, caller));
+      };
+      return this.feeds.during(service, this.ensemble.deadline(), resume, request);
+    },
+    reportCaller: ({ id, service, ...report }, { call }) =>
+      this.callers.report(service, call.caller.name, callerKey(call, id), report),
+  };
+
+  constructor(
+    ensemble: Ensemble,
+    private readonly registry: Registry,
+    private readonly feeds: RegistryFeeds,
+    private readonly callers: PlatformCallers,
+  ) {
+    super(INSTANCES, ensemble);
+  }
+
+  #list(request: ServiceRef & InstancesQuery, call: Call, wait: Wait | undefined): FeedState | Promise<FeedState> {
+    const { index, service } = request;
+    const reader = call.callerHeader === undefined ? undefined : streamCallerOf(call, 'poll');
+    if (reader?.kind !== 'observer') {
+      const { name } = reader ?? call.caller;
+      this.callers.sawRead(service, 'poll', name);
+      if (isFiltered(request)) this.callers.sawFilter(service, name, selectorOf(request));
+    }
+    const { state: known } = this.feeds.get(service);
+    if (wait === undefined && known !== undefined) return this.#select(known, request);
+    return this.feeds.during(service, this.ensemble.deadline(), async (feed) => {
+      if (isAhead(index, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
+      await wait?.(feed).finally(this.callers.addStream(service, reader ?? streamCallerOf(call, 'poll')));
+      return this.#select(feed.state!, request);
+    });
+  }
+
+  #select(state: ServiceState, request: ServiceRef & InstanceFilter): FeedState {
+    return {
+      event: selectionOf(request.service, state, request),
+      isCurrent: this.ensemble.isConnected && !state.stale,
+    };
+  }
+}

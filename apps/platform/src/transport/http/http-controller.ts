@@ -1,0 +1,81 @@
+import { type DeclaredOperation, type Feature, nameInPath, operationsOf } from '@corral/api/internal';
+import { HttpCode, RequestMapping, RequestMethod, Res, type Type } from '@nestjs/common';
+import { readBody, readQuery } from '../../core/input/input.pipe.js';
+import { ApiBody, ApiOperation, ApiParam, ApiQueryFields, ApiTags } from '../../core/openapi/api.decorators.js';
+import type { ApiService } from '../../core/operations/api.service.js';
+import type { FeedState } from '../../core/operations/call.js';
+import { Serves } from '../serves.decorator.js';
+import { type Handler, tableController } from '../table-controller.js';
+import type { HttpReply } from './exchange.js';
+import { RespondsWithEvents, RespondsWithResult, RespondsWithState } from './openapi/response.decorators.js';
+
+type Fields = Record<string, unknown>;
+
+/** A controller with the route of each row of a table. */
+export function httpController<Operations>(feature: Feature<Operations>, service: Type<ApiService<Operations>>): Type {
+  const handlers = operationsOf(feature)
+    .filter(({ http }) => http !== undefined)
+    .map((operation): Handler => {
+      const { method, name, path, status = 200 } = operation;
+      return {
+        name,
+        handle: handlerOf(operation, feature.implied),
+        parameters: [Res()],
+        decorators: [
+          RequestMapping({ method: RequestMethod[method as 'GET'], path: path.replaceAll(/\{(\w+)\}/g, ':$1') }),
+          HttpCode(status),
+          Serves(feature, name as keyof Operations & string),
+          ...documentationOf(feature, operation),
+        ],
+      };
+    });
+  return tableController(service, handlers);
+}
+
+/** The handler validates its input itself: Nest runs a pipe through several promises, which shows in the CPU time of a heartbeat. */
+function handlerOf(operation: DeclaredOperation, implied: object | undefined): Handler['handle'] {
+  const { answer, events, hasBody, input, name } = operation;
+  const [bodyClass, queryClass] = hasBody ? [input, operation.query] : [undefined, input];
+  const names = Object.entries(operation.names);
+  return async function ({ call, request: { body, params, query } }: HttpReply) {
+    const request: Fields = {};
+    if (queryClass !== undefined) Object.assign(request, readQuery(queryClass, query));
+    if (bodyClass !== undefined) Object.assign(request, readBody(bodyClass, body));
+    if (implied !== undefined) Object.assign(request, implied);
+    for (const [field, rule] of names) request[field] = nameInPath(field, (params as Fields)[field] as string, rule);
+    if (events !== undefined) return this.service.run(call, name, request, call.watcher(request));
+    const result = await this.service.run(call, name, request);
+    return answer === 'state' ? call.sendState(result as FeedState) : call.sendResult(result);
+  };
+}
+
+function documentationOf(
+  { name: table, tag: tableTag }: Pick<Feature<object>, 'name' | 'tag'>,
+  operation: DeclaredOperation,
+): MethodDecorator[] {
+  const {
+    answer,
+    description,
+    events,
+    hasBody,
+    id,
+    input,
+    name,
+    status = 200,
+    summary,
+    tag = tableTag ?? table,
+  } = operation;
+  const query = hasBody ? operation.query : input;
+  const result = `${table}.${name}`;
+  const plain = answer === 'state' ? RespondsWithState(result) : RespondsWithResult(status, result);
+  return [
+    ApiTags(tag),
+    ApiOperation({ operationId: id, summary, ...(description !== undefined && { description }) }),
+    ...Object.entries(operation.names).map(([field, { isNumber, rule }]) =>
+      ApiParam({ name: field, description: rule, schema: { type: isNumber ? 'number' : 'string' } }),
+    ),
+    ...(hasBody && input !== undefined ? [ApiBody({ type: input })] : []),
+    ...(query === undefined ? [] : ApiQueryFields(query)),
+    events === undefined ? plain : RespondsWithEvents(events, result),
+  ];
+}

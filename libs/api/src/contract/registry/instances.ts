@@ -1,0 +1,94 @@
+import type { ServiceInstance } from '@corral/registry';
+import { limits } from '@corral/registry/internal';
+import { ChoiceField, FlagField, FromWord, TextField } from '../input/fields.js';
+import { LongPollQuery } from '../input/long-poll.js';
+import type { CachedRead, Feature, Operation, Stream } from '../operation.js';
+import { theService } from '../subject.js';
+import { MetadataParameter, TagsParameter } from './filter-fields.js';
+import { CallerReportDto, INSTANCE_NAME } from './inputs.js';
+import { type InstanceRef, REGISTRY_SERVICE, SERVICE_PATH, type ServiceRef } from './registry.js';
+import type { InstanceChanges, InstanceList } from './responses.js';
+
+/** Which instances of a service are watched. */
+export class ServiceWatchQuery extends LongPollQuery {
+  @TagsParameter()
+  readonly tags?: readonly string[];
+
+  @MetadataParameter()
+  readonly metadata?: Readonly<Record<string, string>>;
+
+  @FromWord()
+  @FlagField({
+    description: 'true: only healthy instances, which are UP and not failing their check',
+    optional: true,
+  })
+  readonly healthy?: boolean;
+}
+
+/** Which instances of a service. */
+export class InstancesQuery extends ServiceWatchQuery {
+  @ChoiceField({ description: 'Only of this status', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
+  readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+
+  @TextField({ description: 'Only in this zone', optional: true, min: 1, max: limits.textLengthMax })
+  readonly zone?: string;
+
+  @TextField({ description: 'Only of this version', optional: true, min: 1, max: limits.textLengthMax })
+  readonly version?: string;
+}
+
+/** The instances of a service, as a platform has them in memory. `RegistryApi` calls these through a platform. */
+export interface InstanceOperations {
+  readonly list: CachedRead<ServiceRef & InstancesQuery, InstanceList>;
+  readonly get: CachedRead<InstanceRef, ServiceInstance>;
+  readonly watch: Stream<ServiceRef & ServiceWatchQuery, InstanceList | InstanceChanges>;
+  readonly reportCaller: Operation<InstanceRef & CallerReportDto, void>;
+}
+
+export const INSTANCES: Feature<InstanceOperations> = {
+  name: 'instances',
+  tag: 'registry',
+  grpcService: REGISTRY_SERVICE,
+  names: { service: INSTANCE_NAME, id: INSTANCE_NAME },
+  operations: {
+    list: {
+      id: 'listInstances',
+      summary: 'List the instances of a service; with index, long-poll for a change',
+      http: `GET ${SERVICE_PATH}/instances`,
+      input: InstancesQuery,
+      answer: 'state',
+      role: 'reader',
+      on: theService,
+    },
+    get: {
+      id: 'getInstance',
+      summary: 'Get an instance',
+      http: `GET ${SERVICE_PATH}/instances/{id}`,
+      answer: 'state',
+      role: 'reader',
+      on: theService,
+    },
+    watch: {
+      id: 'watchInstances',
+      summary: 'Server-sent events: all instances (event: full), then every change (event: delta)',
+      http: `GET ${SERVICE_PATH}/watch`,
+      input: ServiceWatchQuery,
+      events: ['full', 'delta'],
+      role: 'reader',
+      on: theService,
+    },
+    reportCaller: {
+      id: 'reportCaller',
+      summary: 'Confirm what the reader of a stream has applied',
+      description:
+        'The stream names its reader in the header Corral-Caller, as a query string with id, name, host, incarnation, service and kind (stream, proxy, template or observer). Drains wait for a reader that gives an id, and ignore an observer. Any platform takes the report, with the token of the stream.',
+      http: `PUT ${SERVICE_PATH}/callers/{id}`,
+      status: 204,
+      input: CallerReportDto,
+      role: 'reader',
+      on: theService,
+      rate: 'renewals',
+      effect: 'idempotent',
+    },
+  },
+};

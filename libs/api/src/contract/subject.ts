@@ -1,0 +1,31 @@
+/** What a request is about. A token needs the role of an operation on its subject. */
+export type Subject =
+  | { readonly kind: 'namespace'; readonly namespace: string }
+  | { readonly kind: 'service'; readonly service: string }
+  /** A lock, a semaphore or an election. */
+  | { readonly kind: 'lock'; readonly lock: string }
+  | { readonly kind: 'failover-group'; readonly group: string }
+  | { readonly kind: 'shard-group'; readonly group: string }
+  /** Znodes and sessions, whatever they belong to: for callers with the role on all there is. */
+  | { readonly kind: 'everything' }
+  /** Lists and metrics, for callers with any grant. Lists show only what the caller may read. */
+  | { readonly kind: 'anything' };
+
+export const theNamespace = ({ namespace }: { readonly namespace: string }): Subject => ({
+  kind: 'namespace',
+  namespace,
+});
+
+export const theService = ({ service }: { readonly service: string }): Subject => ({ kind: 'service', service });
+
+export const theLock = ({ name }: { readonly name: string }): Subject => ({ kind: 'lock', lock: name });
+
+export const theFailoverGroup = ({ group }: { readonly group: string }): Subject => ({ kind: 'failover-group', group });
+
+export const theShardGroup = ({ group }: { readonly group: string }): Subject => ({ kind: 'shard-group', group });
+
+/** The subject of a list, which shows only what its caller may read, and of whatever is open to every token. */
+export const anyGrant = (): Subject => ({ kind: 'anything' });
+
+/** The subject of znodes, sessions and hosts, because they may belong to any team. */
+export const everything = (): Subject => ({ kind: 'everything' });
