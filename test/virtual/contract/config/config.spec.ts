@@ -7,6 +7,7 @@ import './secrets.suite.js';
 import './spring.suite.js';
 import './stages.suite.js';
 import './webhook-receivers.suite.js';
+import './webhook-signals.suite.js';
 import './webhooks.suite.js';
 import './wrong-key.suite.js';
 import { VirtualStage } from '../support/virtual-stage.js';

@@ -71,6 +71,36 @@ describe('the timeline', () => {
     expect(await departures()).toMatchObject({ services: [{ lost: 0, isStopped: true }] });
   });
 
+  it('gives a platform the instance history from before its start', async () => {
+    await register('a');
+    await register('b');
+    await two.stage.sleep(2000);
+    await two.apis[0].send('DELETE', `${INSTANCES}/a`);
+    await two.stage.sleep(3000);
+    const environment = { CORRAL_PLATFORM_AUTH_TOKEN_FILE: two.tokens.path };
+    const late = two.stage.http((await two.stage.cluster.startPlatform({ environment })).url, 'team');
+    await two.stage.sleep(1000);
+    await two.apis[0].send('PATCH', `${INSTANCES}/b`, { status: 'DOWN' });
+    await two.stage.sleep(100);
+    const { events: history } = (await late.get('/v1/registry/services/shop-cart/events')).body;
+    expect((history as { id: string; state: string }[]).map(({ id, state }) => `${id} ${state}`)).toEqual([
+      'a up',
+      'b up',
+      'a gone',
+      'b down',
+    ]);
+  });
+
+  it('lists a registration among the changes once, before and after it has its event', async () => {
+    await register('a', { version: '2' });
+    for (const waitMs of [0, 5000]) {
+      await two.stage.sleep(waitMs);
+      expect((await two.apis[0].get('/v1/changes')).body.changes).toMatchObject([
+        { text: 'instance a registered at 127.0.2.1:80' },
+      ]);
+    }
+  });
+
   it('is not written by heartbeats', async () => {
     const leaseId = await register('a', { ttlMs: 5000 });
     await two.stage.sleep(2000);

@@ -15,12 +15,13 @@ import { RegistryModule } from '../registry/registry.module.js';
 import { Workers } from '../workers/workers.js';
 import { EventsService } from './events.service.js';
 import { createRecorder } from './recorder/create-recorder.js';
+import { TimelineSignals } from './timeline-signals.js';
 
 const RECORDER = Symbol('EventRecorder');
 
-type Dependencies = [Ensemble, Registry, EnsembleSurvey, PlatformConfig, Logger, PlatformMetrics];
+type Dependencies = [Ensemble, Registry, EnsembleSurvey, PlatformConfig, Logger, PlatformMetrics, TimelineSignals];
 
-function recorderWorkers(...[ensemble, registry, survey, config, log, metrics]: Dependencies): Workers {
+function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, signals]: Dependencies): Workers {
   const host = ownHostName();
   const recorder = config.eventsEnabled
     ? createRecorder(ensemble.client, registry, {
@@ -29,6 +30,7 @@ function recorderWorkers(...[ensemble, registry, survey, config, log, metrics]: 
         platform: { name: `${host}:${config.httpPort}`, host },
         askMembers: () => survey.ask(),
         logger: libraryLogger(log, 'events'),
+        signals,
       })
     : undefined;
   metrics.counter(
@@ -47,11 +49,12 @@ function recorderWorkers(...[ensemble, registry, survey, config, log, metrics]: 
     { provide: EventLog, inject: [Ensemble], useFactory: ({ client }: Ensemble) => new EventLog(client) },
     {
       provide: RECORDER,
-      inject: [Ensemble, Registry, EnsembleSurvey, PLATFORM_CONFIG, LOG, PlatformMetrics],
+      inject: [Ensemble, Registry, EnsembleSurvey, PLATFORM_CONFIG, LOG, PlatformMetrics, TimelineSignals],
       useFactory: recorderWorkers,
     },
     EventsService,
+    TimelineSignals,
   ],
-  exports: [EventLog],
+  exports: [EventLog, TimelineSignals],
 })
 export class EventsModule {}

@@ -78,7 +78,7 @@ export class EventSources {
     const ended = history.filter(({ release }) => release !== rollout?.release).reverse();
     return ended.map((info) => {
       const { release, author, comment, createdAtMs, changes, rollbackOf } = info;
-      const reason = whyAborted(info);
+      const reason = whyAborted(info, history[history.indexOf(info) - 1]);
       const restoredRelease = reason === undefined ? rollbackOf : info.parent;
       const { namespace, application = DEFAULTS } = scope;
       return {
@@ -119,7 +119,10 @@ export class EventSources {
   }
 }
 
-/** A release that a later rollback undid was in force, and that rollback has its own event. */
-function whyAborted({ withdrawn }: ReleaseInfo): string | undefined {
-  return withdrawn?.startsWith('rolled back by release') === true ? undefined : withdrawn;
+/**
+ * Why the rollout of a release failed or was aborted. A release that a later rollback undid is withdrawn too, but it was in force, and
+ * that rollback has its own event. Each release is made from the one in force, so the next release tells the two apart.
+ */
+function whyAborted({ release, staged, withdrawn }: ReleaseInfo, next: ReleaseInfo | undefined): string | undefined {
+  return staged === true && next?.parent !== release ? withdrawn : undefined;
 }

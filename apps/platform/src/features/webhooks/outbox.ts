@@ -29,6 +29,7 @@ export class Outbox {
     client: Client,
     home: string,
     { fence, signal }: { readonly fence: Fence; readonly signal: AbortSignal },
+    private readonly onQueued: () => void,
   ) {
     this.#client = client;
     this.#home = home;
@@ -66,6 +67,7 @@ export class Outbox {
         [znode === undefined && from === 0 ? ops.create(path, data) : ops.set(path, data), ...queued],
         this.#call,
       );
+      if (queued.length > 0) this.onQueued();
     }
   }
 
@@ -90,6 +92,7 @@ export class Outbox {
         return this.#queueing(messageOf({ name: 'timeline' }, event, this.#nowMs()));
       });
     await this.#client.multi([ops.set(path, encodeRecord({ cursor: page.cursor })), ...queued], this.#call);
+    if (queued.length > 0) this.onQueued();
     return page.hasMore;
   }
 

@@ -5,14 +5,18 @@ import { Election, type Grant } from '@corral/recipes';
 import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipes/internal';
 import { inBatches } from '../../core/in-batches.js';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
+import type { TimelineSignals } from '../events/timeline-signals.js';
 import type { Worker } from '../workers/workers.js';
 import type { EventSource, SourceEvent } from './event-sources.js';
 import { type Message, Outbox } from './outbox.js';
 import { ReceiverError } from './send-message.js';
+import { Trigger } from './trigger.js';
 
 const ROOT = '/corral/webhooks';
 const GONE = 410;
 const POLL_MS = 1_000;
+/** While the timeline reports no change, the ensemble is still read this often, because ACLs can hide a notification. */
+const RECHECK_MS = 30_000;
 /** The delay before the next attempt of an event doubles up to this. */
 const RETRY_MS_MAX = 300_000;
 /** After failures in a row, no event at all is sent for up to this time. */
@@ -25,8 +29,15 @@ export interface WebhookParts {
   readonly client: Client;
   readonly sources: () => Promise<readonly EventSource[]>;
   readonly timeline: EventLog;
+  readonly signals: TimelineSignals;
   readonly send: (message: Message, signal: AbortSignal) => Promise<void>;
   readonly logger: Logger;
+}
+
+/** What the loops of one term share. */
+interface Term {
+  readonly outbox: Outbox;
+  readonly signal: AbortSignal;
 }
 
 const retryDelayMs = (failureCount: number, maxMs: number, random: number): number =>
@@ -77,21 +88,31 @@ export class Webhook implements Worker {
   async #lead(home: string, grant: Grant): Promise<void> {
     const failed = new AbortController();
     const { signal, release } = linkSignals(failed.signal, grant.signal, this.#stop.signal);
-    const outbox = new Outbox(this.#parts.client, home, { fence: grant.fence, signal });
+    const { client, signals } = this.#parts;
+    const { timers } = client.lifetime;
+    const [history, log, queued] = [new Trigger(timers), new Trigger(timers), new Trigger(timers)];
+    const subscriptions = [signals.on('history', history.fire), signals.on('log', log.fire)];
+    const term = { outbox: new Outbox(client, home, { fence: grant.fence, signal }, queued.fire), signal };
     try {
-      const isNew = await outbox.open();
+      const isNew = await term.outbox.open();
       await Promise.all([
-        this.#collect(outbox, isNew, signal),
-        this.#collectTimeline(outbox, signal),
-        this.#deliver(outbox, signal),
+        this.#collect(term, isNew, history),
+        this.#collectTimeline(term, log),
+        this.#deliver(term, queued),
       ]);
     } finally {
+      for (const unsubscribe of subscriptions) unsubscribe();
       failed.abort();
       release();
     }
   }
 
-  async #collect(outbox: Outbox, isNew: boolean, signal: AbortSignal): Promise<void> {
+  /** Without complete signals from the timeline, a change would wait for the recheck, so the loops then poll. */
+  get #idleMs(): number {
+    return this.#parts.signals.isComplete ? RECHECK_MS : POLL_MS;
+  }
+
+  async #collect({ outbox, signal }: Term, isNew: boolean, changed: Trigger): Promise<void> {
     const { events, namespaces } = this.#spec;
     const versions = new Map<string, number | undefined>();
     const failing = new Set<string>();
@@ -111,15 +132,18 @@ export class Webhook implements Worker {
         failing.add(name);
       }
     };
-    for (let isBaseline = isNew; ; isBaseline = false) {
-      if ((await outbox.names()).length < OUTBOX_SIZE_MAX)
-        await inBatches(await this.#parts.sources(), (source) => collect(source, isBaseline));
+    for (let isBaseline = isNew, wasChanged = true; ; isBaseline = false) {
+      const hasRoom = (await outbox.names()).length < OUTBOX_SIZE_MAX;
+      if (hasRoom) await inBatches(await this.#parts.sources(), (source) => collect(source, isBaseline));
       if (isBaseline) await outbox.markStarted();
-      await this.#pause(POLL_MS, signal);
+      // A round may have shared a read that began before the change, so another one follows it. The pause bounds the load of a burst.
+      const isDue: boolean = wasChanged || !hasRoom || failing.size > 0;
+      if (isDue) await this.#pause(POLL_MS, signal);
+      wasChanged = await changed.wait(isDue ? 0 : this.#idleMs, signal);
     }
   }
 
-  async #collectTimeline(outbox: Outbox, signal: AbortSignal): Promise<void> {
+  async #collectTimeline({ outbox, signal }: Term, recorded: Trigger): Promise<void> {
     const { events = [], namespaces } = this.#spec;
     const kinds = events.filter(isKindPattern);
     const mayRead = ({ subject }: TimelineEvent): boolean =>
@@ -127,17 +151,18 @@ export class Webhook implements Worker {
     while (kinds.length > 0) {
       const hasRoom = (await outbox.names()).length < OUTBOX_SIZE_MAX;
       const hasMore = hasRoom && (await outbox.collectTimeline(this.#parts.timeline, { kinds, mayRead }));
-      if (!hasMore) await this.#pause(POLL_MS, signal);
+      if (!hasMore) await recorded.wait(hasRoom ? this.#idleMs : POLL_MS, signal);
     }
   }
 
   /** In order while the receiver accepts them. One that it rejects is passed by later ones. */
-  async #deliver(outbox: Outbox, signal: AbortSignal): Promise<void> {
+  async #deliver({ outbox, signal }: Term, queued: Trigger): Promise<void> {
     const { host, timers } = this.#parts.client.lifetime;
     const retries = new Map<string, { readonly count: number; readonly dueAtMs: number }>();
     let failuresInARow = 0;
     for (;;) {
-      for (const name of await outbox.names()) {
+      const names = await outbox.names();
+      for (const name of names) {
         const { count = 0, dueAtMs = 0 } = retries.get(name) ?? {};
         if (dueAtMs > timers.nowMs()) continue;
         const { isDone, retryAfterMs = 0 } = await this.#attempt(outbox, await outbox.read(name), signal);
@@ -156,7 +181,8 @@ export class Webhook implements Worker {
         const restMs = Math.max(retryAfterMs, isDone ? 0 : retryDelayMs(failuresInARow, REST_MS_MAX, host.random()));
         if (restMs > 0) await this.#pause(restMs, signal);
       }
-      await this.#pause(POLL_MS, signal);
+      // Only this term adds to the outbox, so an empty one stays empty until the trigger fires.
+      await queued.wait(names.length === 0 ? RECHECK_MS : POLL_MS, signal);
     }
   }
 

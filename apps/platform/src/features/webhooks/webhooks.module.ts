@@ -9,6 +9,7 @@ import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ConfigModule } from '../config/config.module.js';
 import { EventsModule } from '../events/events.module.js';
+import { TimelineSignals } from '../events/timeline-signals.js';
 import { FailoverModule } from '../failover/failover.module.js';
 import { ProbeGuard } from '../workers/probe-guard.js';
 import { Workers } from '../workers/workers.js';
@@ -26,9 +27,19 @@ const WEBHOOKS = Symbol('WEBHOOKS');
     EventSources,
     {
       provide: WEBHOOKS,
-      inject: [Host, Ensemble, PLATFORM_CONFIG, LOG, EventSources, ProbeGuard, PlatformMetrics, EventLog],
+      inject: [
+        Host,
+        Ensemble,
+        PLATFORM_CONFIG,
+        LOG,
+        EventSources,
+        ProbeGuard,
+        PlatformMetrics,
+        EventLog,
+        TimelineSignals,
+      ],
       useFactory: (
-        ...[host, ensemble, config, log, sources, guard, metrics, timeline]: [
+        ...[host, ensemble, config, log, sources, guard, metrics, timeline, signals]: [
           Host,
           Ensemble,
           PlatformConfig,
@@ -37,6 +48,7 @@ const WEBHOOKS = Symbol('WEBHOOKS');
           ProbeGuard,
           PlatformMetrics,
           EventLog,
+          TimelineSignals,
         ]
       ) => {
         const webhooks = [...config.webhooks].map(
@@ -45,6 +57,7 @@ const WEBHOOKS = Symbol('WEBHOOKS');
               client: ensemble.client,
               sources: () => sources.all(),
               timeline,
+              signals,
               send: (message, signal) => sendMessage(spec, message, host, guard, signal),
               logger: libraryLogger(log, 'webhooks'),
             }),

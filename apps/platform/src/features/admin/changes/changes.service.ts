@@ -1,17 +1,18 @@
 import { anyGrant, type Feature, type Operation } from '@corral/api/internal';
 import { Failover, type Transition } from '@corral/failover';
 import { EventLog, Journal } from '@corral/recipes/internal';
+import type { ServiceInstance } from '@corral/registry';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { inBatches } from '../../../core/in-batches.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { mayDo } from '../../../core/security/access.js';
+import { readable } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { accessSubjectOf, readableBy } from '../../events/event-access.js';
 import type { ChangeList, ChangeView } from '../responses.js';
 import { ChangesQuery } from './dto/changes.query.js';
-import { INSTANCE_KINDS, instanceChanges, Registrations } from './registrations.js';
+import { INSTANCE_KINDS, instanceChanges, registrationChange, Registrations } from './registrations.js';
 
 const LIMIT_DEFAULT = 20;
 /** Callers that ask within this time share an answer. */
@@ -36,12 +37,21 @@ export const CHANGES: Feature<ChangeOperations> = {
   },
 };
 
-/** Puts together what the ensemble knows of the recent past. */
+/** What the records of the modules say of the recent past. */
+interface Recorded {
+  readonly changes: readonly ChangeView[];
+  readonly instances: readonly ServiceInstance[];
+}
+
+/**
+ * Lists the recent past. What has become of instances comes from the timeline. Releases, failovers, journal entries and present
+ * registrations come from their own records, because those have a change at once, outlast the timeline's retention, and exist while it is off.
+ */
 @Injectable()
 export class ChangesService extends ApiService<ChangeOperations> {
   protected readonly operations: Served<ChangeOperations> = { list: (query, { call }) => this.#list(call, query) };
   @Inject(EventLog) private readonly log!: EventLog;
-  #last: { readonly atMs: number; readonly changes: Promise<readonly ChangeView[]> } | undefined;
+  #last: { readonly atMs: number; readonly changes: Promise<Recorded> } | undefined;
 
   constructor(
     ensemble: Ensemble,
@@ -59,12 +69,12 @@ export class ChangesService extends ApiService<ChangeOperations> {
       this.#shared(),
       this.log.page(query, { signal: this.ensemble.deadline() }),
     ]);
-    const present = shared.filter((change) => mayDo(caller, 'reader', accessSubjectOf(change)));
-    const changes = [...present, ...instanceChanges(events, present)].sort((a, b) => b.atMs - a.atMs);
+    const present = readable(caller, shared.changes, accessSubjectOf);
+    const changes = [...present, ...instanceChanges(events, shared.instances)].sort((a, b) => b.atMs - a.atMs);
     return { changes: changes.slice(0, limit) };
   }
 
-  #shared(): Promise<readonly ChangeView[]> {
+  #shared(): Promise<Recorded> {
     const nowMs = this.ensemble.clock.nowMs();
     if (this.#last === undefined || nowMs - this.#last.atMs > SHARED_MS) {
       const changes = this.#read();
@@ -74,15 +84,16 @@ export class ChangesService extends ApiService<ChangeOperations> {
     return this.#last.changes;
   }
 
-  async #read(): Promise<readonly ChangeView[]> {
+  async #read(): Promise<Recorded> {
     const signal = this.ensemble.deadline();
-    const all = await Promise.all([
+    const [releases, transitions, instances, entries] = await Promise.all([
       this.scopes.all().then((scopes) => scopes.flatMap(releaseChanges)),
       this.#transitions(signal),
       this.registrations.recent(signal),
       this.journal.entries({ signal }),
     ]);
-    return all.flat().sort((a, b) => b.atMs - a.atMs);
+    const changes = [...releases, ...transitions, ...instances.map(registrationChange), ...entries];
+    return { changes: changes.sort((a, b) => b.atMs - a.atMs), instances };
   }
 
   async #transitions(signal: AbortSignal): Promise<readonly ChangeView[]> {

@@ -9,7 +9,7 @@ import type { ChangeView } from '../responses.js';
 
 const SERVICES_MAX = 200;
 
-/** The instances that are registered, as changes. */
+/** The instances that are registered now. */
 @Injectable()
 export class Registrations {
   constructor(
@@ -19,12 +19,12 @@ export class Registrations {
   ) {}
 
   /** Of the services whose instances changed last: an ensemble may have thousands. */
-  async recent(signal: AbortSignal): Promise<readonly ChangeView[]> {
+  async recent(signal: AbortSignal): Promise<readonly ServiceInstance[]> {
     const services = await this.#changedLast((await this.registry.services({ signal })).filter(isServiceName), signal);
     const instances = services.map((service) =>
       this.services.during(service, signal, async ({ state }) => [...(state?.instances.values() ?? [])]),
     );
-    return (await Promise.all(instances)).flat().map(changeOf);
+    return (await Promise.all(instances)).flat();
   }
 
   async #changedLast(services: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
@@ -40,7 +40,7 @@ export class Registrations {
   }
 }
 
-function changeOf({ address, id, port, registeredAtMs, service }: ServiceInstance): ChangeView {
+export function registrationChange({ address, id, port, registeredAtMs, service }: ServiceInstance): ChangeView {
   const place = port === undefined ? address : `${address}:${port}`;
   return { atMs: registeredAtMs, kind: 'service', name: service, text: `instance ${id} registered at ${place}` };
 }
@@ -52,11 +52,12 @@ export const INSTANCE_KINDS = [
 ];
 
 /** Events, newest first, as changes. The timeline lags a little, so present registrations are listed already, and are not repeated. */
-export function instanceChanges(events: readonly TimelineEvent[], listed: readonly ChangeView[]): ChangeView[] {
-  const known = new Set(listed.map(({ name, text }) => `${name} ${text}`));
-  return events.flatMap(({ atMs, subject: { kind, name }, text: title }) => {
-    const text = title.replace(/^I/u, 'i');
-    if (kind !== 'service' || known.delete(`${name} ${text.split(' with version ')[0]}`)) return [];
-    return [{ atMs, kind, name, text }];
+export function instanceChanges(events: readonly TimelineEvent[], present: readonly ServiceInstance[]): ChangeView[] {
+  const listed = new Set(present.map(({ address, id, service }) => `${service}/${id}/${address}`));
+  return events.flatMap(({ address, atMs, kind, process, subject, text }) => {
+    if (subject.kind !== 'service') return [];
+    if (kind === 'instance.registered' && listed.delete(`${subject.name}/${process}/${address}`)) return [];
+    // The text of an event is a sentence, and that of a change continues its subject's name.
+    return [{ atMs, kind: subject.kind, name: subject.name, text: text.charAt(0).toLowerCase() + text.slice(1) }];
   });
 }

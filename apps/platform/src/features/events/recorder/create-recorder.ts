@@ -4,29 +4,33 @@ import { EVENT_PATHS } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
 import { rejectionSource, releaseSource } from '../sources/config-sources.js';
 import { Departures } from '../sources/departures.js';
-import { GROUP_ROOTS, GROUP_SOURCES } from '../sources/group-sources.js';
+import { GROUP_ROOTS, GROUP_SOURCES, transitionSource } from '../sources/group-sources.js';
 import { instanceFactOf } from '../sources/instance-facts.js';
 import { inboxSource, journalSource } from '../sources/journal-sources.js';
 import { RegistrySources } from '../sources/registry-sources.js';
 import { platformSource } from '../sources/server-sources.js';
+import type { TimelineSignals } from '../timeline-signals.js';
 import { EventRecorder, type RecorderParts } from './event-recorder.js';
 import { FactReader } from './fact-reader.js';
+import { SourcePaths } from './source-paths.js';
 import { type ObserverParts, TreeObserver } from './tree-observer.js';
 
 export interface RecorderOptions extends Pick<RecorderParts, 'askMembers' | 'retention'> {
   readonly configRoot: string;
   readonly platform: ObserverParts['platform'];
   readonly logger: Logger;
+  readonly signals?: TimelineSignals | undefined;
 }
 
 /** A recorder of all sources. It does not watch leases, so heartbeats cost it nothing. */
 export function createRecorder(client: Client, registry: Registry, options: RecorderOptions): EventRecorder {
-  const { askMembers, configRoot, logger, platform, retention } = options;
+  const { askMembers, configRoot, logger, platform, retention, signals } = options;
   const { layout } = registry;
   const departures = new Departures(layout);
   const { all, instances } = new RegistrySources(registry, departures);
+  const releases = releaseSource(client, configRoot);
   const sources = [
-    ...[...all, releaseSource(client, configRoot), rejectionSource(configRoot), ...GROUP_SOURCES],
+    ...[...all, releases, rejectionSource(configRoot), ...GROUP_SOURCES],
     ...[journalSource, inboxSource, platformSource],
   ];
   const reader = new FactReader(client, sources, departures, logger);
@@ -39,6 +43,14 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
     ...[layout.root, `${layout.stateRoot}/records`, layout.availabilities],
     ...[configRoot, ...GROUP_ROOTS, EVENT_PATHS.journal],
   ];
-  const observer = new TreeObserver({ client, reader, departures, roots, platform, logger });
+  const histories = new SourcePaths([releases, transitionSource]);
+  const approvals = `${configRoot}/_approvals/`;
+  const onChange = (path?: string): void => {
+    if (path === undefined || path === EVENT_PATHS.log) signals?.emit('log');
+    if (path === undefined || path.startsWith(approvals) || histories.placeOf(path) !== undefined)
+      signals?.emit('history');
+  };
+  const observer = new TreeObserver({ client, reader, departures, roots, platform, logger, onChange });
+  signals?.attach(observer);
   return new EventRecorder({ client, observer, reader, askMembers, retention, logger });
 }

@@ -20,6 +20,8 @@ export interface ObserverParts {
   readonly roots: readonly string[];
   readonly platform: Omit<PlatformFact, 'state'>;
   readonly logger: Logger;
+  /** It gets the path of each change, and no path when changes may have been missed. */
+  readonly onChange?: ((path?: string) => void) | undefined;
 }
 
 /** Keeps the watches of a `FactReader`, and knows since when it has missed nothing. Every platform runs one. */
@@ -89,6 +91,7 @@ export class TreeObserver {
         reader.notice(event);
         this.#interrupt(0);
       } else reader.notice(event);
+      this.#parts.onChange?.(event.type === 'resync' ? undefined : event.path);
     }
   }
 

@@ -9,6 +9,7 @@ import {
   scopePaths,
 } from '@corral/live-config/internal';
 import type { EventSubject } from '@corral/recipes/internal';
+import { withoutError } from './legacy/rollout-reason.js';
 import type { Described, Source } from './source.js';
 
 /** So many releases of one application are caught up on after a gap. */
@@ -119,9 +120,4 @@ function endOf(subject: EventSubject, { atMs, base, outcome, reason, release }: 
     return { kind: 'release.completed', subject, atMs, release, text: `Release ${release} passed all stages` };
   const text = `Release ${release} was withdrawn, and release ${base} is in force: ${reason}`;
   return { kind: 'release.rolled_back', subject, atMs, release, reason, text };
-}
-
-/** Controllers of all releases put a subscriber's error, which may quote a value, into the reason. */
-function withoutError(reason: string): string {
-  return reason.replace(/ rejected it \(.*/su, ' rejected it');
 }

@@ -37,7 +37,7 @@ const candidates: Source<ProcessFact> = {
   },
 };
 
-const transitions: Source<readonly Transition[]> = {
+export const transitionSource: Source<readonly Transition[]> = {
   pattern: '/failover/*/record',
   factOf: ({ data }) =>
     intact(decodeRecord<{ transitions: Transition[] }>(data.toString('utf8'))).transitions.slice(-TRANSITIONS_MAX),
@@ -108,4 +108,4 @@ function shardsText(shards: readonly string[]): string {
 }
 
 export const GROUP_ROOTS = ['/failover', '/sharding'];
-export const GROUP_SOURCES: readonly Source[] = [candidates, transitions, orders, rosters];
+export const GROUP_SOURCES: readonly Source[] = [candidates, transitionSource, orders, rosters];

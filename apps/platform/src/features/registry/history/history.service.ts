@@ -51,7 +51,7 @@ export const HISTORY: Feature<HistoryOperations> = {
     },
     events: {
       id: 'listInstanceEvents',
-      summary: 'Get the instance history of a service, as seen by this platform',
+      summary: 'Get the instance history of a service',
       http: `GET ${SERVICE_PATH}/events`,
       role: 'reader',
       on: theService,

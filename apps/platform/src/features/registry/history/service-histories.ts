@@ -1,12 +1,16 @@
 import type { ServiceSummary } from '@corral/api';
 import { HostClock } from '@corral/client/internal';
+import { Listeners } from '@corral/primitives';
+import { EventLog } from '@corral/recipes/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { AllServices } from '@corral/registry/internal';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../../core/core.tokens.js';
+import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { libraryLogger } from '../../../core/logging/log.js';
 import { stateOf } from './instance-state.js';
+import { historiesOf, joinHistories, STATE_KINDS } from './past-history.js';
 import { type InstanceEvent, ServiceHistory } from './service-history.js';
 
 /** Every service that exists has a history, and so do this many that are gone. */
@@ -14,37 +18,53 @@ const GONE_SERVICES_MAX = 200;
 /** So long a service without instances is still shown, since that is seldom what its owners want. */
 const LOST_MS_MAX = 3_600_000;
 
-/** What a platform knows of all services. It shares the watches that leases and checks need anyway. */
+/** The read of the timeline at the start is bounded by this many events, of all services together. */
+const PAST_EVENTS_MAX = 5_000;
+
+/**
+ * What a platform knows of all services. The time before its start comes from the timeline. From then on it follows the watches that leases
+ * and checks need anyway, because the timeline is a second behind them, and thins out the changes of an instance that flaps.
+ */
 @Injectable()
 export class ServiceHistories implements OnApplicationBootstrap, OnApplicationShutdown {
   readonly #histories = new Map<string, ServiceHistory>();
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
+  readonly #stopped = new AbortController();
+  #past: ReadonlyMap<string, readonly InstanceEvent[]> = new Map();
+  #startedAtMs = 0;
   #services: AllServices | undefined;
 
   constructor(
+    private readonly ensemble: Ensemble,
     private readonly registry: Registry,
     private readonly clock: HostClock,
     @Inject(LOG) private readonly log: Logger,
   ) {}
 
   onApplicationBootstrap(): void {
+    this.#startedAtMs = this.clock.wallClockMs();
+    this.#readPast().catch((err: unknown) =>
+      this.log.debug({ err }, 'failed to read instance histories from the timeline'),
+    );
     this.#services = new AllServices(this.registry, libraryLogger(this.log, 'registry'), (view, change) => {
       const nowMs = this.clock.wallClockMs();
       const known = this.#histories.get(view.service);
       if (known === undefined) this.#begin(view.service).begin(view.instances);
       for (const instance of [...(change?.added ?? []), ...(change?.updated ?? [])]) known?.see(instance, nowMs);
       for (const id of change?.removed ?? []) known?.miss(id, nowMs);
-      for (const listener of this.#listeners) listener();
+      this.#listeners.emit();
     });
   }
 
   onApplicationShutdown(): void {
+    this.#stopped.abort();
     this.#services?.close();
   }
 
   /** The oldest first; none of an unknown service. */
   eventsOf(service: string): readonly InstanceEvent[] {
-    return this.#histories.get(service)?.events ?? [];
+    const [past, own] = [this.#past.get(service), this.#histories.get(service)?.events ?? []];
+    return past === undefined ? own : joinHistories(past, own, this.#startedAtMs);
   }
 
   /** Resolves when `instances` is complete. */
@@ -80,8 +100,14 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
 
   /** Calls the listener after every change, until the function that comes back is called. */
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
+  }
+
+  async #readPast(): Promise<void> {
+    const query = { order: 'newest', kinds: STATE_KINDS, expand: true, limit: PAST_EVENTS_MAX } as const;
+    // A reader of its own does not keep the segments in memory afterwards.
+    const { events } = await new EventLog(this.ensemble.client).page(query, { signal: this.#stopped.signal });
+    this.#past = historiesOf(events.filter(({ atMs }) => atMs < this.#startedAtMs).reverse());
   }
 
   #begin(service: string): ServiceHistory {

@@ -9,11 +9,11 @@ export interface InstanceEvent {
   readonly state: InstanceState | 'gone';
 }
 
-const EVENTS_MAX = 500;
+export const HISTORY_EVENTS_MAX = 500;
 
 /** The instance history of a service. */
 export interface InstanceEvents {
-  /** Oldest first, at most 500. From before its own start, a platform knows only the registrations. */
+  /** Oldest first, at most 500. A platform takes what happened before its own start from the timeline. */
   readonly events: readonly InstanceEvent[];
 }
 
@@ -52,6 +52,6 @@ export class ServiceHistory {
 
   #add(event: InstanceEvent): void {
     this.#events.push(event);
-    if (this.#events.length > EVENTS_MAX) this.#events.shift();
+    if (this.#events.length > HISTORY_EVENTS_MAX) this.#events.shift();
   }
 }

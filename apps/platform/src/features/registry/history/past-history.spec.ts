@@ -1,0 +1,60 @@
+import type { EventKind, TimelineEvent } from '@corral/api';
+import { expect, it } from '@jest/globals';
+import { historiesOf, joinHistories } from './past-history.js';
+
+const timeline = (...steps: (readonly [atMs: number, process: string, kind: EventKind])[]): TimelineEvent[] =>
+  steps.map(([atMs, process, kind], id) => ({
+    id,
+    atMs,
+    kind,
+    process,
+    subject: { kind: 'service', name: 'web' },
+    text: '',
+  }));
+
+const statesIn = (events: TimelineEvent[]) =>
+  historiesOf(events)
+    .get('web')!
+    .map(({ atMs, id, state }) => `${atMs} ${id} ${state}`);
+
+it('follows an instance through its checks, a drain and its end, by the kinds of the events alone', () => {
+  const events = timeline(
+    [1, 'a', 'instance.registered'],
+    [2, 'a', 'check.warning'],
+    [3, 'a', 'check.failing'],
+    [4, 'a', 'instance.draining'],
+    [5, 'a', 'instance.up'],
+    [6, 'a', 'check.passing'],
+    [7, 'a', 'instance.left'],
+  );
+  expect(statesIn(events)).toEqual(['1 a up', '3 a failing', '4 a draining', '5 a failing', '6 a up', '7 a gone']);
+});
+
+it('never shows an instance as up that registered as DOWN', () => {
+  expect(statesIn(timeline([1, 'a', 'instance.registered'], [1, 'a', 'instance.down']))).toEqual(['1 a down']);
+});
+
+it('ends a preserved instance only if it did not come back', () => {
+  const events = timeline(
+    [1, 'a', 'preservation.started'],
+    [1, 'b', 'preservation.started'],
+    [2, 'a', 'instance.registered'],
+    [3, 'a', 'preservation.ended'],
+    [4, 'b', 'preservation.ended'],
+  );
+  expect(statesIn(events)).toEqual(['1 a guarded', '1 b guarded', '2 a up', '4 b gone']);
+});
+
+it('keeps what a platform has found where the timeline lacks it, and repeats nothing', () => {
+  const past = [
+    { atMs: 2, id: 'same', state: 'up' },
+    { atMs: 3, id: 'changed', state: 'up' },
+  ] as const;
+  const own = [
+    { atMs: 1, id: 'older', state: 'up' },
+    { atMs: 2, id: 'same', state: 'up' },
+    { atMs: 3, id: 'changed', state: 'down' },
+    { atMs: 11, id: 'same', state: 'gone' },
+  ] as const;
+  expect(joinHistories(past, own, 10)).toEqual([own[0], ...past, { ...own[2], atMs: 10 }, own[3]]);
+});
