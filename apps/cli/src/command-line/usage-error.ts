@@ -1,5 +1,5 @@
 import type { CommanderError, CommandUnknownOpts } from '@commander-js/extra-typings';
-import { isNamed } from './former-spellings.js';
+import { isNamed } from './is-named.js';
 
 /** How commander says that the parser of an argument has rejected it, with the reason of the parser. */
 const INVALID_ARGUMENT = /^command-argument value '(.*)' is invalid for argument '(.*)'\. (.*)\.$/s;

@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from '../command-line/command-table.js';
-import { isNamed } from '../command-line/former-spellings.js';
+import { isNamed } from '../command-line/is-named.js';
 import { load, programOf } from '../command-line/program.js';
 import type { ConnectionOptions } from '../ensemble/connection-options.js';
 

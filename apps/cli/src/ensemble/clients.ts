@@ -77,11 +77,20 @@ async function connected(client: Client, timeoutMs: number, writeError: (text: s
 function whyNoAnswer({ connect: target, readOnly }: ClientOptions, error: CallTimeoutError): string {
   const isDown = error.unreached.every(({ cause }) => cause === undefined || errorCodeOf(cause) === 'ECONNREFUSED');
   if (isDown) return `no server answers at ${target}; is one running? (corral serve)`;
-  const mayBeReadOnly = readOnly !== true && describe(error).includes('without a quorum');
+  const mayBeReadOnly = readOnly !== true && error.unreached.some(({ cause }) => hasHungUp(cause));
   const hint = mayBeReadOnly
     ? '\n--read-only reads from a member without a quorum, if it has readonlymode.enabled'
     : '';
   return `no server answers: ${describe(error)}${hint}`;
+}
+
+/**
+ * A member without a quorum accepts the connection, and then closes or resets it. A refusal by the system, a failure of TLS, a timeout and
+ * a reply in another protocol each have a code, a class or a cause of their own.
+ */
+function hasHungUp(error: Error | undefined): boolean {
+  if (error?.name !== 'Error' || 'code' in error) return false;
+  return error.cause === undefined || errorCodeOf(error.cause) === 'ECONNRESET';
 }
 
 /** Each server, and why it could not be used. */

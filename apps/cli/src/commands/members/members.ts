@@ -1,11 +1,11 @@
 import { Argument } from '@commander-js/extra-typings';
 import { BadArgumentsError } from '@corral/client';
 import { formatServer } from '@corral/model';
-import { CommandFailedError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
-import { withFormerChoice } from '../../command-line/former-spellings.js';
 import { notes } from '../../command-line/help-text.js';
+import { CommandFailedError } from '../../command.js';
 import { connected } from '../../ensemble/connection-options.js';
+import { withFormerChoice } from '../../legacy/former-spellings.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 import { defineChanges } from './changes.js';

@@ -1,10 +1,11 @@
 import { parseTokenFile, TokenFileError } from '@corral/platform/internal';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { parseDocument } from 'yaml';
-import { CommandFailedError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
+import { CommandFailedError } from '../../command.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
+import { isFormerCreate } from '../../legacy/former-spellings.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 import { defineCreate } from './create-token.js';
@@ -71,15 +72,6 @@ export const token: DefineCommand = (group) => {
       await show(options, { file, removed: name }, () => [`removed ${JSON.stringify(name)} from ${file}`]);
     });
 };
-
-/** Earlier releases had `corral token NAME` with any name, even `list`. It has a grant and one operand; every flag takes a value. */
-function isFormerCreate([command, ...words]: readonly string[]): boolean {
-  const operands = words.filter(
-    (word, index) => !word.startsWith('-') && !/^(?:-o|--[\w-]+)$/.test(words[index - 1] ?? ''),
-  );
-  const hasGrant = words.some((word) => /^--(?:namespace|services|locks|failover|sharding)\b/.test(word));
-  return command === 'token' && hasGrant && operands.length <= 1;
-}
 
 function entriesOf(file: string, text: string): ReturnType<typeof parseTokenFile> {
   try {

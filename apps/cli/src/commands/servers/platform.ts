@@ -1,7 +1,7 @@
-import { CommandFailedError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
-import { addFormerFlag } from '../../command-line/former-spellings.js';
 import { notes } from '../../command-line/help-text.js';
+import { CommandFailedError } from '../../command.js';
+import { addFormerFlag } from '../../legacy/former-spellings.js';
 import { openAudit } from '../../open-audit.js';
 
 const DESCRIPTION = `Run a platform on a remote ensemble of Corral or Apache ZooKeeper. Any number of

@@ -1,9 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type Amounts, STATE_MODELS, type StateModelName } from '@corral/sharding';
-import { CommandFailedError, UsageError } from '../../command.js';
-import { addFormerFlag } from '../../command-line/former-spellings.js';
 import { notes } from '../../command-line/help-text.js';
 import { durationMs, listed, wholeNumber } from '../../command-line/parsers.js';
+import { CommandFailedError, UsageError } from '../../command.js';
+import { addFormerFlag } from '../../legacy/former-spellings.js';
 import { divisionOf, ofGroup, onGroup } from './with-group.js';
 
 const DESCRIPTION = `Create a group of hashed shards, named shards or, with --split-at, key ranges.`;

@@ -1,4 +1,4 @@
-/** Spellings of earlier releases keep working, but help and completion leave them out. A renamed command uses commander's `alias`. */
+/** Spellings of release 4de507f and later ones keep working, but help and completion leave them out. A renamed command uses commander's `alias`. */
 import { type Argument, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 
 /** Adds a hidden flag that sets the value of another. */
@@ -18,5 +18,11 @@ export function withFormerChoice<A extends Argument<string, unknown, unknown>>(
   return Object.assign(argument, { parseArg: (text: string) => parse(text === former ? current : text, undefined) });
 }
 
-export const isNamed = (command: CommandUnknownOpts, word = ''): boolean =>
-  command.name() === word || command.aliases().includes(word);
+/** Earlier releases had `corral token NAME` with any name, even `list`. It has a grant and one operand; every flag takes a value. */
+export function isFormerCreate([command, ...words]: readonly string[]): boolean {
+  const operands = words.filter(
+    (word, index) => !word.startsWith('-') && !/^(?:-o|--[\w-]+)$/.test(words[index - 1] ?? ''),
+  );
+  const hasGrant = words.some((word) => /^--(?:namespace|services|locks|failover|sharding)\b/.test(word));
+  return command === 'token' && hasGrant && operands.length <= 1;
+}
