@@ -1,7 +1,7 @@
+import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
 import { Backoff } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
-import type { Release, ReleaseTarget } from './release.js';
 import { messageOf } from './errors.js';
 import type { RunOptions } from './options.js';
 import type { Discovery, Subject } from './output/discovery.js';
@@ -10,9 +10,10 @@ import type { Output, Outputs } from './output/outputs.js';
 import { withoutSecrets } from './output/secrets.js';
 import type { ErrorSources, Program, Variables } from './program.js';
 import type { RejectionRetry } from './rejection-retry.js';
+import type { Release, ReleaseTarget } from './release.js';
 import { Reloader } from './reload/reloader.js';
 import type { Stagger } from './stagger.js';
-import { pause, withLimit } from './waiting.js';
+import { withLimit } from './waiting.js';
 
 const SIDECAR_POLL_MS = 250;
 /**
@@ -182,7 +183,7 @@ export class Delivery implements ReleaseTarget {
     if (options.config === undefined) {
       // A reload signal would end a process that has not installed its handler yet.
       return options.reload.kind === 'signal'
-        ? pause(options.host.clock, options.timing.minHealthyMs, stopping)
+        ? pauseUnlessAborted(options.host.clock, options.timing.minHealthyMs, stopping)
         : undefined;
     }
     try {
@@ -220,7 +221,7 @@ export class Delivery implements ReleaseTarget {
       hasWritten ||= outputs.differ(output);
       outputs.write(output);
       if ((await program.failure(stopping)) === undefined) break;
-      await pause(options.host.clock, SIDECAR_POLL_MS, stopping, superseded);
+      await pauseUnlessAborted(options.host.clock, SIDECAR_POLL_MS, stopping, superseded);
       stopping.throwIfAborted();
       superseded.throwIfAborted();
     }

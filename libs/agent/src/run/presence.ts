@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
 import type { InstanceActivity } from '@corral/registry';
@@ -6,7 +6,7 @@ import { messageOf } from './errors.js';
 import type { RunOptions, Timing } from './options.js';
 import { activityOf } from './program-activity.js';
 import type { Registrar } from './registrar.js';
-import { pause, within, withLimit } from './waiting.js';
+import { within, withLimit } from './waiting.js';
 
 const THRESHOLDS = { rise: 2, fall: 3 };
 const STARTING_INTERVAL_MS = 250;
@@ -67,7 +67,7 @@ export class Presence {
     if (this.#registrar?.isRegistered !== true) return this.leave();
     await within(this.#clock, this.#timing.drainMs, this.#registrar.set('DRAINING'), skip);
     const { confirmWithinMs, drainMs: graceMs } = this.#timing;
-    if (confirmWithinMs === undefined) return pause(this.#clock, graceMs, skip);
+    if (confirmWithinMs === undefined) return pauseUnlessAborted(this.#clock, graceMs, skip);
     const { awaitDrain } = await import('./await-drain.js');
     const ask = this.#registrar.confirmations;
     return awaitDrain({
@@ -107,11 +107,15 @@ export class Presence {
       else void this.#registrar.set(error === undefined ? 'UP' : 'DOWN').then(onChecked);
       if (state?.health !== before && error !== undefined) this.#logger('warn', 'the health check fails', { error });
       if (state?.health === 'failing' && error !== undefined) this.#listener.onUnhealthy(error);
-      if (this.#check === undefined) return pause(this.#clock, Infinity, signal);
+      if (this.#check === undefined) return pauseUnlessAborted(this.#clock, Infinity, signal);
       const isStarting = state === undefined && waitedMs < this.#timing.startTimeoutMs;
       if (isStarting) waitedMs += STARTING_INTERVAL_MS;
       if (isStarting && waitedMs === 40 * STARTING_INTERVAL_MS) this.#logger('warn', 'not healthy yet', { error });
-      await pause(this.#clock, isStarting ? Math.min(STARTING_INTERVAL_MS, checkIntervalMs) : checkIntervalMs, signal);
+      await pauseUnlessAborted(
+        this.#clock,
+        isStarting ? Math.min(STARTING_INTERVAL_MS, checkIntervalMs) : checkIntervalMs,
+        signal,
+      );
     }
   }
 }

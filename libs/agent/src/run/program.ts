@@ -1,10 +1,10 @@
-import type { HostClock } from '@corral/client/internal';
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
 import type { ProcessExit } from '../process/supervised-process.js';
 import type { RunOptions } from './options.js';
 import { failureOf, type Presence } from './presence.js';
-import { pause, withLimit } from './waiting.js';
+import { withLimit } from './waiting.js';
 
 const POLL_MS = 200;
 const RELOAD_MS_MAX = 30_000;
@@ -201,7 +201,7 @@ export class Program {
         throw withOutput(`not healthy within ${timeoutMs} ms (${failure})`, this.output);
       }
       if (failure !== undefined && askedMs - startedMs >= minHealthyMs) await whileFailing?.();
-      await pause(this.#clock, POLL_MS, signal, this.#alive.signal);
+      await pauseUnlessAborted(this.#clock, POLL_MS, signal, this.#alive.signal);
     }
   }
 

@@ -1,8 +1,7 @@
 import { isTransient, type Registration, type RegistryApi } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
-import { pause } from './waiting.js';
 
 const RETRY_MS = 1000;
 /** During an outage, a renewal fails every second. */
@@ -63,7 +62,7 @@ export class Registrar {
       if (this.#settled.signal.aborted) this.#settled = new AbortController();
       this.#changed.abort();
     }
-    return pause(this.#parts.clock, SETTLE_MS_MAX, this.#settled.signal, this.#closed.signal);
+    return pauseUnlessAborted(this.#parts.clock, SETTLE_MS_MAX, this.#settled.signal, this.#closed.signal);
   }
 
   /** Asks the callers whether they still use the instance. */
@@ -94,7 +93,7 @@ export class Registrar {
     let hasRegistered = false;
     let isFailing = false;
     for (;;) {
-      await pause(this.#parts.clock, isFailing ? RETRY_MS : Infinity, this.#changed.signal, signal);
+      await pauseUnlessAborted(this.#parts.clock, isFailing ? RETRY_MS : Infinity, this.#changed.signal, signal);
       if (signal.aborted) return;
       this.#changed = new AbortController();
       const status = this.#wanted;

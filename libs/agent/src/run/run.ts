@@ -1,5 +1,5 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
-import { type HostClock, uuidFrom } from '@corral/client/internal';
+import { type HostClock, pauseUnlessAborted, uuidFrom } from '@corral/client/internal';
 import type { Probe } from '@corral/probes';
 import { newIncarnation } from '@corral/recipes/internal';
 import { constants } from 'node:os';
@@ -13,14 +13,14 @@ import type { Companion, ConfigSpec, RunOptions } from './options.js';
 import { Discovery } from './output/discovery.js';
 import { Outputs } from './output/outputs.js';
 import { failureOf, Presence } from './presence.js';
-import { Program } from './program.js';
 import { activityOf, drainFieldsOf } from './program-activity.js';
+import { Program } from './program.js';
 import { Registrar } from './registrar.js';
 import { RejectionRetry } from './rejection-retry.js';
 import { deliverTo, type Release } from './release.js';
 import { Stagger } from './stagger.js';
 import { StalenessLog } from './staleness-log.js';
-import { pause, within } from './waiting.js';
+import { within } from './waiting.js';
 
 const NO_RELEASE: Release = { revision: '0.0', values: {}, documents: {} };
 const CLOSE_MS_MAX = 3000;
@@ -69,7 +69,7 @@ export class Run {
       this.#fail(new RunFailedError(messageOf(error), isOwnExit ? exit.code : undefined));
     }
     if (this.#program?.exit !== undefined || (once && command === undefined)) this.#stopping.abort();
-    await pause(this.#clock, Infinity, this.#stopping.signal);
+    await pauseUnlessAborted(this.#clock, Infinity, this.#stopping.signal);
     const exit = await this.#shutDown();
     if (this.#failure !== undefined) throw this.#failure;
     if (exit?.hasStarted === false) throw new RunFailedError(exit.description, exit.code);
@@ -224,7 +224,7 @@ export class Run {
       if (error === undefined || signal.aborted) return;
       if (this.#clock.nowMs() >= endsAtMs)
         return logger('warn', 'starting without a healthy companion', { name, error });
-      await pause(this.#clock, COMPANION_POLL_MS, signal);
+      await pauseUnlessAborted(this.#clock, COMPANION_POLL_MS, signal);
     }
   }
 

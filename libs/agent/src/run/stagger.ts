@@ -1,7 +1,8 @@
 import { type Hold, isProblem, isTransient } from '@corral/api';
+import { pauseUnlessAborted } from '@corral/client/internal';
 import type { RunOptions } from './options.js';
-import { type Release, numbersOf } from './release.js';
-import { pause, within } from './waiting.js';
+import { numbersOf, type Release } from './release.js';
+import { within } from './waiting.js';
 
 const RETRY_MS = 1000;
 const RANDOM_DELAY_MS_MAX = 10_000;
@@ -105,7 +106,7 @@ export class Stagger {
     const { host, timing } = this.#options;
     const replicas = await this.#despiteOutages(() => this.#replicas(signal), signal).catch(() => undefined);
     if (replicas === undefined || this.#id === undefined) {
-      return pause(host.clock, host.random() * RANDOM_DELAY_MS_MAX, signal);
+      return pauseUnlessAborted(host.clock, host.random() * RANDOM_DELAY_MS_MAX, signal);
     }
     const limit = this.#limitFor(replicas.length);
     const restartMsMax = timing.drainMs + timing.stopTimeoutMs + timing.startTimeoutMs + timing.minHealthyMs;
@@ -113,7 +114,7 @@ export class Stagger {
     while (host.clock.nowMs() < turnAtMs && !signal.aborted) {
       const lagging = await this.#lagging(restart, signal).catch((): string[] => []);
       if (lagging.slice(0, limit).includes(this.#id)) return;
-      await pause(host.clock, RETRY_MS, signal);
+      await pauseUnlessAborted(host.clock, RETRY_MS, signal);
     }
   }
 
@@ -156,7 +157,7 @@ export class Stagger {
       } catch (error) {
         if (!isTransient(error) && !hasLeaseEnded(error)) throw error;
       }
-      await pause(this.#options.host.clock, RETRY_MS, signal);
+      await pauseUnlessAborted(this.#options.host.clock, RETRY_MS, signal);
       signal.throwIfAborted();
     }
   }

@@ -1,18 +1,5 @@
 import type { Timers } from '@corral/client';
-
-/** Resolves after `ms`, or as soon as one of the signals aborts. It leaves no listener behind. */
-export function pause(timers: Timers, ms: number, ...signals: readonly AbortSignal[]): Promise<void> {
-  return new Promise((resolve) => {
-    if (signals.some(({ aborted }) => aborted)) return resolve();
-    const done = (): void => {
-      timers.clearTimeout(timer);
-      for (const signal of signals) signal.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = ms === Infinity ? undefined : timers.setTimeout(done, ms);
-    for (const signal of signals) signal.addEventListener('abort', done);
-  });
-}
+import { pauseUnlessAborted } from '@corral/client/internal';
 
 /** Waits for a promise, at most `ms` and until a signal aborts. Resolves with whether it was fulfilled by then. */
 export async function within(
@@ -23,7 +10,10 @@ export async function within(
 ): Promise<boolean> {
   const over = new AbortController();
   try {
-    return await Promise.race([promise.then(() => true), pause(timers, ms, over.signal, ...signals).then(() => false)]);
+    return await Promise.race([
+      promise.then(() => true),
+      pauseUnlessAborted(timers, ms, over.signal, ...signals).then(() => false),
+    ]);
   } finally {
     over.abort();
   }

@@ -1,4 +1,5 @@
 import { unlessAborted } from '@corral/client/internal';
+import { Listeners } from '@corral/primitives';
 import type { CheckReport, ServiceInstance } from '@corral/registry';
 import { validateInput } from '../contract/input/validate-input.js';
 import type { CallOptions } from '../contract/operation.js';
@@ -23,7 +24,7 @@ export class LeasedRegistration implements Registration {
   readonly #connection: Connection;
   readonly #leases: Routes<LeaseOperations>;
   readonly #service: string;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
   readonly #left = new AbortController();
   /** What the instance says of itself, with every change that no platform has rejected. */
   #fields: RegisterDto;
@@ -43,14 +44,13 @@ export class LeasedRegistration implements Registration {
   }
 
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    // What a listener throws is its own uncaught exception, and must not end the renewals.
+    return this.#listeners.add(() => queueMicrotask(listener));
   }
 
   #setView(view: LeaseView): void {
     this.#view = view;
-    // What a listener throws is its own uncaught exception, and must not end the renewals.
-    for (const listener of this.#listeners) queueMicrotask(listener);
+    this.#listeners.emit();
   }
 
   /** Aborts when `leave` is called. */

@@ -1,6 +1,6 @@
 import { Client, type ClientOptions, type ConnectionState, isConnected } from '@corral/client';
 import { type HostClock, onAbort } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
+import { Listeners, type Logger } from '@corral/primitives';
 import { SharedDeadlines, timeoutError } from './shared-deadlines.js';
 
 /** Where clients look for an ensemble that runs on the same machine. */
@@ -20,7 +20,7 @@ export class Ensemble {
   readonly clock: HostClock;
   /** How the client connects. */
   readonly options: ClientOptions;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
   readonly #answers: SharedDeadlines;
 
   constructor(client: Client, log: Logger, options: ClientOptions = { connect: DEFAULT_CONNECT }) {
@@ -33,7 +33,7 @@ export class Ensemble {
       log(isConnected(state) ? 'info' : 'warn', `connection to the ensemble: ${state}`);
       if (isConnected(state) === wasConnected || state === 'closed') return;
       wasConnected = !wasConnected;
-      for (const listener of [...this.#listeners]) listener();
+      this.#listeners.emit();
     });
   }
 
@@ -52,8 +52,7 @@ export class Ensemble {
 
   /** Calls the listener whenever `isConnected` changes. The returned function removes it. */
   onConnection(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
   }
 
   /**

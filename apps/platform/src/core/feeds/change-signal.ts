@@ -1,3 +1,5 @@
+import { Listeners } from '@corral/primitives';
+
 /** Who is told of changes. */
 export interface ChangeListener {
   /** Called from within the change: a promise for each of a thousand listeners would cost more than what they do. */
@@ -8,14 +10,16 @@ export interface ChangeListener {
 
 /** Tells any number of listeners of changes, until it ends. */
 export class ChangeSignal {
-  readonly #listeners = new Set<ChangeListener>();
+  /** They get a reason when the signal ends, and none for a change. */
+  readonly #listeners = new Listeners<[reason?: Error]>();
   #ended: { readonly reason: Error } | undefined;
 
   /** Adds a listener; the function that comes back removes it. */
   listen(listener: ChangeListener): () => void {
-    if (this.#ended === undefined) this.#listeners.add(listener);
-    else listener.ended(this.#ended.reason);
-    return () => void this.#listeners.delete(listener);
+    if (this.#ended === undefined)
+      return this.#listeners.add((reason) => (reason === undefined ? listener.changed() : listener.ended(reason)));
+    listener.ended(this.#ended.reason);
+    return () => undefined;
   }
 
   /** Resolves at the next change; rejects with the signal's reason, or with the reason of the end. */
@@ -36,14 +40,14 @@ export class ChangeSignal {
   }
 
   wake(): void {
-    for (const listener of [...this.#listeners]) listener.changed();
+    this.#listeners.emit();
   }
 
   /** Nothing will change any more. */
   end(reason: unknown): void {
     const error = reason instanceof Error ? reason : new Error(String(reason));
     this.#ended = { reason: error };
-    for (const listener of [...this.#listeners]) listener.ended(error);
+    this.#listeners.emit(error);
     this.#listeners.clear();
   }
 

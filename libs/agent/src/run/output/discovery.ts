@@ -1,4 +1,5 @@
 import { isTransient, type WatchOptions } from '@corral/api';
+import { pauseUnlessAborted } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord, jitteredMs } from '@corral/primitives';
 import { isServing } from '@corral/probes';
@@ -9,7 +10,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import type { StalenessLog } from '../staleness-log.js';
-import { pause } from '../waiting.js';
 import { TemplateProgress } from './template-progress.js';
 
 const RETRY_MS = 1000;
@@ -80,7 +80,8 @@ export class Discovery {
   async load(subject: Subject, signal: AbortSignal): Promise<void> {
     const { logger, timing } = this.#options;
     const watch = this.#watches.get(subject) ?? this.#start(subject);
-    const wait = (ms: number): Promise<void> => pause(this.#options.host.clock, ms, watch.answered.signal, signal);
+    const wait = (ms: number): Promise<void> =>
+      pauseUnlessAborted(this.#options.host.clock, ms, watch.answered.signal, signal);
     // Read before any answer is saved over it.
     const saved = await (this.#saved ??= this.#copy?.read());
     await wait(saved?.[subject] === undefined ? timing.waitMs : LOCAL_COPY_AFTER_MS);
@@ -153,7 +154,11 @@ export class Discovery {
         watch.error = messageOf(error);
         if (!isTransient(error)) watch.answered.abort();
       }
-      await pause(this.#options.host.clock, jitteredMs(RETRY_MS, this.#options.host.random(), 0.5, 1.5), signal);
+      await pauseUnlessAborted(
+        this.#options.host.clock,
+        jitteredMs(RETRY_MS, this.#options.host.random(), 0.5, 1.5),
+        signal,
+      );
     }
   }
 

@@ -1,9 +1,9 @@
+import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
 import { withOutput } from '../../process/output-tail.js';
 import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import type { ErrorSources, Program } from '../program.js';
-import { pause } from '../waiting.js';
 import { witnessOf } from './witness-of.js';
 import type { Evidence, Inquiry, Witness } from './witness.js';
 
@@ -38,7 +38,7 @@ export class Reloader {
   async spaced(signal: AbortSignal): Promise<void> {
     const { host, timing } = this.#options;
     const leftMs = this.#lastAtMs + timing.reloadIntervalMs - host.clock.nowMs();
-    if (leftMs > 0) await pause(host.clock, leftMs, signal);
+    if (leftMs > 0) await pauseUnlessAborted(host.clock, leftMs, signal);
   }
 
   /** @throws Error if the reload has failed, or is not confirmed in time */
@@ -106,7 +106,11 @@ export class Reloader {
   /** Most reloads take milliseconds, and a slow one is not worth many looks. */
   async #poll(startedMs: number, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.host;
-    await pause(clock, Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 2)), signal);
+    await pauseUnlessAborted(
+      clock,
+      Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 2)),
+      signal,
+    );
     signal.throwIfAborted();
   }
 }

@@ -1,3 +1,4 @@
+import { Listeners } from '@corral/primitives';
 import type { CallerIdentity } from '@corral/registry';
 
 /** The header by which a stream names its caller, as a query string. Platforms of earlier releases ignore it. */
@@ -23,7 +24,7 @@ export interface AppliedState {
  * }
  */
 export class CallerProgress {
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Listeners();
   #state: AppliedState = { released: [], confirms: true };
 
   constructor(
@@ -38,12 +39,11 @@ export class CallerProgress {
   set(state: AppliedState): void {
     if (JSON.stringify(state) === JSON.stringify(this.#state)) return;
     this.#state = state;
-    for (const listener of this.#listeners) listener();
+    this.#listeners.emit();
   }
 
   /** The returned function removes the listener. */
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
   }
 }

@@ -1,13 +1,14 @@
 import { ProblemError } from '@corral/api';
 import { ServerError } from '@corral/client';
 import {
+  choiceFor,
   type ConfigSubscription,
   type CurrentReleases,
   type InstanceChoice,
   type InstanceIdentity,
-  choiceFor,
   isKeyMissingText,
 } from '@corral/live-config/internal';
+import { Listeners } from '@corral/primitives';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
 import { ConfigFeed } from './config-feed.js';
 
@@ -20,7 +21,7 @@ export class SubscribedFeed extends ConfigFeed {
   #fallback: FeedEvent | undefined;
   #catchingUp: { readonly writes: number; readonly done: Promise<void> } | undefined;
   #current: CurrentReleases | undefined;
-  readonly #rolloutListeners = new Set<() => void>();
+  readonly #rolloutListeners = new Listeners();
 
   constructor(writes: number) {
     super();
@@ -33,13 +34,12 @@ export class SubscribedFeed extends ConfigFeed {
     this.#current = current;
     const isRolling = (each?: CurrentReleases): boolean => (each?.own.rollout ?? each?.defaults.rollout) !== undefined;
     if (before !== undefined && !isRolling(before) && !isRolling(current)) return;
-    for (const listener of [...this.#rolloutListeners]) listener();
+    this.#rolloutListeners.emit();
   }
 
   /** Calls the listener when `choiceFor` may name other candidates. The returned function removes it. */
   onRollouts(listener: () => void): () => void {
-    this.#rolloutListeners.add(listener);
-    return () => void this.#rolloutListeners.delete(listener);
+    return this.#rolloutListeners.add(listener);
   }
 
   /** What an instance is to see; `undefined` until the current releases have been read. */

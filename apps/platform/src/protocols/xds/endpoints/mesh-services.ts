@@ -1,5 +1,3 @@
-import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
-import { isServiceName } from '@corral/registry/internal';
 import {
   clusterName,
   clusterTarget,
@@ -10,8 +8,11 @@ import {
   mutualTlsName,
   type ServiceTraffic,
 } from '@corral/mesh';
-import { meshInstance, type Reach, reachOf } from './mesh-instances.js';
+import { Listeners } from '@corral/primitives';
+import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
+import { isServiceName } from '@corral/registry/internal';
 import { EncodedResource } from '../resources/resource-encoder.js';
+import { meshInstance, type Reach, reachOf } from './mesh-instances.js';
 
 /** Who is told of changes in the registry. */
 export interface ServicesListener {
@@ -42,7 +43,7 @@ interface NamesWatch {
 /** The services of the registry as proxies see them. Follows the names of all, and the instances of those that a proxy uses. */
 export class MeshServices {
   readonly #registry: Registry;
-  readonly #listeners = new Set<ServicesListener>();
+  readonly #listeners = new Listeners<[tell: (listener: ServicesListener) => void]>();
   readonly #followed = new Map<string, Followed>();
   #names: ReadonlySet<string> | undefined;
   #watching: NamesWatch | undefined;
@@ -63,9 +64,9 @@ export class MeshServices {
 
   /** Calls the listener at every change until the function that comes back is called. Without listeners nothing is followed. */
   listen(listener: ServicesListener): () => void {
-    this.#listeners.add(listener);
+    const remove = this.#listeners.add((tell) => tell(listener));
     return () => {
-      this.#listeners.delete(listener);
+      remove();
       if (this.#listeners.size === 0) this.close();
     };
   }
@@ -148,7 +149,7 @@ export class MeshServices {
       const clusters = new Set([...followed.assignments.keys(), ...clustersOf(service, view.instances)]);
       followed.assignments.clear();
       followed.reaches.clear();
-      for (const { endpointsChanged } of [...this.#listeners]) endpointsChanged(clusters);
+      this.#listeners.emit(({ endpointsChanged }) => endpointsChanged(clusters));
     };
     view.onChange(changed);
     // A proxy may have been told meanwhile that there are none.
@@ -172,7 +173,7 @@ export class MeshServices {
           this.#names = new Set(services);
           for (const service of this.#followed.keys()) if (!this.#names.has(service)) this.#forget(service);
           resolve();
-          for (const { servicesChanged } of [...this.#listeners]) servicesChanged();
+          this.#listeners.emit(({ servicesChanged }) => servicesChanged());
         }
         throw new DOMException('the watch has ended', 'AbortError');
       };

@@ -1,3 +1,4 @@
+import { pauseUnlessAborted } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import type {
   SessionlessSubscriber,
@@ -145,7 +146,7 @@ export class ProxySubscriber {
   }
 
   #pause(): Promise<void> {
-    return this.#ensemble.clock.sleep(RETRY_MS, this.#end.signal).catch(() => undefined);
+    return pauseUnlessAborted(this.#ensemble.clock, RETRY_MS, this.#end.signal);
   }
 }
 
