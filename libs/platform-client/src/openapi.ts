@@ -2014,7 +2014,7 @@ export interface operations {
         readonly instance?: string;
         readonly labels?: readonly string[];
         readonly acknowledge?: boolean;
-        readonly secrets?: string;
+        readonly secrets?: 'masked';
         readonly incarnation?: string;
         readonly host?: string;
         readonly heartbeats?: boolean;
@@ -2035,7 +2035,7 @@ export interface operations {
         readonly instance?: string;
         readonly labels?: readonly string[];
         readonly acknowledge?: boolean;
-        readonly secrets?: string;
+        readonly secrets?: 'masked';
         readonly incarnation?: string;
         readonly host?: string;
         readonly heartbeats?: boolean;
@@ -2222,7 +2222,7 @@ export interface operations {
         readonly tags?: readonly string[];
         readonly metadata?: readonly string[];
         readonly healthy?: boolean;
-        readonly status?: string;
+        readonly status?: 'UP' | 'DOWN' | 'DRAINING';
         readonly zone?: string;
         readonly version?: string;
       };
@@ -2767,7 +2767,7 @@ export interface operations {
         readonly host?: string;
         readonly kinds?: readonly string[];
         readonly expand?: boolean;
-        readonly order?: string;
+        readonly order?: 'oldest' | 'newest';
         readonly limit?: number;
       };
     };

@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { GrpcApi } from '../support/grpc-client.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 import { overGrpc, overHttp, type Send } from './wire.js';
 
@@ -53,6 +54,15 @@ export class ApiStage extends VirtualStage {
     const { clock, random } = this.cluster.caller;
     this.#closers.push(() => platform.close());
     return remoteApi(platform, { author, clock, random });
+  }
+
+  /** A client of a gRPC service of the first platform, such as `Registry`. */
+  grpcService(name: string, author: string): GrpcApi {
+    const feature = name.toLowerCase();
+    const file = `corral/${feature}/v1/${feature}.proto`;
+    const client = this.grpc(this.platforms[0]!.grpcAddress, file, `corral.${feature}.v1.${name}`, author);
+    this.#closers.push(() => client.close());
+    return client;
   }
 
   /** Calls an operation by its name, such as `config.publish`. */

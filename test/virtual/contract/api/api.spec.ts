@@ -1,3 +1,5 @@
 import './every-operation.suite.js';
 import './handles.suite.js';
 import './same-everywhere.suite.js';
+import './pipelines.suite.js';
+import './streams.suite.js';

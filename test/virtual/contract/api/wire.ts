@@ -9,7 +9,8 @@ import {
   REGISTRY,
   SHARDING,
 } from '@corral/api/internal';
-import { type GrpcApi, problemIn } from '../support/grpc-client.js';
+import { loadSync, type MethodDefinition, type ServiceDefinition } from '@grpc/proto-loader';
+import { type GrpcApi, problemIn, PROTO_ROOT } from '../support/grpc-client.js';
 import type { HttpApi } from '../support/http-api.js';
 
 export type Fields = Record<string, unknown>;
@@ -57,6 +58,8 @@ export function overHttp(http: HttpApi): Send {
 
 interface GrpcCall {
   readonly method: string;
+  /** A request with other fields than these goes over HTTP. */
+  readonly fields?: readonly string[];
   readonly message?: (request: Fields) => object;
   /** The part of the result that the response has, from the result and from the response. */
   readonly shared?: readonly [(result: Fields) => unknown, (response: Fields) => unknown];
@@ -74,7 +77,7 @@ const stageOf = ({ promote, select, ...stage }: Fields) => ({
 });
 const transition = both(pick('from', 'to', 'cause', 'askedBy'));
 
-export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
+const SPECIAL_CALLS: Readonly<Record<string, GrpcCall>> = {
   'config.publish': {
     method: 'Publish',
     message: (request) => ({
@@ -132,11 +135,39 @@ export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
   },
 };
 
+/** The method of an operation as its .proto file declares it. */
+function methodOf(name: string, method: string): MethodDefinition<object, object> {
+  const { grpcService, name: feature } = FEATURES.find((each) => name.startsWith(each.name))!;
+  const options = { includeDirs: [PROTO_ROOT], longs: Number, defaults: true };
+  return (loadSync(`corral/${feature}/v1/${feature}.proto`, options)[grpcService!] as ServiceDefinition)[method]!;
+}
+
+/** A method that has the fields of the request and the result. Its response is what of the result its message can hold. */
+function plainCall(name: string, method: string): GrpcCall {
+  const { requestType, responseDeserialize, responseSerialize } = methodOf(name, method);
+  const fields = (requestType.type as { field: { name: string }[] }).field.map((field) => field.name);
+  return {
+    method,
+    fields,
+    shared: [(result) => responseDeserialize(responseSerialize(result ?? {})), (response) => response],
+  };
+}
+
+export const GRPC_CALLS: Readonly<Record<string, GrpcCall>> = {
+  ...Object.fromEntries(
+    [...OPERATIONS].flatMap(([name, { grpc }]) => (grpc === undefined ? [] : [[name, plainCall(name, grpc)]])),
+  ),
+  ...SPECIAL_CALLS,
+};
+
 /** Marks a request that no message can hold, such as one with an unknown field. It goes over HTTP. */
 export const NOT_A_MESSAGE = Symbol('not a message');
 
-export const usesGrpc = (name: string, request: Fields): boolean =>
-  name in GRPC_CALLS && !(NOT_A_MESSAGE in request) && request['schemas'] === undefined;
+export function usesGrpc(name: string, request: Fields): boolean {
+  const call = GRPC_CALLS[name];
+  if (call === undefined || NOT_A_MESSAGE in request || request['schemas'] !== undefined) return false;
+  return Object.keys(request).every((field) => request[field] === undefined || call.fields?.includes(field) !== false);
+}
 
 /** The part of a result that a gRPC response has too. */
 export const sharedPart = (name: string, result: unknown): unknown => GRPC_CALLS[name]!.shared?.[0](result as Fields);

@@ -50,6 +50,10 @@ const workerFields = {
   ...{ zone: 'eu', weight: 1, tags: ['ssd'], capacities: { memoryMb: 1 }, shardLoads: { 7: 1 }, isDraining: false },
 };
 
+const scope = { namespace: 'shop', application: 'app' };
+const ofInstance = { service: 'web', id: 'w1' };
+const groupChange = { group: 'indexer', without: ['w1'], with: ['w2'], shards: 8, isPaused: false };
+
 /** Right messages; each wrong one differs from its in one field. */
 const samples = {
   Target: target,
@@ -78,6 +82,55 @@ const samples = {
     ...{ namespace: 'shop', application: 'app', author: 'ada', comment: 'why', expectedRelease: 1, force: false },
     fence,
   },
+  ScopeRequest: scope,
+  ReleaseRequest: { ...scope, release: 1 },
+  CheckRequest: { ...scope, changes: [change] },
+  PreflightRequest: { ...scope, changes: [change], timeoutMs: 1, defaults: [change] },
+  RollbackRequest: {
+    ...scope,
+    release: 1,
+    author: 'ada',
+    comment: 'why',
+    expectedRelease: 1,
+    wait: { share: 1, timeoutMs: 1 },
+    fence,
+    strategy: '',
+    withSchemas: false,
+  },
+  EmergencyRollbackRequest: { ...scope, release: 1, reason: 'why', author: 'ada', wait: { share: 1, timeoutMs: 1 } },
+  ListReleasesRequest: { ...scope, limit: 1, before: 2 },
+  ReportCallerRequest: { ...ofInstance, sequence: 1, revision: 'a1', released: ['w2'], confirms: false },
+  ServiceRequest: { service: 'web' },
+  InstanceRequest: ofInstance,
+  ChangeAvailabilityRequest: { ...ofInstance, status: 'UP', weight: 1 },
+  DrainRequest: { ...ofInstance, leaseId: 'l-1', graceMs: 1 },
+  DeregisterRequest: { ...ofInstance, leaseId: 'l-1' },
+  KindRequest: { kind: 'lock' },
+  ResizeRequest: { name: 'report', permits: 1 },
+  CreateRequest: {
+    group: 'indexer',
+    shards: 8,
+    names: [],
+    splitAt: [],
+    replicas: 1,
+    stateModel: 'OnlineOffline',
+    strategy: 'even',
+    tags: ['ssd'],
+  },
+  StatusRequest: { group: 'indexer' },
+  PlanRequest: groupChange,
+  ApplyRequest: { ...groupChange, hash: 'a1' },
+  HostRequest: { host: 'web-7' },
+  EvacuateRequest: {
+    host: 'web-7',
+    dryRun: true,
+    minHealthy: 1,
+    addresses: ['127.0.10.1'],
+    force: false,
+    startedAtMs: 1,
+  },
+  MayStopRequest: { id: 'w1', reserveMs: 0 },
+  CertificateRequest: { service: 'web', csr: 'PEM' },
   Fence: fence,
   Instance: instance,
   Check: instance.check,
@@ -134,6 +187,17 @@ const texts: Samples['texts'] = {
   ...{ service: 'name', id: 'name', leaseId: 'name', kind: 'name', status: 'name' },
   ...{ instance: 'text', author: 'text', comment: 'text', address: 'name', zone: 'text', version: 'text' },
   emergency: 'text',
+  released: 'text',
+  names: 'text',
+  splitAt: 'text',
+  stateModel: 'name',
+  without: 'text',
+  with: 'text',
+  hash: 'text',
+  addresses: 'text',
+  csr: 'content',
+  'HostRequest.host': 'name',
+  'EvacuateRequest.host': 'name',
   ...{ gate: 'name', strategy: 'name', reason: 'text', incarnation: 'name', host: 'text' },
   ...{ group: 'name', to: 'name', askedBy: 'text', 'AcquireRequest.id': 'text' },
   ...{ tags: 'text', shard: 'text', role: 'text', key: 'text', 'ShardKeys.from': 'text', 'ShardKeys.to': 'text' },
@@ -163,6 +227,8 @@ const services = [
   ['corral/coordination/v1/coordination.proto', 'corral.coordination.v1.Coordination'],
   ['corral/failover/v1/failover.proto', 'corral.failover.v1.Failover'],
   ['corral/sharding/v1/sharding.proto', 'corral.sharding.v1.Sharding'],
+  ['corral/hosts/v1/hosts.proto', 'corral.hosts.v1.Hosts'],
+  ['corral/identity/v1/identity.proto', 'corral.identity.v1.Identity'],
 ] as const;
 
 describe.each(services)('every call of %s', (file, service) => {
@@ -219,29 +285,28 @@ describe.each(services)('every call of %s', (file, service) => {
   }
 
   it('is known here', () => {
-    expect(methods.length).toBeGreaterThanOrEqual(4);
+    expect(methods.length).toBeGreaterThanOrEqual(2);
   });
 
   const byName = methods.map((method) => [method.name, method] as const);
-
-  it.each(byName)('%s names the field that is wrong', async (_, method) => {
+  // A request without fields, as for a list, cannot be wrong.
+  const withFields = byName.filter(([, { request }]) => request.field.length > 0);
+  it.each(withFields)('%s names the field that is wrong', async (_, method) => {
     const wrong = proto.wrong(method.request, { messages: samples, texts });
     const complaints = await Promise.all(wrong.map((message) => complaintsAbout(method, message)));
     expect(complaints.flat()).toEqual([]);
     expect(wrong.length).toBeGreaterThan(5);
   });
 
-  it.each(byName)('%s names what is missing', async (_, method) => {
+  it.each(withFields)('%s names what is missing', async (_, method) => {
     const failure = await outcomeOf(method, {});
     expect(failure).toMatchObject({ code: INVALID_ARGUMENT, details: expect.stringContaining('is missing') });
   });
 
-  it.each(byName)('%s survives bytes that are no message', async (_, { path }) => {
+  it.each(byName)('%s survives bytes that are no message', async (_, { path, request }) => {
     // A field of another type, and no protobuf at all. What cannot be read as a message gRPC itself calls INTERNAL.
-    for (const bytes of [
-      [0x0d, 1, 2, 3, 4],
-      [0xff, 0xff, 0xff],
-    ]) {
+    const otherType = request.field.length > 0 ? [[0x0d, 1, 2, 3, 4]] : [];
+    for (const bytes of [...otherType, [0xff, 0xff, 0xff]]) {
       const failure = await api.callWithBytes(path, Buffer.from(bytes)).catch((error: unknown) => error);
       expect([INVALID_ARGUMENT, INTERNAL]).toContain((failure as { code?: number }).code);
     }

@@ -1,10 +1,10 @@
 /** Every HTTP operation of the OpenAPI document and every gRPC method of the .proto files checks the caller and its role. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { GrpcApi, type GrpcMessages } from '../support/grpc-client.js';
+import { GrpcApi, type GrpcMessages, PROTO_ROOT } from '../support/grpc-client.js';
 import type { Body } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 
@@ -107,6 +107,8 @@ interface ServiceMessages {
   readonly dialogues: Readonly<Record<string, object>>;
   readonly writes: readonly string[];
   readonly forAdmins?: readonly string[];
+  /** These are open to every token, and show only what it may see. */
+  readonly lists?: readonly string[];
 }
 
 const messages: Readonly<Record<string, ServiceMessages>> = {
@@ -117,6 +119,13 @@ const messages: Readonly<Record<string, ServiceMessages>> = {
       Publish: { namespace: 'shop', application: 'app', changes: [{ name: 'a', format: 'yaml', content: 'x: 1' }] },
       Remove: { namespace: 'shop', application: 'other' },
       Promote: { namespace: 'shop', application: 'app', release: 1 },
+      Check: { namespace: 'shop', application: 'app', changes },
+      Preflight: { namespace: 'shop', application: 'app', changes },
+      Rollback: { namespace: 'shop', application: 'app', release: 1 },
+      EmergencyRollback: { namespace: 'shop', application: 'app', release: 1, reason: 'why' },
+      GetStatus: { namespace: 'shop', application: 'app' },
+      ListReleases: { namespace: 'shop', application: 'app' },
+      GetAcknowledgements: { namespace: 'shop', application: 'app', release: 1 },
       Abort: { namespace: 'shop', application: 'app', reason: 'why' },
     },
     streams: {
@@ -124,7 +133,7 @@ const messages: Readonly<Record<string, ServiceMessages>> = {
       WatchRollout: { namespace: 'shop', application: 'app', release: 1 },
     },
     dialogues: { Subscribe: { target: { namespace: 'shop', application: 'app', instance: 'i' } } },
-    writes: ['Publish', 'Promote', 'Abort', 'Remove'],
+    writes: ['Publish', 'Promote', 'Abort', 'Remove', 'Check', 'Preflight', 'Rollback', 'EmergencyRollback'],
     forAdmins: ['Remove'],
   },
   'corral.registry.v1.Registry': {
@@ -136,10 +145,28 @@ const messages: Readonly<Record<string, ServiceMessages>> = {
       DeregisterStatic: { service: 'shop-web', id: 's' },
       ReportCheck: { service: 'shop-web', id: 's', check: 'db', health: 'passing' },
       List: { service: 'shop-web' },
+      ListServices: {},
+      ListCallers: { service: 'shop-web' },
+      ReportCaller: { service: 'shop-web', id: 'c', sequence: 1 },
+      GetDrainConfirmations: { service: 'shop-web', id: 's' },
+      ChangeAvailability: { service: 'shop-web', id: 's', status: 'UP' },
+      Drain: { service: 'shop-web', id: 'w', graceMs: 1 },
+      Deregister: { service: 'shop-web', id: 'w' },
     },
     streams: { Watch: { service: 'shop-web' } },
     dialogues: { Register: { instance: { service: 'shop-web', address: '127.0.10.1', port: 80 } } },
-    writes: ['Heartbeat', 'BatchHeartbeat', 'Register', 'RegisterStatic', 'DeregisterStatic', 'ReportCheck'],
+    writes: [
+      'Heartbeat',
+      'BatchHeartbeat',
+      'Register',
+      'RegisterStatic',
+      'DeregisterStatic',
+      'ReportCheck',
+      'ChangeAvailability',
+      'Drain',
+      'Deregister',
+    ],
+    lists: ['ListServices'],
   },
   'corral.coordination.v1.Coordination': {
     file: 'corral/coordination/v1/coordination.proto',
@@ -148,15 +175,19 @@ const messages: Readonly<Record<string, ServiceMessages>> = {
       Renew: { kind: 'lock', name: 'shop-job', leaseId: 'l' },
       Release: { kind: 'lock', name: 'shop-job', leaseId: 'l' },
       Get: { kind: 'lock', name: 'shop-job' },
+      List: { kind: 'lock' },
+      Resize: { name: 'shop-imports', permits: 2 },
     },
     streams: { Watch: { kind: 'lock', name: 'shop-job' } },
     dialogues: {},
-    writes: ['Acquire', 'Renew', 'Release'],
+    writes: ['Acquire', 'Renew', 'Release', 'Resize'],
+    lists: ['List'],
   },
   'corral.failover.v1.Failover': {
     file: 'corral/failover/v1/failover.proto',
     unary: {
       Get: { group: 'shop-db' },
+      List: {},
       Switchover: { group: 'shop-db' },
       ConfirmFenced: { group: 'shop-db' },
       Pause: { group: 'shop-db' },
@@ -178,6 +209,7 @@ const messages: Readonly<Record<string, ServiceMessages>> = {
       'StartMaintenance',
       'EndMaintenance',
     ],
+    lists: ['List'],
     forAdmins: ['ConfirmFenced', 'StartMaintenance', 'EndMaintenance', 'Reseed', 'RestartStandby'],
   },
   'corral.sharding.v1.Sharding': {
@@ -188,10 +220,47 @@ const messages: Readonly<Record<string, ServiceMessages>> = {
       Leave: { group: 'shop-jobs', leaseId: 'l' },
       FindOwner: { group: 'shop-jobs', key: 'a' },
       GetOwners: { group: 'shop-jobs' },
+      Create: { group: 'shop-mail', shards: 2 },
+      List: {},
+      GetStatus: { group: 'shop-mail' },
+      Plan: { group: 'shop-mail', shards: 3 },
+      Apply: { group: 'shop-mail', shards: 3 },
     },
     streams: { WatchAssignment: { group: 'shop-jobs', leaseId: 'l' }, WatchOwners: { group: 'shop-jobs' } },
     dialogues: {},
-    writes: ['Join', 'Report', 'Leave', 'WatchAssignment'],
+    writes: ['Join', 'Report', 'Leave', 'WatchAssignment', 'Create', 'Apply'],
+    lists: ['List'],
+  },
+  'corral.events.v1.Events': {
+    file: 'corral/events/v1/events.proto',
+    unary: { List: {} },
+    streams: { Watch: {} },
+    dialogues: {},
+    writes: [],
+    lists: ['List', 'Watch'],
+  },
+  'corral.hosts.v1.Hosts': {
+    file: 'corral/hosts/v1/hosts.proto',
+    unary: {
+      Evacuate: { host: 'web-7' },
+      GetEvacuation: { host: 'web-7' },
+      UndoEvacuation: { host: 'web-7' },
+      ListEvacuations: {},
+      MayStop: { id: 'a-1' },
+    },
+    streams: {},
+    dialogues: {},
+    writes: ['Evacuate', 'GetEvacuation', 'UndoEvacuation', 'MayStop'],
+    forAdmins: ['Evacuate', 'GetEvacuation', 'UndoEvacuation'],
+    lists: ['ListEvacuations'],
+  },
+  'corral.identity.v1.Identity': {
+    file: 'corral/identity/v1/identity.proto',
+    unary: { IssueCertificate: { service: 'shop-web', csr: 'PEM' }, GetTrustBundle: {} },
+    streams: {},
+    dialogues: {},
+    writes: ['IssueCertificate'],
+    lists: ['GetTrustBundle'],
   },
 };
 
@@ -285,9 +354,18 @@ describe('who may do what', () => {
     expect((await writer.send('POST', path, { withSchemas: true })).status).toBe(403);
   });
 
+  it('knows every gRPC service of Corral', () => {
+    const files = readdirSync(join(PROTO_ROOT, 'corral')).map((name) => `corral/${name}/v1/${name}.proto`);
+    expect(
+      Object.values(messages)
+        .map(({ file }) => file)
+        .sort(),
+    ).toEqual(files.sort());
+  });
+
   describe.each(Object.entries(messages))(
     '%s',
-    (service, { file, unary, streams, dialogues, writes, forAdmins = [] }) => {
+    (service, { file, unary, streams, dialogues, writes, forAdmins = [], lists = [] }) => {
       /** The status of each method for a token; 0 when it was let in. */
       async function codes(token: string | undefined): Promise<Record<string, number>> {
         const api = stage.grpc(platform.grpcAddress, file, service, token);
@@ -312,7 +390,8 @@ describe('who may do what', () => {
 
       it('asks every caller for a token, and for one that fits', async () => {
         for (const code of Object.values(await codes(undefined))) expect(code).toBe(UNAUTHENTICATED);
-        for (const code of Object.values(await codes('stranger'))) expect(code).toBe(PERMISSION_DENIED);
+        const asStranger = await codes('stranger');
+        expect(Object.keys(asStranger).filter((name) => asStranger[name] !== PERMISSION_DENIED)).toEqual(lists);
         const asReader = await codes('reader');
         const refused = Object.keys(asReader).filter((name) => asReader[name] === PERMISSION_DENIED);
         expect(refused.sort()).toEqual([...writes].sort());

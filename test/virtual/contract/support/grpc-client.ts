@@ -68,14 +68,17 @@ export class GrpcApi {
 
   /** Calls a unary method. @throws ServiceError */
   call(method: string, message: object): Promise<Body> {
-    return this.#wait(
-      new Promise((resolve, reject) => {
-        (this.#client[method] as Unary).call(this.#client, message, this.#metadata(), (error, reply) => {
-          if (error === null) resolve(reply);
-          else reject(error);
-        });
-      }),
-    );
+    return this.#wait(this.start(method, message));
+  }
+
+  /** Calls a unary method without letting simulated time pass, so that a test can go on meanwhile. @throws ServiceError */
+  start(method: string, message: object): Promise<Body> {
+    return new Promise((resolve, reject) => {
+      (this.#client[method] as Unary).call(this.#client, message, this.#metadata(), (error, reply) => {
+        if (error === null) resolve(reply);
+        else reject(error);
+      });
+    });
   }
 
   /** Sends bytes as they are, as a program could that has another idea of the messages. @throws ServiceError */
@@ -92,9 +95,9 @@ export class GrpcApi {
   }
 
   /** Opens a stream of answers. */
-  open(method: string, message: object): GrpcMessages {
+  open(method: string, message: object, headers: Readonly<Record<string, string>> = {}): GrpcMessages {
     return new GrpcMessages(
-      (this.#client[method] as Streaming).call(this.#client, message, this.#metadata()),
+      (this.#client[method] as Streaming).call(this.#client, message, this.#metadata(headers)),
       this.#wait,
     );
   }
@@ -108,8 +111,9 @@ export class GrpcApi {
     this.#client.close();
   }
 
-  #metadata(): Metadata {
+  #metadata(headers: Readonly<Record<string, string>> = {}): Metadata {
     const metadata = new Metadata();
+    for (const [name, value] of Object.entries(headers)) metadata.set(name, value);
     if (this.#token !== undefined) metadata.set('authorization', `Bearer ${this.#token}`);
     return metadata;
   }
@@ -137,6 +141,10 @@ export class GrpcMessages {
   async next(): Promise<Body> {
     while (this.#messages.length === 0) await this.#wait(once(this.#stream, 'data'));
     return this.#messages.shift();
+  }
+
+  onMessage(listener: (message: Body) => void): void {
+    this.#stream.on('data', listener);
   }
 
   cancel(): void {

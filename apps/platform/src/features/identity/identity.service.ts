@@ -53,6 +53,7 @@ export interface IdentityOperations {
 
 export const IDENTITY: Feature<IdentityOperations> = {
   name: 'identity',
+  grpcService: 'corral.identity.v1.Identity',
   names: { service: INSTANCE_NAME },
   operations: {
     status: {
@@ -66,6 +67,7 @@ export const IDENTITY: Feature<IdentityOperations> = {
       id: 'getTrustBundle',
       summary: 'Get the trusted roots',
       http: 'GET /v1/identity/bundle',
+      grpc: 'GetTrustBundle',
       role: 'reader',
       on: anyGrant,
     },
@@ -74,6 +76,7 @@ export const IDENTITY: Feature<IdentityOperations> = {
       summary: 'Issue a SPIFFE certificate for a service',
       http: 'POST /v1/identity/services/{service}/certificates',
       status: 201,
+      grpc: 'IssueCertificate',
       input: SigningRequestDto,
       role: 'writer',
       on: theService,

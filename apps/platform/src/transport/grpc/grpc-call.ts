@@ -1,5 +1,5 @@
 import type { ProblemKind } from '@corral/api';
-import type { Subject } from '@corral/api/internal';
+import { CALLER_HEADER, type Subject } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Socket } from 'node:net';
@@ -61,6 +61,10 @@ export class GrpcCall implements Call, ArrivingCall {
 
   get connection(): object | undefined {
     return streamOf(this.stream).session;
+  }
+
+  get callerHeader(): string | undefined {
+    return this.stream.metadata.get(CALLER_HEADER)[0]?.toString();
   }
 
   get socket(): Socket | undefined {

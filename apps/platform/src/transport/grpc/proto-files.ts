@@ -1,23 +1,24 @@
 import type { Options } from '@grpc/proto-loader';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The .proto files, below `includeDirs`. */
-export const PROTO_FILES = [
-  'corral/registry/v1/registry.proto',
-  'corral/config/v1/config.proto',
-  'corral/coordination/v1/coordination.proto',
-  'corral/events/v1/events.proto',
-  'corral/failover/v1/failover.proto',
-  'corral/sharding/v1/sharding.proto',
+const PROTO_ROOT = fileURLToPath(new URL('../../../proto', import.meta.url));
+
+/** The .proto files, below `includeDirs`. Each folder of `proto/corral` has one, so a new feature needs no entry here. */
+export const PROTO_FILES: readonly string[] = [
+  ...readdirSync(join(PROTO_ROOT, 'corral'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => `corral/${name}/v1/${name}.proto`),
   'envoy/service/discovery/v3/discovery.proto',
-] as const;
+];
 
 /** The packages that they declare. */
 export const PROTO_PACKAGES = PROTO_FILES.map((file) => file.replace(/\/[^/]*$/, '').replaceAll('/', '.'));
 
 /** How their messages look in JavaScript. */
 export const PROTO_OPTIONS: Options = {
-  includeDirs: [fileURLToPath(new URL('../../../proto', import.meta.url))],
+  includeDirs: [PROTO_ROOT],
   longs: Number,
   defaults: true,
   arrays: true,

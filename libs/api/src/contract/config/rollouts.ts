@@ -131,6 +131,7 @@ export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
     id: 'getConfigStatus',
     summary: 'Get the current release and rollout status',
     http: `GET ${SCOPE_PATH}/status`,
+    grpc: 'GetStatus',
     role: 'reader',
     on: theNamespace,
   },

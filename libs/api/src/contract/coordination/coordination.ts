@@ -119,6 +119,7 @@ export const COORDINATION: Feature<CoordinationOperations> = {
       summary: 'Change how many processes may hold a permit at once; those that hold one keep it',
       http: 'PUT /v1/semaphores/{name}/permits',
       status: 204,
+      grpc: 'Resize',
       input: PermitsDto,
       role: 'writer',
       on: theLock,

@@ -85,6 +85,7 @@ function holdingsOf(kind: HoldingKind): Feature<HoldingOperations> {
         id: `list${noun}s`,
         summary: 'List those in use',
         http: `GET /v1/${kind}s`,
+        grpc: 'List',
         message: KindMessage,
         role: 'reader',
         on: anyGrant,

@@ -120,6 +120,7 @@ export const FAILOVER: Feature<FailoverOperations> = {
       id: 'listFailoverGroups',
       summary: 'List failover groups',
       http: 'GET /v1/failover',
+      grpc: 'List',
       role: 'reader',
       on: anyGrant,
     },

@@ -85,12 +85,14 @@ const ON_HOST = { role: 'admin', workMs: EVACUATION_WORK_MS, isCancellable: true
 
 export const HOSTS: Feature<HostOperations> = {
   name: 'hosts',
+  grpcService: 'corral.hosts.v1.Hosts',
   names: { host: HOST_NAME, id: INSTANCE_NAME },
   operations: {
     evacuations: {
       id: 'listEvacuations',
       summary: 'List evacuated hosts',
       http: 'GET /v1/evacuations',
+      grpc: 'ListEvacuations',
       role: 'reader',
       on: anyGrant,
     },
@@ -98,6 +100,7 @@ export const HOSTS: Feature<HostOperations> = {
       id: 'evacuateHost',
       summary: 'Begin or continue to move all work off a host',
       http: 'PUT /v1/evacuations/{host}',
+      grpc: 'Evacuate',
       on: everything,
       input: EvacuateDto,
       effect: 'idempotent',
@@ -107,6 +110,7 @@ export const HOSTS: Feature<HostOperations> = {
       id: 'getEvacuation',
       summary: 'Check whether a host can be switched off, and what blocks that',
       http: 'GET /v1/evacuations/{host}',
+      grpc: 'GetEvacuation',
       on: everything,
       ...ON_HOST,
     },
@@ -114,6 +118,7 @@ export const HOSTS: Feature<HostOperations> = {
       id: 'undoEvacuation',
       summary: 'Put an evacuated host back in service',
       http: 'DELETE /v1/evacuations/{host}',
+      grpc: 'UndoEvacuation',
       on: everything,
       status: 204,
       ...ON_HOST,
@@ -122,6 +127,7 @@ export const HOSTS: Feature<HostOperations> = {
       id: 'mayStop',
       summary: 'Request approval to stop an instance, a candidate or a worker; a refusal is answered with its reasons',
       http: 'POST /v1/stops/{id}',
+      grpc: 'MayStop',
       input: MayStopDto,
       role: 'writer',
       // The platform also requires the role on each service and group that turns out to have the id.

@@ -13,7 +13,7 @@ export interface Conversion {
   readonly part?: () => InputClass;
   /** The keys of the object are the caller's own. */
   readonly hasAnyKeys?: boolean;
-  /** An empty text is a value, also in proto3, where it otherwise means "not set". */
+  /** An empty text or `false` is a value, also in proto3, where it otherwise means "not set". */
   readonly mayBeEmpty?: boolean;
 }
 

@@ -34,9 +34,9 @@ export function validateMessage<T extends object>(inputClass: InputClass<T>, mes
 }
 
 function isDefault(value: unknown, field: Conversion | undefined): boolean {
-  if (value === '') return field?.mayBeEmpty !== true;
+  if (value === '' || value === false) return field?.mayBeEmpty !== true;
   if (Array.isArray(value)) return value.length === 0;
-  return isObject(value) ? Object.keys(value).length === 0 : value === undefined || value === null || value === false;
+  return isObject(value) ? Object.keys(value).length === 0 : value === undefined || value === null;
 }
 
 function read<T extends object>(

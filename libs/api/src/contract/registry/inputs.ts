@@ -25,6 +25,7 @@ import {
   TextMapField,
   TextsField,
 } from '../input/fields.js';
+import { Converted } from '../input/input-fields.js';
 import type { NameRule } from '../input/names.js';
 
 /** Of services and instances. */
@@ -355,6 +356,7 @@ export class CallerReportDto {
   })
   readonly released?: readonly string[];
 
+  @Converted({ mayBeEmpty: true })
   @FlagField({ description: 'false: it cannot tell, and needs the fixed wait. Default: true', optional: true })
   readonly confirms?: boolean;
 }

@@ -84,6 +84,7 @@ export const INSTANCES: Feature<InstanceOperations> = {
         'The stream names its reader in the header Corral-Caller, as a query string with id, name, host, incarnation, service and kind (stream, proxy, template or observer). Drains wait for a reader that gives an id, and ignore an observer. Any platform takes the report, with the token of the stream.',
       http: `PUT ${SERVICE_PATH}/callers/{id}`,
       status: 204,
+      grpc: 'ReportCaller',
       input: CallerReportDto,
       role: 'reader',
       on: theService,

@@ -1,4 +1,5 @@
 import { FlagField, IntegerField, PartField, TextField, TextsField } from '../input/fields.js';
+import { Converted } from '../input/input-fields.js';
 import { WAIT_MS_MAX } from '../operation.js';
 import { KEY_LENGTH_MAX, SHARD_NAME, SHARD_NAMES, SHARDS_MAX } from './limits.js';
 
@@ -79,6 +80,7 @@ export class ChangeGroupDto {
   })
   readonly merge?: readonly [string, string];
 
+  @Converted({ mayBeEmpty: true })
   @FlagField({ description: 'true: no worker loses a shard that it has. false: shards move again', optional: true })
   readonly isPaused?: boolean;
 }
