@@ -1,6 +1,7 @@
 /** The command line of the benchmark: what to run, for how long, and how to print it. */
 import { parseArgs } from 'node:util';
 import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
 import {
   ENSEMBLE_ROW_NAMES,
   FAILOVER_ROW_NAME,
@@ -20,6 +21,17 @@ import type { ServerKind } from './servers.js';
 /** In the order in which they run. */
 export const FLEET_STORMS = ['leader', 'redeploy', 'platform', 'restart'] as const;
 export type FleetStorm = (typeof FLEET_STORMS)[number];
+/** The storms whose requests to the ensemble are counted. They have fleets of their own. */
+export const FLEET_COUNTS = 'counts';
+const STORM_NAMES = [...FLEET_STORMS, FLEET_COUNTS] as const;
+
+/** Whether each instance renews its own lease, or each host renews all its leases in one request. */
+const HEARTBEATS = ['single', 'batched'] as const;
+export type Heartbeats = (typeof HEARTBEATS)[number];
+
+/** What has a lease of its own in etcd. */
+const ETCD_LEASES = ['instance', 'host'] as const;
+export type EtcdLeases = (typeof ETCD_LEASES)[number];
 
 export const OVERLOAD_LOADS = ['writes', 'reads', 'grpc-writes', 'grpc-reads'] as const;
 export type OverloadLoad = (typeof OVERLOAD_LOADS)[number];
@@ -40,8 +52,15 @@ export interface BenchOptions {
   readonly znodeCount: number;
   /** The one size of the fleet row; by default it runs two. */
   readonly instanceCount: number | undefined;
-  /** The one storm of the fleet row, which then measures nothing else. */
-  readonly storm: FleetStorm | undefined;
+  /** The storms of the fleet row, which then measures only the steady state besides them. */
+  readonly storms: readonly (typeof STORM_NAMES)[number][] | undefined;
+  /** How the fleet renews its leases; by default that depends on its size. */
+  readonly heartbeats: Heartbeats | undefined;
+  /** The Node.js that runs Corral's servers in the fleet row. */
+  readonly node: string;
+  /** The program of etcd. If set, the fleet row measures etcd too. */
+  readonly etcd: string | undefined;
+  readonly etcdLeases: EtcdLeases;
   /** The one load of the overload row, which then measures nothing else. */
   readonly load: OverloadLoad | undefined;
   /** Of the database rows: random faults per database, minutes of CPU contention, and the processes that cause it. */
@@ -77,13 +96,17 @@ ${Object.entries(ROW_GROUPS)
                        only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${FLEET_ROW_NAME}
                        ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
-  --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all)
+  --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all); without corral, "${FLEET_ROW_NAME}" skips this build
   --seconds N        seconds each load is measured for (default 5)
   --warmup N         seconds of the same load before that (default 4)
   --rounds N         measurements per row and server, in turn (default 3)
   --znodes N         znodes of the row "${MILLION_ROW_NAME}" (default 1000000)
   --instances N      one size for the row "${FLEET_ROW_NAME}", a multiple of 500 (default 10000, then 100000)
-  --storm NAME       only this storm in that row: ${FLEET_STORMS.join(', ')}
+  --storm A[,B]      only the steady state and these storms in that row: ${STORM_NAMES.join(', ')}
+  --heartbeats KIND  its heartbeats: single, as Corral's clients send them, or batched (default single up to 10000 instances)
+  --node PROGRAM     the Node.js that runs Corral's servers in that row (default the one that runs the benchmark)
+  --etcd PROGRAM     also run that row against three members of this etcd
+  --etcd-leases KIND one lease in etcd for each instance, or for each host (default instance)
   --load NAME        only this load in the row "overload": ${OVERLOAD_LOADS.join(', ')}
   --faults N         random faults per database in the row "failover" of one member (default 100)
   --contention N     its minutes of CPU contention (default 20)
@@ -95,6 +118,7 @@ ${Object.entries(ROW_GROUPS)
   --node-args=ARGS   more arguments for the node that runs Corral, such as --cpu-prof
   --java-args=ARGS   more arguments for the java that runs Apache, such as -Xmx1g
   --baseline DIR     compare CPU time with another built checkout of Corral, in pairs; rows: set create get mix single ${MILLION_ROW_NAME} ${LEASES_ROW_NAME}
+                       the row "${FLEET_ROW_NAME}" runs against both builds in turn
   --json             print JSON instead of the table
 `;
 
@@ -115,6 +139,10 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       znodes: { type: 'string', default: '1000000' },
       instances: { type: 'string' },
       storm: { type: 'string' },
+      heartbeats: { type: 'string' },
+      node: { type: 'string', default: process.execPath },
+      etcd: { type: 'string' },
+      'etcd-leases': { type: 'string' },
       load: { type: 'string' },
       faults: { type: 'string', default: '100' },
       contention: { type: 'string', default: '20' },
@@ -140,7 +168,11 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     rounds: positive('--rounds', values.rounds),
     znodeCount: positive('--znodes', values.znodes),
     instanceCount: values.instances === undefined ? undefined : fleetSize(values.instances),
-    storm: oneOf('--storm', FLEET_STORMS, values.storm),
+    storms: values.storm?.split(',').flatMap((name) => oneOf('--storm', STORM_NAMES, name) ?? []),
+    heartbeats: oneOf('--heartbeats', HEARTBEATS, values.heartbeats),
+    node: programOf(values.node),
+    etcd: values.etcd === undefined ? undefined : programOf(values.etcd),
+    etcdLeases: oneOf('--etcd-leases', ETCD_LEASES, values['etcd-leases']) ?? 'instance',
     load: oneOf('--load', OVERLOAD_LOADS, values.load),
     faultCount: whole('--faults', values.faults),
     contentionMinutes: whole('--contention', values.contention),
@@ -190,6 +222,11 @@ function systemsOf(text: string): PeerSystem[] {
   const systems = PEER_SYSTEMS.filter((system) => wanted.includes(system));
   if (systems.length === new Set(wanted).size) return systems;
   throw new BenchUsageError(`--systems: "${text}"; allowed: ${PEER_SYSTEMS.join(', ')}`);
+}
+
+/** Servers run in directories of their own, where a relative path would lead elsewhere. A bare name is looked up in the PATH. */
+function programOf(text: string): string {
+  return text.includes('/') ? resolve(text) : text;
 }
 
 function words(text: string): string[] {

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeEnvironment, type Environment } from './environment.js';
+import { renderFleet } from './fleet/fleet-table.js';
 import { measureFleet } from './fleet/run-fleet.js';
 import { BenchUsageError, parseOptions, USAGE, type BenchOptions } from './options.js';
 import { measureOverload } from './overload/run-overload.js';
@@ -94,7 +95,6 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(STALLS_ROW_NAME)) figures.push(...(await measureStalls(options, progress)));
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));
     if (options.rows.includes(RUN_ROW_NAME)) figures.push(...(await measureTemplates(options, progress)));
-    if (options.rows.includes(FLEET_ROW_NAME)) figures.push(...(await measureFleet(options, progress)));
     if (options.rows.includes(DEMO_ROW_NAME)) figures.push(...(await measureDemo(progress)));
     if (options.rows.includes(FAILOVER_ROW_NAME) && options.members === 1) {
       figures.push(...(await measureDatabases(options, progress)));
@@ -128,14 +128,33 @@ async function durationFigure(
   return { title, unit: 'ms', corral: measured.get('corral'), apache: measured.get('apache'), goal };
 }
 
-function heading(environment: Environment, options: BenchOptions): string {
+function describeMachine(environment: Environment): string {
   const { processor, cores, memoryMb, kernel, node, java, apacheHeapMaxMb, commit, loadAverage } = environment;
   return [
     `${new Date().toISOString()}  commit ${commit}  load average before the run ${loadAverage.toFixed(2)}`,
     `${cores} cores (${processor}), ${memoryMb} MB, Linux ${kernel}, node ${node}, java ${java} (heap at most ${apacheHeapMaxMb} MB)`,
-    `each load: ${options.warmupSeconds} s of warm-up, ${options.measureSeconds} s measured, ` +
-      `median of ${options.rounds}; ${options.baseline === undefined ? 'one server at a time' : 'both builds at once'}, the load generator on the same cores; both sync every write`,
   ].join('\n');
+}
+
+function describeLoads(options: BenchOptions): string {
+  return (
+    `each load: ${options.warmupSeconds} s of warm-up, ${options.measureSeconds} s measured, ` +
+    `median of ${options.rounds}; ${options.baseline === undefined ? 'one server at a time' : 'both builds at once'}, the load generator on the same cores; both sync every write`
+  );
+}
+
+/** Measures all rows but the fleet, which has a table of its own. @returns the results for a program, and for a person */
+async function measureRows(
+  options: BenchOptions,
+  progress: (line: string) => void,
+): Promise<{ json: object; table: string }> {
+  if (options.baseline !== undefined) {
+    const comparisons = await compareWithBaseline(options.baseline, options, progress);
+    return { json: { comparisons }, table: renderComparisons(comparisons) };
+  }
+  const figures = await measureAll(options, progress);
+  const measured = figures.map((figure) => ({ ...figure, met: goalMet(figure) ?? null }));
+  return { json: { figures: measured }, table: renderTable(figures) };
 }
 
 async function main(): Promise<number> {
@@ -149,22 +168,17 @@ async function main(): Promise<number> {
   }
   const environment = describeEnvironment(options.javaArguments);
   const progress = (line: string): unknown => process.stderr.write(`${line}\n`);
-  if (options.baseline !== undefined) {
-    const comparisons = await compareWithBaseline(options.baseline, options, progress);
-    const json = JSON.stringify({ environment, options, comparisons }, null, 2);
-    process.stdout.write(
-      `${options.json ? json : `${heading(environment, options)}\n\n${renderComparisons(comparisons)}`}\n`,
-    );
-    return 0;
-  }
-  const figures = await measureAll(options, progress);
+  const rows = options.rows.some((name) => name !== FLEET_ROW_NAME) ? await measureRows(options, progress) : undefined;
+  const fleet = options.rows.includes(FLEET_ROW_NAME) ? await measureFleet(options, progress) : undefined;
   if (options.json) {
-    const measured = figures.map((figure) => ({ ...figure, met: goalMet(figure) ?? null }));
-    process.stdout.write(`${JSON.stringify({ environment, options, figures: measured }, null, 2)}\n`);
+    process.stdout.write(`${JSON.stringify({ environment, options, ...rows?.json, fleet }, null, 2)}\n`);
   } else {
-    process.stdout.write(`${heading(environment, options)}\n\n${renderTable(figures)}\n`);
+    const tables = [rows && `${describeLoads(options)}\n\n${rows.table}`, fleet && renderFleet(fleet)];
+    process.stdout.write(
+      `${describeMachine(environment)}\n${tables.filter((table) => table !== undefined).join('\n\n')}\n`,
+    );
   }
-  return 0;
+  return fleet === undefined || fleet.failures.length === 0 ? 0 : 1;
 }
 
 main().then(

@@ -92,6 +92,11 @@ export function renderTable(figures: readonly Figure[]): string {
     goalText(figure),
     { true: 'yes', false: 'NO', undefined: '' }[`${goalMet(figure)}`],
   ]);
+  return alignTable(header, rows);
+}
+
+/** A Markdown table with its first column aligned to the left, and the others to the right. */
+export function alignTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = header.map((cell, column) => Math.max(cell.length, ...rows.map((row) => row[column]?.length ?? 0)));
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((cell, i) => (i === 0 ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0))).join(' | ')} |`;

@@ -1,86 +1,75 @@
 /** A simulated fleet: hosts with leased instances, a watcher for each service, configuration subscribers and lock holders. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { Application, Subscriber } from './application.js';
-import { Caller, type Response } from './caller.js';
-import type { Cluster } from './cluster.js';
-import { Host } from './host.js';
-import { LockHolders } from './lock-holders.js';
-import { type LeaseTimes, Network } from './route.js';
+import { Application } from './application.js';
+import type { Clients, Subscriber } from './clients.js';
+import type { Host } from './host.js';
+import type { Faults } from './network.js';
+import type { Cluster } from './server.js';
 import { Service } from './service.js';
 
-const INSTANCES_PER = { host: 100, service: 50, application: 20, subscriber: 10, namespace: 2000 };
+export const INSTANCES_PER = { host: 100, service: 50, application: 20, subscriber: 10, namespace: 2000 };
 /** Requests that are under way at once while the fleet is built. */
-const BUILDERS = 64;
+export const BUILDERS = 64;
 const POLL_MS = 100;
+const CONVERGE_MS_MAX = 240_000;
+const BUILD_MS_MAX = 300_000;
+/** Servers that lose this share of the leases while the fleet is built cannot carry it, and the run should not wait for them. */
+const LOST_SHARE_MAX = 0.01;
 
-export interface FleetOptions extends LeaseTimes {
-  /** A multiple of 500; all other counts follow from it. */
-  readonly instances: number;
-  readonly sessionTimeoutMs: number;
-  readonly random: () => number;
-}
+type Progress = (line: string) => void;
 
-/** What must not happen, by the names of the instances and locks that it happened to. */
-export interface Faults {
-  /** A watcher lost a live instance. */
-  readonly disappeared: string[];
-  /** A platform told a host that the lease of a live instance was over. */
-  readonly expired: string[];
-  readonly lostLocks: string[];
-}
-
-export class Fleet {
-  readonly network: Network;
+export class Fleet<OwnCluster extends Cluster = Cluster, OwnClients extends Clients = Clients> {
   readonly hosts: Host[] = [];
   readonly services: Service[] = [];
   readonly applications: Application[] = [];
   readonly subscribers: Subscriber[] = [];
-  readonly faults: Faults = { disappeared: [], expired: [], lostLocks: [] };
-  readonly locks: LockHolders;
-  readonly #callers: readonly Caller[];
   #names = 0;
-  #turn = 0;
 
+  /** `instances` is a multiple of 500; all other counts follow from it. */
   constructor(
-    readonly cluster: Cluster,
-    readonly options: FleetOptions,
-  ) {
-    const ports = cluster.platforms.map(({ port }) => port);
-    this.network = new Network(ports, options.random, (options.ttlMs * 2) / 3);
-    this.#callers = Array.from({ length: BUILDERS }, () => new Caller(this.network.route()));
-    this.locks = new LockHolders(this.network, (lock) => this.faults.lostLocks.push(lock));
+    readonly cluster: OwnCluster,
+    readonly clients: OwnClients,
+    readonly instances: number,
+  ) {}
+
+  get faults(): Faults {
+    return this.clients.network.faults;
   }
 
-  /** One of the shared connections. */
-  get caller(): Caller {
-    return this.#callers[this.#turn++ % this.#callers.length]!;
+  async build(progress: Progress): Promise<void> {
+    await this.clients.locks?.start();
+    await this.addSubscribers(progress);
+    await this.addInstances(progress);
+    await this.converged(performance.now());
   }
 
-  async build(progress: (line: string) => void): Promise<void> {
-    const { instances, sessionTimeoutMs } = this.options;
-    await this.locks.start(this.cluster.connect, sessionTimeoutMs, this.options);
+  async addSubscribers(progress: Progress): Promise<void> {
+    const { applications, clients, instances } = this;
     const namespaces = Math.ceil(instances / INSTANCES_PER.namespace);
     progress(`publishing ${instances / INSTANCES_PER.application} applications`);
-    await inParallel(instances / INSTANCES_PER.application, async (index) => {
+    await this.#buildEach(instances / INSTANCES_PER.application, 'applications', async (index) => {
       const application = new Application(`team-${index % namespaces}`, this.newName('application'));
-      this.applications.push(application);
-      await application.publish(this.caller, 0);
+      applications.push(application);
+      await clients.publish(application, 0);
     });
     progress(`connecting ${instances / INSTANCES_PER.subscriber} subscribers`);
-    await inParallel(instances / INSTANCES_PER.subscriber, async (index) => {
-      const subscriber = this.newSubscriber(this.applications[index % this.applications.length]!);
+    await this.#buildEach(instances / INSTANCES_PER.subscriber, 'subscribers', async (index) => {
+      const subscriber = this.newSubscriber(applications[index % applications.length]!);
       this.subscribers.push(subscriber);
-      while (!subscriber.isConverged) await delay(20);
+      while (!hasNewestRelease(subscriber) && !clients.network.isClosed) await delay(20);
     });
+  }
+
+  async addInstances(progress: Progress): Promise<void> {
+    const { instances, services } = this;
     progress(`registering ${instances} instances`);
-    while (this.services.length < instances / INSTANCES_PER.service) this.services.push(this.newService());
-    await inParallel(instances / INSTANCES_PER.host, async (index) => {
+    while (services.length < instances / INSTANCES_PER.service) services.push(this.newService());
+    await this.#buildEach(instances / INSTANCES_PER.host, 'hosts', async (index) => {
       const host = this.newHost();
-      for (let slot = index * INSTANCES_PER.host; host.instances.size < INSTANCES_PER.host; slot += 1) {
-        await host.register(this.services[slot % this.services.length]!, this.newName('instance'));
+      for (let slot = index * INSTANCES_PER.host; slot < (index + 1) * INSTANCES_PER.host; slot += 1) {
+        await host.register(services[slot % services.length]!, this.newName('instance'));
       }
     });
-    await this.converged(performance.now());
   }
 
   newName(kind: string): string {
@@ -88,58 +77,90 @@ export class Fleet {
   }
 
   newService(): Service {
-    return new Service(this.newName('service'), this.network, (id) => this.faults.disappeared.push(id));
+    return new Service(this.newName('service'), this.clients);
   }
 
   newHost(): Host {
-    const host = new Host(this.network, this.options, (id) => this.faults.expired.push(id));
+    const host = this.clients.newHost(this.newName('host'));
     this.hosts.push(host);
-    void host.run();
     return host;
   }
 
   newSubscriber(application: Application): Subscriber {
-    const send = (request: string, ...allowed: number[]): Promise<Response> => this.caller.send(request, ...allowed);
-    return new Subscriber(application, this.newName('subscriber'), this.network, send);
+    return this.clients.subscribe(application, this.newName('subscriber'));
   }
 
   /** Starts a new instance in the place of an old one, which then deregisters. */
   async replace(host: Host, id: string): Promise<void> {
-    await host.register(host.instances.get(id)!, this.newName('instance'));
+    await host.register(host.leases.get(id)!.service, this.newName('instance'));
     await host.deregister(id);
   }
 
   pick<T>(items: readonly T[]): T {
-    return items[Math.floor(this.options.random() * items.length)]!;
+    return items[Math.floor(this.clients.network.random() * items.length)]!;
   }
 
   /**
-   * Resolves when all leases have been renewed since `sinceMs`, every subscriber has acknowledged the newest release, and every watcher
-   * has exactly the live instances. @throws Error that names what is missing after `timeoutMs`
+   * Resolves when all leases have been renewed since `sinceMs`, every subscriber has the newest release, and every watcher has exactly
+   * the live instances. @throws Error that names what is missing, if that takes too long
    */
-  async converged(sinceMs: number, timeoutMs = 240_000): Promise<void> {
+  converged(sinceMs: number): Promise<void> {
+    return this.#until(() => this.#missing(sinceMs), CONVERGE_MS_MAX);
+  }
+
+  /** Waits for requests of the clients, which repeat them without end. @throws Error if they take too long, or if a server crashes */
+  async finished(work: Promise<unknown>, describe: () => string, timeoutMs = CONVERGE_MS_MAX): Promise<void> {
+    let isDone = false;
+    const watched = this.#until(() => (isDone ? undefined : describe()), timeoutMs);
+    await Promise.race([work, watched]).finally(() => (isDone = true));
+  }
+
+  async close(): Promise<void> {
+    this.clients.network.isClosed = true;
+    for (const client of [...this.hosts, ...this.services.map(({ watcher }) => watcher), ...this.subscribers]) {
+      client.close();
+    }
+    await this.clients.close();
+  }
+
+  async #buildEach(count: number, kind: string, work: (index: number) => Promise<void>): Promise<void> {
+    let done = 0;
+    const built = inParallel(count, (index) => work(index).then(() => void (done += 1)));
+    const describe = (): string => {
+      const state = `${done} of ${count} ${kind} are set up`;
+      const lost = Math.max(this.faults.disappeared.length, this.faults.expired.length);
+      if (lost <= this.instances * LOST_SHARE_MAX) return state;
+      throw new Error(`the servers cannot carry this fleet: they have lost ${lost} live instances, and ${state}`);
+    };
+    await this.finished(built, describe, BUILD_MS_MAX);
+  }
+
+  async #until(findMissing: () => string | undefined, timeoutMs: number): Promise<void> {
     const deadlineMs = performance.now() + timeoutMs;
-    for (let missing = this.#missing(sinceMs); missing !== undefined; missing = this.#missing(sinceMs)) {
-      if (performance.now() > deadlineMs) throw new Error(`the fleet has not converged in ${timeoutMs} ms: ${missing}`);
+    for (let missing = findMissing(); missing !== undefined; missing = findMissing()) {
+      for (const server of this.cluster.servers) server.checkAlive();
+      if (performance.now() > deadlineMs) {
+        const { lastRejection } = this.clients.network;
+        const hint = lastRejection === undefined ? '' : `; the last rejection was ${lastRejection}`;
+        throw new Error(`gave up after ${timeoutMs / 1000} s: ${missing}${hint}`);
+      }
       await delay(POLL_MS);
     }
   }
 
-  async close(): Promise<void> {
-    this.network.isClosed = true;
-    for (const caller of [...this.#callers, ...this.hosts.map(({ caller }) => caller)]) caller.close();
-    for (const { stream } of [...this.services, ...this.subscribers]) stream.close();
-    await this.locks.close();
-  }
-
   #missing(sinceMs: number): string | undefined {
-    if (this.hosts.some(({ renewedAtMs }) => renewedAtMs < sinceMs)) return 'a host has not renewed its leases';
-    if (!this.locks.areRenewedSince(sinceMs)) return 'a lock has not been renewed';
-    const subscriber = this.subscribers.find(({ isConverged }) => !isConverged);
-    if (subscriber !== undefined) return `a subscriber of ${subscriber.application.path} is behind`;
+    const host = this.hosts.find((each) => !each.isRenewedSince(sinceMs));
+    if (host !== undefined) return `${host.name} has not renewed its leases`;
+    if (this.clients.locks?.areRenewedSince(sinceMs) === false) return 'a lock has not been renewed';
+    const subscriber = this.subscribers.find((each) => !hasNewestRelease(each));
+    if (subscriber !== undefined) return `a subscriber of ${subscriber.application.name} is behind`;
     const service = this.services.find(({ isConverged }) => !isConverged);
     return service && `the watcher of ${service.name} is behind`;
   }
+}
+
+function hasNewestRelease({ application, isCurrent, release }: Subscriber): boolean {
+  return isCurrent && release >= application.release;
 }
 
 /** Runs `work` for each index below `count`, `BUILDERS` at a time. */

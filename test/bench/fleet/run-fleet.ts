@@ -1,163 +1,140 @@
-/** The row "fleet": what a large fleet costs, how that grows with its size, and how it gets through storms. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { type BenchOptions, FLEET_STORMS, type FleetStorm } from '../options.js';
-import { diskUseMb, peakMemoryMb } from '../process-stats.js';
-import type { Goal } from '../rows.js';
-import type { Figure } from '../table.js';
-import { CHANGE_SUBSCRIBERS, measureInstanceChange, measureRelease } from './change-cost.js';
-import { Cluster } from './cluster.js';
-import { Fleet } from './fleet.js';
-import { KILL_LEADER, KILL_PLATFORM, REDEPLOY, RESTART_ALL, runStorm, type Storm } from './storms.js';
-import { measureUsage, type Role, ROLES, type Usage } from './usage.js';
+/** The row "fleet": what a large fleet costs and how it gets through storms, in this build, in another one and in etcd. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { corralProgram } from '../corral-program.js';
+import { type BenchOptions, BenchUsageError, FLEET_COUNTS, FLEET_STORMS, type Heartbeats } from '../options.js';
+import { measureCounts } from './corral/counts.js';
+import { type CorralRun, measureCorral } from './corral/measure-corral.js';
+import { measureEtcd } from './etcd/measure-etcd.js';
+import { type FleetLine, type FleetResults, type FleetSystem, show } from './fleet-table.js';
+import type { Measurement, Report } from './measurement.js';
 
 const SIZES = [10_000, 100_000];
+/** Up to this size, two cores have room for one request for each instance every 5 s, beside the recovery that is measured. */
+const SINGLE_HEARTBEATS_INSTANCES_MAX = 10_000;
+/** The counts come from fleets of their own, which need not be larger than this. */
+const COUNTED_INSTANCES_MAX = 10_000;
 /** The defaults of platforms and clients. */
 const TIMES = { ttlMs: 15_000, heartbeatMs: 5000, sessionTimeoutMs: 10_000 };
-/** A server compiles code and collects garbage for a while after its start, and after the fleet has been built. */
-const STARTUP_MS = 25_000;
-const SETTLE_MS = 10_000;
-/** Multiples of the periods of heartbeats (5 s) and of the platforms' reviews (10 s). */
-const IDLE_SECONDS = 20;
-const STEADY_SECONDS = 30;
-const STORMS: Record<FleetStorm, Storm> = {
-  leader: KILL_LEADER,
-  redeploy: REDEPLOY,
-  platform: KILL_PLATFORM,
-  restart: RESTART_ALL,
+const HEARTBEAT_TITLES: Readonly<Record<Heartbeats, string>> = {
+  single: 'single heartbeats',
+  batched: 'batches of 100',
 };
+/** Below this, a figure is noise and has no meaningful growth. Members use no more CPU for a quiet fleet than when idle, for example. */
 const SIGNIFICANT = 0.5;
-const NONE: Goal = { kind: 'value-at-most', bound: 0 };
-const LINEAR: Goal = { kind: 'value-at-most', bound: 12 };
-/** A cost that does not depend on the fleet, with room for noise. */
-const CONSTANT: Goal = { kind: 'value-at-most', bound: 1.5 };
 
-interface Measurement {
-  readonly title: string;
-  readonly value: number;
-  readonly unit: string;
-  readonly goal?: Goal;
-  /** Set if the figure is compared between the sizes. */
-  readonly growthGoal?: Goal;
-}
+type Progress = (line: string) => void;
+/** What a system is given for one measurement. */
+type Place = Pick<CorralRun, 'directory' | 'progress' | 'report'>;
 
-type Report = (measurement: Measurement) => void;
-
-/** Servers without a fleet are the same for every size, so they are measured once. */
-interface Baseline {
-  idle?: Record<Role, Usage>;
-}
-
-export async function measureFleet(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
+/** A system that fails keeps the figures that it has so far, and the run goes on with the next one. */
+export async function measureFleet(options: BenchOptions, progress: Progress): Promise<FleetResults> {
+  const { etcd, etcdLeases, node, nodeArguments } = options;
+  const notes = [`Corral's servers run on Node.js ${versionOf('--node', node)}.`];
+  if (etcd !== undefined) notes.push(`${versionOf('--etcd', etcd)}, with one lease for each ${etcdLeases}.`);
+  const builds = buildsOf(options, notes);
+  if (builds.length === 0 && etcd === undefined) {
+    throw new BenchUsageError('--systems leaves out corral, so the row "fleet" needs --baseline or --etcd');
+  }
+  for (const note of notes) progress(note);
+  const results = new Results(options.directory, progress);
   const sizes = options.instanceCount === undefined ? SIZES : [options.instanceCount];
-  const figures: Figure[] = [];
-  const runs: Measurement[][] = [];
-  const baseline: Baseline = {};
-  for (const instances of sizes) {
-    const name = `fleet of ${instances.toLocaleString('en-US')}`;
-    const run: Measurement[] = [];
-    const tell = (line: string): void => progress(`${Math.round(process.uptime())} s, ${name}: ${line}`);
-    await measureSize(instances, options, baseline, tell, (measurement) => {
-      const { title, value, unit, goal } = measurement;
-      tell(`${title}: ${value.toFixed(1)} ${unit}`);
-      run.push(measurement);
-      figures.push({ title: `${name}: ${title}`, unit, corral: value, apache: undefined, goal });
-    });
-    runs.push(run);
-  }
-  const [small = [], large = []] = runs;
-  for (const { title, value, growthGoal: goal } of large) {
-    const base = small.find((each) => each.title === title)!.value;
-    // Members use no more CPU for a quiet fleet than when idle, and a ratio of two such differences is noise.
-    const corral = base < SIGNIFICANT ? undefined : value / base;
-    if (goal) figures.push({ title: `ten times the fleet: ${title}`, unit: 'times', corral, apache: undefined, goal });
-  }
-  return figures;
-}
+  const storms = FLEET_STORMS.filter((storm) => options.storms?.includes(storm) ?? true);
+  const runOf = (instances: number): Omit<CorralRun, keyof Place | 'program'> => ({
+    instances,
+    heartbeats: options.heartbeats ?? (instances <= SINGLE_HEARTBEATS_INSTANCES_MAX ? 'single' : 'batched'),
+    times: TIMES,
+    node,
+    nodeArguments,
+  });
 
-/** After a failure the directory stays, with the servers' logs. */
-async function measureSize(
-  instances: number,
-  { directory: parent, nodeArguments, storm }: BenchOptions,
-  baseline: Baseline,
-  progress: (line: string) => void,
-  report: Report,
-): Promise<void> {
-  const directory = mkdtempSync(join(parent, 'corral-bench-fleet-'));
-  progress(`starting servers in ${directory}`);
-  const cluster = await Cluster.start({ directory, nodeArguments, sessionTimeoutMs: TIMES.sessionTimeoutMs });
-  const fleet = new Fleet(cluster, { instances, ...TIMES, random: Math.random });
-  try {
-    if (storm === undefined) baseline.idle ??= await measureIdle(cluster, report);
-    await fleet.build(progress);
-    if (baseline.idle !== undefined) {
-      await measureSteadyState(fleet, baseline.idle, report);
-      await measureChanges(fleet, report);
+  for (const run of storms.length > 0 ? sizes.map(runOf) : []) {
+    const parts = { storms, isComplete: options.storms === undefined };
+    for (const [system, program] of builds) {
+      await results.add(titleOf(run), system, (place) => measureCorral({ ...run, ...place, program }, parts));
     }
-    await measureStorms(fleet, storm === undefined ? FLEET_STORMS : [storm], report);
-  } finally {
-    await fleet.close();
-    await cluster.stop();
+    if (etcd === undefined) continue;
+    await results.add(titleOf(run), 'etcd', (place) =>
+      measureEtcd({ ...run, ...place, program: etcd, leases: etcdLeases }, storms),
+    );
   }
-  rmSync(directory, { recursive: true, force: true });
-}
-
-async function measureIdle(cluster: Cluster, report: Report): Promise<Record<Role, Usage>> {
-  await delay(STARTUP_MS);
-  const idle = await measureUsage(cluster, IDLE_SECONDS);
-  for (const role of ROLES) {
-    report({ title: `${role}, CPU without the fleet`, value: idle[role].cpuPercent, unit: '% of a core' });
-  }
-  return idle;
-}
-
-async function measureSteadyState(fleet: Fleet, idle: Record<Role, Usage>, report: Report): Promise<void> {
-  const { cluster } = fleet;
-  await delay(SETTLE_MS);
-  const steady = await measureUsage(cluster, STEADY_SECONDS);
-  for (const role of ROLES) {
-    for (const [key, what, unit] of [
-      ['cpuPercent', 'CPU', '% of a core'],
-      ['memoryMb', 'memory', 'MB'],
-    ] as const) {
-      const value = steady[role][key];
-      report({ title: `${role}, ${what}`, value, unit, growthGoal: LINEAR });
-      report({ title: `${role}, ${what} above idle`, value: value - idle[role][key], unit, growthGoal: LINEAR });
+  const [small, large] = sizes.map(runOf);
+  if (large !== undefined && large.heartbeats === small!.heartbeats) results.addGrowth(titleOf(small!), titleOf(large));
+  if (options.storms?.includes(FLEET_COUNTS) ?? true) {
+    const run = runOf(Math.min(sizes[0]!, COUNTED_INSTANCES_MAX));
+    for (const [system, program] of builds) {
+      await results.add(titleOf(run), system, (place) => measureCounts({ ...run, ...place, program }));
     }
   }
-  const diskMb = diskUseMb(join(cluster.members[0]!.directory, 'data'));
-  report({ title: 'disk of a member', value: diskMb, unit: 'MB', growthGoal: LINEAR });
-  report({ title: 'znodes', value: await cluster.znodeCount(), unit: '', growthGoal: LINEAR });
+  return { notes, lines: [...results.lines.values()], failures: results.failures };
 }
 
-async function measureChanges(fleet: Fleet, report: Report): Promise<void> {
-  for (const [what, measure] of [
-    ['an instance', measureInstanceChange],
-    ['a release', measureRelease],
-  ] as const) {
-    const { cpuMs, latencyMs } = await measure(fleet);
-    const title = `${what} to ${CHANGE_SUBSCRIBERS} subscribers`;
-    report({ title: `${title}, CPU`, value: cpuMs, unit: 'ms', growthGoal: CONSTANT });
-    report({ title: `${title}, p50`, value: latencyMs, unit: 'ms', growthGoal: CONSTANT });
+function titleOf({ heartbeats, instances }: Pick<CorralRun, 'heartbeats' | 'instances'>): string {
+  return `fleet of ${instances.toLocaleString('en-US')}, ${HEARTBEAT_TITLES[heartbeats]}`;
+}
+
+/** @throws BenchUsageError if the program does not run, so that a long run does not find that out at its end */
+function versionOf(option: string, program: string): string {
+  const { error, status, stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+  if (status === 0) return stdout.split('\n')[0]!;
+  throw new BenchUsageError(`${option}: "${program} --version" failed with ${error?.message ?? `status ${status}`}`);
+}
+
+/** The `corral` command of each build that is measured. */
+function buildsOf({ baseline, systems }: BenchOptions, notes: string[]): [FleetSystem, string][] {
+  const builds: [FleetSystem, string][] = systems.includes('corral') ? [['corral', corralProgram()]] : [];
+  if (baseline === undefined) return builds;
+  const bundle = resolve(baseline, 'apps/cli/dist/bundle/corral.cjs');
+  const program = existsSync(bundle) ? bundle : resolve(baseline, 'apps/cli/dist/main.js');
+  if (!existsSync(program)) throw new BenchUsageError(`--baseline: ${program} is missing; build that checkout`);
+  notes.push(`The baseline is ${program}.`);
+  if (program !== bundle) {
+    notes.push('It has no bundle, so it starts more slowly and uses more memory than when it is installed.');
   }
+  return [...builds, ['baseline', program]];
 }
 
-async function measureStorms(fleet: Fleet, storms: readonly FleetStorm[], report: Report): Promise<void> {
-  const { disappeared, expired, lostLocks } = fleet.faults;
-  const faults = disappeared.length + expired.length + lostLocks.length;
-  report({ title: 'instances and locks lost before the storms', value: faults, unit: '', goal: NONE });
-  for (const storm of storms.map((name) => STORMS[name])) {
-    const { name } = storm;
-    const result = await runStorm(fleet, storm, TIMES.ttlMs + (storm === KILL_PLATFORM ? TIMES.sessionTimeoutMs : 0));
-    report({ title: `${name}, consumers current after`, value: result.consumersMs / 1000, unit: 's' });
-    report({ title: `${name}, all leases renewed after`, value: result.convergedMs / 1000, unit: 's' });
-    report({ title: `${name}, live instances lost by watchers`, value: result.disappeared, unit: '', goal: NONE });
-    report({ title: `${name}, live leases expired`, value: result.expired, unit: '', goal: NONE });
-    report({ title: `${name}, locks lost`, value: result.lostLocks, unit: '', goal: NONE });
-    report({ title: `${name}, longest gap between renewals of a lock`, value: result.lockGapMs / 1000, unit: 's' });
-    report({ title: `${name}, responses with 429 or 5xx`, value: result.refusals, unit: '' });
-    const peakMb = Math.max(...fleet.cluster.platforms.map(({ pid }) => peakMemoryMb(pid)));
-    report({ title: `${name}, peak memory of a platform`, value: peakMb, unit: 'MB' });
+/** Collects the figures of all systems by their titles. */
+class Results {
+  readonly lines = new Map<string, FleetLine>();
+  readonly failures: string[] = [];
+
+  constructor(
+    private readonly parentDirectory: string,
+    private readonly progress: Progress,
+  ) {}
+
+  /** After a failure the directory stays, with the servers' logs. */
+  async add(fleet: string, system: FleetSystem, measure: (place: Place) => Promise<void>): Promise<void> {
+    const directory = mkdtempSync(join(this.parentDirectory, 'corral-bench-fleet-'));
+    const progress: Progress = (line) => this.progress(`${Math.round(process.uptime())} s, ${system}: ${line}`);
+    const report: Report = (measurement) => {
+      progress(`${measurement.title}: ${show(measurement)}`);
+      this.#set(`${fleet}: ${measurement.title}`, system, measurement);
+    };
+    progress(`starting servers for a ${fleet}, in ${directory}`);
+    try {
+      await measure({ directory, progress, report });
+      rmSync(directory, { recursive: true, force: true });
+    } catch (error) {
+      progress(`failed: ${String(error)}`);
+      this.failures.push(`${system}, ${fleet}: ${String(error)}\nThe logs are in ${directory}.`);
+    }
+  }
+
+  /** Adds how this build's figures grow from one fleet to the one of ten times its size. */
+  addGrowth(smallFleet: string, largeFleet: string): void {
+    for (const { corral: large, title: lineTitle } of [...this.lines.values()]) {
+      if (large?.growthMax === undefined || !lineTitle.startsWith(largeFleet)) continue;
+      const small = this.lines.get(`${smallFleet}: ${large.title}`)?.corral;
+      if (small === undefined || small.value < SIGNIFICANT) continue;
+      const title = `ten times the ${smallFleet}: ${large.title}`;
+      this.#set(title, 'corral', { title, value: large.value / small.value, unit: 'times', valueMax: large.growthMax });
+    }
+  }
+
+  #set(title: string, system: FleetSystem, measurement: Measurement): void {
+    this.lines.set(title, { title, ...this.lines.get(title), [system]: measurement });
   }
 }

@@ -1,62 +1,54 @@
-/** A service as it really is, and as a consumer sees it. */
-import { EventStream } from './event-stream.js';
-import type { Network } from './route.js';
-
-interface Listed {
-  readonly id: string;
-  readonly preserved?: true;
-}
-
-interface Update {
-  readonly instances?: readonly Listed[];
-  readonly added?: readonly Listed[];
-  readonly updated?: readonly Listed[];
-  readonly removed?: readonly string[];
-}
+/** A service as it really is, and as its watcher sees it. */
+import type { Clients, Consumer } from './clients.js';
+import type { Faults } from './network.js';
 
 export class Service {
   /** Instances whose registration was acknowledged, and that have not begun to leave. */
   readonly live = new Set<string>();
-  readonly stream: EventStream;
+  readonly watcher: Consumer;
   readonly #seen = new Set<string>();
-  readonly #onDisappeared: (id: string) => void;
+  readonly #faults: Faults;
+  /** An instance that has died, and that the watcher may still list without being behind. */
+  #dead: { readonly id: string; readonly onUnlisted: () => void } | undefined;
 
-  /** `onDisappeared` is called when the watcher loses a live instance, or has it only through self-preservation. */
   constructor(
     readonly name: string,
-    network: Network,
-    onDisappeared: (id: string) => void,
+    clients: Clients,
   ) {
-    this.#onDisappeared = onDisappeared;
-    this.stream = new EventStream(network.route(), `${this.path}/watch`, (_kind, data) =>
-      this.#accept(JSON.parse(data) as Update),
-    );
-  }
-
-  get path(): string {
-    return `/v1/registry/services/${this.name}`;
+    this.#faults = clients.network.faults;
+    this.watcher = clients.watch(this);
   }
 
   /** Whether the watcher is connected, and has exactly the live instances. */
   get isConverged(): boolean {
-    if (this.stream.openedAtMs === undefined || this.#seen.size !== this.live.size) return false;
+    if (!this.watcher.isCurrent || this.#seen.size !== this.live.size) return false;
     for (const id of this.live) if (!this.#seen.has(id)) return false;
     return true;
   }
 
-  #accept({ instances, added = [], updated = [], removed = [] }: Update): void {
-    if (instances !== undefined) {
-      const listed = new Set(instances.map(({ id }) => id));
-      for (const id of this.#seen) if (!listed.has(id)) this.#remove(id);
-    }
-    for (const { id, preserved } of instances ?? [...added, ...updated]) {
-      if (preserved === true) this.#remove(id);
-      else this.#seen.add(id);
-    }
-    for (const id of removed) this.#remove(id);
+  /** Leaves a dead instance out of the convergence, and calls `onUnlisted` when the watcher no longer lists it. */
+  expectExpiry(id: string, onUnlisted: () => void): void {
+    this.#seen.delete(id);
+    this.#dead = { id, onUnlisted };
   }
 
-  #remove(id: string): void {
-    if (this.#seen.delete(id) && this.live.has(id)) this.#onDisappeared(id);
+  /** The watcher has received an instance. A live one that is listed only through self-preservation has been lost. */
+  listed(id: string, isPreserved = false): void {
+    if (id === this.#dead?.id) return;
+    if (isPreserved) this.unlisted(id);
+    else this.#seen.add(id);
+  }
+
+  unlisted(id: string): void {
+    if (this.#seen.delete(id) && this.live.has(id)) this.#faults.disappeared.push(id);
+    if (id !== this.#dead?.id) return;
+    this.#dead.onUnlisted();
+    this.#dead = undefined;
+  }
+
+  /** The watcher has received the whole list, which has only these instances. */
+  keepOnly(ids: ReadonlySet<string>): void {
+    for (const id of this.#seen) if (!ids.has(id)) this.unlisted(id);
+    if (this.#dead !== undefined && !ids.has(this.#dead.id)) this.unlisted(this.#dead.id);
   }
 }

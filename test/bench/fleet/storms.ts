@@ -1,116 +1,152 @@
 /** The storms that a fleet must survive, judged at its consumers. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Server } from './cluster.js';
+import type { FleetStorm } from '../options.js';
 import { type Fleet, inParallel } from './fleet.js';
+import type { Host, Lease } from './host.js';
+import { killAll, type Server } from './server.js';
 
 const REDEPLOY_MS = 60_000;
+/** A dead instance is waited for this many TTLs, which is twice the goal. */
+const DEAD_TTLS_MAX = 4;
+
+/** What a storm has done to the fleet. */
+export interface Damage {
+  readonly startMs: number;
+  /** A lease counts as renewed by a heartbeat that was sent after this time. */
+  readonly sinceMs: number;
+  /** The servers that stay down. */
+  readonly down: readonly Server[];
+  /** An instance that died with them. */
+  readonly dead?: DeadInstance | undefined;
+}
+
+interface DeadInstance {
+  /** When its watcher stopped listing it. */
+  unlistedAtMs: number | undefined;
+}
 
 export interface Storm {
-  readonly name: string;
-  /** Resolves, once the damage is done, with the servers that are down. */
-  strike(fleet: Fleet): Promise<readonly Server[]>;
+  readonly title: string;
+  strike(fleet: Fleet): Promise<Damage>;
 }
 
-export interface StormResult {
+export interface Recovery {
   /** From the start of the storm until all watchers and subscribers are connected and current. */
   readonly consumersMs: number;
-  /** Until every lease has also been renewed, which takes at least one heartbeat interval. */
+  /** Until every lease has also been renewed, which takes about one heartbeat interval or more. */
   readonly convergedMs: number;
-  readonly disappeared: number;
-  readonly expired: number;
-  readonly lostLocks: number;
-  readonly lockGapMs: number;
-  /** Responses with 429 or 5xx. */
-  readonly refusals: number;
 }
 
-export const KILL_PLATFORM: Storm = {
-  name: 'kill -9 of a platform',
-  async strike({ cluster, subscribers }) {
-    const streamsAt = ({ port }: Server): number => subscribers.filter(({ stream }) => stream.port === port).length;
-    const [busiest] = [...cluster.platforms].sort((a, b) => streamsAt(b) - streamsAt(a));
-    await busiest!.kill();
-    return [busiest!];
-  },
+export interface DeadListing {
+  /** If the instance has not left, this is the time for which it was watched. */
+  readonly listedMs: number;
+  readonly hasLeft: boolean;
+}
+
+export const STORMS: Readonly<Record<FleetStorm, Storm>> = {
+  leader: { title: 'kill -9 of the leader', strike: async (fleet) => kill(await fleet.cluster.leader()) },
+  redeploy: { title: 'a fifth redeployed in a minute', strike: redeploy },
+  platform: { title: 'kill -9 of a platform or etcd follower', strike: killPlatform },
+  restart: { title: 'kill -9 and restart of all servers', strike: restartAll },
 };
 
-export const KILL_LEADER: Storm = {
-  name: 'kill -9 of the leader',
-  async strike({ cluster }) {
-    const leader = await cluster.leader();
-    await leader.kill();
-    return [leader];
-  },
-};
+/** The platform with the most clients, or in etcd the follower. */
+export async function busiestServer(fleet: Fleet): Promise<Server> {
+  const { members, platforms } = fleet.cluster;
+  const leader = await fleet.cluster.leader();
+  const candidates = platforms.length > 0 ? [...platforms] : members.filter((member) => member !== leader);
+  return candidates.sort((a, b) => clientsAt(fleet, b).total - clientsAt(fleet, a).total)[0]!;
+}
 
-export const RESTART_ALL: Storm = {
-  name: 'kill -9 and restart of all servers',
-  async strike({ cluster }) {
-    await Promise.all(cluster.servers.map((server) => server.kill()));
-    await cluster.startAgain(cluster.servers);
-    return [];
-  },
-};
-
-export const REDEPLOY: Storm = {
-  name: 'a fifth redeployed in a minute',
-  async strike(fleet) {
-    const redeployed = new Set(fleet.services.filter((_, index) => index % 5 === 0));
-    const old = fleet.hosts
-      .flatMap((host) =>
-        [...host.instances].map(([id, service]) => ({ host, id, service, order: fleet.options.random() })),
-      )
-      .filter(({ service }) => redeployed.has(service))
-      .sort((a, b) => a.order - b.order);
-    const startMs = performance.now();
-    await inParallel(old.length, async (index) => {
-      await delay(Math.max(0, startMs + (REDEPLOY_MS * index) / old.length - performance.now()));
-      await fleet.replace(old[index]!.host, old[index]!.id);
-    });
-    return [];
-  },
-};
+/** How many leases were last renewed at a server, and how many subscribers are connected to it. */
+export function clientsAt(fleet: Fleet, { port }: Server): { leases: number; subscribers: number; total: number } {
+  const leases = leasesOf(fleet).filter(({ lease }) => lease.port === port).length;
+  const subscribers = fleet.subscribers.filter((subscriber) => subscriber.port === port).length;
+  return { leases, subscribers, total: leases + subscribers };
+}
 
 /**
- * Runs a storm. Right after the damage, one in a hundred applications gets a release and as many hosts replace an instance, so that consumers
- * must learn something new to converge. A lease that was mishandled ends late, so the fleet is observed for `observeMs` more.
+ * Waits until the fleet has got over the damage. First one in a hundred applications gets a release and as many hosts replace an
+ * instance, so that consumers must learn something new to converge.
  */
-export async function runStorm(fleet: Fleet, storm: Storm, observeMs: number): Promise<StormResult> {
-  const before = countsOf(fleet);
-  fleet.locks.longestGapMs = 0;
-  const startMs = performance.now();
-  const down = await storm.strike(fleet);
-  const sinceMs = storm === REDEPLOY ? startMs : performance.now();
-  const published = everyHundredth(fleet.applications).map((each) => each.publish(fleet.caller, each.release));
-  const replaced = everyHundredth(fleet.hosts).map((host) => fleet.replace(host, [...host.instances.keys()][0]!));
-  await Promise.all([...published, ...replaced]);
+export async function recover(fleet: Fleet, { sinceMs, startMs }: Damage): Promise<Recovery> {
+  const { clients } = fleet;
+  const published = everyHundredth(fleet.applications).map((each) => clients.publish(each, each.release));
+  const replaced = everyHundredth(fleet.hosts).map((host) => fleet.replace(host, [...host.leases.keys()][0]!));
+  await fleet.finished(Promise.all([...published, ...replaced]), () => 'a write has not been confirmed');
   await fleet.converged(0);
   const consumersMs = performance.now() - startMs;
   await fleet.converged(sinceMs);
-  const convergedMs = performance.now() - startMs;
-  await delay(observeMs);
-  await fleet.cluster.startAgain(down);
-  await fleet.converged(performance.now());
-  const after = countsOf(fleet);
-  return {
-    consumersMs,
-    convergedMs,
-    disappeared: after.disappeared - before.disappeared,
-    expired: after.expired - before.expired,
-    lostLocks: after.lostLocks - before.lostLocks,
-    lockGapMs: fleet.locks.longestGapMs,
-    refusals: after.refusals - before.refusals,
-  };
+  return { consumersMs, convergedMs: performance.now() - startMs };
+}
+
+/**
+ * A lease that was mishandled ends late, so this lets the fleet run until one TTL after its consumers were current. It then waits for the
+ * dead instance, if there is one. @returns how long that instance stayed listed
+ */
+export async function observe(
+  { clients }: Fleet,
+  { dead, startMs }: Damage,
+  { consumersMs }: Recovery,
+): Promise<DeadListing | undefined> {
+  await delay(Math.max(0, startMs + consumersMs + clients.times.ttlMs - performance.now()));
+  if (dead === undefined) return undefined;
+  const deadlineMs = startMs + DEAD_TTLS_MAX * clients.times.ttlMs;
+  while (dead.unlistedAtMs === undefined && performance.now() < deadlineMs) await delay(100);
+  return { listedMs: (dead.unlistedAtMs ?? performance.now()) - startMs, hasLeft: dead.unlistedAtMs !== undefined };
+}
+
+async function kill(server: Server): Promise<Damage> {
+  const startMs = performance.now();
+  await server.kill();
+  return { startMs, sinceMs: performance.now(), down: [server] };
+}
+
+async function killPlatform(fleet: Fleet): Promise<Damage> {
+  const server = await busiestServer(fleet);
+  const dead = fleet.clients.hasLeasePerInstance ? killInstanceAt(fleet, server) : undefined;
+  return { ...(await kill(server)), dead };
+}
+
+/** The instance that the server has heard last is the worst case, because its lease has the most time left. */
+function killInstanceAt(fleet: Fleet, { port }: Server): DeadInstance | undefined {
+  const candidates = leasesOf(fleet).filter(({ lease }) => lease.port === port);
+  if (candidates.length === 0) return undefined;
+  const { host, lease } = candidates.reduce((a, b) => (b.lease.renewedAtMs > a.lease.renewedAtMs ? b : a));
+  const dead: DeadInstance = { unlistedAtMs: undefined };
+  host.abandon(lease.id);
+  lease.service.expectExpiry(lease.id, () => (dead.unlistedAtMs = performance.now()));
+  return dead;
+}
+
+async function restartAll({ clients, cluster }: Fleet): Promise<Damage> {
+  const startMs = performance.now();
+  await killAll(cluster.servers);
+  const sinceMs = performance.now();
+  clients.network.resetRoutes();
+  for (const server of cluster.servers) server.start();
+  return { startMs, sinceMs, down: [] };
+}
+
+async function redeploy(fleet: Fleet): Promise<Damage> {
+  const redeployed = new Set(fleet.services.filter((_, index) => index % 5 === 0));
+  const old = leasesOf(fleet)
+    .filter(({ lease }) => redeployed.has(lease.service))
+    .map((each) => ({ ...each, order: fleet.clients.network.random() }))
+    .sort((a, b) => a.order - b.order);
+  const startMs = performance.now();
+  const replaced = inParallel(old.length, async (index) => {
+    await delay(Math.max(0, startMs + (REDEPLOY_MS * index) / old.length - performance.now()));
+    await fleet.replace(old[index]!.host, old[index]!.lease.id);
+  });
+  await fleet.finished(replaced, () => 'an instance has not been replaced');
+  return { startMs, sinceMs: startMs, down: [] };
+}
+
+function leasesOf({ hosts }: Fleet): { readonly host: Host; readonly lease: Lease }[] {
+  return hosts.flatMap((host) => [...host.leases.values()].map((lease) => ({ host, lease })));
 }
 
 function everyHundredth<T>(items: readonly T[]): T[] {
   return items.filter((_, index) => index % 100 === 0);
-}
-
-function countsOf({
-  faults,
-  network: { refusals },
-}: Fleet): Omit<StormResult, 'consumersMs' | 'convergedMs' | 'lockGapMs'> {
-  const { disappeared, expired, lostLocks } = faults;
-  return { disappeared: disappeared.length, expired: expired.length, lostLocks: lostLocks.length, refusals };
 }

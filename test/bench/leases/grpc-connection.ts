@@ -31,7 +31,8 @@ const WINDOW_BYTES_DEFAULT = 2 ** 16 - 1;
 
 /** What happens to a call. */
 interface Call {
-  readonly onData: () => void;
+  /** With each frame of the answer that holds data. */
+  readonly onData: (data: Buffer) => void;
   readonly onEnd: () => void;
   /** With each block of headers or trailers, as it was sent. */
   readonly onHeaders?: (block: Buffer) => void;
@@ -47,7 +48,8 @@ export class GrpcConnection {
   #nextStream = 1;
   #unread: Buffer = Buffer.alloc(0);
 
-  private constructor(host: string, socket: Socket) {
+  /** `socket` is connected to `host`. */
+  constructor(host: string, socket: Socket) {
     this.#host = host;
     this.#socket = socket;
     socket.on('data', (bytes) => this.#read(bytes));
@@ -63,18 +65,27 @@ export class GrpcConnection {
     return new GrpcConnection(host, await openSocket(host));
   }
 
-  /** Starts a call; `onData` is called for every frame of the answer that holds data. */
+  /** Starts a call with one request. */
   start({ path, message }: GrpcRequest, call: Call): void {
-    const stream = this.#nextStream;
-    this.#nextStream += 2;
-    this.#calls.set(stream, call);
-    const length = Buffer.concat([Buffer.from([0]), uint32(message.length)]);
+    const stream = this.#newStream(call);
     this.#socket.write(
       Buffer.concat([
         frame(FRAME.headers, END_HEADERS, stream, headerBlock(this.#host, path)),
-        frame(FRAME.data, END_STREAM, stream, Buffer.concat([length, message])),
+        frame(FRAME.data, END_STREAM, stream, withLengths([message])),
       ]),
     );
+  }
+
+  /** Starts a call whose requests are sent later. @returns the number of its stream */
+  openStream(path: string, call: Call, metadata: Readonly<Record<string, string>> = {}): number {
+    const stream = this.#newStream(call);
+    this.#socket.write(frame(FRAME.headers, END_HEADERS, stream, headerBlock(this.#host, path, metadata)));
+    return stream;
+  }
+
+  /** Sends requests of less than 16 KiB in all. This client ignores the server's window, so at most 64 KiB may await their answers. */
+  send(stream: number, messages: readonly Buffer[]): void {
+    if (this.#calls.has(stream)) this.#socket.write(frame(FRAME.data, 0, stream, withLengths(messages)));
   }
 
   /** Resolves when the call has ended. @throws Error when it was answered without data */
@@ -88,6 +99,13 @@ export class GrpcConnection {
 
   close(): void {
     this.#socket.destroy();
+  }
+
+  #newStream(call: Call): number {
+    const stream = this.#nextStream;
+    this.#nextStream += 2;
+    this.#calls.set(stream, call);
+    return stream;
   }
 
   #read(bytes: Buffer): void {
@@ -109,7 +127,7 @@ export class GrpcConnection {
     if (type === FRAME.reset && this.#calls.delete(stream)) call?.onBroken?.();
     if (type !== FRAME.data && type !== FRAME.headers) return;
     if (type === FRAME.headers) call?.onHeaders?.(payload);
-    if (type === FRAME.data && payload.length > 0) call?.onData();
+    if (type === FRAME.data && payload.length > 0) call?.onData(payload);
     if ((flags & END_STREAM) === 0) return;
     this.#calls.delete(stream);
     call?.onEnd();
@@ -125,8 +143,19 @@ function frame(type: number, flags: number, stream: number, payload: Buffer): Bu
   return Buffer.concat([head, payload]);
 }
 
+/** Each message of a call follows a byte that says that it is not compressed, and its length. */
+function withLengths(messages: readonly Buffer[]): Buffer {
+  const bytes = Buffer.allocUnsafe(messages.reduce((sum, { length }) => sum + 5 + length, 0));
+  let at = 0;
+  for (const message of messages) {
+    at = bytes.writeUInt32BE(message.length, bytes.writeUInt8(0, at));
+    at += message.copy(bytes, at);
+  }
+  return bytes;
+}
+
 /** The headers of a call in HPACK (RFC 7541): two from the static table, the others spelled out. */
-function headerBlock(host: string, path: string): Buffer {
+function headerBlock(host: string, path: string, metadata: Readonly<Record<string, string>> = {}): Buffer {
   const text = (value: string): Buffer => Buffer.concat([Buffer.from([value.length]), Buffer.from(value)]);
   return Buffer.concat([
     Buffer.from([0x83, 0x86]), // :method POST, :scheme http
@@ -136,9 +165,11 @@ function headerBlock(host: string, path: string): Buffer {
     text(host),
     Buffer.from([0x0f, 0x10]), // content-type
     text('application/grpc'),
-    Buffer.from([0x00]),
-    text('te'),
-    text('trailers'),
+    ...Object.entries({ te: 'trailers', ...metadata }).flatMap(([name, value]) => [
+      Buffer.from([0x00]),
+      text(name),
+      text(value),
+    ]),
   ]);
 }
 

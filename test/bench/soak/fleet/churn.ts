@@ -19,9 +19,9 @@ const ACTIVITIES: readonly Activity[] = [
   { name: 'instances crashed', perSecond: 1, act: (fleet) => replaceInstance(fleet, true) },
   { name: 'services came and went', perSecond: 0.25, act: runShortLivedService },
   { name: 'subscribers replaced', perSecond: 1, act: replaceSubscriber },
-  { name: 'subscribers reconnected', perSecond: 0.5, act: (fleet) => fleet.pick(fleet.subscribers).stream.move() },
-  { name: 'watchers reconnected', perSecond: 0.5, act: (fleet) => fleet.pick(fleet.services).stream.move() },
-  { name: 'hosts reconnected', perSecond: 0.05, act: (fleet) => fleet.pick(fleet.hosts).caller.move() },
+  { name: 'subscribers reconnected', perSecond: 0.5, act: (fleet) => fleet.pick(fleet.subscribers).move() },
+  { name: 'watchers reconnected', perSecond: 0.5, act: (fleet) => fleet.pick(fleet.services).watcher.move() },
+  { name: 'hosts reconnected', perSecond: 0.05, act: (fleet) => fleet.pick(fleet.hosts).move() },
   { name: 'releases', perSecond: 1, act: release },
 ];
 
@@ -29,7 +29,7 @@ const ACTIVITIES: readonly Activity[] = [
 export async function churn(fleet: Fleet, untilMs: number, pace: number): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
   const repeat = async (activity: Activity): Promise<void> => {
-    const intervalMs = 1000 / (activity.perSecond * pace * (fleet.options.instances / 10_000));
+    const intervalMs = 1000 / (activity.perSecond * pace * (fleet.instances / 10_000));
     for (let dueMs = performance.now(); dueMs < untilMs && performance.now() < untilMs; dueMs += intervalMs) {
       await delay(Math.max(0, dueMs - performance.now()));
       await activity.act(fleet);
@@ -42,7 +42,7 @@ export async function churn(fleet: Fleet, untilMs: number, pace: number): Promis
 
 async function replaceInstance(fleet: Fleet, crashes: boolean): Promise<void> {
   const host = fleet.pick(fleet.hosts);
-  const [id, service] = fleet.pick([...host.instances].filter(([each]) => each.startsWith('instance-')));
+  const { id, service } = fleet.pick([...host.leases.values()].filter((each) => each.id.startsWith('instance-')));
   if (crashes) host.abandon(id);
   else await host.deregister(id);
   await host.register(service, fleet.newName('instance'));
@@ -53,16 +53,16 @@ async function runShortLivedService(fleet: Fleet): Promise<void> {
   while (service.live.size < SHORT_LIVED_INSTANCES) await host.register(service, fleet.newName('job'));
   while (!service.isConverged) await delay(50);
   for (const id of [...service.live]) await host.deregister(id);
-  service.stream.close();
+  service.watcher.close();
 }
 
 function replaceSubscriber(fleet: Fleet): void {
   const old = fleet.pick(fleet.subscribers);
-  old.stream.close();
+  old.close();
   fleet.subscribers[fleet.subscribers.indexOf(old)] = fleet.newSubscriber(old.application);
 }
 
 function release(fleet: Fleet): Promise<void> {
   const application = fleet.pick(fleet.applications.slice(0, RELEASED_APPLICATIONS));
-  return application.publish(fleet.caller, application.release % DOCUMENT_VARIANTS);
+  return fleet.clients.publish(application, application.release % DOCUMENT_VARIANTS);
 }

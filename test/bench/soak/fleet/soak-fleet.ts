@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@corral/client';
-import { Cluster, type Server } from '../../fleet/cluster.js';
-import { Fleet } from '../../fleet/fleet.js';
+import { corralProgram } from '../../corral-program.js';
+import { newCorralFleet } from '../../fleet/corral/clients.js';
+import { CorralCluster } from '../../fleet/corral/cluster.js';
+import type { Server } from '../../fleet/server.js';
 import { anonymousMemoryMb, cpuTimeUs, diskUseMb } from '../../process-stats.js';
 import { Prng } from '../../../harness/prng.js';
 import { churn } from './churn.js';
@@ -37,9 +39,15 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
   const nodeArguments = ['--import', new URL('report-memory.js', import.meta.url).href];
   // The platforms inherit it. The timeline must reach its bound within the first third, or it would count as growth.
   process.env['CORRAL_PLATFORM_EVENTS_SIZE_BYTES_MAX'] = '131072';
-  const cluster = await Cluster.start({ directory, sessionTimeoutMs: TIMES.sessionTimeoutMs, nodeArguments });
+  const cluster = await CorralCluster.start({
+    directory,
+    sessionTimeoutMs: TIMES.sessionTimeoutMs,
+    node: process.execPath,
+    nodeArguments,
+    program: corralProgram(),
+  });
   const prng = new Prng(seed);
-  const fleet = new Fleet(cluster, { instances, ...TIMES, random: () => prng.next() });
+  const fleet = newCorralFleet(cluster, { instances, heartbeats: 'batched', times: TIMES, random: () => prng.next() });
   let hasPassed: boolean;
   try {
     await fillLog(cluster);
@@ -75,7 +83,7 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
 }
 
 /** Members keep the last 64 MiB of their log. The churn alone would need two hours to reach that bound. */
-async function fillLog({ connect }: Cluster): Promise<void> {
+async function fillLog({ connect }: CorralCluster): Promise<void> {
   const client = await Client.connect({ connect, sessionTimeoutMs: TIMES.sessionTimeoutMs });
   const data = Buffer.alloc(512 * 1024);
   await client.create('/filler');
@@ -89,7 +97,7 @@ function outputMb(directory: string): number {
   return (statSync(join(directory, 'server.log')).blocks * 512) / 1e6;
 }
 
-function seriesOf(cluster: Cluster): Series[] {
+function seriesOf(cluster: CorralCluster): Series[] {
   const of = (servers: readonly Server[], resource: Resource, read: (server: Server) => number | Promise<number>) =>
     servers.map((server): Series => ({ server, resource, read: () => read(server), samples: [] }));
   return [

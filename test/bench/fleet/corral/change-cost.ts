@@ -1,11 +1,12 @@
 /** What one change costs with a fixed number of subscribers, whatever the size of the fleet around them. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { median } from '../statistics.js';
-import { Application } from './application.js';
-import { requestOf } from './caller.js';
+import { median } from '../../statistics.js';
+import { Application } from '../application.js';
+import { cpuUsOf } from '../usage.js';
+import type { CorralFleet } from './clients.js';
 import { EventStream } from './event-stream.js';
-import type { Fleet } from './fleet.js';
-import { cpuUsOf } from './usage.js';
+import { requestOf } from './http.js';
+import { applicationPath, servicePath } from './paths.js';
 
 export const CHANGE_SUBSCRIBERS = 100;
 const SERVICE_INSTANCES = 50;
@@ -21,25 +22,25 @@ export interface ChangeCost {
 }
 
 /** An instance changes its weight. */
-export async function measureInstanceChange(fleet: Fleet): Promise<ChangeCost> {
+export async function measureInstanceChange(fleet: CorralFleet): Promise<ChangeCost> {
   const [service, host] = [fleet.newService(), fleet.newHost()];
   fleet.services.push(service);
-  while (host.instances.size < SERVICE_INSTANCES) await host.register(service, fleet.newName('instance'));
-  const path = `${service.path}/instances/${[...service.live][0]}`;
+  while (host.leases.size < SERVICE_INSTANCES) await host.register(service, fleet.newName('instance'));
+  const { publisher } = fleet.clients;
+  const path = `${servicePath(service)}/instances/${[...service.live][0]}`;
   return measure(fleet, {
-    watchPath: () => `${service.path}/watch`,
-    change: (round) => host.caller.send(requestOf('PATCH', path, { weight: round + 2 })),
+    watchPath: () => `${servicePath(service)}/watch`,
+    change: (round) => publisher.send(requestOf('PATCH', path, { weight: round + 2 })),
   });
 }
 
 /** An application gets a release. */
-export async function measureRelease(fleet: Fleet): Promise<ChangeCost> {
+export async function measureRelease(fleet: CorralFleet): Promise<ChangeCost> {
   const application = new Application('team-0', fleet.newName('application'));
-  const { caller } = fleet;
-  await application.publish(caller, -1);
+  await fleet.clients.publish(application, -1);
   return measure(fleet, {
-    watchPath: () => `${application.path}/watch?instance=${fleet.newName('subscriber')}`,
-    change: (round) => application.publish(caller, round),
+    watchPath: () => `${applicationPath(application)}/watch?instance=${fleet.newName('subscriber')}`,
+    change: (round) => fleet.clients.publish(application, round),
   });
 }
 
@@ -48,7 +49,7 @@ interface Subject {
   change(round: number): Promise<unknown>;
 }
 
-async function measure({ cluster, network, options }: Fleet, subject: Subject): Promise<ChangeCost> {
+async function measure({ clients, cluster }: CorralFleet, subject: Subject): Promise<ChangeCost> {
   let onEvent = (): void => undefined;
   const reachedAll = (): Promise<void> =>
     new Promise((resolve) => {
@@ -58,8 +59,9 @@ async function measure({ cluster, network, options }: Fleet, subject: Subject): 
   const opened = reachedAll();
   const streams = Array.from(
     { length: CHANGE_SUBSCRIBERS },
-    () => new EventStream(network.route(), subject.watchPath(), () => onEvent()),
+    () => new EventStream(clients.network.route(), () => onEvent()),
   );
+  for (const stream of streams) void stream.follow(subject.watchPath());
   await opened;
   let round = 0;
   const changeOnce = async (): Promise<number> => {
@@ -70,7 +72,7 @@ async function measure({ cluster, network, options }: Fleet, subject: Subject): 
   while (round < WARM_UP_CHANGES) await changeOnce();
 
   // Both windows span one heartbeat interval, so they contain the same background work.
-  const windowMs = options.heartbeatMs;
+  const windowMs = clients.times.heartbeatMs;
   const latenciesMs: number[] = [];
   const cpusMs: number[] = [];
   while (cpusMs.length < WINDOW_PAIRS) {
@@ -81,6 +83,6 @@ async function measure({ cluster, network, options }: Fleet, subject: Subject): 
     const changesUs = cpuUsOf(cluster.servers) - quietUs - (quietUs - startUs);
     cpusMs.push(changesUs / 1000 / (latenciesMs.length - earlierChanges));
   }
-  for (const stream of streams) stream.close();
+  for (const stream of streams) stream.interrupt();
   return { latencyMs: median(latenciesMs), cpuMs: median(cpusMs) };
 }

@@ -1,0 +1,11 @@
+/** Where a platform serves the things of a fleet. */
+import type { Application } from '../application.js';
+import type { Service } from '../service.js';
+
+export function servicePath({ name }: Service): string {
+  return `/v1/registry/services/${name}`;
+}
+
+export function applicationPath({ name, namespace }: Application): string {
+  return `/v1/config/namespaces/${namespace}/applications/${name}`;
+}

@@ -1,0 +1,33 @@
+/** The figures of the row "fleet", and the goals that they are held against. */
+
+/** One figure of one system. */
+export interface Measurement {
+  /** The figures of different systems with the same title share a line of the table. */
+  readonly title: string;
+  readonly value: number;
+  readonly unit: string;
+  /** Set if the run stopped waiting, so that the true value is higher. */
+  readonly isLowerBound?: boolean;
+  /** The highest acceptable value for this build. */
+  readonly valueMax?: number;
+  /** The highest acceptable ratios of this build's value to that of the baseline, and to that of etcd. */
+  readonly baselineRatioMax?: number | undefined;
+  readonly etcdRatioMax?: number | undefined;
+  /** The highest acceptable ratio to the same figure of a fleet of a tenth of the size. */
+  readonly growthMax?: number;
+}
+
+export type Report = (measurement: Measurement) => void;
+
+export const GOALS = {
+  recoveryToBaseline: 1 / 3,
+  recoveryToEtcd: 1,
+  platformMemoryToBaseline: 0.5,
+  deadListedTtls: 2,
+  requestsPerMovedLease: 0.05,
+  requestsPerMovedSubscriber: 1,
+  /** For ten times the fleet. */
+  linearGrowth: 12,
+  /** For a cost that does not depend on the fleet, with room for noise. */
+  noGrowth: 1.5,
+} as const;

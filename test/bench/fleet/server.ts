@@ -1,0 +1,111 @@
+/** The server processes of a fleet, each of which can be killed and started again at the same address. */
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { TestProcess } from '../../harness/test-process.js';
+
+export const START_MS_MAX = 120_000;
+const STOP_MS_MAX = 10_000;
+
+export interface ServerOptions {
+  readonly name: string;
+  /** The port of its clients. */
+  readonly port: number;
+  /** For its data and its log. */
+  readonly directory: string;
+  readonly program: string;
+  readonly programArguments: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Whether it serves clients. It may reject while the server starts. */
+  readonly isReady: () => Promise<boolean>;
+}
+
+/** The servers of one system. */
+export interface Cluster {
+  readonly servers: readonly Server[];
+  readonly members: readonly Server[];
+  /** The servers between the clients and the members. etcd has none. */
+  readonly platforms: readonly Server[];
+  leader(): Promise<Server>;
+  stop(): Promise<void>;
+}
+
+/** One server process. */
+export class Server {
+  readonly name: string;
+  readonly port: number;
+  readonly directory: string;
+  readonly #options: ServerOptions;
+  /** Absent once the benchmark has ended the process, so a process that has ended and is still here has crashed. */
+  #process: TestProcess | undefined;
+
+  constructor(options: ServerOptions) {
+    this.name = options.name;
+    this.port = options.port;
+    this.directory = options.directory;
+    this.#options = options;
+    mkdirSync(options.directory, { recursive: true });
+  }
+
+  get pid(): number {
+    return this.#process?.pid ?? 0;
+  }
+
+  get isRunning(): boolean {
+    return this.#process !== undefined && this.#process.end === undefined;
+  }
+
+  start(): void {
+    const { directory: cwd, environment, program, programArguments } = this.#options;
+    const log = openSync(join(cwd, 'server.log'), 'a');
+    this.#process = new TestProcess(program, programArguments, { cwd, environment, stdio: ['ignore', log, log] });
+    closeSync(log);
+  }
+
+  async kill(): Promise<void> {
+    await this.#take()?.kill();
+  }
+
+  /** Shuts the server down gracefully. */
+  async stop(): Promise<void> {
+    const running = this.#take();
+    running?.signal('SIGTERM');
+    await running?.ended(STOP_MS_MAX);
+  }
+
+  /** @throws Error with the end of the log, if the process has ended by itself */
+  checkAlive(): void {
+    if (this.#process?.end !== undefined) throw this.#failure(`has ended with ${JSON.stringify(this.#process.end)}`);
+  }
+
+  /** @throws Error with the end of the log, if the process ends first or takes too long */
+  async untilReady(): Promise<void> {
+    const deadlineMs = performance.now() + START_MS_MAX;
+    while (!(await this.#options.isReady().catch(() => false))) {
+      this.checkAlive();
+      if (!this.isRunning || performance.now() > deadlineMs) throw this.#failure('is not ready');
+      await delay(100);
+    }
+  }
+
+  #take(): TestProcess | undefined {
+    const running = this.#process;
+    this.#process = undefined;
+    return running;
+  }
+
+  #failure(what: string): Error {
+    const tail = readFileSync(join(this.directory, 'server.log'), 'utf8').slice(-2000);
+    return new Error(`${this.name} ${what}; the end of its log:\n${tail}`);
+  }
+}
+
+/** Starts servers that do not run, and waits until they serve. */
+export async function startAll(servers: readonly Server[]): Promise<void> {
+  for (const server of servers) server.start();
+  await Promise.all(servers.map((server) => server.untilReady()));
+}
+
+export async function killAll(servers: readonly Server[]): Promise<void> {
+  await Promise.all(servers.map((server) => server.kill()));
+}
