@@ -12,7 +12,7 @@ export const INSTANCES_PER = { host: 100, service: 50, application: 20, subscrib
 export const BUILDERS = 64;
 const POLL_MS = 100;
 const CONVERGE_MS_MAX = 240_000;
-const BUILD_MS_MAX = 300_000;
+const BUILD_MS_MAX = 600_000;
 /** Servers that lose this share of the leases while the fleet is built cannot carry it, and the run should not wait for them. */
 const LOST_SHARE_MAX = 0.01;
 
@@ -125,7 +125,11 @@ export class Fleet<OwnCluster extends Cluster = Cluster, OwnClients extends Clie
 
   async #buildEach(count: number, kind: string, work: (index: number) => Promise<void>): Promise<void> {
     let done = 0;
-    const built = inParallel(count, (index) => work(index).then(() => void (done += 1)));
+    const built = inParallel(count, async (index) => {
+      if (this.clients.network.isClosed) return;
+      await work(index);
+      done += 1;
+    });
     const describe = (): string => {
       const state = `${done} of ${count} ${kind} are set up`;
       const lost = Math.max(this.faults.disappeared.length, this.faults.expired.length);

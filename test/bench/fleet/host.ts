@@ -1,5 +1,5 @@
 /** A machine with leased instances. Its subclasses register them, and renew their leases, with one system. */
-import { randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Service } from './service.js';
 
 /** The lease of one live instance. */
@@ -65,7 +65,8 @@ export abstract class Host<OwnLease extends Lease = Lease> {
       version: '1.4.2',
       metadata: { team: 'shop', commit: '5fca750' },
       host: this.name,
-      incarnation: randomUUID(),
+      // An instance that registers again is still the same process.
+      incarnation: createHash('sha256').update(id).digest('hex').slice(0, 32),
     };
   }
 

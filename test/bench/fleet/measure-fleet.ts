@@ -1,4 +1,5 @@
 /** The figures that every system has: what a built fleet costs while nothing changes, and how it gets through storms. */
+import { setTimeout as delay } from 'node:timers/promises';
 import type { FleetStorm } from '../options.js';
 import { peakMemoryMb } from '../process-stats.js';
 import type { Fleet } from './fleet.js';
@@ -14,10 +15,12 @@ const CALM_SECONDS_MAX = 30;
 
 /** Reports the usage of each role, and with `idle` also what the fleet adds to that. */
 export async function measureSteadyState(
-  { cluster }: Fleet,
+  { clients, cluster }: Fleet,
   idle: ReadonlyMap<Role, Usage> | undefined,
   report: Report,
 ): Promise<Map<Role, Usage>> {
+  // Platforms ask each other about a new lease within its first TTL, and one heartbeat interval of that has passed since the build.
+  await delay(clients.times.ttlMs - clients.times.heartbeatMs);
   const [startMs, startUsage] = [performance.now(), process.cpuUsage()];
   const steady = await measureUsage(cluster, STEADY_SECONDS);
   const { system, user } = process.cpuUsage(startUsage);

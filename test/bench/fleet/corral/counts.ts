@@ -6,118 +6,106 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fourLetterWord } from '../../../harness/index.js';
-import { GOALS, type Report } from '../measurement.js';
+import { GOALS } from '../measurement.js';
 import { type Server, START_MS_MAX, startAll } from '../server.js';
 import { busiestServer, clientsAt } from '../storms.js';
 import type { CorralFleet } from './clients.js';
 import { type CorralRun, withCorralFleet } from './measure-corral.js';
 
-/** The period of the platforms' reviews, and two heartbeat intervals. Every count spans a multiple of it. */
-const PERIOD_MS = 10_000;
+/** Platforms repeat their checks every 5, 10, 30 or 60 s, so every minute has the same steady traffic, while shorter times do not. */
+const PERIOD_MS = 60_000;
 const COUNTERS = ['4lw.commands.whitelist=srvr,mntr'];
 /** The audit log names every znode that is read, also within a `multiRead`, which the counters take for one request. */
 const AUDIT = ['audit.enable=true', 'corral.auditReads=true'];
 const INSTANCE_PATH = /\/services\/[^/]+\/instance-\d+$/;
 
-/** What the members have received from clients and sent to them, within `durationMs`. */
-interface Traffic {
+/** What the members have received from clients and sent to them. */
+interface Counters {
   readonly requests: number;
   readonly responseBytes: number;
-  readonly durationMs: number;
 }
 
 export async function measureCounts(run: CorralRun): Promise<void> {
-  const { directory, progress, report } = run;
+  const { directory, progress } = run;
   const ofLeases = { ...run, directory: join(directory, 'leases'), memberSettings: [...COUNTERS, ...AUDIT] };
   const ofSubscribers = { ...run, directory: join(directory, 'subscribers'), memberSettings: COUNTERS };
   const outcomes = await Promise.allSettled([
     withCorralFleet(ofLeases, async (fleet) => {
       await fleet.addInstances(progress);
-      const steady = await measureSteadyTraffic(fleet);
-      await countElection(fleet, steady, report);
-      await countMoves(fleet, 'lease', steady, run);
+      await settle(fleet);
+      await countElection(fleet, run);
+      await countMoves(fleet, 'lease', run);
     }),
     withCorralFleet(ofSubscribers, async (fleet) => {
       await fleet.addSubscribers(progress);
-      await countMoves(fleet, 'subscriber', await measureSteadyTraffic(fleet), run);
+      await settle(fleet);
+      await countMoves(fleet, 'subscriber', run);
     }),
   ]);
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
 }
 
-/** Waits one heartbeat interval first, so that the writes that follow the building of the fleet do not count as steady. */
-async function measureSteadyTraffic(fleet: CorralFleet): Promise<Traffic> {
-  await Promise.all([fleet.converged(performance.now()), delay(fleet.clients.times.heartbeatMs)]);
-  return measureTraffic(fleet.cluster.members, () => Promise.resolve());
+/** Platforms ask each other about a new lease within its first TTL, which must not count for what follows. */
+async function settle(fleet: CorralFleet): Promise<void> {
+  const { heartbeatMs, ttlMs } = fleet.clients.times;
+  await Promise.all([fleet.converged(performance.now()), delay(ttlMs + heartbeatMs)]);
 }
 
 /** Kills the leader. No instance changes meanwhile, so each one that is read is read again. */
-async function countElection(fleet: CorralFleet, steady: Traffic, report: Report): Promise<void> {
-  const leader = await fleet.cluster.leader();
-  const survivors = fleet.cluster.members.filter((member) => member !== leader);
+async function countElection(fleet: CorralFleet, { report, times }: CorralRun): Promise<void> {
+  const { cluster, instances } = fleet;
+  const leader = await cluster.leader();
+  const survivors = cluster.members.filter((member) => member !== leader);
   const since = new Date().toISOString();
-  const traffic = await measureTraffic(survivors, async () => {
-    await leader.kill();
-    await fleet.converged(performance.now());
+  const before = await readCounters(survivors);
+  await leader.kill();
+  await Promise.all([fleet.converged(performance.now()), delay(times.sessionTimeoutMs)]);
+  const after = await readCounters(survivors);
+  const forEach = (counter: keyof Counters): number => (after[counter] - before[counter]) / instances;
+  const readAgain = instancesReadSince(cluster.members, since).size;
+  report({ title: 'election, unchanged instances read again', value: readAgain, unit: '', valueMax: 0 });
+  report({ title: 'election, all requests to the ensemble for each instance', value: forEach('requests'), unit: '' });
+  report({
+    title: 'election, all bytes from the ensemble for each instance',
+    value: forEach('responseBytes'),
+    unit: '',
   });
-  const read = instancesReadSince(fleet.cluster.members, since);
-  const net = (count: 'requests' | 'responseBytes'): number => netOf(traffic, steady, count) / fleet.instances;
-  report({ title: 'election, unchanged instances read again', value: read.size, unit: '', valueMax: 0 });
-  report({ title: 'election, requests to the ensemble for each instance', value: net('requests'), unit: '' });
-  report({ title: 'election, bytes from the ensemble for each instance', value: net('responseBytes'), unit: '' });
   await startAll([leader]);
 }
 
-/** Kills a platform, and counts until its session has expired and one more TTL has passed, because some work waits for those. */
-async function countMoves(
-  fleet: CorralFleet,
-  kind: 'lease' | 'subscriber',
-  before: Traffic,
-  { report, times }: CorralRun,
-): Promise<void> {
+/**
+ * Kills a platform, and counts for one period, which covers the work that waits for its session or for a TTL. The steady traffic is that
+ * of the next period. An earlier one would include the killed platform's own share, and deducting that would flatter the result.
+ */
+async function countMoves(fleet: CorralFleet, kind: 'lease' | 'subscriber', { report }: CorralRun): Promise<void> {
+  const { members } = fleet.cluster;
   const platform = await busiestServer(fleet);
   const moved = clientsAt(fleet, platform).total;
-  const traffic = await measureTraffic(fleet.cluster.members, async () => {
-    await platform.kill();
-    await Promise.all([fleet.converged(performance.now()), delay(times.sessionTimeoutMs + times.ttlMs)]);
-  });
-  const after = await measureTraffic(fleet.cluster.members, () => Promise.resolve());
-  // The killed platform's share of the steady traffic has gone, so the lower rate is deducted, which never flatters the result.
-  const net = Math.max(netOf(traffic, before, 'requests'), netOf(traffic, after, 'requests'));
-  const valueMax = kind === 'lease' ? GOALS.requestsPerMovedLease : GOALS.requestsPerMovedSubscriber;
-  const { disappeared, expired } = fleet.faults;
-  report({ title: `moved ${kind}s`, value: moved, unit: '' });
-  report({ title: `moved ${kind}s, requests to the ensemble for each`, value: net / moved, unit: '', valueMax });
-  report({ title: `moved ${kind}s, steady requests that were deducted`, value: traffic.requests - net, unit: '' });
-  if (kind !== 'lease') return;
-  report({
-    title: 'moved leases, live instances lost',
-    value: disappeared.length + expired.length,
-    unit: '',
-    valueMax: 0,
-  });
-}
-
-function netOf(traffic: Traffic, steady: Traffic, count: 'requests' | 'responseBytes'): number {
-  return traffic[count] - (steady[count] * traffic.durationMs) / steady.durationMs;
-}
-
-/** Counts during `work`, and on to the end of the period. */
-async function measureTraffic(members: readonly Server[], work: () => Promise<void>): Promise<Traffic> {
-  const read = async (): Promise<(name: string) => number> => {
-    const reports = await Promise.all(members.map(({ port }) => fourLetterWord(port, 'mntr', START_MS_MAX)));
-    return (name) => reports.reduce((sum, report) => sum + counterOf(report, name), 0);
-  };
-  const before = await read();
+  const atKill = await readCounters(members);
   const startMs = performance.now();
-  await work();
-  await delay(PERIOD_MS - ((performance.now() - startMs) % PERIOD_MS));
-  const after = await read();
-  return {
-    requests: after('packets_received') - before('packets_received'),
-    responseBytes: after('response_bytes') - before('response_bytes'),
-    durationMs: performance.now() - startMs,
-  };
+  await platform.kill();
+  await fleet.converged(performance.now());
+  const periods = Math.ceil((performance.now() - startMs) / PERIOD_MS);
+  await delay(startMs + periods * PERIOD_MS - performance.now());
+  const afterMove = await readCounters(members);
+  await delay(startMs + (periods + 1) * PERIOD_MS - performance.now());
+  const steady = periods * ((await readCounters(members)).requests - afterMove.requests);
+  const value = (afterMove.requests - atKill.requests - steady) / moved;
+  const valueMax = kind === 'lease' ? GOALS.requestsPerMovedLease : GOALS.requestsPerMovedSubscriber;
+  // A clearly negative result shows that the deducted traffic was not steady, so it cannot prove that the goal is met.
+  const isLowerBound = value < -valueMax;
+  report({ title: `moved ${kind}s`, value: moved, unit: '' });
+  report({ title: `moved ${kind}s, requests to the ensemble for each`, value, unit: '', valueMax, isLowerBound });
+  report({ title: `moved ${kind}s, steady requests that were deducted`, value: steady, unit: '' });
+  if (kind !== 'lease') return;
+  const lost = fleet.faults.disappeared.length + fleet.faults.expired.length;
+  report({ title: 'moved leases, live instances lost', value: lost, unit: '', valueMax: 0 });
+}
+
+async function readCounters(members: readonly Server[]): Promise<Counters> {
+  const reports = await Promise.all(members.map(({ port }) => fourLetterWord(port, 'mntr', START_MS_MAX)));
+  const sumOf = (name: string): number => reports.reduce((sum, report) => sum + counterOf(report, name), 0);
+  return { requests: sumOf('packets_received'), responseBytes: sumOf('response_bytes') };
 }
 
 function counterOf(report: string, name: string): number {

@@ -53,8 +53,13 @@ abstract class CorralHost extends Host<CorralLease> {
   /** A platform has said that the lease is over, which is a fault unless the instance has left meanwhile. */
   protected async registerAgain(lease: CorralLease): Promise<void> {
     if (!this.holds(lease)) return;
-    this.context.network.faults.expired.push(lease.id);
-    await this.#post(lease);
+    const { network } = this.context;
+    network.faults.expired.push(lease.id);
+    await this.#post(lease).catch(async (error: unknown) => {
+      // The next heartbeat finds the lease missing again, and so repeats the registration.
+      network.lastRejection = String(error);
+      await delay(REPEAT_MS);
+    });
   }
 
   /**

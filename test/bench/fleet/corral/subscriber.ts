@@ -65,7 +65,7 @@ export class CorralSubscriber implements Subscriber {
       if (sendsHeartbeats) void this.#keepPresent(this.#openings);
       const refusal = await this.#stream.follow(sendsHeartbeats ? `${path}&heartbeats=true` : path);
       this.#openings += 1;
-      if (this.#isUnknown) continue;
+      if (this.#isUnknown || this.#isClosed) continue;
       sendsHeartbeats = !(sendsHeartbeats && refusal?.problem === 'invalid-input');
       if (sendsHeartbeats) await delay(this.#caller.route.network.jitteredMs(REPEAT_MS, 0.5, 1.5));
     }

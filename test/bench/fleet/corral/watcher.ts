@@ -49,7 +49,7 @@ export class CorralWatcher implements Consumer {
   async #watch(path: string, { network }: Route): Promise<void> {
     while (!this.#isClosed) {
       await this.#stream.follow(path);
-      await delay(network.jitteredMs(WATCH_RETRY_MS, 0.5, 1.5));
+      if (!this.#isClosed) await delay(network.jitteredMs(WATCH_RETRY_MS, 0.5, 1.5));
     }
   }
 }
