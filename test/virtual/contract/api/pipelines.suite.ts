@@ -52,6 +52,19 @@ describe('a pipeline over gRPC', () => {
     hosts.close();
   });
 
+  it('lists a large service to several callers, and shows the next one a change', async () => {
+    const registry = client('Registry');
+    const idsListed = async () =>
+      ((await registry.call('List', { service: 'large' })).instances as { id: string }[]).map(({ id }) => id).sort();
+    // Long ids make the answer large enough for its frame to be shared.
+    const ids = Array.from({ length: 31 }, (_, index) => `${'i'.repeat(200)}${index + 10}`);
+    for (const id of ids.slice(0, -1)) await register('large', id, '127.0.9.5');
+    expect([await idsListed(), await idsListed()]).toEqual([ids.slice(0, -1), ids.slice(0, -1)]);
+    await register('large', ids.at(-1)!, '127.0.9.5');
+    expect(await idsListed()).toEqual(ids);
+    registry.close();
+  });
+
   it('drains and deregisters an instance only under its own lease', async () => {
     const registry = client('Registry');
     const which = { service: 'mail', id: 'm1' };

@@ -1,7 +1,7 @@
 import {
+  type Server as GrpcServer,
   logVerbosity,
   type sendUnaryData,
-  type Server as GrpcServer,
   type ServerCredentials,
   setLogVerbosity,
 } from '@grpc/grpc-js';
@@ -11,6 +11,7 @@ import type { CallRecords } from './call-records.js';
 import { EncodedMessagesServer, type GrpcServerParts } from './encoded-messages.js';
 import { type CallLimits, type CallStream, GrpcCall } from './grpc-call.js';
 import { methodNameOf } from './proto-files.js';
+import { shareFrames } from './shared-frames.js';
 
 /** How a gRPC server gets its connections. */
 export interface GrpcListener {
@@ -71,6 +72,7 @@ export class GrpcTransport extends ServerGrpc {
     const method = methodNameOf(path);
     const { limits, records } = this.#parts;
     return (stream: CallStream & { readonly request?: unknown }, callback?: sendUnaryData<unknown>): void => {
+      shareFrames(stream);
       const call = new GrpcCall(method, stream, limits);
       const ended = (): void => {
         limits.control.finish(call);

@@ -9,7 +9,7 @@ type AnyMethod = (call: { write?(message: unknown): boolean }, done?: sendUnaryD
 /** The number of streams bounds what shorter answers take. */
 const COUNTED_BYTES_MIN = 1_024;
 
-/** The same methods, whose answers count as unread until the caller has taken them. grpc-js has a copy of each. */
+/** The same methods, whose answers count as unread until the caller has taken them. A large one may be shared by several callers, and counts for each. */
 export function countingUnread(
   methods: UntypedServiceImplementation,
   unread: UnreadBytes,
