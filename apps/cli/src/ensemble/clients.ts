@@ -74,7 +74,8 @@ async function connected(client: Client, timeoutMs: number, writeError: (text: s
   }
 }
 
-function whyNoAnswer({ connect: target, readOnly }: ClientOptions, error: CallTimeoutError): string {
+/** Says why no server could be used, and what the user can try. */
+export function whyNoAnswer({ connect: target, readOnly }: ClientOptions, error: CallTimeoutError): string {
   const isDown = error.unreached.every(({ cause }) => cause === undefined || errorCodeOf(cause) === 'ECONNREFUSED');
   if (isDown) return `no server answers at ${target}; is one running? (corral serve)`;
   const mayBeReadOnly = readOnly !== true && error.unreached.some(({ cause }) => hasHungUp(cause));

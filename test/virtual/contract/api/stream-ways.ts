@@ -1,5 +1,5 @@
 /** The streams and leases of a service, as it uses them directly, over HTTP with `remoteApi`, and over gRPC from the .proto files. */
-import type { Api } from '@corral/api';
+import type { Api, EventPage, TimelineEvent } from '@corral/api';
 import type { GrpcApi, GrpcMessages } from '../support/grpc-client.js';
 import type { Body } from '../support/http-api.js';
 import type { ApiStage } from './api-stage.js';
@@ -20,7 +20,7 @@ export interface Streams {
   hold(name: string, id: string): Promise<{ token: number; release(): Promise<unknown> }>;
   /** Each entry is the id of the active. */
   watchFailover(group: string): (string | undefined)[];
-  watchEvents(query: { service: string; cursor?: number }): Body[];
+  watchEvents(query: { service: string; cursor?: number }): TimelineEvent[];
   close(): Promise<void>;
 }
 
@@ -28,10 +28,14 @@ export function streamsOf(stage: ApiStage, way: StreamWay): Streams {
   return way === 'grpc' ? overGrpc(stage) : throughApi(stage, stage.api(way === 'http' ? 'remote' : way));
 }
 
-const changesOf = ({ added = [], instances = [], removed = [], updated = [] }: Body): string[] => [
-  ...[...instances, ...added].map(({ id }: Body) => `+${id}`),
-  ...updated.map(({ id }: Body) => `~${id}`),
-  ...removed.map((id: string) => `-${id}`),
+type Change = Partial<Record<'added' | 'instances' | 'updated', readonly { id: string }[]>> & {
+  removed?: readonly string[];
+};
+
+const changesOf = ({ added = [], instances = [], removed = [], updated = [] }: Change): string[] => [
+  ...[...instances, ...added].map(({ id }) => `+${id}`),
+  ...updated.map(({ id }) => `~${id}`),
+  ...removed.map((id) => `-${id}`),
 ];
 
 function throughApi(stage: ApiStage, api: Api): Streams {
@@ -97,11 +101,11 @@ function overGrpc(stage: ApiStage): Streams {
       return { setZone: (zone) => send({ instance: { ...instance, zone } }), leave: async () => stream.end() };
     },
     watchInstances: (service) =>
-      collect(client('Registry').open('Watch', { service }), ({ delta, full }) => changesOf(full ?? delta)),
+      collect(client('Registry').open('Watch', { service }), ({ delta, full }) => changesOf((full ?? delta) as Change)),
     async subscribe(application, instance) {
       const stream = client('Config').duplex('Subscribe');
       const applied = collect(stream, ({ revision, valuesJson }) => {
-        const { n } = JSON.parse(valuesJson) as { n: number };
+        const { n } = JSON.parse(valuesJson as string) as { n: number };
         stream.write({ applied: { revision, error: n < 0 ? 'n is negative' : '' } });
         return n < 0 ? [] : [n];
       });
@@ -117,7 +121,10 @@ function overGrpc(stage: ApiStage): Streams {
         ttlMs: 20_000,
         waitMs: 600_000,
       });
-      const stopRenewing = stage.clock.every(heartbeatEveryMs, () => void locks.start('Renew', { ...lock, leaseId }));
+      const stopRenewing = stage.clock.every(
+        heartbeatEveryMs as number,
+        () => void locks.start('Renew', { ...lock, leaseId }),
+      );
       closers.push(stopRenewing);
       const release = (): Promise<unknown> => {
         stopRenewing();
@@ -125,8 +132,9 @@ function overGrpc(stage: ApiStage): Streams {
       };
       return { token: fence.token, release };
     },
-    watchFailover: (group) => collect(client('Failover').open('Watch', { group }), ({ active }) => [active?.id]),
-    watchEvents: (query) => collect<Body>(client('Events').open('Watch', query), ({ events }) => events),
+    watchFailover: (group) =>
+      collect(client('Failover').open('Watch', { group }), ({ active }: { active?: { id: string } }) => [active?.id]),
+    watchEvents: (query) => collect(client('Events').open('Watch', query), ({ events }: EventPage) => events),
     close: async () => closers.forEach((close) => close()),
   };
 }

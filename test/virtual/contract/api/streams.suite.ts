@@ -1,4 +1,5 @@
 /** The same streams and leases in each way. Whatever one of them changes is read back through the other platform. */
+import type { TimelineEvent } from '@corral/api';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Body } from '../support/http-api.js';
 import { ApiStage } from './api-stage.js';
@@ -24,7 +25,7 @@ describe.each(STREAM_WAYS)('streams and leases, %s', (way) => {
   });
 
   it('keeps an instance registered until it leaves, and shows each change to a watch', async () => {
-    const listed = async () => (await read('registry/services/shop-web/instances')).instances as Body[];
+    const listed = async () => (await read('registry/services/shop-web/instances')).instances as object[];
     await other().send('PUT', '/v1/registry/services/shop-web/static-instances/old', { address: '127.0.9.2' });
     const seen = streams.watchInstances('shop-web');
     await stage.sleep(100);
@@ -83,7 +84,7 @@ describe.each(STREAM_WAYS)('streams and leases, %s', (way) => {
 
   it('follows the timeline from now, and continues after a cursor without a gap or a repetition', async () => {
     const service = 'shop-mail';
-    const processesIn = (events: Body[]) =>
+    const processesIn = (events: TimelineEvent[]) =>
       events.filter(({ kind }) => kind === 'instance.registered').map(({ process }) => process);
     const register = async (id: string): Promise<void> => {
       await other().send('PUT', `/v1/registry/services/${service}/static-instances/${id}`, { address: '127.0.9.2' });
@@ -93,7 +94,7 @@ describe.each(STREAM_WAYS)('streams and leases, %s', (way) => {
     const fromNow = streams.watchEvents({ service });
     await stage.sleep(100);
     await register('a');
-    const cursor = fromNow.at(-1)!.id as number;
+    const cursor = fromNow.at(-1)!.id;
     await register('b');
     const resumed = streams.watchEvents({ service, cursor });
     await register('c');

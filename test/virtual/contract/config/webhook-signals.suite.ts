@@ -71,7 +71,7 @@ describe('a webhook', () => {
     await stage.wait(store.promote('shop/web'));
     await stage.wait(store.rollback('shop/web', 1));
     await startPlatform();
-    expect(received.map(({ data, type }) => [type, data.release, data.reason])).toEqual([
+    expect(received.map(({ data, type }): unknown => [type, data.release, data.reason])).toEqual([
       ['config.rolled_back', 2, 'aborted: errors went up'],
       ['config.released', 3, undefined],
       ['config.rolled_back', 4, undefined],

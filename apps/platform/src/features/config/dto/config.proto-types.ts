@@ -12,6 +12,23 @@ export interface Acknowledgement {
   delivered?: number;
 }
 
+export interface AcknowledgementReport {
+  summary?: string;
+  release?: number;
+  subscribers?: number;
+  acknowledged?: number;
+  delivered?: number;
+  superseded?: number;
+  reached?: boolean;
+  lagging?: readonly string[];
+  laggingCount?: number;
+  failed?: readonly Rejection[];
+  failedCount?: number;
+  lost?: readonly string[];
+  lostCount?: number;
+  rollbackTo?: number;
+}
+
 export interface Applied {
   revision?: string;
   error?: string;
@@ -34,6 +51,12 @@ export interface Document {
   content?: string;
 }
 
+export interface DocumentChange {
+  profile?: string;
+  name?: string;
+  kind?: string;
+}
+
 export interface EffectiveConfig {
   revision?: string;
   release?: number;
@@ -53,10 +76,54 @@ export interface Fence {
   token?: number;
 }
 
+export interface PreflightInstance {
+  application?: string;
+  instanceId?: string;
+  error?: string;
+  reason?: string;
+}
+
+export interface PreflightReport {
+  summary?: string;
+  accepted?: readonly PreflightInstance[];
+  rejected?: readonly PreflightInstance[];
+  unknown?: readonly PreflightInstance[];
+}
+
 export interface PublishResponse {
   release?: number;
   acknowledgement?: Acknowledgement | null;
   staged?: boolean;
+  strategySkipped?: string;
+  warnings?: readonly string[];
+}
+
+export interface Rejection {
+  instanceId?: string;
+  error?: string;
+}
+
+export interface Release {
+  release?: number;
+  parent?: number;
+  author?: string;
+  comment?: string;
+  createdAtMs?: number;
+  rollbackOf?: number;
+  staged?: boolean;
+  withdrawn?: string;
+  changes?: readonly DocumentChange[];
+  approvedBy?: string;
+  emergency?: boolean;
+}
+
+export interface ReleaseList {
+  releases?: readonly Release[];
+}
+
+export interface ReleaseResult {
+  release?: Release | null;
+  acknowledgement?: AcknowledgementReport | null;
   strategySkipped?: string;
   warnings?: readonly string[];
 }
@@ -67,6 +134,15 @@ export interface RemoveResponse {
 
 export interface Rollout {
   stages?: readonly Stage[];
+}
+
+export interface RolloutOutcome {
+  release?: number;
+  base?: number;
+  outcome?: string;
+  stage?: number;
+  reason?: string;
+  atMs?: number;
 }
 
 export interface RolloutProgress {
@@ -81,6 +157,28 @@ export interface RolloutProgress {
 
 export interface RolloutResponse {
   release?: number;
+}
+
+export interface RolloutState {
+  release?: number;
+  base?: number;
+  stage?: number;
+  status?: string;
+  startedAtMs?: number;
+  stageStartedAtMs?: number;
+}
+
+export interface Scope {
+  namespace?: string;
+  application?: string;
+}
+
+export interface ScopeStatus {
+  scope?: Scope | null;
+  release?: number;
+  lastRelease?: number;
+  rollout?: RolloutState | null;
+  lastRollout?: RolloutOutcome | null;
 }
 
 export interface Stage {

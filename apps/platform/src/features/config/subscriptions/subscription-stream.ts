@@ -33,7 +33,7 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
   };
   const follow: Watcher['follow'] = async (feed, options) => {
     // The caller comes again, and is asked again for what the lost record said.
-    onAbort(options!.until!, () =>
+    onAbort(options?.until, () =>
       open.abort(new ProblemError('ensemble-away', 'the session with the ensemble was lost; subscribe again')),
     );
     const encode = (event: FeedEvent): object => effectiveMessageOf({ event, isCurrent: !call.isStale });

@@ -45,6 +45,10 @@ export interface Group {
   maintenance?: Maintenance | null;
 }
 
+export interface GroupList {
+  groups?: readonly string[];
+}
+
 export interface HandBackPlan {
   primary?: string;
   steps?: readonly string[];

@@ -32,7 +32,18 @@ export interface Delta {
   removed?: readonly string[];
 }
 
+export type DeregisterResponse = Record<string, never>;
+
 export type DeregisterStaticResponse = Record<string, never>;
+
+export interface DrainReport {
+  confirmed?: number;
+  proxies?: number;
+  waitingFor?: readonly ServiceCaller[];
+  unconfirmable?: readonly string[];
+  cacheMs?: number;
+  tcpProxies?: readonly string[];
+}
 
 export interface Full {
   instances?: readonly Instance[];
@@ -71,6 +82,17 @@ export interface Instance {
   host?: string;
 }
 
+export interface Lease {
+  leaseId?: string;
+  ttlMs?: number;
+  heartbeatEveryMs?: number;
+}
+
+export interface LeasedInstance {
+  instance?: Instance | null;
+  lease?: Lease | null;
+}
+
 export interface ListResponse {
   revision?: string;
   preserved?: boolean;
@@ -106,7 +128,33 @@ export interface RegisterStaticResponse {
   instance?: Instance | null;
 }
 
+export type ReportCallerResponse = Record<string, never>;
+
 export type ReportCheckResponse = Record<string, never>;
+
+export interface ServiceCaller {
+  name?: string;
+  host?: string;
+  incarnation?: string;
+  service?: string;
+  kind?: string;
+  revision?: string;
+  state?: string;
+  confirms?: boolean;
+  callsInFlight?: number;
+}
+
+export interface ServiceCallers {
+  service?: string;
+  revision?: string;
+  callers?: readonly ServiceCaller[];
+  total?: number;
+  gaps?: readonly string[];
+}
+
+export interface ServiceList {
+  services?: readonly string[];
+}
 
 export interface WatchResponse {
   revision?: string;

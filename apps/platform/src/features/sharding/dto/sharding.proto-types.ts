@@ -12,9 +12,25 @@ export interface Assignment {
   shards?: readonly AssignedShard[];
 }
 
+export interface CreateResponse {
+  created?: boolean;
+}
+
 export interface Fence {
   path?: string;
   token?: number;
+}
+
+export interface GroupList {
+  groups?: readonly string[];
+}
+
+export interface GroupStatus {
+  group?: string;
+  isPaused?: boolean;
+  workers?: readonly WorkerStatus[];
+  unserved?: readonly string[];
+  movingCount?: number;
 }
 
 export interface KeyOwner {
@@ -30,6 +46,12 @@ export interface Keys {
 }
 
 export type LeaveResponse = Record<string, never>;
+
+export interface Move {
+  shard?: string;
+  from?: Replica | null;
+  to?: Replica | null;
+}
 
 export interface Owner {
   instance?: string;
@@ -56,6 +78,11 @@ export interface Range {
   from?: string;
 }
 
+export interface Replica {
+  worker?: string;
+  role?: string;
+}
+
 export interface ShardKeys {
   kind?: string;
   count?: number;
@@ -68,6 +95,11 @@ export interface ShardOwners {
   owners?: readonly Owner[];
 }
 
+export interface ShardPlan {
+  hash?: string;
+  moves?: readonly Move[];
+}
+
 export interface WorkerLease {
   leaseId?: string;
   ttlMs?: number;
@@ -76,4 +108,11 @@ export interface WorkerLease {
   fence?: Fence | null;
   revision?: string;
   shards?: readonly AssignedShard[];
+}
+
+export interface WorkerStatus {
+  id?: string;
+  zone?: string;
+  shardCount?: number;
+  problems?: { [key: string]: string };
 }

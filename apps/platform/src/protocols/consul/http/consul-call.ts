@@ -12,11 +12,19 @@ import { compressedBody, isCompressed } from '../../../transport/http/compressed
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';
 import { COUNTED_BYTES_MIN } from '../../../transport/http/unread-answers.js';
 import type { Answer } from './answer.js';
-import type { Route } from './router.js';
 
 const NO_QUERY = new URLSearchParams();
 /** Answers that some connection has been charged for. Sending their bytes again takes no more memory. */
 const charged = new WeakSet<Answer>();
+
+/** What a route requires of its calls. */
+export interface RoutePolicy {
+  /** One that ends with a slash takes a name, which may have slashes itself. */
+  readonly path: string;
+  readonly admission: Admission;
+  /** `ConsulCall.authorize` requires this role. */
+  readonly role: 'reader' | 'writer';
+}
 
 /** One request to the Consul port. */
 export class ConsulCall implements Call, ArrivingCall {
@@ -28,7 +36,7 @@ export class ConsulCall implements Call, ArrivingCall {
   name = '';
   body = '';
   /** It is absent until the route is found, and if there is none. */
-  route: Route | undefined;
+  route: RoutePolicy | undefined;
   /** Consul's clients do not know `Retry-After`, so they are not slowed down for ignoring it. */
   readonly patienceMs = 0;
   /** The kind of the error that it was answered with. */

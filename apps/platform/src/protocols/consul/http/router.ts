@@ -1,19 +1,13 @@
 import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
-import type { Admission } from '../../../core/admission/admission-control.js';
 import { type Answer, NotServedError } from './answer.js';
-import type { ConsulCall } from './consul-call.js';
+import type { ConsulCall, RoutePolicy } from './consul-call.js';
 
 /** Returns nothing if it has answered the call itself. */
 export type Handler = (call: ConsulCall) => Answer | Promise<Answer | void> | void;
 
-export interface Route {
+export interface Route extends RoutePolicy {
   readonly method: 'GET' | 'PUT';
-  /** One that ends with a slash takes a name, which may have slashes itself. */
-  readonly path: string;
-  readonly admission: Admission;
-  /** `ConsulCall.authorize` requires this role. */
-  readonly role: 'reader' | 'writer';
   readonly handle: Handler;
 }
 
