@@ -8,7 +8,7 @@ export type TableService = ApiService<Record<string, Operation<object, unknown>>
 /** A method of a controller, with the decorators that a handwritten one would have. */
 export interface Handler {
   readonly name: string;
-  readonly handle: (this: { readonly service: TableService }, ...input: never[]) => Promise<unknown>;
+  readonly handle: (this: { readonly service: TableService }, ...input: never[]) => unknown;
   readonly parameters: readonly ParameterDecorator[];
   readonly decorators: readonly MethodDecorator[];
 }

@@ -49,7 +49,7 @@ export type Served<Operations> = {
 
 type Method = (request: object, call: ServedCall, waitOrWatcher?: Wait | Watcher) => unknown;
 
-/** Serves the operations of a table. Every transport calls `run`, so a request is authorized by its row and in no other place. */
+/** Serves the operations of a table. Every transport goes through it, so each request is authorized by its row. */
 export abstract class ApiService<Operations> {
   protected abstract readonly operations: Served<Operations>;
   readonly #declared: ReadonlyMap<string, DeclaredOperation>;
@@ -77,26 +77,23 @@ export abstract class ApiService<Operations> {
     request: object,
     watcher?: Watcher,
   ): Promise<AnswerOf<Operations[Name]>> {
-    const operation = this.#declared.get(name)!;
-    this.authorize(call, name, request);
-    const answer =
-      operation.events === undefined
-        ? this.#answer(operation, request, call)
-        : this.#stream(operation, request, call, watcher!);
-    return answer as AnswerOf<Operations[Name]>;
+    return this.start(call, name, request, watcher) as AnswerOf<Operations[Name]>;
   }
 
-  /** Requires what the row of an operation declares. @throws ProblemError forbidden */
+  /** As `run`, but an answer from memory is returned at once, because a detour through promises shows in the CPU time of a heartbeat. */
+  start(call: Call, name: keyof Operations & string, request: object, watcher?: Watcher): unknown {
+    const operation = this.#declared.get(name)!;
+    authorizeByRow(operation, request as Fields, call);
+    if (operation.events !== undefined) return this.#stream(operation, request, call, watcher!);
+    const isPlain = operation.waitMs === undefined && operation.workMs === undefined && !operation.isCancellable;
+    return isPlain
+      ? this.#perform(operation, request, call, this.ensemble.deadline())
+      : this.#performLong(operation, request, call);
+  }
+
+  /** Requires what the row of an operation declares, for a handler that serves it in a way of its own. @throws ProblemError forbidden */
   protected authorize(call: Call, name: keyof Operations & string, request: object): void {
-    const { on, role, viewersMayNot } = this.#declared.get(name)!;
-    const fields = request as Fields;
-    const required = typeof role === 'function' ? role(fields) : role;
-    const action = typeof viewersMayNot === 'function' ? viewersMayNot(fields) : viewersMayNot;
-    const subjects = on(fields);
-    for (const subject of Array.isArray(subjects) ? subjects : [(call.subject = subjects)]) {
-      authorize(call.caller, required, subject);
-      if (action !== undefined) authorizeReader(call.caller, subject, action);
-    }
+    authorizeByRow(this.#declared.get(name)!, request as Fields, call);
   }
 
   /** Sees the answer of every operation that has just begun. */
@@ -110,25 +107,24 @@ export abstract class ApiService<Operations> {
     return { event: feed.event!, isCurrent: this.ensemble.isConnected };
   }
 
-  #answer(operation: DeclaredOperation, request: object, call: Call): unknown {
-    const { answer, isCancellable, name, workMs } = operation;
-    const method = (this.operations as Record<string, Method>)[name]!;
+  #perform(operation: DeclaredOperation, request: object, call: Call, signal: AbortSignal): unknown {
+    const method = (this.operations as Record<string, Method>)[operation.name]!;
+    const wait = operation.answer === 'state' ? call.longPoll?.(request) : undefined;
+    return this.observe(operation, method(request, { actor: actorOf(call.caller), call, signal }, wait));
+  }
+
+  /** Runs an operation that may take longer than a few round trips. */
+  #performLong(operation: DeclaredOperation, request: object, call: Call): Promise<unknown> {
+    const { isCancellable, workMs } = operation;
     const waitMs = operation.waitMs?.(request as Fields);
-    const wait = answer === 'state' ? call.longPoll?.(request) : undefined;
-    const perform = (connected?: AbortSignal): unknown => {
-      const work = (limit: AbortSignal): unknown => {
-        const signal = isCancellable ? AbortSignal.any([connected!, limit]) : limit;
-        return this.observe(operation, method(request, { actor: actorOf(call.caller), call, signal }, wait));
-      };
+    const perform = (connected?: AbortSignal): Promise<unknown> => {
+      const work = async (limit: AbortSignal): Promise<unknown> =>
+        this.#perform(operation, request, call, isCancellable ? AbortSignal.any([connected!, limit]) : limit);
       const deadline = this.ensemble.deadline((workMs ?? ANSWER_MS_MAX) + (waitMs ?? 0));
-      return workMs === undefined
-        ? work(deadline)
-        : this.ensemble.allowingWork({ deadline }, async (limit) => work(limit));
+      return workMs === undefined ? work(deadline) : this.ensemble.allowingWork({ deadline }, work);
     };
     // A request that waits counts as a stream, so that it does not keep other writes out of the write window.
-    return isCancellable || waitMs !== undefined
-      ? call.whileConnected(async (connected) => perform(connected))
-      : perform();
+    return isCancellable || waitMs !== undefined ? call.whileConnected(perform) : perform();
   }
 
   #stream(operation: DeclaredOperation, request: object, call: Call, watcher: Watcher): Promise<void> {
@@ -159,6 +155,16 @@ export abstract class ApiService<Operations> {
     } finally {
       feed.close();
     }
+  }
+}
+
+function authorizeByRow({ on, role, viewersMayNot }: DeclaredOperation, request: Fields, call: Call): void {
+  const required = typeof role === 'function' ? role(request) : role;
+  const action = typeof viewersMayNot === 'function' ? viewersMayNot(request) : viewersMayNot;
+  const subjects = on(request);
+  for (const subject of Array.isArray(subjects) ? subjects : [(call.subject = subjects)]) {
+    authorize(call.caller, required, subject);
+    if (action !== undefined) authorizeReader(call.caller, subject, action);
   }
 }
 

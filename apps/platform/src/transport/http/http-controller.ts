@@ -7,6 +7,7 @@ import type { FeedState } from '../../core/operations/call.js';
 import { Serves } from '../serves.decorator.js';
 import { type Handler, tableController } from '../table-controller.js';
 import type { HttpReply } from './exchange.js';
+import type { HttpCall } from './http-call.js';
 import { RespondsWithEvents, RespondsWithResult, RespondsWithState } from './openapi/response.decorators.js';
 
 type Fields = Record<string, unknown>;
@@ -36,16 +37,18 @@ export function httpController<Operations>(feature: Feature<Operations>, service
 function handlerOf(operation: DeclaredOperation, implied: object | undefined): Handler['handle'] {
   const { answer, events, hasBody, input, name } = operation;
   const [bodyClass, queryClass] = hasBody ? [input, operation.query] : [undefined, input];
-  const names = Object.entries(operation.names);
-  return async function ({ call, request: { body, params, query } }: HttpReply) {
+  const names = Object.entries(operation.names).map(([field, rule]) => ({ field, rule }));
+  const send = (call: HttpCall, result: unknown): void =>
+    answer === 'state' ? call.sendState(result as FeedState) : call.sendResult(result);
+  return function ({ call, request: { body, params, query } }: HttpReply) {
     const request: Fields = {};
     if (queryClass !== undefined) Object.assign(request, readQuery(queryClass, query));
     if (bodyClass !== undefined) Object.assign(request, readBody(bodyClass, body));
     if (implied !== undefined) Object.assign(request, implied);
-    for (const [field, rule] of names) request[field] = nameInPath(field, (params as Fields)[field] as string, rule);
+    for (const { field, rule } of names) request[field] = nameInPath(field, (params as Fields)[field] as string, rule);
     if (events !== undefined) return this.service.run(call, name, request, call.watcher(request));
-    const result = await this.service.run(call, name, request);
-    return answer === 'state' ? call.sendState(result as FeedState) : call.sendResult(result);
+    const result = this.service.start(call, name, request);
+    return result instanceof Promise ? result.then((value) => send(call, value)) : send(call, result);
   };
 }
 
