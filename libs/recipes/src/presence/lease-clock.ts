@@ -142,19 +142,27 @@ export class LeaseClock {
    * @returns the leases to ask about
    */
   ask(now: Moment, patienceMs: number, limits: RollCallLimits): Absence[] {
-    const absences: Absence[] = [];
+    const named: [string, TimedLease][] = [];
+    // Another platform probably hears these. They join a roll call that happens anyway, so that each does not need one of its own.
+    const adopted: [string, TimedLease][] = [];
     let earlyLeft = limits.earlyAbsencesMax;
     for (const [leaseId, lease] of this.#leases) {
       const { fromMs, longestGapMs = Infinity, stage, ttlMs } = lease;
       const silenceMs = now.workingMs - patienceMs - fromMs;
+      if (stage !== 'running') continue;
       const isSuspicious =
         lease.restarts >= RESTARTS_BEFORE_ASKING || silenceMs >= Math.max(ttlMs / 2, GAPS_BEFORE_ASKING * longestGapMs);
-      if (stage !== 'running' || (silenceMs < ttlMs && (!isSuspicious || (earlyLeft -= 1) < 0))) continue;
-      lease.stage = 'asked';
-      absences.push([leaseId, Math.round(now.monotonicMs - lease.signAtMs), Math.round(now.workingMs - fromMs)]);
-      if (absences.length === limits.absencesMax) break;
+      if (silenceMs >= ttlMs || (isSuspicious && (earlyLeft -= 1) >= 0)) named.push([leaseId, lease]);
+      else if (lease.heardAtMs === undefined && silenceMs >= ttlMs / 2 && adopted.length < limits.earlyAbsencesMax)
+        adopted.push([leaseId, lease]);
+      if (named.length === limits.absencesMax) break;
     }
-    return absences;
+    if (named.length > 0)
+      named.push(...adopted.slice(0, Math.max(0, Math.min(earlyLeft, limits.absencesMax - named.length))));
+    return named.map(([leaseId, lease]) => {
+      lease.stage = 'asked';
+      return [leaseId, Math.round(now.monotonicMs - lease.signAtMs), Math.round(now.workingMs - lease.fromMs)];
+    });
   }
 
   /** Another platform has heard the process later, and times its lease. */
