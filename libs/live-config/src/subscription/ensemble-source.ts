@@ -1,9 +1,10 @@
 import { isConnected } from '@corral/client';
-import { isCurrent, pauseUnlessAborted } from '@corral/client/internal';
+import { isCurrent, onAbort, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { maskSecrets } from '../encryption/mask-secrets.js';
 import { type ConfigClient, hasCode, isConnectionLost } from '../ensemble/client-port.js';
 import { type CurrentZnode, ScopeReader } from '../ensemble/scope-reader.js';
+import { SharedWatches } from '../ensemble/shared-watches.js';
 import { type AckDetails, cutError } from '../layout/ack.js';
 import { ackName } from '../layout/paths.js';
 import type { Scope } from '../names.js';
@@ -133,8 +134,10 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   start(): void {
     this.#acks?.start();
     void this.#useReadOnlyMember();
-    void this.#follow('defaults');
-    void this.#follow('own');
+    for (const which of ['defaults', 'own'] as const) {
+      if (this.#view === undefined) void this.#follow(which);
+      else this.#followShared(which);
+    }
     if (this.#acks !== undefined) void this.#answerPreflights();
     this.#stopListening = this.#client.onState((state) => {
       this.#catchUp.stateChanged(state);
@@ -237,30 +240,38 @@ export class EnsembleSource implements ReleaseSource<Releases> {
 
   /** Follows one current release for good. The client re-arms the watch and reads again after every loss. */
   async #follow(which: Which): Promise<void> {
-    const scope = this.#scopeOf(which);
     const signal = this.#subscriber.closed;
-    const path = this.#paths[which];
     const { clock } = this.#settings;
     while (!signal.aborted) {
       try {
-        // A platform has thousands of views, and checks its own access as part of its readiness.
-        const znodes =
-          this.#view === undefined
-            ? watchRenewed(this.#client, path, clock, signal)
-            : this.#client.watchData(path, { signal });
-        for await (const znode of znodes) {
-          this.#currentReleaseRead(which, await this.#reader.pointerIn(scope, znode, signal));
-          this.#denied.delete(which);
-        }
+        for await (const znode of watchRenewed(this.#client, this.#paths[which], clock, signal))
+          this.#followed(which, await this.#reader.pointerIn(this.#scopeOf(which), znode, signal));
         return;
       } catch (error) {
         if (signal.aborted || this.#client.state === 'closed') return;
-        const isLost = isConnectionLost(error);
-        if (hasCode(error, ErrorCode.noAuth) && this.#currentReleases[which] !== undefined) this.#accessLost(which);
-        else if (!isLost) this.#subscriber.unreadable(error);
-        await pauseUnlessAborted(clock, isLost ? RETRY_MS_MIN : RETRY_MS_MAX, signal);
+        this.#followingFailed(which, error);
+        await pauseUnlessAborted(clock, isConnectionLost(error) ? RETRY_MS_MIN : RETRY_MS_MAX, signal);
       }
     }
+  }
+
+  /** A platform has thousands of views, which share their watches. It checks its own access as part of its readiness. */
+  #followShared(which: Which): void {
+    const stop = SharedWatches.of(this.#client, this.#reader.root).followCurrent(this.#scopeOf(which), {
+      onValue: (read) => this.#followed(which, read),
+      onError: (error) => this.#followingFailed(which, error),
+    });
+    onAbort(this.#subscriber.closed, stop);
+  }
+
+  #followed(which: Which, read: CurrentZnode): void {
+    this.#currentReleaseRead(which, read);
+    this.#denied.delete(which);
+  }
+
+  #followingFailed(which: Which, error: unknown): void {
+    if (hasCode(error, ErrorCode.noAuth) && this.#currentReleases[which] !== undefined) this.#accessLost(which);
+    else if (!isConnectionLost(error)) this.#subscriber.unreadable(error);
   }
 
   /** No release was rejected, so it reports no failure, which would outlast its cause. */

@@ -1,0 +1,218 @@
+import { type Client, isConnected, UnimplementedError, type Znode } from '@corral/client';
+import { pauseUnlessAborted } from '@corral/client/internal';
+import { Listeners } from '@corral/primitives';
+import { decodePreflightRequest, type PreflightRequest } from '../layout/preflight-request.js';
+import type { Scope } from '../names.js';
+import { type ConfigClient, isConnectionLost } from './client-port.js';
+import { JoinedReads } from './joined-reads.js';
+import { type CurrentZnode, ScopeReader } from './scope-reader.js';
+
+const RETRY_MS_AFTER_LOSS = 500;
+const RETRY_MS = 30_000;
+
+export interface Follower<T> {
+  /** Gets the value soon after it has begun to follow, and again after each change. */
+  onValue(value: T): void;
+  /** The znode could not be read. It is read again later. */
+  onError?(error: unknown): void;
+}
+
+/** One znode that at least one follower is interested in. */
+interface Followed<T> {
+  readonly path: string;
+  readonly decode: (znode: Znode | undefined) => Promise<T> | T;
+  readonly followers: Listeners<[news: { readonly value: T } | { readonly error: unknown }]>;
+  /** `identity` tells whether a later read has found the same znode. */
+  last: { readonly identity: string; readonly value: T } | undefined;
+  /** Whether the znode may differ from `last`. */
+  isOutdated: boolean;
+  isReading: boolean;
+  /** Whether a follower has not been given `last` yet. */
+  hasNewcomer: boolean;
+  /** Servers without recursive watches need one watch for each znode, which this ends. */
+  ownWatch: AbortController | undefined;
+}
+
+const watchesOf = new WeakMap<ConfigClient, Map<string, SharedWatches>>();
+
+/**
+ * Follows the current releases and the preflights of many applications for a platform. One recursive watch tells of all changes, each
+ * znode is read once for all its followers, and reads that happen together share a request. The subscribers that arrive from a failed
+ * platform therefore cost no watch, and the defaults of a namespace are read once however many applications it has.
+ */
+export class SharedWatches {
+  readonly #client: Client;
+  readonly #reader: ScopeReader;
+  readonly #reads: JoinedReads;
+  readonly #followed = new Map<string, Followed<unknown>>();
+  /** The watch exists only while something is followed. */
+  #watch: AbortController | undefined;
+  /** Whether every change from now on would be noticed. */
+  #isWatching = false;
+  #lacksRecursiveWatches = false;
+
+  /** Returns the one instance for this client and root. */
+  static of(client: ConfigClient, root: string): SharedWatches {
+    const byRoot = watchesOf.get(client) ?? new Map<string, SharedWatches>();
+    watchesOf.set(client, byRoot);
+    if (!byRoot.has(root)) byRoot.set(root, new SharedWatches(client as Client, root));
+    return byRoot.get(root)!;
+  }
+
+  private constructor(client: Client, root: string) {
+    this.#client = client;
+    this.#reader = new ScopeReader(client, root);
+    this.#reads = new JoinedReads(client);
+    client.onState((state) => {
+      if (state === 'closed') this.#watch?.abort();
+      else if (!this.#lacksRecursiveWatches) this.#isWatching &&= isConnected(state);
+    });
+  }
+
+  /** Returns a function that ends the following. */
+  followCurrent(scope: Scope, follower: Follower<CurrentZnode>): () => void {
+    const { application, namespace } = scope;
+    const decode = (znode: Znode | undefined): Promise<CurrentZnode> =>
+      this.#reader.pointerIn({ namespace, application }, znode);
+    return this.#follow(this.#reader.paths(scope).current, decode, follower);
+  }
+
+  /** Returns a function that ends the following. */
+  followPreflight(scope: Scope, follower: Follower<PreflightRequest | undefined>): () => void {
+    return this.#follow(this.#reader.paths(scope).preflight, decodePreflight, follower);
+  }
+
+  #follow<T>(path: string, decode: Followed<T>['decode'], follower: Follower<T>): () => void {
+    const followed = (this.#followed.get(path) as Followed<T> | undefined) ?? this.#add(path, decode);
+    let given: { readonly value: T } | undefined;
+    const remove = followed.followers.add((news) => {
+      if (news === given) return;
+      // A follower learns that an error is over by getting the value again.
+      given = 'value' in news ? news : undefined;
+      if ('value' in news) follower.onValue(news.value);
+      else follower.onError?.(news.error);
+    });
+    followed.hasNewcomer = true;
+    void this.#update(followed);
+    return () => {
+      remove();
+      if (followed.followers.size === 0) this.#remove(followed);
+    };
+  }
+
+  #add<T>(path: string, decode: Followed<T>['decode']): Followed<T> {
+    const followed: Followed<T> = {
+      path,
+      decode,
+      followers: new Listeners(),
+      last: undefined,
+      isOutdated: true,
+      isReading: false,
+      hasNewcomer: false,
+      ownWatch: undefined,
+    };
+    this.#followed.set(path, followed as Followed<unknown>);
+    if (this.#lacksRecursiveWatches) void this.#watchOne(followed as Followed<unknown>);
+    else if (this.#watch === undefined) void this.#watchAll((this.#watch = new AbortController()).signal);
+    return followed;
+  }
+
+  #remove<T>(followed: Followed<T>): void {
+    if (!this.#isFollowed(followed)) return;
+    followed.ownWatch?.abort();
+    this.#followed.delete(followed.path);
+    if (this.#followed.size > 0 || this.#lacksRecursiveWatches) return;
+    this.#watch?.abort();
+    this.#watch = undefined;
+    this.#isWatching = false;
+  }
+
+  #isFollowed<T>(followed: Followed<T>): boolean {
+    return this.#followed.get(followed.path) === (followed as Followed<unknown>) && this.#client.state !== 'closed';
+  }
+
+  async #watchAll(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        for await (const event of this.#client.watchEvents(this.#reader.root, { recursive: true, signal })) {
+          if (signal.aborted) return;
+          if (event.type === 'resync') this.#watchStands();
+          else this.#outdate(this.#followed.get(event.path));
+        }
+        return;
+      } catch (error) {
+        if (error instanceof UnimplementedError) return this.#watchEach();
+        this.#isWatching = false;
+        for (const { followers } of this.#followed.values()) followers.emit({ error });
+        await pauseUnlessAborted(this.#client.lifetime.host.clock, RETRY_MS, signal);
+      }
+    }
+  }
+
+  /** Changes may have been missed until now. */
+  #watchStands(): void {
+    this.#isWatching = true;
+    for (const followed of this.#followed.values()) this.#outdate(followed);
+  }
+
+  #watchEach(): void {
+    this.#lacksRecursiveWatches = this.#isWatching = true;
+    for (const followed of this.#followed.values()) void this.#watchOne(followed);
+  }
+
+  async #watchOne(followed: Followed<unknown>): Promise<void> {
+    const { signal } = (followed.ownWatch = new AbortController());
+    while (this.#isFollowed(followed)) {
+      try {
+        for await (const _ of this.#client.watchData(followed.path, { signal })) this.#outdate(followed);
+        return;
+      } catch (error) {
+        followed.followers.emit({ error });
+        await pauseUnlessAborted(this.#client.lifetime.host.clock, RETRY_MS, signal);
+      }
+    }
+  }
+
+  #outdate(followed: Followed<unknown> | undefined): void {
+    if (followed === undefined) return;
+    followed.isOutdated = true;
+    void this.#update(followed);
+  }
+
+  /** A newcomer gets no value that is known to be outdated, so its first one has every write that this client had made before. */
+  async #update<T>(followed: Followed<T>): Promise<void> {
+    if (followed.isReading) return;
+    followed.isReading = true;
+    // The follower must not be called before it has got the function that ends it.
+    await Promise.resolve();
+    while (this.#isWatching && this.#isFollowed(followed) && (followed.isOutdated || followed.hasNewcomer)) {
+      try {
+        await this.#readAndTell(followed);
+      } catch (error) {
+        followed.isOutdated = true;
+        if (!this.#isFollowed(followed)) break;
+        followed.followers.emit({ error });
+        const { background } = this.#client.lifetime.host.clock;
+        background.after(isConnectionLost(error) ? RETRY_MS_AFTER_LOSS : RETRY_MS, () => void this.#update(followed));
+        break;
+      }
+    }
+    followed.isReading = false;
+  }
+
+  async #readAndTell<T>(followed: Followed<T>): Promise<void> {
+    if (followed.isOutdated) {
+      followed.isOutdated = false;
+      const znode = await this.#reads.get(followed.path, 'as-the-member-has-it');
+      const identity = `${znode?.stat.czxid} ${znode?.stat.mzxid} ${znode?.stat.mtimeMs}`;
+      if (identity !== followed.last?.identity) followed.last = { identity, value: await followed.decode(znode) };
+    }
+    // A znode that has changed again is read once more first, but only for a newcomer, or steady changes would hold back the others.
+    if (followed.isOutdated && followed.hasNewcomer) return void (followed.hasNewcomer = false);
+    followed.hasNewcomer = false;
+    followed.followers.emit(followed.last!);
+  }
+}
+
+const decodePreflight = (znode: Znode | undefined): PreflightRequest | undefined =>
+  znode && decodePreflightRequest(znode.data);
