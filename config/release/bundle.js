@@ -18,7 +18,7 @@ const HIDDEN_IMPORTS = [
 ];
 
 /** Importing a module of these has no effect, so a command loads only the modules that it uses, not all that an entry point exports. */
-const WITHOUT_SIDE_EFFECTS = /\/libs\/(?:api|failover|live-config|recipes|registry)\/dist\//;
+const WITHOUT_SIDE_EFFECTS = /\/libs\/(?:api|failover|live-config|presence|recipes|registry)\/dist\//;
 
 /** A file that a module finds beside itself. */
 const FILE_BESIDE = /new URL\('(\.[^']+)', import\.meta\.url\)/g;

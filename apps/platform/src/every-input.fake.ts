@@ -19,6 +19,7 @@ import {
   HandoffsDto,
   HeartbeatDto,
   HeartbeatsDto,
+  ProcessHeartbeatDto,
   HistoryQuery,
   HoldersMessage,
   InstanceDrainDto,
@@ -235,6 +236,15 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: CheckReportDto, samples: [{ health: 'warning', reason: 'slow', leaseId: 'l-1' }] },
   { inputClass: HeartbeatDto, samples: [{ service: 'web', id: 'a-1', leaseId: 'l-1' }] },
   { inputClass: LeaseQuery, samples: [{ leaseId: 'l-1' }] },
+  {
+    inputClass: ProcessHeartbeatDto,
+    samples: [
+      {
+        instances: [{ service: 'web', id: 'a-1' }],
+        subscribers: [{ namespace: 'shop', application: 'web', instance: 'a-1', profiles: ['eu'], incarnation: 'k3' }],
+      },
+    ],
+  },
   { inputClass: HeartbeatsDto, samples: [{ heartbeats: [{ service: 'web', id: 'a-1' }] }] },
   { inputClass: AcquireDto, samples: [{ ttlMs: 60_000, waitMs: 0, id: 'report-job' }] },
   { inputClass: AcquirePermitDto, samples: [{ ttlMs: 60_000, waitMs: 0, id: 'report-job', permits: 5 }] },

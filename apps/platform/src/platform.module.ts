@@ -12,6 +12,7 @@ import { CoordinationModule } from './features/coordination/coordination.module.
 import { EventsModule } from './features/events/events.module.js';
 import { FailoverModule } from './features/failover/failover.module.js';
 import { IdentityModule } from './features/identity/identity.module.js';
+import { ProcessesModule } from './features/processes/processes.module.js';
 import { RegistryModule } from './features/registry/registry.module.js';
 import { ShardingModule } from './features/sharding/sharding.module.js';
 import { StopsModule } from './features/stops/stops.module.js';
@@ -47,6 +48,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
         GrpcModule,
         ConfigModule,
         RegistryModule,
+        ProcessesModule,
         CoordinationModule,
         FailoverModule,
         ShardingModule,

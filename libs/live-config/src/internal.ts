@@ -1,6 +1,5 @@
 /** For Corral's own packages: it may change in any release. */
-export { type Clock, systemClock } from './legacy/clock-option.js';
-export { clockOn, monotonicMs, pause } from './legacy/clock-functions.js';
+export { type Clock, toHostClock } from './legacy/clock-option.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
 export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';

@@ -131,6 +131,7 @@ export interface paths {
   readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': { readonly put: operations['renewInstance'] };
   readonly '/v1/registry/heartbeats': { readonly post: operations['renewInstances'] };
   readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
+  readonly '/v1/processes/heartbeat': { readonly post: operations['sendProcessHeartbeat'] };
   readonly '/v1/locks': { readonly get: operations['listLocks'] };
   readonly '/v1/locks/{name}': { readonly get: operations['getLockHolders'] };
   readonly '/v1/locks/{name}/watch': { readonly get: operations['watchLockHolders'] };
@@ -459,6 +460,17 @@ export interface components {
       readonly address?: string;
     };
     readonly DrainDto: { readonly graceMs: number };
+    readonly SubscriberHeartbeatDto: {
+      readonly namespace: string;
+      readonly application: string;
+      readonly instance: string;
+      readonly profiles?: readonly string[];
+      readonly incarnation?: string;
+    };
+    readonly ProcessHeartbeatDto: {
+      readonly instances?: readonly components['schemas']['HeartbeatDto'][];
+      readonly subscribers?: readonly components['schemas']['SubscriberHeartbeatDto'][];
+    };
     readonly AcquireDto: { readonly ttlMs: number; readonly waitMs?: number; readonly id?: string };
     readonly AcquirePermitDto: {
       readonly ttlMs: number;
@@ -2316,6 +2328,27 @@ export interface operations {
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['DrainDto'] } };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
+    };
+  };
+  readonly sendProcessHeartbeat: {
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['ProcessHeartbeatDto'] };
+    };
+    readonly responses: {
+      readonly 200: {
+        content: {
+          readonly 'application/json': {
+            readonly instances: readonly {
+              readonly isRenewed: boolean;
+              readonly view?: components['schemas']['LeasedInstance'];
+            }[];
+            readonly subscribers: readonly {
+              readonly isRenewed: boolean;
+              readonly view?: components['schemas']['LeasedInstance'];
+            }[];
+          };
+        };
+      };
     };
   };
   readonly listLocks: {

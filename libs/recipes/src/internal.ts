@@ -1,20 +1,14 @@
 /** For Corral's own packages: it may change in any release. */
 
 export { compareAndSet, isOvertaken } from './compare-and-set.js';
-export { isLeasedPath, isRevokedPath, tokenOf } from './contenders/leased-name.js';
+export { leave } from './contenders/contender.js';
+export { isLeasedPath, isRevokedPath, leasedPath, revokedPath, tokenOf } from './contenders/leased-name.js';
 export { contenderNames, type ContenderView, readContender, readContenders } from './contenders/read-contenders.js';
 export { FileCopy } from './file-copy.js';
 export { clockedSignal } from './grant/clocked-signal.js';
+export { HeldGrant } from './grant/held-grant.js';
 export { CONFIRMATIONS_PER_INTERVAL } from './grant/session-guard.js';
-export { GrantLeases, REVOKED_GRACE_MS, type HolderData } from './leases/grant-leases.js';
-export { type GrantLease, LeaseEndedError, TooManyLeasesError } from './leases/lease.js';
 export { LocalCopy } from './local-copy.js';
-export { largeFleet } from './presence/large-fleet.js';
-export { type PlatformDescription, PlatformMembership } from './presence/platform-membership.js';
-export { PlatformJob, type Term } from './presence/platform-job.js';
-export { type LeaseSearch, Presence } from './presence/presence.js';
-export { StoredLeases } from './presence/stored-leases.js';
-export { WorkingTime } from './presence/working-time.js';
 export {
   defaultProcessName,
   newIncarnation,

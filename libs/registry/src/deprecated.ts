@@ -62,10 +62,7 @@ export {
   /** @deprecated Not part of the documented API. */
   type LeaseKeeperOptions,
 } from './lease/lease-keeper.js';
-export {
-  /** @deprecated Not part of the documented API. */
-  PlatformMembership,
-} from '@corral/recipes/internal';
+export { /** @deprecated Not part of the documented API. */ PlatformMembership } from '@corral/presence/internal';
 export {
   /** @deprecated Not part of the documented API. */
   SELF_PRESERVATION_DEFAULTS as GUARD_DEFAULTS,

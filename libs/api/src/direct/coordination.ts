@@ -1,12 +1,8 @@
 /** Locks, semaphores and elections are where the recipes look for them too. */
 import { CallTimeoutError, type Client, isConnected } from '@corral/client';
 import { Election, ForeignZnodeError, type Grant, GrantLostError, Mutex, Semaphore } from '@corral/recipes';
-import {
-  CONFIRMATIONS_PER_INTERVAL,
-  isRevokedPath,
-  readContenders,
-  TooManyLeasesError,
-} from '@corral/recipes/internal';
+import { TooManyLeasesError } from '@corral/presence/internal';
+import { CONFIRMATIONS_PER_INTERVAL, isRevokedPath, readContenders } from '@corral/recipes/internal';
 import {
   type AcquireRequest,
   COORDINATION,

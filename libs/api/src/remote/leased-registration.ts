@@ -10,6 +10,7 @@ import { type RegisterOptions, type Registration, REGISTRY } from '../contract/r
 import type { LeaseView } from '../contract/registry/responses.js';
 import type { Connection } from './connection.js';
 import { registerCompatibly } from './legacy/register-compatibly.js';
+import { ProcessHeartbeat } from './process-heartbeat.js';
 import { type Routes, routesOf } from './routes.js';
 
 const RETRY_MS = 1000;
@@ -108,7 +109,8 @@ export class LeasedRegistration implements Registration {
     const { signal } = this.#left;
     for (let isFailing = false; !signal.aborted;) {
       try {
-        await clock.sleep(Math.min(this.#view.lease.heartbeatEveryMs, isFailing ? RETRY_MS : Infinity), signal);
+        if (isFailing) await clock.sleep(Math.min(this.#view.lease.heartbeatEveryMs, RETRY_MS), signal);
+        else if (await this.#renewWithProcess(signal)) continue;
         await this.#withLease({ signal }, async (lease, limit) => {
           const before = this.#view;
           const view = await this.#leases.heartbeat(lease, limit);
@@ -122,6 +124,19 @@ export class LeasedRegistration implements Registration {
         if (!signal.aborted && onError) queueMicrotask(() => onError(error));
       }
     }
+  }
+
+  /** Waits for the next heartbeat of the whole process. Resolves with false if the lease still needs one of its own. */
+  async #renewWithProcess(signal: AbortSignal): Promise<boolean> {
+    let before: LeaseView | undefined;
+    const describe = (): LeaseRef => {
+      before = this.#view;
+      return this.#lease;
+    };
+    const beat = { intervalMs: this.#view.lease.heartbeatEveryMs, timeoutMs: this.#limit().timeoutMs!, signal };
+    const { view } = await ProcessHeartbeat.of(this.#connection).next({ kind: 'instances', describe }, beat);
+    if (view !== undefined && this.#view === before) this.#setView(view);
+    return view !== undefined;
   }
 
   /** Repeats the request once with a new lease. */

@@ -1,7 +1,7 @@
+import { pauseUnlessAborted } from '@corral/client/internal';
 import {
   cutError,
   limits,
-  pause,
   type ReleaseNumbers,
   type Soak,
   SoakTimers,
@@ -12,6 +12,7 @@ import { type PlatformClient, PlatformProblemError } from '@corral/platform-clie
 import { isProblem } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
 import { rejectsIncarnation } from './legacy/rejected-fields.js';
+import type { ProcessHeartbeat, Role } from './process-heartbeat.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
 const RETRY_MS = 1000;
@@ -67,19 +68,21 @@ export class SubscriptionReports {
   }
 
   /** Sends heartbeats until the signal aborts, or until the platforms no longer know this process. It never rejects. */
-  async keepPresent(signal: AbortSignal): Promise<void> {
+  async keepPresent(heartbeat: ProcessHeartbeat, signal: AbortSignal): Promise<void> {
     const { clock, process } = this.#settings;
     const query = { profiles: this.#profiles, incarnation: process.incarnation };
     const input = { path: this.#path, query, idempotent: true, signal, timeoutMs: limits.heartbeatMs };
-    for (let delayMs: number = limits.heartbeatMs; ;) {
-      await pause(clock, delayMs, signal);
-      if (signal.aborted) return;
+    const role: Role = { kind: 'subscribers', describe: () => ({ ...this.#path, ...query }) };
+    const beat = { intervalMs: limits.heartbeatMs, timeoutMs: limits.heartbeatMs, signal };
+    for (let isFailing = false; !signal.aborted;) {
       try {
+        if (isFailing) await clock.sleep(RETRY_MS, signal);
+        else if ((await heartbeat.next(role, beat)).isRenewed) continue;
         await this.#platform.request('post', `${SUBSCRIBER}/heartbeat`, input);
-        delayMs = limits.heartbeatMs;
+        isFailing = false;
       } catch (error) {
         if (isProblem(remoteProblem(error), 'not-found')) return;
-        delayMs = RETRY_MS;
+        isFailing = true;
       }
     }
   }
@@ -105,7 +108,7 @@ export class SubscriptionReports {
       } catch (error) {
         // An earlier platform has ended the record with the stream.
         if (error instanceof PlatformProblemError && error.problem.status < 500) break;
-        if (tries === 0) await pause(clock, LEAVE_RETRY_MS, late.signal);
+        if (tries === 0) await pauseUnlessAborted(clock, LEAVE_RETRY_MS, late.signal);
       }
     }
     cancel();
@@ -124,7 +127,7 @@ export class SubscriptionReports {
       } catch (error) {
         if (!isFailing && !signal.aborted) logger('warn', 'failed to report the release', { error });
         isFailing = this.#isDue = true;
-        await pause(clock, RETRY_MS, signal);
+        await pauseUnlessAborted(clock, RETRY_MS, signal);
       }
     }
     this.#isReporting = false;

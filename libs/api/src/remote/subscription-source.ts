@@ -1,4 +1,4 @@
-import { onAbort } from '@corral/client/internal';
+import { onAbort, pauseUnlessAborted } from '@corral/client/internal';
 import type { ConfigSnapshot, SubscriptionFailure } from '@corral/live-config';
 import {
   type Choice,
@@ -8,7 +8,6 @@ import {
   isSame,
   limits,
   type Origin,
-  pause,
   type ReleaseNumbers,
   type ReleaseSource,
   type Subscriber,
@@ -22,6 +21,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isTransient } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
 import { earlierProtocol, type Protocol } from './legacy/subscription-protocols.js';
+import type { ProcessHeartbeat } from './process-heartbeat.js';
 import { SubscriptionReports } from './subscription-reports.js';
 
 const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
@@ -33,6 +33,7 @@ const LIVE: Origin = { source: 'ensemble' };
 
 export interface PlatformSourceParts {
   readonly platform: Pick<PlatformClient, 'events' | 'request'>;
+  readonly heartbeat: ProcessHeartbeat;
   readonly settings: SubscriptionSettings;
   readonly onStale: ((isStale: boolean) => void) | undefined;
 }
@@ -152,7 +153,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
         this.outage = errorText(error);
         this.#parts.onStale?.(true);
-        await pause(clock, jitteredMs(RETRY_MS, random(), 0.5, 1.5), signal);
+        await pauseUnlessAborted(clock, jitteredMs(RETRY_MS, random(), 0.5, 1.5), signal);
       }
     }
   }
@@ -161,7 +162,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   async #follow(protocol: Protocol): Promise<void> {
     const over = new AbortController();
     const stopListening = onAbort(this.#subscriber.closed, () => over.abort());
-    if (protocol === 'heartbeats') void this.#reports!.keepPresent(over.signal).then(() => over.abort());
+    if (protocol === 'heartbeats')
+      void this.#reports!.keepPresent(this.#parts.heartbeat, over.signal).then(() => over.abort());
     try {
       await this.#readEvents(protocol, over.signal);
     } catch (error) {

@@ -1,23 +1,26 @@
 import type { Scope } from '@corral/live-config';
-import { clockOn } from '@corral/live-config/internal';
 import { randomUUID } from 'node:crypto';
 import { startSubscription } from '../contract/config/subscription-start.js';
 import type { ConfigSubscribeOptions, ConfigSubscriptionHandle } from '../contract/config/subscription.js';
 import type { Connection } from './connection.js';
+import { ProcessHeartbeat } from './process-heartbeat.js';
 import { PlatformSource } from './subscription-source.js';
 
 /** Subscribes at platforms. None need be reachable yet. @throws ProblemError naming the option */
 export function subscribeRemote(
-  { clock, handles, platform, random }: Connection,
+  connection: Connection,
   scope: Scope | string,
   options: ConfigSubscribeOptions,
 ): ConfigSubscriptionHandle {
-  const host = { clock: clockOn(clock), newId: randomUUID, random };
+  const { clock, handles, platform, random } = connection;
+  const heartbeat = ProcessHeartbeat.of(connection);
+  const host = { clock, newId: randomUUID, random };
   const subscription = startSubscription(
     host,
     scope,
     options,
-    (subscriber, settings) => new PlatformSource(subscriber, { platform, settings, onStale: options.onStale }),
+    (subscriber, settings) =>
+      new PlatformSource(subscriber, { platform, heartbeat, settings, onStale: options.onStale }),
   );
   handles.add(subscription.closed, () => subscription.close());
   return subscription;

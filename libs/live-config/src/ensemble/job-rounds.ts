@@ -1,6 +1,7 @@
 import type { Client, Fence } from '@corral/client';
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
-import { PlatformJob, type Term, whileConnected } from '@corral/recipes/internal';
+import { PlatformJob, type Term } from '@corral/presence/internal';
+import { whileConnected } from '@corral/recipes/internal';
 import { InvalidInputError } from '../errors.js';
 import { claimZnode, releaseZnode } from '../legacy/claim-znode.js';
 import type { ConfigClient } from './client-port.js';

@@ -1,7 +1,8 @@
 import { BadVersionError, type Client, ops } from '@corral/client';
 import { nodeName, parentPath } from '@corral/model';
 import type { Logger } from '@corral/primitives';
-import { compareAndSet, isOvertaken, PlatformMembership } from '@corral/recipes/internal';
+import { PlatformMembership } from '@corral/presence/internal';
+import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { childrenOf, ensureZnode } from '../ensemble/ensure-znodes.js';

@@ -1,7 +1,8 @@
 import { type Client, ClientClosedError } from '@corral/client';
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { hash64, type LeaseSearch, type PlatformMembership, Presence } from '@corral/recipes/internal';
+import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence/internal';
+import { hash64 } from '@corral/recipes/internal';
 import { type Ack, encodeAck } from '../layout/ack.js';
 import { HolderMarks } from '../legacy/holder-marks.js';
 import { limits } from '../limits.js';

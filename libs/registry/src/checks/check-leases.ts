@@ -1,5 +1,5 @@
 import { type Client, isConnected, type Timers } from '@corral/client';
-import { StoredLeases } from '@corral/recipes/internal';
+import { StoredLeases } from '@corral/presence/internal';
 
 /**
  * Times the TTL checks of instances without a session. Each report is a renewal, so the time stands still while this platform could not

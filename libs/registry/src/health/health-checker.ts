@@ -1,7 +1,7 @@
 import { type Client, isConnected, type Timers } from '@corral/client';
 import { withDeadline } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { WorkingTime } from '@corral/recipes/internal';
+import { WorkingTime } from '@corral/presence/internal';
 import { whole } from '../check-value.js';
 import { hasChecks } from '../checks/check-results.js';
 import { CheckLeases } from '../checks/check-leases.js';

@@ -1,4 +1,4 @@
-import type { PlatformMembership } from '@corral/recipes/internal';
+import type { PlatformMembership } from '@corral/presence/internal';
 
 /** Fewer failures say nothing about the network of the platform. */
 const FAILED_MIN = 3;

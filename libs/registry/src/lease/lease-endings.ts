@@ -1,4 +1,4 @@
-import { type Presence, REVOKED_GRACE_MS } from '@corral/recipes/internal';
+import { type Presence, REVOKED_GRACE_MS } from '@corral/presence/internal';
 import type { LeaseParts, LeaseRecords } from './lease-records.js';
 import type { ListedLeases } from './listed-leases.js';
 

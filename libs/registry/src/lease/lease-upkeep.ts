@@ -1,7 +1,7 @@
 import { ClientClosedError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { NO_SESSION } from '@corral/primitives';
-import { type LeaseSearch, Presence } from '@corral/recipes/internal';
+import { type LeaseSearch, Presence } from '@corral/presence/internal';
 import { LeaseEndings } from './lease-endings.js';
 import { type LeaseParts, LeaseRecords } from './lease-records.js';
 import { EarlierKeepers } from './legacy/earlier-keepers.js';

@@ -1,6 +1,6 @@
 import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
-import type { PlatformDescription } from '@corral/recipes/internal';
+import type { PlatformDescription } from '@corral/presence/internal';
 import { objectIn } from '../instance/curator-json.js';
 import type { Layout } from '../layout.js';
 

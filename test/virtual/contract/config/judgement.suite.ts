@@ -1,7 +1,6 @@
 /** Whose word a rollout takes, whom a wait counts, and how a repair gets out. */
 import { awaitRelease, remoteApi } from '@corral/api';
 import { subscribe } from '@corral/live-config';
-import { clockOn } from '@corral/live-config/internal';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { TwoPlatforms } from '../support/two-platforms.js';
 import { CART, NAMESPACE, type Replica, Replicas } from './replicas.js';

@@ -1,7 +1,6 @@
 /** A NestJS application as the canary of a rollout. */
 import 'reflect-metadata';
 import { awaitRelease, remoteApi } from '@corral/api';
-import { clockOn } from '@corral/live-config/internal';
 import { CorralModule, LiveConfigService, ServiceRegistrar } from '@corral/nest';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Module } from '@nestjs/common';
@@ -135,7 +134,7 @@ describe('a NestJS application as a canary', () => {
         two.stage.cluster.caller,
       );
       const release = { namespace: 'shop', application: 'cart', release: 2 };
-      const waiting = awaitRelease(api.config, release, { clock: clockOn(two.stage.clock) });
+      const waiting = awaitRelease(api.config, release, { clock: two.stage.clock });
       await two.stage.wait(api.config.abort({ namespace: 'shop', application: 'cart', reason: 'errors' }));
       expect((await two.stage.wait(waiting)).error).toContain('release 2 stays in force at pod-a until a restart');
       await two.stage.wait(app.close());

@@ -46,9 +46,12 @@ const LISTS = [
   'GET /v1/ensemble',
   'GET /v1/ensemble/watch',
   'GET /v1/ensemble/series',
+  // Each of its roles is authorized by itself; see `process-heartbeat.suite.ts`.
+  'POST /v1/processes/heartbeat',
 ];
 /** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
-const FOR_READERS = /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
+const FOR_READERS =
+  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/processes\/heartbeat$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
 /** What takes a writer, though nothing is written: the lease in the path is the worker's own. */
 const FOR_WRITERS = 'GET /v1/sharding/{group}/workers/{leaseId}/watch';
 

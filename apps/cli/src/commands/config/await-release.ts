@@ -1,6 +1,6 @@
 import { awaitRelease as awaitOutcome, type ConfigApi, type ReleaseWaitOptions, type WaitOutcome } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
-import { checkScope, clockOn } from '@corral/live-config/internal';
+import { checkScope } from '@corral/live-config/internal';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import type { OutputOptions } from '../../output/output-option.js';
@@ -44,7 +44,7 @@ export async function awaitRelease(
   const options: ReleaseWaitOptions = {
     confirmed,
     timeoutMs: typeof wait === 'number' ? wait : undefined,
-    clock: clockOn(clock),
+    clock,
     onProgress: (line, isNewStep) => {
       log.update(line);
       if (isNewStep) log.flush();

@@ -6,6 +6,7 @@ import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { RequestQueue } from '../../core/limits/request-queue.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
@@ -56,9 +57,13 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
     },
     {
       provide: SessionlessSubscribers,
-      inject,
-      useFactory: ({ client }: Ensemble, ...from: Parameters<typeof optionsOf>) =>
-        new SessionlessSubscribers(client, optionsOf(...from)),
+      inject: [Registry, RequestQueue, ...inject],
+      useFactory: (
+        { membership }: Registry,
+        queue: RequestQueue,
+        { client }: Ensemble,
+        ...from: Parameters<typeof optionsOf>
+      ) => new SessionlessSubscribers(client, { ...optionsOf(...from), membership, isBehind: () => queue.isBusy }),
     },
     {
       provide: ConfigFeeds,
@@ -72,7 +77,7 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
     StoredDocuments,
     SubscriptionsService,
   ],
-  exports: [ScopeSummaries, ConfigStore, SessionlessSubscribers, ConfigFeeds],
+  exports: [ScopeSummaries, ConfigStore, SessionlessSubscribers, ConfigFeeds, SubscriptionsService],
 })
 export class ConfigModule implements OnApplicationShutdown {
   constructor(

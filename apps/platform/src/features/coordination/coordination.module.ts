@@ -1,5 +1,5 @@
 import { COORDINATION, HOLDING_KINDS, HOLDINGS } from '@corral/api/internal';
-import { GrantLeases } from '@corral/recipes/internal';
+import { GrantLeases } from '@corral/presence/internal';
 import { Inject, Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';

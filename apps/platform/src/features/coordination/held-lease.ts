@@ -1,6 +1,6 @@
 import type { HeldLease } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
-import type { GrantLease } from '@corral/recipes/internal';
+import type { GrantLease } from '@corral/presence/internal';
 
 /** A third leaves room for two heartbeats that are lost. */
 const HEARTBEATS_PER_TTL = 3;

@@ -10,7 +10,7 @@ import {
   theLock,
   znodeOf,
 } from '@corral/api/internal';
-import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/recipes/internal';
+import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/presence/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

@@ -1,6 +1,7 @@
 import { isProblem } from '@corral/api';
 import { EVACUATION_WORK_MS, Evacuations } from '@corral/api/internal';
-import { withinTimeout } from '@corral/client/internal';
+import { pauseUnlessAborted, withinTimeout } from '@corral/client/internal';
+import { PlatformJob } from '@corral/presence/internal';
 import { Registry } from '@corral/registry';
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -12,19 +13,28 @@ const UNFINISHED_MS = 1000;
 /** Current releases stay off an evacuated host by themselves. This finds the others, and a leader that was elected there. */
 const FINISHED_MS = 15_000;
 
-/** Carries evacuations on without their command. One platform looks after each host; without evacuations, none does any work. */
+/** Carries evacuations on without their command. The elected platform does that, and none stands for election while there are none. */
 @Injectable()
 export class EvacuationKeeper implements OnModuleDestroy {
   readonly #end = new AbortController();
   readonly #kept = new Set<string>();
+  readonly #job: PlatformJob;
+  /** The signal of the last term on this platform. */
+  #term: AbortSignal | undefined;
 
   constructor(
     private readonly ensemble: Ensemble,
-    private readonly registry: Registry,
+    registry: Registry,
     private readonly evacuations: Evacuations,
     private readonly hosts: EvacuatedHosts,
     @Inject(LOG) private readonly log: Logger,
   ) {
+    this.#job = new PlatformJob(ensemble.client, {
+      // No host has this name. The steps themselves hold the lock of their host, because commands take steps too.
+      path: `${registry.layout.stateRoot}/evacuation-locks/@keepers`,
+      run: ({ signal }) => pauseUnlessAborted(ensemble.clock, Infinity, (this.#term = signal)),
+      onFailed: (err) => log.warn({ err }, 'failed to stand for the keeper of evacuations'),
+    });
     hosts.onRecord((host) => {
       // It rejects only when the platform stops.
       if (!this.#kept.has(host)) this.#keep(host).catch(() => undefined);
@@ -33,19 +43,20 @@ export class EvacuationKeeper implements OnModuleDestroy {
 
   onModuleDestroy(): void {
     this.#end.abort();
+    void this.#job.stop();
   }
 
   async #keep(host: string): Promise<void> {
     const { ensemble, evacuations, hosts, log } = this;
-    const { membership } = this.registry;
-    const limit = { signal: this.#end.signal, timeoutMs: EVACUATION_WORK_MS };
+    if (this.#end.signal.aborted) return;
     this.#kept.add(host);
+    this.#job.start();
     for (let lookedAtMs = -Infinity; ;) {
-      await ensemble.clock.background.sleep(UNFINISHED_MS, limit.signal);
+      await ensemble.clock.background.sleep(UNFINISHED_MS, this.#end.signal);
       if (!hosts.has(host)) break;
       if (hosts.isFinished(host) && ensemble.clock.nowMs() - lookedAtMs < FINISHED_MS) continue;
-      if (!ensemble.isConnected || (membership.ownerOf(`evacuation/${host}`) ?? membership.id) !== membership.id)
-        continue;
+      if (!ensemble.isConnected || this.#term?.aborted !== false) continue;
+      const limit = { signal: this.#term, timeoutMs: EVACUATION_WORK_MS };
       await withinTimeout(ensemble.client.lifetime, 'evacuation', limit, (call) =>
         evacuations.resume(host, call),
       ).catch((err: unknown) => {
@@ -55,5 +66,6 @@ export class EvacuationKeeper implements OnModuleDestroy {
       lookedAtMs = ensemble.clock.nowMs();
     }
     this.#kept.delete(host);
+    if (this.#kept.size === 0) await this.#job.stop();
   }
 }

@@ -68,9 +68,9 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     },
     {
       provide: CheckReports,
-      inject: [Ensemble, Registry, LOG],
-      useFactory: ({ client }: Ensemble, registry: Registry, log: Logger) =>
-        new CheckReports(client, registry, libraryLogger(log, 'checks')),
+      inject: [Ensemble, Registry, LOG, RequestQueue],
+      useFactory: ({ client }: Ensemble, registry: Registry, log: Logger, queue: RequestQueue) =>
+        new CheckReports(client, registry, libraryLogger(log, 'checks'), () => queue.isBusy),
     },
     PlatformCallers,
     EvacuatedHosts,
@@ -87,6 +87,7 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     EvacuatedHosts,
     PlatformCallers,
     CheckReports,
+    InstanceLeases,
     RegistryService,
     ServiceHistories,
     Registry,

@@ -45,7 +45,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
         const { edges, gaps } = await this.#sharedGraph();
         return { edges: readable(call.caller, edges, ({ to }) => theService({ service: to })), gaps };
       },
-      reportCheck: async ({ check, id, leaseId, service, ...report }, { signal }) => {
+      reportCheck: async ({ check, id, leaseId, service, ...report }, { call, signal }) => {
         const listed = ensemble.isConnected ? feeds.get(service).state?.instances.get(id) : undefined;
         const isKnown =
           listed?.checks?.some(({ name }) => name === check) === true &&
@@ -54,7 +54,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
         const instance = isKnown
           ? listed
           : await reportingInstance(ensemble.client, registry, { id, leaseId, service }, signal);
-        const writing = this.reports.report(instance, check, report);
+        const writing = this.reports.report(instance, check, report, () => call.checkConnected());
         if (writing !== undefined) await unlessAborted(writing, signal);
       },
     };

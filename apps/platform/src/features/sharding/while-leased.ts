@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { LeaseEndedError } from '@corral/recipes/internal';
+import { LeaseEndedError } from '@corral/presence/internal';
 
 /** Work for a worker that has a lease. @throws ProblemError not-found when the lease has ended */
 export async function whileLeased<T>(leaseId: string, work: Promise<T>): Promise<T> {

@@ -1,7 +1,7 @@
-import { type Client, ClientClosedError } from '@corral/client';
+import type { Client } from '@corral/client';
 import { linkSignals, pause } from '@corral/client/internal';
 import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
-import { Election, type Grant } from '@corral/recipes';
+import { PlatformJob, type Term as JobTerm } from '@corral/presence/internal';
 import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipes/internal';
 import { inBatches } from '../../core/in-batches.js';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
@@ -50,49 +50,38 @@ export class Webhook implements Worker {
   readonly #name: string;
   readonly #spec: WebhookSpec;
   readonly #parts: WebhookParts;
-  readonly #stop = new AbortController();
-  #running: Promise<void> | undefined;
+  readonly #job: PlatformJob;
 
   constructor(name: string, spec: WebhookSpec, parts: WebhookParts) {
+    const { client, logger } = (this.#parts = parts);
+    const home = `${ROOT}/${name}`;
     this.#name = name;
     this.#spec = spec;
-    this.#parts = parts;
+    this.#job = new PlatformJob(client, {
+      path: `${home}/election`,
+      prepare: (signal) => client.ensurePath(home, { mode: 'persistent', parents: 'persistent', signal }),
+      run: (term) => this.#lead(home, term),
+      onFailed: (error) => logger('warn', 'failed to run webhook', { webhook: name, cause: describeError(error) }),
+    });
   }
 
   start(): void {
-    this.#running ??= this.#stand();
+    this.#job.start();
   }
 
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    await this.#running;
-  }
-
-  async #stand(): Promise<void> {
-    const { client, logger } = this.#parts;
-    const { signal } = this.#stop;
-    const home = `${ROOT}/${this.#name}`;
-    while (!signal.aborted) {
-      try {
-        await client.ensurePath(home, { mode: 'persistent', parents: 'persistent', signal });
-        await new Election(client, `${home}/election`).run((grant) => this.#lead(home, grant), { signal });
-      } catch (error) {
-        if (signal.aborted || error instanceof ClientClosedError) return;
-        logger('warn', 'failed to run webhook', { webhook: this.#name, cause: describeError(error) });
-      }
-      await this.#pause(POLL_MS, signal).catch(() => undefined);
-    }
+  stop(): Promise<void> {
+    return this.#job.stop();
   }
 
   /** A slow receiver does not delay collecting. When either loop fails, both end. */
-  async #lead(home: string, grant: Grant): Promise<void> {
+  async #lead(home: string, job: JobTerm): Promise<void> {
     const failed = new AbortController();
-    const { signal, release } = linkSignals(failed.signal, grant.signal, this.#stop.signal);
+    const { signal, release } = linkSignals(failed.signal, job.signal);
     const { client, signals } = this.#parts;
     const { timers } = client.lifetime;
     const [history, log, queued] = [new Trigger(timers), new Trigger(timers), new Trigger(timers)];
     const subscriptions = [signals.on('history', history.fire), signals.on('log', log.fire)];
-    const term = { outbox: new Outbox(client, home, { fence: grant.fence, signal }, queued.fire), signal };
+    const term = { outbox: new Outbox(client, home, { fence: job.fence, signal }, queued.fire), signal };
     try {
       const isNew = await term.outbox.open();
       await Promise.all([

@@ -1,3 +1,4 @@
+import { HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { AcknowledgementReport } from '@corral/live-config';
 import {
   checkScope,
@@ -6,10 +7,8 @@ import {
   followRollout,
   isReached,
   lostInDoubt,
-  monotonicMs,
-  pause,
   type RolloutProgress,
-  systemClock,
+  toHostClock,
   withLosses,
 } from '@corral/live-config/internal';
 import { isTransient } from '../problem.js';
@@ -83,7 +82,7 @@ class ReleaseWait {
   readonly #scope: string;
   readonly #release: number;
   readonly #options: ReleaseWaitOptions;
-  readonly #clock: Clock;
+  readonly #clock: HostClock;
   readonly #limitMs: number | undefined;
   #endsAtMs: number;
 
@@ -92,9 +91,9 @@ class ReleaseWait {
     this.#scope = describeScope({ namespace, application });
     this.#release = release;
     this.#options = options;
-    this.#clock = options.clock ?? systemClock;
+    this.#clock = toHostClock(options.clock ?? HostClock.system);
     this.#limitMs = options.timeoutMs;
-    this.#endsAtMs = monotonicMs(this.#clock) + (this.#limitMs ?? PATIENCE_MS);
+    this.#endsAtMs = this.#clock.nowMs() + (this.#limitMs ?? PATIENCE_MS);
   }
 
   async toEnd(): Promise<WaitOutcome> {
@@ -142,11 +141,11 @@ class ReleaseWait {
   /** Gives the canaries a moment to return, and names those that cannot. The withdrawal is known, so a failed read does not hide it. */
   async #withStuck(reason: string): Promise<string> {
     const withdrawn = { ...checkScope(this.#scope), release: this.#release };
-    const endMs = monotonicMs(this.#clock) + RETURN_MS;
+    const endMs = this.#clock.nowMs() + RETURN_MS;
     for (; ; await this.#pause(POLL_MS)) {
       const list = await this.#subscribers().catch(() => undefined);
       if (list === undefined) return reason;
-      if (!runningOn(list, withdrawn).every(isStuck) && monotonicMs(this.#clock) < endMs) continue;
+      if (!runningOn(list, withdrawn).every(isStuck) && this.#clock.nowMs() < endMs) continue;
       const stuck = stuckInWords(list, withdrawn);
       return stuck === undefined ? reason : `${reason}; ${stuck}`;
     }
@@ -173,8 +172,8 @@ class ReleaseWait {
       if (answers > mostAnswers || laggingCount < fewestLagging) this.#noteProgress();
       [mostAnswers, fewestLagging] = [Math.max(mostAnswers, answers), Math.min(fewestLagging, laggingCount)];
       const isPossible = isReached({ ...report, acknowledged: report.acknowledged + laggingCount }, {});
-      hopelessAtMs = isPossible ? undefined : (hopelessAtMs ?? monotonicMs(this.#clock));
-      const isHopeless = hopelessAtMs !== undefined && monotonicMs(this.#clock) - hopelessAtMs >= LAST_ANSWERS_MS;
+      hopelessAtMs = isPossible ? undefined : (hopelessAtMs ?? this.#clock.nowMs());
+      const isHopeless = hopelessAtMs !== undefined && this.#clock.nowMs() - hopelessAtMs >= LAST_ANSWERS_MS;
       if (laggingCount === 0 || isHopeless) return failure(summary);
       if (this.#isOver()) {
         return failure(this.#limitMs === undefined ? `${summary}; no progress for ${PATIENCE_MS / 1000} s` : summary);
@@ -199,7 +198,7 @@ class ReleaseWait {
   }
 
   async #pause(ms: number): Promise<void> {
-    await pause(this.#clock, ms, this.#options.signal);
+    await pauseUnlessAborted(this.#clock, ms, this.#options.signal);
     this.#options.signal?.throwIfAborted();
   }
 
@@ -207,7 +206,7 @@ class ReleaseWait {
   async #call<T>(read: (signal: AbortSignal) => Promise<T>): Promise<T> {
     for (; ; await this.#pause(RETRY_MS)) {
       const limit = new AbortController();
-      const leftMs = Math.min(PATIENCE_MS, this.#endsAtMs - monotonicMs(this.#clock));
+      const leftMs = Math.min(PATIENCE_MS, this.#endsAtMs - this.#clock.nowMs());
       const cancelTimer = this.#clock.after(Math.max(CALL_MS_MIN, leftMs), () => limit.abort());
       const { signal } = this.#options;
       try {
@@ -226,11 +225,11 @@ class ReleaseWait {
   }
 
   #noteProgress(): void {
-    if (this.#limitMs === undefined) this.#endsAtMs = monotonicMs(this.#clock) + PATIENCE_MS;
+    if (this.#limitMs === undefined) this.#endsAtMs = this.#clock.nowMs() + PATIENCE_MS;
   }
 
   #isOver(): boolean {
-    return monotonicMs(this.#clock) >= this.#endsAtMs;
+    return this.#clock.nowMs() >= this.#endsAtMs;
   }
 
   #named(text: string): string {

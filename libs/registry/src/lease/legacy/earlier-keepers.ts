@@ -4,7 +4,7 @@
  * only if the record names a platform that takes part in roll calls.
  */
 import type { Client } from '@corral/client';
-import type { PlatformMembership } from '@corral/recipes/internal';
+import type { PlatformMembership } from '@corral/presence/internal';
 import type { LeaseRecord } from '../lease-record.js';
 
 export class EarlierKeepers {

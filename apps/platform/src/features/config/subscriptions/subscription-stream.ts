@@ -33,12 +33,15 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
   };
   const follow: Watcher['follow'] = async (feed, options) => {
     // The caller comes again, and is asked again for what the lost record said.
-    onAbort(options?.until, () =>
+    const stopListening = onAbort(options?.until, () =>
       open.abort(new ProblemError('ensemble-away', 'the session with the ensemble was lost; subscribe again')),
     );
     const encode = (event: FeedEvent): object => effectiveMessageOf({ event, isCurrent: !call.isStale });
     const sent = sendFeed(feed, call.stream, { from: undefined, encode, signal });
-    await Promise.race([sent, hearAll()]).finally(() => open.abort(new StreamBrokenError()));
+    await Promise.race([sent, hearAll()]).finally(() => {
+      stopListening();
+      open.abort(new StreamBrokenError());
+    });
   };
   await config.run(call, 'watch', { ...subscriber, host, acknowledge: true }, { revision, follow });
 }

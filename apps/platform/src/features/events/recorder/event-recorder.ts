@@ -1,14 +1,13 @@
-import { ClientClosedError, ConnectionLossError, isConnected } from '@corral/client';
-import { linkSignals } from '@corral/client/internal';
-import { backoffMs, describeError, type Logger } from '@corral/primitives';
-import { Election, type Grant } from '@corral/recipes';
+import { ConnectionLossError, isConnected } from '@corral/client';
+import { pauseUnlessAborted } from '@corral/client/internal';
+import { describeError, type Logger } from '@corral/primitives';
+import { PlatformJob, type Term } from '@corral/presence/internal';
 import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
 import type { Worker } from '../../workers/workers.js';
 import { LogWriter, type Retention } from './log-writer.js';
 import { RecorderTerm, type TermParts } from './recorder-term.js';
 
 const STEP_MS = 1000;
-const RETRY = { minMs: STEP_MS, maxMs: 60_000 };
 
 export interface RecorderParts extends TermParts {
   readonly retention: Retention;
@@ -25,20 +24,31 @@ export class EventRecorder implements Worker {
   /** Asks a term for its last step. */
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
-  #failuresInARow = 0;
+  readonly #job: PlatformJob;
   /** The end of the log at which this platform last left the recording to another. */
   #yieldedAtZxid = 0;
   #term: Promise<void> | undefined;
 
   constructor(parts: RecorderParts) {
-    this.#parts = parts;
+    const { client, logger } = (this.#parts = parts);
+    this.#job = new PlatformJob(client, {
+      path: EVENT_PATHS.recorder,
+      prepare: (signal) => prepareEvents(client, { signal }),
+      run: (term) => (this.#term = this.#lead(term)),
+      onFailed: (error) => {
+        this.failureCount += 1;
+        const level = error instanceof ConnectionLossError ? 'debug' : 'warn';
+        logger(level, 'failed to record events, will retry', { cause: describeError(error) });
+      },
+    });
   }
 
   async start(): Promise<void> {
+    this.#job.start();
     try {
-      await Promise.all([this.#parts.observer.run(this.#stopped.signal), this.#stand()]);
+      await this.#parts.observer.run(this.#stopped.signal);
     } finally {
-      this.#stopped.abort();
+      this.#end();
     }
   }
 
@@ -50,31 +60,18 @@ export class EventRecorder implements Worker {
       this.#stopping.abort();
       await this.#term;
     } finally {
-      this.#stopped.abort();
+      this.#end();
     }
   }
 
-  async #stand(): Promise<void> {
-    const { client, logger } = this.#parts;
-    const { signal } = this.#stopped;
-    while (!signal.aborted && !this.#stopping.signal.aborted) {
-      try {
-        await prepareEvents(client, { signal });
-        await new Election(client, EVENT_PATHS.recorder).run((grant) => (this.#term = this.#lead(grant)), { signal });
-      } catch (error) {
-        if (signal.aborted || error instanceof ClientClosedError) return;
-        this.failureCount += 1;
-        const level = error instanceof ConnectionLossError ? 'debug' : 'warn';
-        logger(level, 'failed to record events, will retry', { cause: describeError(error) });
-        await this.#pause(backoffMs(this.#failuresInARow++, RETRY), signal);
-      }
-    }
+  /** Without a connection, the place in the election goes with the session, so this does not wait. */
+  #end(): void {
+    this.#stopped.abort();
+    void this.#job.stop();
   }
 
-  async #lead({ fence, signal: held }: Grant): Promise<void> {
+  async #lead({ fence, signal }: Term): Promise<void> {
     const { client, retention } = this.#parts;
-    const { release, signal } = linkSignals(held, this.#stopped.signal);
-    const woken = linkSignals(signal, this.#stopping.signal);
     try {
       const log = new LogWriter(client, retention, { fence, signal });
       await log.open();
@@ -85,13 +82,10 @@ export class EventRecorder implements Worker {
         if (!isLast && (await this.#shouldYield(log.head.throughZxid))) return;
         await term.step(isLast);
         if (isLast) return;
-        this.#failuresInARow = 0;
-        await this.#pause(STEP_MS, woken.signal);
+        await pauseUnlessAborted(client.lifetime.host.clock.background, STEP_MS, signal, this.#stopping.signal);
       }
     } finally {
       this.#term = undefined;
-      woken.release();
-      release();
     }
   }
 
@@ -105,9 +99,5 @@ export class EventRecorder implements Worker {
       (await client.children(observers)).map((id) => client.exists(`${observers}/${id}`)),
     );
     return stats.some((stat) => stat !== undefined && stat.mzxid <= throughZxid);
-  }
-
-  #pause(delayMs: number, signal: AbortSignal): Promise<void> {
-    return this.#parts.client.lifetime.host.clock.background.sleep(delayMs, signal).catch(() => undefined);
   }
 }

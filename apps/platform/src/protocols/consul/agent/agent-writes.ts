@@ -92,7 +92,7 @@ export class AgentWrites {
   async report(call: ConsulCall, report: CheckReport): Promise<void> {
     const known = this.ensemble.isConnected ? this.own.find(call, 'check', call.name) : undefined;
     const { instance } = known ?? (await this.own.require(call, 'check', call.name));
-    const writing = this.reports.report(instance, escapeConsulId(call.name), report);
+    const writing = this.reports.report(instance, escapeConsulId(call.name), report, () => call.checkConnected());
     if (writing === undefined) return;
     await this.ensemble.within(writing);
     await this.#shown();

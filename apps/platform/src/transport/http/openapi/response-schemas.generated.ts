@@ -206,6 +206,7 @@ export const RESULT_SCHEMAS: Readonly<Record<string, object>> = {
   "hosts.evacuate": {"$ref":"#/components/schemas/Evacuation"},
   "hosts.evacuation": {"$ref":"#/components/schemas/Evacuation"},
   "hosts.mayStop": {"$ref":"#/components/schemas/StopAnswer"},
+  "processes.heartbeat": {"type":"object","required":["instances","subscribers"],"description":"The lists have the order of the request.","properties":{"instances":{"type":"array","items":{"type":"object","required":["isRenewed"],"description":"What became of one role in a heartbeat.","properties":{"isRenewed":{"type":"boolean","description":"If this is false, send the role's own heartbeat, whose answer names the cause."},"view":{"$ref":"#/components/schemas/LeasedInstance"}}}},"subscribers":{"type":"array","items":{"type":"object","required":["isRenewed"],"description":"What became of one role in a heartbeat.","properties":{"isRenewed":{"type":"boolean","description":"If this is false, send the role's own heartbeat, whose answer names the cause."},"view":{"$ref":"#/components/schemas/LeasedInstance"}}}}}},
   "instances.list": {"$ref":"#/components/schemas/InstanceList"},
   "instances.get": {"$ref":"#/components/schemas/Instance"},
   "instances.watch.0": {"$ref":"#/components/schemas/InstanceList"},

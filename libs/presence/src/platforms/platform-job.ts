@@ -1,7 +1,7 @@
 import { type Client, ClientClosedError, type Fence } from '@corral/client';
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { backoffMs } from '@corral/primitives';
-import { Election } from '../election/election.js';
+import { Election } from '@corral/recipes';
 
 const RETRY = { minMs: 1000, maxMs: 60_000 };
 

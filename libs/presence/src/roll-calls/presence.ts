@@ -1,10 +1,10 @@
 import { type Client, type ConnectionState, isConnected, type Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { LeaseClock, type Moment } from './lease-clock.js';
-import type { PlatformMembership } from './platform-membership.js';
+import { LeaseClock, type Moment } from '../clock/lease-clock.js';
+import type { PlatformMembership } from '../platforms/platform-membership.js';
 import { type RollCallReport, rollCallReportIn } from './roll-call-report.js';
 import { type Doubt, RollCalls } from './roll-calls.js';
-import { WorkingTime } from './working-time.js';
+import { WorkingTime } from '../clock/working-time.js';
 
 /** How a role hands over the leases that perhaps no platform times any more. */
 export interface LeaseSearch {

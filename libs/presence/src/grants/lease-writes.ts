@@ -11,10 +11,8 @@ import {
   UnimplementedError,
 } from '@corral/client';
 import { childPath } from '@corral/model';
-import { leave } from '../contenders/contender.js';
-import { leasedPath, revokedPath } from '../contenders/leased-name.js';
-import { GrantLostError } from '../grant/grant.js';
-import type { HeldGrant } from '../grant/held-grant.js';
+import { GrantLostError } from '@corral/recipes';
+import { type HeldGrant, leasedPath, leave, revokedPath } from '@corral/recipes/internal';
 import { decodeLease, encodeLease, type LeaseRecord, type LeaseTerms } from './lease.js';
 
 /**

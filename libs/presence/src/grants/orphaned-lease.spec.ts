@@ -1,6 +1,6 @@
+import { Mutex } from '@corral/recipes';
 import { expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
-import { Mutex } from '../locks/mutex.js';
 import { GrantLeases } from './grant-leases.js';
 import { ORPHANED_MS } from './lease-writes.js';
 

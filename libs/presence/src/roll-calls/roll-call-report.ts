@@ -1,5 +1,5 @@
 /** What a platform publishes about roll calls, in its entry in the list of platforms. Pure. */
-import type { Absence } from './lease-clock.js';
+import type { Absence } from '../clock/lease-clock.js';
 
 export interface Question {
   /** Each question of a platform has a higher number than its last one. */

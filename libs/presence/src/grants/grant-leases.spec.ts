@@ -1,10 +1,9 @@
+import { type Grant, Mutex } from '@corral/recipes';
+import { readContenders } from '@corral/recipes/internal';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, FencedError, type Logger } from '@corral/client';
 import { OpCode } from '@corral/model';
-import { readContenders } from '../contenders/read-contenders.js';
-import type { Grant } from '../grant/grant.js';
-import { Mutex } from '../locks/mutex.js';
-import { type Outcome, RecipeStage } from '../recipe-stage.fake.js';
+import { type Outcome, LeaseStage } from '../lease-stage.fake.js';
 import { GrantLeases } from './grant-leases.js';
 import { type GrantLease, LeaseEndedError } from './lease.js';
 
@@ -13,7 +12,7 @@ const TTL_MS = 20_000;
 /** How long after the time of a lease it is ended at the latest: the time for a reply, and what a lagging follower adds. */
 const LATE_MS_MAX = 1_500;
 
-let stage: RecipeStage;
+let stage: LeaseStage;
 /** The first process is connected to a follower that lags. The last one only waits for the lock. */
 let processes: { readonly client: Client; readonly leases: GrantLeases }[];
 let waiter: Client;
@@ -24,7 +23,7 @@ const logger: Logger = (level, message) => {
 
 beforeEach(async () => {
   warnings = [];
-  stage = await RecipeStage.open(3);
+  stage = await LeaseStage.open(3);
   processes = stage.clients.slice(0, 2).map((client) => ({ client, leases: new GrantLeases(client, { logger }) }));
   for (const { leases } of processes) leases.start();
   waiter = stage.clients[2]!;

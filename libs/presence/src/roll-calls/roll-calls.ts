@@ -1,6 +1,6 @@
 /** One platform's part in the roll calls of all platforms. Pure: it gets their reports, and says what to publish. */
 import { largeFleet } from './large-fleet.js';
-import type { LeaseClock, Moment } from './lease-clock.js';
+import type { LeaseClock, Moment } from '../clock/lease-clock.js';
 import { type Answer, answerTo, heardIn, type Question, type RollCallReport } from './roll-call-report.js';
 
 /** A lease that a platform has asked about, and that no platform has vouched for. Both times are working time. */

@@ -1,9 +1,8 @@
 import { type Client, NodeExistsError, NoNodeError, type Znode } from '@corral/client';
 import { nodeName } from '@corral/model';
 import { Listeners, type Logger } from '@corral/primitives';
-import { hash32 } from '../text-hash.js';
-import { TreeCache } from '../tree-cache/tree-cache.js';
-import { whileConnected } from '../while-connected.js';
+import { TreeCache } from '@corral/recipes';
+import { hash32, whileConnected } from '@corral/recipes/internal';
 
 /** Platforms of release 263d0b71 and earlier lack this mark. They know no roll calls, and each keeps the leases that name it. */
 const MARK = { knowsRollCalls: true };

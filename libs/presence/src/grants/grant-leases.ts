@@ -2,11 +2,9 @@ import { BadVersionError, type Client, FencedError, ops } from '@corral/client';
 import { checkOptionNames, type OptionNames } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { newerRecordError, type Logger, silentLogger } from '@corral/primitives';
-import type { Grant } from '../grant/grant.js';
-import { HeldGrant } from '../grant/held-grant.js';
-import { StoredLeases } from '../presence/stored-leases.js';
-import type { TreeChange } from '../tree-cache/cached-tree.js';
-import { TreeCache } from '../tree-cache/tree-cache.js';
+import { type Grant, TreeCache, type TreeChange } from '@corral/recipes';
+import { HeldGrant } from '@corral/recipes/internal';
+import { StoredLeases } from '../clock/stored-leases.js';
 import {
   decodeLease,
   type GrantLease,

@@ -1,0 +1,10 @@
+/** For Corral's own packages: it may change in any release. */
+
+export { StoredLeases } from './clock/stored-leases.js';
+export { WorkingTime } from './clock/working-time.js';
+export { GrantLeases, REVOKED_GRACE_MS, type HolderData } from './grants/grant-leases.js';
+export { type GrantLease, LeaseEndedError, TooManyLeasesError } from './grants/lease.js';
+export { PlatformJob, type Term } from './platforms/platform-job.js';
+export { type PlatformDescription, PlatformMembership } from './platforms/platform-membership.js';
+export { largeFleet } from './roll-calls/large-fleet.js';
+export { type LeaseSearch, Presence } from './roll-calls/presence.js';

@@ -1,0 +1,63 @@
+import type { Client } from '@corral/client';
+import { TestEnsemble } from '@corral/client/testing';
+import type { OpCode } from '@corral/model';
+
+/** What a call has come to so far. */
+export interface Outcome<T> {
+  value?: T;
+  error?: unknown;
+}
+
+/** An ensemble of three with some clients, of which the first is connected to a follower that lags. */
+export class LeaseStage {
+  readonly ensemble = new TestEnsemble({}, { onRequest: (type) => this.#onRequest(type) });
+  readonly clients: Client[] = [];
+  readonly sessionTimeoutMs = 4000;
+  #unanswered: OpCode | undefined;
+
+  static async open(clientCount: number): Promise<LeaseStage> {
+    const stage = new LeaseStage();
+    for (let count = 0; count < clientCount; count += 1) {
+      stage.clients.push(await stage.ensemble.connect({ sessionTimeoutMs: stage.sessionTimeoutMs }));
+    }
+    return stage;
+  }
+
+  /** Cuts the first client off, until it is healed, when its next request of this type has arrived and before the reply. */
+  cutAtRequest(type: OpCode): void {
+    this.#unanswered = type;
+  }
+
+  #onRequest(type: OpCode): void {
+    if (type !== this.#unanswered) return;
+    this.#unanswered = undefined;
+    setImmediate(() => {
+      this.ensemble.cut(this.clients[0]!);
+    });
+  }
+
+  /** Settles and gives what the promise gives. */
+  readonly done = <T>(promise: Promise<T>): Promise<T> => this.ensemble.result(promise);
+
+  /** Begins a call, settles, and gives what the call has come to, then and later. */
+  async begin<T>(call: Promise<T>): Promise<Outcome<T>> {
+    const outcome: Outcome<T> = {};
+    call.then(
+      (value) => (outcome.value = value),
+      (error: unknown) => (outcome.error = error),
+    );
+    await this.ensemble.settle();
+    return outcome;
+  }
+
+  /** The names of the children, none if there is no such znode. */
+  async children(path: string): Promise<string[]> {
+    const reader = this.clients.at(-1)!;
+    const exists = await this.done(reader.sync().then(() => reader.exists(path)));
+    return exists === undefined ? [] : this.done(reader.children(path));
+  }
+
+  async close(): Promise<void> {
+    await this.done(Promise.all(this.clients.map((client) => client.close())));
+  }
+}
