@@ -131,7 +131,7 @@ export interface paths {
   readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': { readonly put: operations['renewInstance'] };
   readonly '/v1/registry/heartbeats': { readonly post: operations['renewInstances'] };
   readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
-  readonly '/v1/processes/heartbeat': { readonly post: operations['sendProcessHeartbeat'] };
+  readonly '/v1/process-heartbeat': { readonly post: operations['sendProcessHeartbeat'] };
   readonly '/v1/locks': { readonly get: operations['listLocks'] };
   readonly '/v1/locks/{name}': { readonly get: operations['getLockHolders'] };
   readonly '/v1/locks/{name}/watch': { readonly get: operations['watchLockHolders'] };

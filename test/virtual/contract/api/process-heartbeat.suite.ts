@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { remoteApi } from '@corral/api';
 import { ApiStage } from './api-stage.js';
 
-const JOINT = '/v1/processes/heartbeat';
+const JOINT = '/v1/process-heartbeat';
 const CART = 'config/namespaces/shop/applications/cart';
 
 describe('the heartbeat of a process', () => {
@@ -30,7 +30,7 @@ describe('the heartbeat of a process', () => {
     const heartbeats: string[] = [];
     const request = platform.request.bind(platform) as (method: string, path: string, input: object) => Promise<never>;
     platform.request = ((method: string, path: string, input: object) => {
-      if (path.endsWith('/heartbeat')) heartbeats.push(path);
+      if (path.endsWith('heartbeat')) heartbeats.push(path);
       return request(method, path === JOINT ? jointRoute : path, input);
     }) as never;
     const api = remoteApi(platform, stage.cluster.caller);

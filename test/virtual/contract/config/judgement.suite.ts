@@ -163,7 +163,7 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     const changes = [{ name: 'main', format: 'yaml', content: 'limit: 2' } as const];
     const answer = config.publish({ namespace: 'shop', application: 'cart', changes, wait: { timeoutMs: 60_000 } });
     const release = { namespace: 'shop', application: 'cart', release: 2 };
-    const outcome = await stage.wait(awaitRelease(config, release, { clock: clockOn(stage.cluster.host().clock) }));
+    const outcome = await stage.wait(awaitRelease(config, release, { clock: stage.cluster.host().clock }));
     const counts = { reached: false, acknowledged: 1, lostCount: 3 };
     expect([(await two.stage.wait(answer)).acknowledgement, outcome.acknowledgement]).toMatchObject([counts, counts]);
     expect(outcome.error).toMatch(/applied by 1 of 1 subscribers; \w, \w, \w ended abruptly/);

@@ -47,11 +47,11 @@ const LISTS = [
   'GET /v1/ensemble/watch',
   'GET /v1/ensemble/series',
   // Each of its roles is authorized by itself; see `process-heartbeat.suite.ts`.
-  'POST /v1/processes/heartbeat',
+  'POST /v1/process-heartbeat',
 ];
 /** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
 const FOR_READERS =
-  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/processes\/heartbeat$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
+  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/process-heartbeat$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
 /** What takes a writer, though nothing is written: the lease in the path is the worker's own. */
 const FOR_WRITERS = 'GET /v1/sharding/{group}/workers/{leaseId}/watch';
 

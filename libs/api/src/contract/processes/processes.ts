@@ -67,7 +67,7 @@ export const PROCESSES: Feature<ProcessOperations> = {
       id: 'sendProcessHeartbeat',
       summary: 'Renew the instances and subscribers of one process together',
       description: 'Each role requires what its own heartbeat requires. One that fails does not fail the others.',
-      http: 'POST /v1/processes/heartbeat',
+      http: 'POST /v1/process-heartbeat',
       input: ProcessHeartbeatDto,
       role: 'reader',
       on: anyGrant,
