@@ -34,6 +34,8 @@ export interface Hosting {
   readonly holder: string;
   /** The id under which the platforms time the subscriber. Signs of life that were given under an earlier id no longer count. */
   readonly lease?: string | undefined;
+  /** The lease that the newest connection has taken. A stored heartbeat does not change it, so it tells that connection from those left behind. */
+  readonly claim?: string | undefined;
   /** Changes whenever the evidence of a subscriber starts from zero. It stands in for the incarnation of a client that sends none. */
   readonly run: string;
   /** It has watched or resumed, so a request without a revision comes from a new process. */

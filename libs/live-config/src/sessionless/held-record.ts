@@ -1,7 +1,7 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { compareAndSet } from '@corral/recipes/internal';
-import { decodeAck, encodeAck } from '../layout/ack.js';
+import { type Ack, decodeAck, encodeAck } from '../layout/ack.js';
 import type { PreflightRequest } from '../layout/preflight-request.js';
 import type { CountQuestion } from '../rollout/requests/records.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
@@ -34,6 +34,8 @@ export class HeldRecord {
   readonly session: bigint;
   /** The lease that its connections here renew. */
   lease: string | undefined;
+  /** `Hosting.claim` as its last connection here has left it. */
+  claim: string | undefined;
   /** Whether a connection has written the record, or has found it as it should be. */
   isClaimed = false;
   /** How many connections are doing that now. */
@@ -48,8 +50,8 @@ export class HeldRecord {
   #sentAtMs = -Infinity;
   #trials: readonly string[] = [];
   #givenBeforeDisconnect: ReleaseNumbers | undefined;
-  /** `Hosting.run` of the subscriber whose roll calls it answers; absent if that confirms by itself. */
-  #run: string | undefined;
+  /** Whether this platform answers the roll calls of rollouts for the subscriber, because that does not confirm by itself. */
+  #answersForIt = false;
   #answered = '';
   #listeners: Set<(questions: Questions) => void> | undefined;
   /** Present once the subscriber has polled in a way that can be ended early. */
@@ -105,11 +107,13 @@ export class HeldRecord {
   }
 
   /** A connection has written the record, or has found it as it should be. */
-  claimed(tenant: Tenant, run: string | undefined): void {
+  claimed(tenant: Tenant, { details, hosting }: Ack): void {
     this.tenant = tenant;
     this.isClaimed = true;
-    if (run !== this.#run) this.#answered = '';
-    this.#run = run;
+    if (hosting?.claim !== this.claim) this.#answered = '';
+    this.lease = hosting?.lease;
+    this.claim = hosting?.claim;
+    this.#answersForIt = details === undefined;
     this.asked(true);
   }
 
@@ -143,7 +147,7 @@ export class HeldRecord {
     for (const listener of this.#listeners ?? [])
       listener({ soaks: trials.map(soakOf), counts: countQuestionsOf(current, this.tenant), preflight });
     const called = trials.filter(({ state }) => state.rollCall !== undefined);
-    if (called.length === 0 || !this.isConnected || this.#run === undefined) return;
+    if (called.length === 0 || !this.isConnected || !this.#answersForIt) return;
     const answers = Object.fromEntries(called.map((trial) => [trialKey(trial), trial.state.rollCall!]));
     if (JSON.stringify(answers) === this.#answered) return;
     // A poll stays open when its host vanishes. Only a stream has no way to give a better sign of life.
@@ -165,14 +169,14 @@ export class HeldRecord {
 
   async #answer(answers: Readonly<Record<string, number>>): Promise<void> {
     const { client, clock } = this.#parts;
-    const [{ path }, run, text] = [this.tenant, this.#run, JSON.stringify(answers)];
+    const [{ path }, claim, text] = [this.tenant, this.claim, JSON.stringify(answers)];
     this.#answered = text;
     const write = async (): Promise<void> => {
       const znode = await client.getOrUndefined(path);
       const known = znode && decodeAck(nodeName(path), znode.data);
       const hosting = known?.hosting;
       // Once the subscriber has moved, this connection is dead but still open.
-      if (hosting === undefined || hosting.run !== run || hosting.lease !== this.lease)
+      if (hosting === undefined || hosting.claim !== claim || hosting.holder !== this.#parts.holder)
         return void (this.#answered = '');
       await client.set(path, encodeAck({ ...known!, hosting: { ...hosting, answers } }), {
         version: znode!.stat.version,

@@ -2,7 +2,7 @@
 import { ForeignSubscriberError } from '../errors.js';
 import type { Ack, AckData, AckDetails, Hosting, SubscriberFacts } from '../layout/ack.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
-import type { ReleaseNumbers } from '../subscription/types.js';
+import { isSame, type ReleaseNumbers } from '../subscription/types.js';
 
 /** Who a subscriber is. */
 export interface SessionlessSubscriber {
@@ -62,7 +62,7 @@ export function canShareLease({ confirms, heartbeats, request }: Arrival): boole
 export function arrived(
   known: Ack | undefined,
   arrival: Arrival,
-  { holder, lease }: Pick<Hosting, 'holder' | 'lease'>,
+  { claim, holder, lease }: Pick<Hosting, 'claim' | 'holder' | 'lease'>,
   newId: () => string,
 ): AckData {
   const { confirms, facts, host, incarnation, labels, owner, request } = arrival;
@@ -83,10 +83,16 @@ export function arrived(
       ...hosting,
       holder,
       lease,
+      claim,
       run: hosting?.run ?? newId(),
       isFollowing: hosting?.isFollowing ?? (isFollowing || undefined),
     },
   };
+}
+
+/** Whether a subscriber now reports a failure of the very releases that it has acknowledged. */
+export function takesBack(known: Ack, said: Acknowledgement): boolean {
+  return said.error !== undefined && known.failed == null && isSame(known, said);
 }
 
 export function acknowledged(known: Ack, said: Acknowledgement): AckData {
@@ -100,6 +106,16 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
     failed: error === undefined ? undefined : { release, defaultsRelease, error },
     details: known.details && { soaked, preflight, isHarmed, counts },
   };
+}
+
+/**
+ * Whether a process that comes with other credentials may keep its record, as it must after its token was rotated. It has to name its
+ * incarnation and open a new stream. If another process has done that in its name, its next heartbeat fails, and it takes the record back.
+ */
+export function mayChangeOwner(known: Ack, { heartbeats, incarnation, request }: Arrival): boolean {
+  return (
+    heartbeats === true && request?.isStream === true && incarnation !== undefined && incarnation === known.incarnation
+  );
 }
 
 /** @throws ForeignSubscriberError */

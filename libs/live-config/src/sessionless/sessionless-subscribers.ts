@@ -25,7 +25,9 @@ import {
   canShareLease,
   checkOwner,
   isPredecessor,
+  mayChangeOwner,
   type SessionlessSubscriber,
+  takesBack,
 } from './hosted-record.js';
 import { HostedStarts } from './hosted-starts.js';
 import { KnownReleases } from './known-releases.js';
@@ -111,9 +113,8 @@ export class SessionlessSubscribers {
     } finally {
       record.claimsUnderWay -= 1;
     }
-    record.lease = known.hosting!.lease;
     record.isStreaming = arrival.request?.isStream === true;
-    record.claimed({ ...tenant, path: claimedPath }, known.details === undefined ? known.hosting!.run : undefined);
+    record.claimed({ ...tenant, path: claimedPath }, known);
     const hasSaidNothing = known.release + known.defaultsRelease === 0 && known.failed === undefined;
     const stops: (() => void)[] = [];
     return {
@@ -146,7 +147,13 @@ export class SessionlessSubscribers {
     ]);
     const before = { scope: applicationOf(scope), known: read.known };
     const masked = await maskedAcknowledgement(this.#parts, this.#masker, before, said);
-    await this.#update(path, scope, subscriber, (known) => acknowledged(known, masked), read);
+    const change = (known: Ack): AckData => {
+      const next = acknowledged(known, masked);
+      // The controller looks only once a second, and would miss a failure that is over by then. A new run starts the soak time again.
+      if (!takesBack(known, masked) || this.#records.leases.leaseOf(known) === undefined) return next;
+      return { ...next, hosting: { ...known.hosting!, run: this.#client.lifetime.host.newId() } };
+    };
+    await this.#update(path, scope, subscriber, change, read);
   }
 
   /**
@@ -168,6 +175,7 @@ export class SessionlessSubscribers {
       if (lease === undefined) throw new NotFoundError(`subscriber ${instanceId} at this platform`);
       const leaseholder = { scope: applicationOf(scope), path: found.path, incarnation };
       leases.hear(lease, leaseholder, SILENCE_MS, true);
+      this.#records.heardHeartbeat(path, incarnation);
       if (leases.mayConfirm(lease) || (await leases.store(lease, leaseholder, SILENCE_MS, true)) !== undefined) return;
       throw new BadVersionError('set', found.path);
     };
@@ -265,16 +273,23 @@ export class SessionlessSubscribers {
       const known = decodeAck(nodeName(path), znode?.data ?? Buffer.alloc(0));
       const before = leases.leaseOf(known);
       const here = this.#records.find(path, known.incarnation);
-      const held = before !== undefined && here?.lease === before ? here : undefined;
+      const held =
+        before !== undefined && here?.claim !== undefined && here.claim === known.hosting?.claim ? here : undefined;
       // A subscriber whose stream has ended may return with another token, as after a rotation.
-      if (held?.isStreaming !== true || held.connections > (held === own ? 1 : 0)) checkOwner(known, arrival.owner);
+      const hasStreamEnded = held?.isStreaming === true && held.connections <= (held === own ? 1 : 0);
+      if (!hasStreamEnded && !mayChangeOwner(known, arrival)) checkOwner(known, arrival.owner);
       const isNew = znode === undefined || isPredecessor(known, arrival);
       const goesOn =
         !isNew && before !== undefined && (held === own || canShareLease(arrival)) && leases.mayConfirm(before);
       const lease = goesOn ? before : newId();
       // The lease is timed first, because a write whose answer is lost may have been done.
       leases.hear(lease, { ...tenant, path }, SILENCE_MS, arrival.heartbeats);
-      const next = arrived(isNew ? undefined : known, { ...arrival, labels }, { holder, lease }, newId);
+      const next = arrived(
+        isNew ? undefined : known,
+        { ...arrival, labels },
+        { holder, lease, claim: goesOn ? known.hosting!.claim : lease },
+        newId,
+      );
       const data = encodeAck(next);
       if (znode === undefined) {
         await client.create(path, data).catch(async (error: unknown) => {

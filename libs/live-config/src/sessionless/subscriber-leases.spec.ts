@@ -1,11 +1,13 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { ConfigStage, SCOPE } from '../config-stage.fake.js';
-import { NotFoundError } from '../errors.js';
+import { ForeignSubscriberError, NotFoundError } from '../errors.js';
+import { RolloutController } from '../rollout/controller.js';
 import { SessionlessSubscribers } from './sessionless-subscribers.js';
 
 const ACKS = '/corral/config/shop/cart/acks';
 const HOSTS = '/corral/config/_hosts';
+const ROLLOUT = { stages: [{ select: { percent: 100 }, soakMs: 5000 }] };
 const STREAM = { isStream: true, isResuming: true };
 const processNamed = (instanceId: string) => ({ instanceId, labels: {}, incarnation: `run-${instanceId}` });
 /** This is how Corral's own client subscribes. */
@@ -110,6 +112,61 @@ describe('the lease of a hosted subscriber', () => {
     expect(await present()).toEqual(['second']);
     await stage.pass(3000);
     expect(await present()).toEqual([]);
+  });
+
+  it('ends with the rollouts that it was in at its new platform, also if the old one has had its last heartbeat', async () => {
+    const { stage, operator, a, b } = await open();
+    (await stage.run(a.host.host(SCOPE, beating('moved')))).end();
+    await stage.run(b.host.host(SCOPE, beating('moved')));
+    await stage.publish(stage.store(operator), 'a: 2', { rollout: ROLLOUT });
+    await stage.pass(5000);
+    await stage.run(a.host.heartbeat(SCOPE, processNamed('moved')));
+    await stage.pass(40_000);
+    const { data } = await stage.run(operator.get('/corral/config/shop/cart/endings/:moved@run-moved'));
+    expect(JSON.parse(String(data))).toMatchObject({ ending: 'lost', trials: ['own:2'], given: { release: 2 } });
+  });
+
+  it('passes to a new token when its process opens a new stream with that, at any platform', async () => {
+    const { stage, a, b } = await open();
+    await stage.run(a.host.host(SCOPE, { ...beating('one'), owner: 'old' }));
+    const heartbeat = () => stage.run(a.host.heartbeat(SCOPE, { ...processNamed('one'), owner: 'new' }));
+    await expect(heartbeat()).rejects.toThrow(ForeignSubscriberError);
+    const stranger = { ...beating('one'), incarnation: 'another', owner: 'new' };
+    await expect(stage.run(b.host.host(SCOPE, stranger))).rejects.toThrow(ForeignSubscriberError);
+    await stage.run(b.host.host(SCOPE, { ...beating('one'), owner: 'new' }));
+    await heartbeat();
+  });
+
+  it('lets its stream answer for a rollout after a late heartbeat was stored', async () => {
+    const { stage, operator, a, b } = await open();
+    await stage.run(a.host.host(SCOPE, { ...beating('late'), confirms: false }));
+    await stage.pass(25_000);
+    const store = stage.store(operator);
+    new RolloutController(operator, store).start();
+    await stage.run(b.host.heartbeat(SCOPE, processNamed('late')));
+    await stage.publish(store, 'a: 2', { rollout: ROLLOUT });
+    await stage.run(b.host.acknowledge(SCOPE, processNamed('late'), { release: 2, defaultsRelease: 0 }));
+    await stage.pass(20_000);
+    expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2 });
+  });
+
+  it('starts its soak time again after a failure that is over before the controller has looked', async () => {
+    const { stage, operator, a } = await open();
+    const plain = { ...processNamed('plain'), request: STREAM };
+    await stage.run(a.host.host(SCOPE, plain));
+    const store = stage.store(operator);
+    new RolloutController(operator, store).start();
+    await stage.publish(store, 'a: 2', { rollout: { stages: [{ select: { percent: 100 }, soakMs: 20_000 }] } });
+    const say = (error?: string) =>
+      stage.run(a.host.acknowledge(SCOPE, plain, { release: 2, defaultsRelease: 0, error }));
+    await say();
+    await stage.pass(15_500);
+    await say('its checks fail');
+    await say();
+    await stage.pass(15_000);
+    expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 1, rollout: { release: 2 } });
+    await stage.pass(10_000);
+    expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2 });
   });
 
   it('is left to a platform of release 263d0b71 while that one lives', async () => {

@@ -12,8 +12,6 @@ import { findRecords } from './find-records.js';
 import type { RecordReads } from './record-reads.js';
 
 const RETRY_MS = 1000;
-/** A platform ends a lease within its time to live and a minute after it has asked about it, so an older doubt has no consequence. */
-const DOUBT_MS_MAX = 600_000;
 
 /** The time to live of a subscriber that sends heartbeats counts from when the next one was due. */
 export const SILENCE_MS = limits.presenceMs + limits.heartbeatMs;
@@ -157,6 +155,7 @@ export class SubscriberLeases {
       { client: client as Client, logger, membership, timers: clock },
       {
         name: 'subscribers',
+        ttlMsMax: SILENCE_MS,
         isBehind,
         search: (search) => void this.#adoptAll((this.#search = search)),
         onLost: (lease) => void this.#endLost(lease),
@@ -169,7 +168,6 @@ export class SubscriberLeases {
   #tick(nowMs: number): void {
     if (nowMs < this.#roundAtMs + limits.heartbeatMs) return;
     this.#roundAtMs = nowMs;
-    this.#presence!.endDoubtsOlderThan(DOUBT_MS_MAX);
     // Other platforms have vouched for these.
     for (const lease of this.#timed.keys()) if (!this.isTimed(lease)) this.#timed.delete(lease);
     this.#connections.onRound();

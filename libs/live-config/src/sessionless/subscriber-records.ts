@@ -106,7 +106,13 @@ export class SubscriberRecords {
   /** The subscriber has sent something other than a heartbeat. That counts only where it has connected, so that its lease stays with what it was given. */
   heard(path: string, incarnation: string | undefined): void {
     const entry = this.#entries.get(keyOf({ path, incarnation }));
-    if (entry !== undefined) this.#hear(entry);
+    if (entry?.sendsHeartbeats === true && hasMoved(entry)) this.#forget(entry);
+    else if (entry !== undefined) this.#hear(entry);
+  }
+
+  heardHeartbeat(path: string, incarnation: string | undefined): void {
+    const entry = this.#entries.get(keyOf({ path, incarnation }));
+    if (entry !== undefined && hasMoved(entry)) this.#forget(entry);
   }
 
   /** The record is gone. Its connections end, and the subscriber registers again if it is alive. */
@@ -240,6 +246,9 @@ export class SubscriberRecords {
     }
   }
 }
+
+/** A subscriber that is heard of after its stream here has ended has a new one elsewhere, so what it was given here is out of date. */
+const hasMoved = ({ record }: Entry): boolean => record.isStreaming && !record.isConnected;
 
 /** Names one process, in whichever of its two possible znodes its record is. */
 const keyOf = ({ incarnation, path }: Pick<Tenant, 'incarnation' | 'path'>): string =>

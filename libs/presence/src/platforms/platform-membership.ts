@@ -1,8 +1,10 @@
-import { type Client, NodeExistsError, NoNodeError, type Znode } from '@corral/client';
+import { type Client, isConnected, NodeExistsError, NoNodeError, type Znode } from '@corral/client';
 import { nodeName } from '@corral/model';
 import { Listeners, type Logger } from '@corral/primitives';
 import { TreeCache } from '@corral/recipes';
 import { hash32, whileConnected } from '@corral/recipes/internal';
+
+const RETRY_MS = 5000;
 
 /** Platforms of release 263d0b71 and earlier lack this mark. They know no roll calls, and each keeps the leases that name it. */
 const MARK = { knowsRollCalls: true };
@@ -173,7 +175,10 @@ export class PlatformMembership {
       }
       if (this.#report !== undefined) await this.report({});
     } catch (error) {
-      // The next connection tries again.
+      const { lifetime, state } = this.#client;
+      // A member that throttles requests refuses this one without ending the connection. Otherwise the next connection tries again.
+      if (isConnected(state) && this.#cache !== undefined)
+        lifetime.host.clock.background.after(RETRY_MS, () => void (this.#cache && this.#announce()));
       const platform = nodeName(this.#path);
       this.#logger('warn', 'failed to register platform', { platform, cause: String(error) });
     }

@@ -6,6 +6,11 @@ import { type RollCallReport, rollCallReportIn } from './roll-call-report.js';
 import { type Doubt, RollCalls } from './roll-calls.js';
 import { WorkingTime } from '../clock/working-time.js';
 
+const RETRY_MS = 1000;
+/** So long after the time to live, a platform has acted on its question, even if it had to be patient. */
+const DOUBT_MS_AFTER_TTL = 600_000;
+const SWEEP_MS = 60_000;
+
 /** How a role hands over the leases that perhaps no platform times any more. */
 export interface LeaseSearch {
   /** The platforms divide a search among them. The key names a lease or a group of leases, and falls to exactly one platform. */
@@ -18,6 +23,8 @@ export interface LeaseSearch {
 export interface PresenceRole {
   /** The field of a platform's report that has the roll calls about these leases. */
   readonly name: string;
+  /** No lease of this role has a longer time to live. */
+  readonly ttlMsMax: number;
   /** Looks for the leases that fall to this platform, whichever has granted them. The role may go on with that in the background. */
   search(search: LeaseSearch): void;
   /** Whether the role can take renewals. Until then no time passes, because they wait for it. The default is true. */
@@ -62,8 +69,16 @@ export class Presence {
   #hasJoined = false;
   #onJoined: (() => void)[] = [];
   #isStopped = false;
+  /** Whether this platform has published that it takes part. */
+  #isJoining = false;
+  /** The monotonic time at which a report that was refused is published again. */
+  #republishAtMs = Infinity;
+  #sweptAtMs = 0;
 
-  /** Joins the roll calls. The membership must have been started. */
+  /**
+   * The membership must have been started. If the role is not loaded yet, the platform joins the roll calls only when `joined` is called.
+   * Each platform that joins and leaves gives all leases their time anew, so one that keeps crashing while it loads must not join.
+   */
   constructor(dependencies: PresenceDependencies, role: PresenceRole) {
     const { client, membership, timers } = (this.#dependencies = dependencies);
     this.#role = role;
@@ -80,7 +95,7 @@ export class Presence {
       membership.onReport(() => this.#follow()),
       client.onState((state) => this.#connectionChanged(state)),
     );
-    this.#publish(this.#rollCalls.report);
+    if (role.isLoaded?.() !== false) this.#join();
     this.#time.start();
   }
 
@@ -97,6 +112,7 @@ export class Presence {
   /** Resolves when the other platforms would ask this one before they end a lease, or when it has stopped. */
   joined(): Promise<void> {
     if (this.#hasJoined || this.#isStopped) return Promise.resolve();
+    this.#join();
     return new Promise((resolve) => this.#onJoined.push(resolve));
   }
 
@@ -136,11 +152,6 @@ export class Presence {
     return this.#clock.has(leaseId);
   }
 
-  /** A role that is not told when other platforms end leases must call this now and then, or their doubts would stay in memory for ever. */
-  endDoubtsOlderThan(ageMs: number): void {
-    this.#rollCalls.endDoubtsBefore(this.nowMs - ageMs);
-  }
-
   /** The working time of the last sign of life at this platform. */
   heardAtMs(leaseId: string): number | undefined {
     return this.#clock.heardAtMs(leaseId);
@@ -174,18 +185,33 @@ export class Presence {
     this.#publish(undefined);
   }
 
+  #join(): void {
+    if (this.#isJoining) return;
+    this.#isJoining = true;
+    this.#publish(this.#rollCalls.report);
+  }
+
   #tick(): void {
-    if (!this.#exchange()) return;
     const { now, patienceMs } = this.#time;
+    if (now.monotonicMs >= this.#republishAtMs && isConnected(this.#dependencies.client.state))
+      this.#publish(this.#rollCalls.report);
+    if (!this.#exchange()) return;
+    if (!this.#time.isRunning) return this.#publishNews();
+    if (now.workingMs >= this.#sweptAtMs + SWEEP_MS) {
+      // This platform is not always told when another one ends a lease, so such doubts would stay in memory for ever.
+      this.#rollCalls.endDoubtsBefore(now.workingMs - this.#role.ttlMsMax - DOUBT_MS_AFTER_TTL);
+      this.#sweptAtMs = now.workingMs;
+    }
     this.#rollCalls.ask(this.#others.size === 0, now, patienceMs);
     this.#publishNews();
     for (const leaseId of this.#clock.takeLost(now, patienceMs)) this.#role.onLost(leaseId);
     this.#role.onTick(now.workingMs);
   }
 
-  /** @returns whether this platform can judge leases now */
+  /** A platform that is still loading answers too, because the others wait for it. @returns whether it takes part now */
   #exchange(): boolean {
-    if (!this.#hasJoined || !this.#dependencies.membership.isCurrent || !this.#time.isRunning) return false;
+    const { client, membership } = this.#dependencies;
+    if (!this.#hasJoined || !membership.isCurrent || !isConnected(client.state)) return false;
     this.#rollCalls.exchange(this.#others, this.#time.now, this.#time.patienceMs);
     return true;
   }
@@ -261,11 +287,13 @@ export class Presence {
     if (report !== undefined) this.#publish(report);
   }
 
-  /** The membership writes the last report again with each connection, so a failed write needs no retry here. */
+  /** An unpublished question would keep all later ones from being asked, so a write that was refused is repeated. */
   #publish(report: RollCallReport | undefined): void {
-    const { logger, membership } = this.#dependencies;
+    const { logger, membership, timers } = this.#dependencies;
+    this.#republishAtMs = Infinity;
     membership.report({ [this.#role.name]: report }).catch((error: unknown) => {
-      logger('debug', 'failed to publish a roll call', { cause: String(error) });
+      this.#republishAtMs = timers.nowMs() + RETRY_MS;
+      logger('debug', 'failed to publish a roll call, will retry', { cause: String(error) });
     });
   }
 }

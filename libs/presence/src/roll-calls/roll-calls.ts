@@ -104,8 +104,8 @@ export class RollCalls {
   exchange(others: ReadonlyMap<string, RollCallReport>, now: Moment, patienceMs: number): void {
     for (const [id, { question }] of others) {
       if (question === undefined || question.number === this.#answers.get(id)?.number) continue;
-      if (!this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, now.workingMs);
-      if (now.workingMs < this.#waitingSinceMs.get(id)! + patienceMs) continue;
+      if (!this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, now.monotonicMs);
+      if (now.monotonicMs < this.#waitingSinceMs.get(id)! + patienceMs) continue;
       this.#waitingSinceMs.delete(id);
       const answer = answerTo(question, (absence) => this.#clock.vouchesFor(absence, now));
       this.#answers.set(id, answer);

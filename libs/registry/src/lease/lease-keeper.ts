@@ -170,7 +170,8 @@ export class LeaseKeeper {
   async loaded(service?: string): Promise<void> {
     const { listed, presence } = await this.#start();
     const view = service === undefined ? undefined : listed.services.get(service);
-    await Promise.all([presence.joined(), view?.ready().catch(() => undefined) ?? listed.services.loaded]);
+    await (view?.ready().catch(() => undefined) ?? listed.services.loaded);
+    await presence.joined();
   }
 
   /**

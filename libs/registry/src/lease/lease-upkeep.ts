@@ -2,6 +2,7 @@ import { ClientClosedError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { NO_SESSION } from '@corral/primitives';
 import { type LeaseSearch, Presence } from '@corral/presence/internal';
+import { limits } from '../instance/limits.js';
 import { LeaseEndings } from './lease-endings.js';
 import { type LeaseParts, LeaseRecords } from './lease-records.js';
 import { EarlierKeepers } from './legacy/earlier-keepers.js';
@@ -50,6 +51,7 @@ export class LeaseUpkeep {
       { client, logger, membership, timers },
       {
         name: 'instances',
+        ttlMsMax: limits.leaseTtlMsMax,
         search: (search) => this.#search(search),
         isLoaded: () => this.#isLoaded,
         isBehind: () => parts.isBehind(),
@@ -64,7 +66,10 @@ export class LeaseUpkeep {
     const listener = {
       onChanged: (leaseId: string) => this.#recordWritten(leaseId),
       onDeleted: (leaseId: string) => this.#recordDeleted(leaseId),
-      onResync: () => {
+      onResync: (isAfterOutage: boolean) => {
+        // A platform of an earlier release may have stored renewals meanwhile, and answers no roll call about them.
+        if (isAfterOutage && membership.earlier.length > 0)
+          for (const leaseId of this.presence.timed()) this.presence.stored(leaseId);
         this.presence.askAllAgain();
         this.earlierKeepers.outdateAll();
       },
@@ -73,7 +78,10 @@ export class LeaseUpkeep {
       membership.onChange(() => this.#platformsChanged()),
       watchRecords(client, registry.layout.leases, listener, parts),
     ];
-    void listed.services.loaded.then(() => (this.#isLoaded = true));
+    void listed.services.loaded.then(() => {
+      this.#isLoaded = true;
+      return presence.joined();
+    });
     this.#track(this.#repairAll());
   }
 

@@ -1,6 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { OpCode } from '@corral/model';
 import { RegistryStage } from '../registry-stage.fake.js';
+import { LeaseKeeper } from './lease-keeper.js';
 import { kill, LEASES, listAsEarlierPlatform, type Platform, platformOn } from './platforms.fake.js';
 
 const TTL_MS = 12_000;
@@ -64,6 +65,33 @@ describe('clients that move to another platform', () => {
     stage.ensemble.drop(platform.client);
     await stage.ensemble.pass(4000);
     expect(await stage.running(platform)).toBe(0);
+  });
+
+  it('are not kept by a platform that keeps crashing while it loads', async () => {
+    const stage = new CountingStage();
+    const [first] = [await platformOn(stage), await platformOn(stage)];
+    await stage.grant(first, 1);
+    for (let start = 0; start < 4; start += 1) {
+      const loading = await stage.actor();
+      const children = loading.client.watchChildren.bind(loading.client);
+      const never = { [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => undefined) }) };
+      loading.client.watchChildren = (path, call) => (path === '/services' ? never : children(path, call));
+      await stage.result(new LeaseKeeper(loading.client, loading.registry).start());
+      await stage.ensemble.pass(TTL_MS / 3);
+      kill(stage, loading);
+    }
+    expect(await stage.running(first)).toBe(0);
+  });
+
+  it('end after the ensemble has refused a roll call for a while', async () => {
+    const stage = new CountingStage();
+    const platforms = [await platformOn(stage), await platformOn(stage)];
+    await stage.grant(platforms[0]!, 1);
+    const refusals = platforms.map(({ client }) => jest.spyOn(client, 'set').mockRejectedValue(new Error('throttled')));
+    await stage.ensemble.pass(TTL_MS + 1000);
+    for (const refusal of refusals) refusal.mockRestore();
+    await stage.ensemble.pass(TTL_MS);
+    expect(await stage.running(platforms[0]!)).toBe(0);
   });
 
   it('cost nothing once they have settled', async () => {

@@ -6,8 +6,8 @@ import type { Logger } from '@corral/primitives';
 export interface RecordListener {
   onChanged(leaseId: string): void;
   onDeleted(leaseId: string): void;
-  /** Changes may have been missed: all records have to be compared. */
-  onResync(): void;
+  /** Changes may have been missed: all records have to be compared. On servers without a recursive watch, that holds all the time. */
+  onResync(isAfterOutage: boolean): void;
 }
 
 /** How often records are compared on servers before 3.6, which have no recursive watch. */
@@ -23,12 +23,12 @@ export function watchRecords(
   const end = new AbortController();
   let timer: unknown;
   const compare = (): void => {
-    listener.onResync();
+    listener.onResync(false);
     timer = timers.setTimeout(compare, COMPARE_MS);
   };
   const follow = async (): Promise<void> => {
     for await (const event of client.watchEvents(leasesPath, { recursive: true, signal: end.signal })) {
-      if (event.type === 'resync') listener.onResync();
+      if (event.type === 'resync') listener.onResync(true);
       else if (event.path === leasesPath) continue;
       else if (event.type === 'deleted') listener.onDeleted(nodeName(event.path));
       else if (event.type === 'changed') listener.onChanged(nodeName(event.path));

@@ -65,7 +65,8 @@ const isAbout = (event: TimelineEvent, { incarnation, name }: Process): boolean 
 
 function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: DatabaseGroup | undefined): boolean {
   const any = (fits: (process: Process) => boolean): boolean =>
-    truth.processes.some((each) => isAbout(event, each) && fits(each));
+    // An instance that was gone before a platform could read it has events without an incarnation.
+    truth.processes.some((each) => isAbout({ incarnation: each.incarnation, ...event }, each) && fits(each));
   const release = truth.release(scopeIn(event), event.release ?? 0);
   switch (event.kind) {
     case 'instance.registered':
