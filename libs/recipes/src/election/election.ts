@@ -1,4 +1,4 @@
-import { type CallOptions, type Client, FencedError } from '@corral/client';
+import { type CallOptions, type Client } from '@corral/client';
 import {
   checkFunction,
   checkOneOf,
@@ -14,10 +14,8 @@ import { inOrder } from '../contenders/contender-order.js';
 import { ContenderQueue } from '../contenders/contender-queue.js';
 import { contenderNames, type ContenderView, readContender, readContenders } from '../contenders/read-contenders.js';
 import { untilAnswered } from '../session-trouble.js';
-import { firstOf } from '../grant/clocked-signal.js';
-import { DerivedGrant } from '../grant/derived-grant.js';
 import type { Grant } from '../grant/grant.js';
-import { thenRelease } from '../grant/then-release.js';
+import { leadEachTerm } from './lead-each-term.js';
 
 /** What the znodes of candidates are called by Curator's `LeaderLatch`, and by its `LeaderSelector`. */
 const PREFIXES = { 'leader-latch': 'latch-', 'leader-selector': 'lock-' } as const;
@@ -97,11 +95,7 @@ export class Election {
   async run<T>(action: (grant: Grant) => Promise<T> | T, options: Pick<CallOptions, 'signal'> = {}): Promise<T> {
     const { signal } = checkOptionNames(options, SIGNAL_OPTION);
     checkFunction('action', action);
-    for (;;) {
-      const grant = await this.campaign({ signal });
-      const term = await thenRelease(grant, () => lead(grant, action, signal));
-      if (term !== undefined) return term.result;
-    }
+    return leadEachTerm(() => this.campaign({ signal }), action, signal);
   }
 
   /** All candidates in the order in which they will lead; the first one leads, or is about to. */
@@ -153,26 +147,3 @@ export class Election {
     return readContender(this.#client, childPath(this.path, name), call);
   }
 }
-
-/** Runs the action once. Nothing is returned if the leadership was lost. */
-async function lead<T>(
-  grant: Grant,
-  action: (grant: Grant) => Promise<T> | T,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly result: T } | undefined> {
-  try {
-    const result = await action(signal === undefined ? grant : stoppable(grant, signal));
-    signal?.throwIfAborted();
-    return grant.isHeld ? { result } : undefined;
-  } catch (error) {
-    signal?.throwIfAborted();
-    // An action fails when its signal aborts, or when a server knows first that the leadership is lost: that is not worth an error.
-    const isFenced = error instanceof FencedError && error.fence.path === grant.fence.path;
-    if (grant.isHeld && !isFenced) throw error;
-    return undefined;
-  }
-}
-
-/** The same grant, whose signal also aborts when the candidacy ends. */
-const stoppable = (grant: Grant, signal: AbortSignal): Grant =>
-  new DerivedGrant(firstOf([grant.signal, signal]), grant.fence, () => grant.release());

@@ -1,5 +1,13 @@
 /** Decides whether two users of one name collide. The file is pure. */
 
+export const NAME_KINDS = ['service', 'job', 'election', 'failover', 'shards'] as const;
+
+/** A name that is the same everywhere in one tree. */
+export interface UsedName {
+  readonly kind: (typeof NAME_KINDS)[number];
+  readonly name: string;
+}
+
 /** The processes of one service in one environment that use a name. */
 export interface NameUser {
   readonly service: string;
@@ -11,6 +19,11 @@ export interface NameUser {
 
 /** `services`: different services use one name. `environments`: one service runs with the configuration of two namespaces. */
 export type Collision = 'environments' | 'services';
+
+export const COLLISION_REMEDIES: Readonly<Record<Collision, string>> = {
+  services: "add { scope: 'service' } to the decorator, or { scope: 'cluster' } if the services share it on purpose",
+  environments: 'connect each environment to a tree of its own; see docs/nestjs.md#keep-environments-apart',
+};
 
 /** The result is a query string such as `service=orders&namespace=shop`, which is a valid name of a znode. */
 export function encodeUser({ isShared, namespace, service }: NameUser): string {
