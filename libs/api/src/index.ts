@@ -16,7 +16,7 @@ export { isProblem, isTransient, ProblemError, type ProblemKind, unlessMissing }
 export type { Registration, RegistryApi } from './contract/registry/registry.js';
 export type { ShardingApi } from './contract/sharding/sharding.js';
 export { directApi, type DirectOptions } from './direct/direct-api.js';
-export { remoteApi, type RemoteOptions } from './remote/remote-api.js';
+export { type RemoteApi, remoteApi, type RemoteOptions } from './remote/remote-api.js';
 export type { HostsApi } from './contract/hosts/hosts.js';
 export { type AppliedState, CallerProgress } from './contract/registry/caller-progress.js';
 export { awaitRelease, type ReleaseWaitOptions, type WaitOutcome } from './contract/config/await-release.js';

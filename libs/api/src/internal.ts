@@ -48,3 +48,5 @@ export { hostOperations } from './direct/hosts.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/evacuation/may-stop.js';
 export { processFinder } from './direct/subscriber-processes.js';
 export { stuckInWords } from './contract/config/stuck-canaries.js';
+export * from './contract/coordination/jobs.js';
+export * from './contract/names/names.js';

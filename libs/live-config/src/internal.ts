@@ -93,3 +93,5 @@ export {
   type InstanceChoice,
   type SharedView,
 } from './subscription/candidates.js';
+export { startTimedOut } from './subscription/not-ready.js';
+export { checkMs } from './subscription/subscription-settings.js';

@@ -132,6 +132,7 @@ export interface paths {
   readonly '/v1/registry/heartbeats': { readonly post: operations['renewInstances'] };
   readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
   readonly '/v1/process-heartbeat': { readonly post: operations['sendProcessHeartbeat'] };
+  readonly '/v1/names/{name}/users/watch': { readonly get: operations['watchNameUsers'] };
   readonly '/v1/locks': { readonly get: operations['listLocks'] };
   readonly '/v1/locks/{name}': { readonly get: operations['getLockHolders'] };
   readonly '/v1/locks/{name}/watch': { readonly get: operations['watchLockHolders'] };
@@ -151,6 +152,11 @@ export interface paths {
   readonly '/v1/elections/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewElectionLease'] };
   readonly '/v1/elections/{name}/leases/{leaseId}': { readonly delete: operations['releaseElectionLease'] };
   readonly '/v1/semaphores/{name}/permits': { readonly put: operations['resizeSemaphore'] };
+  readonly '/v1/jobs/{name}': { readonly get: operations['getJob'] };
+  readonly '/v1/jobs/{name}/leases': { readonly post: operations['acquireJobLease'] };
+  readonly '/v1/jobs/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewJobLease'] };
+  readonly '/v1/jobs/{name}/leases/{leaseId}/run': { readonly put: operations['recordJobRun'] };
+  readonly '/v1/jobs/{name}/leases/{leaseId}': { readonly delete: operations['releaseJobLease'] };
   readonly '/v1/failover': { readonly get: operations['listFailoverGroups'] };
   readonly '/v1/failover/{group}/switchover': { readonly post: operations['switchOver'] };
   readonly '/v1/failover/{group}/failover': { readonly post: operations['forceFailover'] };
@@ -479,6 +485,7 @@ export interface components {
       readonly permits: number;
     };
     readonly PermitsDto: { readonly permits: number };
+    readonly JobRunDto: { readonly dueAtMs: number };
     readonly SwitchoverDto: {
       readonly to?: string;
       readonly askedBy?: string;
@@ -1193,7 +1200,7 @@ export interface components {
     };
     readonly ProblemList: {
       readonly problems: readonly {
-        readonly kind: 'application' | 'failover-group' | 'shard-group';
+        readonly kind: 'application' | 'failover-group' | 'service' | 'shard-group';
         readonly name: string;
         readonly text: string;
         readonly isCritical: boolean;
@@ -2351,6 +2358,35 @@ export interface operations {
       };
     };
   };
+  readonly watchNameUsers: {
+    readonly parameters: {
+      readonly query: {
+        readonly kind: 'service' | 'job' | 'election' | 'failover' | 'shards';
+        readonly service: string;
+        readonly namespace?: string;
+        readonly isShared?: boolean;
+      };
+      readonly header?: { readonly 'Last-Event-ID'?: string };
+      readonly path: { readonly name: string };
+    };
+    readonly responses: {
+      readonly 200: {
+        content: {
+          readonly 'text/event-stream': {
+            readonly id: string;
+            readonly event: 'full';
+            readonly data: {
+              readonly users: readonly {
+                readonly service: string;
+                readonly namespace?: string;
+                readonly isShared: boolean;
+              }[];
+            };
+          };
+        };
+      };
+    };
+  };
   readonly listLocks: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
@@ -2503,6 +2539,36 @@ export interface operations {
   readonly resizeSemaphore: {
     readonly parameters: { readonly path: { readonly name: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PermitsDto'] } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly getJob: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly responses: {
+      readonly 200: {
+        content: { readonly 'application/json': { readonly lastRunMs: number; readonly serverTimeMs: number } };
+      };
+    };
+  };
+  readonly acquireJobLease: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
+  readonly renewJobLease: {
+    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
+  readonly recordJobRun: {
+    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['JobRunDto'] } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly releaseJobLease: {
+    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
     readonly responses: { readonly 204: { content?: never } };
   };
   readonly listFailoverGroups: {

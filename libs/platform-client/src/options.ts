@@ -3,13 +3,15 @@ import type { SecureContextOptions } from 'node:tls';
 import { InvalidPlatformOptionError } from './errors.js';
 import type { PlatformTimers } from './timers.js';
 
+type TlsFiles = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
+
 export interface PlatformClientOptions {
   /** Platforms of one ensemble, such as `https://corral-1:8181`. They are tried in order. */
   readonly urls: readonly string[];
   /** A function is called for every request and every reconnection of a stream; see `tokenFromFile`. */
   readonly token?: string | (() => string) | undefined;
-  /** A private CA, and a client certificate if the platforms require one. */
-  readonly tls?: Pick<SecureContextOptions, 'ca' | 'cert' | 'key'> | undefined;
+  /** A private CA, and a client certificate if the platforms require one. A function is called for every request, so that they can be rotated. */
+  readonly tls?: TlsFiles | (() => TlsFiles) | undefined;
   /** Accept the last known state from a platform that cannot reach the ensemble. Default: false. */
   readonly acceptStale?: boolean | undefined;
   /** How long to keep retrying while platforms are rate-limited or have no ensemble. Default: 10000. */

@@ -73,6 +73,11 @@ export class PlatformClient {
     this.#transport = new Transport(options, this.#timers);
   }
 
+  /** The URLs of the platforms, without a trailing slash. */
+  get urls(): readonly string[] {
+    return this.#urls;
+  }
+
   get acceptsStale(): boolean {
     return this.#options.acceptStale === true;
   }

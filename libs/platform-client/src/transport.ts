@@ -39,7 +39,8 @@ export class Transport {
   /** Resolves when the head of the response has arrived. */
   send(url: string, exchange: Exchange): Promise<IncomingMessage> {
     const { body, headers, isIdempotent, method, signal, target, timeoutMs } = exchange;
-    const { createConnection, tls } = this.#options;
+    const { createConnection, tls: given } = this.#options;
+    const tls = typeof given === 'function' ? given() : given;
     const timers = this.#timers;
     const scheme = url.startsWith('https:') ? 'https' : 'http';
     // A server may close an idle connection just as it is reused, which would leave the outcome of a write unknown.

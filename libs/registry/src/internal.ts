@@ -68,3 +68,13 @@ export {
   matchesDnsFilter,
   usageOf,
 } from './callers/usage.js';
+export { checkCaller } from './callers/check-caller.js';
+export { PoolCaller } from './callers/pool-caller.js';
+export { checkLocalCopy, checkPoolOptions } from './check-options.js';
+export { inRegion } from './instance/region.js';
+export { InstanceCopies } from './local-copy/instance-copies.js';
+export { checkOptionNames as checkRegistryOptionNames, REGISTRY_OPTIONS } from './option-names.js';
+export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
+export { SharedPools } from './pool/shared-pools.js';
+export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
+export { withOwnStatus } from './registration/patched-status.js';

@@ -17,12 +17,14 @@ export interface DirectOptions extends Pick<RegistryOptions, 'onBadInstance' | '
   /** Encrypts and decrypts secrets in configuration. */
   readonly keys?: KeyRing | undefined;
   readonly logger?: Logger | undefined;
+  /** A registry on the same client, which the caller closes. By default the API opens its own. */
+  readonly registry?: Registry | undefined;
 }
 
 /** The API on a session with the ensemble. The ensemble's ACLs are its only access control. */
 export function directApi(
   client: Client,
-  { author = localAuthor(), keys, logger, ...registryOptions }: DirectOptions = {},
+  { author = localAuthor(), keys, logger, registry: shared, ...registryOptions }: DirectOptions = {},
 ): Api {
   const actor: Actor = { name: author, authorOf: (given) => given ?? author };
   const journal = new Journal(client, (error) =>
@@ -31,7 +33,8 @@ export function directApi(
   const parts = { client, journal };
   const handles = new OpenHandles();
   let opened: Promise<Registry> | undefined;
-  const registry = (): Promise<Registry> =>
+  const registry = async (): Promise<Registry> =>
+    shared ??
     (opened ??= import('./registry.js').then(({ openRegistry }) =>
       openRegistry(client, { ...registryOptions, logger }),
     ));

@@ -28,9 +28,13 @@ export class CallerReports {
     private readonly progress: CallerProgress,
   ) {
     this.#id = uuidFrom(connection.random);
-    const fields = Object.entries({ ...progress.identity, kind: progress.kind, id: this.#id });
+    // A pool is a field and not a kind, because platforms of release 263d0b71 ignore an unknown field but reject an unknown kind.
+    const pool = progress.pool && JSON.stringify(progress.pool);
+    const fields = Object.entries({ ...progress.identity, kind: progress.kind, id: this.#id, pool });
     this.headers = {
-      [CALLER_HEADER]: new URLSearchParams(fields.filter(([, value]) => value !== undefined)).toString(),
+      [CALLER_HEADER]: new URLSearchParams(
+        fields.filter((field): field is [string, string] => field[1] !== undefined),
+      ).toString(),
     };
     this.#stopListening = progress.onChange(() => {
       if (progress.state.released.join('/') === this.#sentReleased) this.#sendIn(REVISION_DELAY_MS);

@@ -10,6 +10,7 @@ import { jitteredMs, valueChecks } from '@corral/primitives';
 import type { WatchOptions } from '../contract/operation.js';
 import { invalidField, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
 import { OpenHandles } from '../open-handles.js';
+import { Reachability } from './reachability.js';
 
 /** The pause before a watch that no platform serves is opened again. */
 const WATCH_RETRY_MS = 500;
@@ -25,6 +26,7 @@ export interface Watched<Data> {
 /** The platforms of a remote API. Its calls throw `ProblemError`, with the error of the HTTP client as the cause. */
 export class Connection {
   readonly handles = new OpenHandles();
+  readonly reachability = new Reachability();
 
   constructor(
     readonly platform: PlatformClient,
@@ -36,9 +38,20 @@ export class Connection {
 
   readonly request: PlatformClient['request'] = async (method, path, input) => {
     if (input.timeoutMs !== undefined) check.whole('timeoutMs', input.timeoutMs, 1, 2 ** 31 - 1);
-    return this.platform.request(method, path, input).catch((error: unknown) => {
-      throw remoteProblem(error) ?? error;
-    });
+    let isStale = false;
+    const onStale = (value: boolean): void => {
+      isStale = value;
+      input.onStale?.(value);
+    };
+    try {
+      const result = await this.platform.request(method, path, { ...input, onStale });
+      this.reachability.noteAnswer(isStale);
+      return result;
+    } catch (error) {
+      const problem = remoteProblem(error) ?? error;
+      this.reachability.noteError(problem);
+      throw problem;
+    }
   };
 
   /**
@@ -58,7 +71,11 @@ export class Connection {
       onStale?.(isStale);
       wake();
     };
-    const events = this.#resumed(() => open({ signal: ended, onStale: mark }), ended, mark);
+    const heard = (isStale: boolean): void => {
+      this.reachability.noteAnswer(isStale);
+      mark(isStale);
+    };
+    const events = this.#resumed(() => open({ signal: ended, onStale: heard }), ended, mark);
     let last: Watched<Event['data']> | undefined;
     let arrived: IteratorResult<Event> | { readonly error: unknown } | undefined;
     const ask = (): void => {
@@ -97,6 +114,7 @@ export class Connection {
         }
       } catch (error) {
         const problem = remoteProblem(error) ?? error;
+        this.reachability.noteError(problem);
         if (!hasBegun || !isTransient(problem)) throw problem;
         mark(true);
         await this.clock.sleep(jitteredMs(WATCH_RETRY_MS, this.random(), 0.5, 1.5), signal).catch(() => undefined);

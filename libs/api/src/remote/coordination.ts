@@ -31,7 +31,13 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
       return { holders, waiting, ...(revoked && { revoked }) };
     },
     acquire: async (wanted, { signal } = {}) => {
-      const hold = new LeasedHold(connection, wanted, termsOf(wanted).ttlMs, await leaseOf(connection, wanted, signal));
+      const { kind, name } = wanted;
+      const hold = new LeasedHold(
+        connection,
+        { kind, name },
+        termsOf(wanted).ttlMs,
+        await leaseOf(connection, wanted, signal),
+      );
       await hold.start(signal);
       return hold;
     },

@@ -15,11 +15,13 @@ const RETRY_MS = 250;
 /** The signal aborts this part of the lease early, because the clocks of two hosts run at different rates. */
 const MARGIN = 0.05;
 
+type LeaseRoutes = Pick<Routes<HoldingOperations>, 'release' | 'renew'>;
+
 /** A lock, a permit or a leadership that is kept by renewing its lease. */
 export class LeasedHold implements Hold {
   readonly fence: Fence;
   readonly #connection: Connection;
-  readonly #routes: Routes<HoldingOperations>;
+  readonly #routes: LeaseRoutes;
   readonly #lease: HoldRef;
   readonly #timeoutMs: number;
   readonly #lifetimeMs: number;
@@ -34,22 +36,22 @@ export class LeasedHold implements Hold {
 
   constructor(
     connection: Connection,
-    { kind, name }: Holdable,
+    { kind, name, routes }: Holdable & { readonly routes?: LeaseRoutes },
     ttlMs: number,
     { fence, heartbeatEveryMs, leaseId }: HeldLease,
   ) {
     this.fence = fence;
     this.#connection = connection;
-    this.#routes = routesOf(connection, HOLDINGS[kind]);
+    this.#routes = routes ?? routesOf(connection, HOLDINGS[kind]);
     this.#lease = { kind, name, leaseId };
     this.#timeoutMs = Math.min(HEARTBEAT_MS_MAX, heartbeatEveryMs);
     this.#lifetimeMs = ttlMs;
   }
 
-  /** After a wait in line the age of the lease is unknown, so it is renewed first. */
-  async start(signal: AbortSignal | undefined): Promise<void> {
+  /** After a wait in line the age of the lease is unknown, so it is renewed first. `attempt` may repeat that renewal. */
+  async start(signal: AbortSignal | undefined, attempt = (renew: () => Promise<void>) => renew()): Promise<void> {
     try {
-      await this.#renew(signal);
+      await attempt(() => this.#renew(signal));
     } catch (error) {
       await this.release().catch(() => undefined);
       throw error;

@@ -30,6 +30,7 @@ export class LeasedRegistration implements Registration {
   /** What the instance says of itself, with every change that no platform has rejected. */
   #fields: RegisterDto;
   #view!: LeaseView;
+  #renewedAtMs = -Infinity;
   /** A heartbeat and an update may both find that the lease has ended. */
   #registering: Promise<void> | undefined;
 
@@ -44,6 +45,11 @@ export class LeasedRegistration implements Registration {
     return this.#view.instance;
   }
 
+  /** Whether a platform has confirmed the lease within its time to live. */
+  get isRegistered(): boolean {
+    return !this.left.aborted && this.#connection.clock.nowMs() - this.#renewedAtMs < this.#view.lease.ttlMs;
+  }
+
   onChange(listener: () => void): () => void {
     // What a listener throws is its own uncaught exception, and must not end the renewals.
     return this.#listeners.add(() => queueMicrotask(listener));
@@ -51,6 +57,7 @@ export class LeasedRegistration implements Registration {
 
   #setView(view: LeaseView): void {
     this.#view = view;
+    this.#renewedAtMs = this.#connection.clock.nowMs();
     this.#listeners.emit();
   }
 

@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock, offLoop } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
@@ -6,6 +6,7 @@ import type { Feature } from '../contract/operation.js';
 import { lazyFeature } from '../lazy-feature.js';
 import { localAuthor } from '../local-author.js';
 import { Connection } from './connection.js';
+import type { RemoteRoles, RoleOptions } from './roles/remote-roles.js';
 
 export interface RemoteOptions {
   /** Recorded with changes, in addition to the name of the token. Default: `user@host`. */
@@ -16,8 +17,14 @@ export interface RemoteOptions {
   readonly random?: (() => number) | undefined;
 }
 
+/** The `Api` through platforms. */
+export interface RemoteApi extends Api {
+  /** @internal Gives a process the roles that the module libraries give one with a session. `@corral/nest` runs on them. */
+  openRoles(options: RoleOptions): Promise<RemoteRoles>;
+}
+
 /** The API through platforms. It renews its leases and locks, and resumes its watches at any of them. */
-export function remoteApi(platform: PlatformClient, options: RemoteOptions = {}): Api {
+export function remoteApi(platform: PlatformClient, options: RemoteOptions = {}): RemoteApi {
   const { author = localAuthor(), clock = HostClock.system, random = Math.random } = options;
   const connection = new Connection(platform, clock, random, author);
   const subscribe: ConfigApi['subscribe'] = async (scope, subscribing = {}) =>
@@ -33,6 +40,7 @@ export function remoteApi(platform: PlatformClient, options: RemoteOptions = {})
     hosts: fromTable(async () => (await import('../contract/hosts/hosts.js')).HOSTS),
     sharding: fromTable(async () => (await import('../contract/sharding/sharding.js')).SHARDING),
     coordination: lazyFeature(async () => (await import('./coordination.js')).remoteCoordination(connection)),
+    openRoles: async (roles) => new (await offLoop(import('./roles/remote-roles.js'))).RemoteRoles(connection, roles),
     close: () => connection.handles.close(),
   };
 }

@@ -93,7 +93,12 @@ export class SubscriptionReports {
     this.#timers.close();
     const late = new AbortController();
     const cancel = clock.after(LEAVE_MS_MAX, () => late.abort());
-    const { failure, retracted } = this.#subscriber.status;
+    const { failure, isStarting, retracted, running } = this.#subscriber.status;
+    // A rollout must learn on which release the start has failed.
+    if (ending === 'lost' && isStarting && running !== undefined)
+      await this.#post({ revision: revisionOf(running), incarnation: process.incarnation }, late.signal).catch(
+        () => undefined,
+      );
     const failed = ending === 'lost' || (this.#isReporting && (retracted ?? failure) !== undefined) || undefined;
     const query = { profiles: this.#profiles, incarnation: process.incarnation, failed };
     for (let tries = 0; tries < 2 && !late.signal.aborted; tries += 1) {
@@ -134,7 +139,17 @@ export class SubscriptionReports {
   }
 
   async #send(): Promise<void> {
-    const { failure, isHarmed, isUnconfirmed, replaced, retracted, running } = this.#subscriber.status;
+    const {
+      failure,
+      isHarmed,
+      isStarting,
+      isUnconfirmed,
+      replaced,
+      retracted,
+      running: taken,
+    } = this.#subscriber.status;
+    // A wait counts every release that is acknowledged, so a process names none until it has finished its start.
+    const running = isStarting ? taken && NO_RELEASE : taken;
     // A platform counts a release that runs as acknowledged, so a retraction names the one before it. That also shows which level is
     // at fault when an application and its defaults are on trial together.
     const shown = retracted === undefined ? running : (replaced ?? NO_RELEASE);
@@ -162,12 +177,12 @@ export class SubscriptionReports {
     }
   }
 
-  async #post<Body extends { readonly revision: string }>(body: Body): Promise<void> {
+  async #post<Body extends { readonly revision: string }>(body: Body, signal = this.#subscriber.closed): Promise<void> {
     await this.#platform.request('post', `${SUBSCRIBER}/acknowledgement`, {
       path: this.#path,
       body: { ...body, profiles: this.#profiles },
       idempotent: true,
-      signal: this.#subscriber.closed,
+      signal,
     });
   }
 }

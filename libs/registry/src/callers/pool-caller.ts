@@ -4,6 +4,8 @@ import type { InstanceSelector } from './usage.js';
 /** A pool as a caller. It counts calls by instance, also after the instance has stopped being a candidate. */
 export class PoolCaller implements LocalCaller {
   readonly kind = 'pool';
+  /** It is called when the last call to an instance has ended. */
+  onIdle: ((id: string) => void) | undefined;
   readonly #inFlight = new Map<string, number>();
 
   constructor(
@@ -17,8 +19,13 @@ export class PoolCaller implements LocalCaller {
 
   ended(id: string): void {
     const count = this.#inFlight.get(id)! - 1;
-    if (count === 0) this.#inFlight.delete(id);
-    else this.#inFlight.set(id, count);
+    if (count > 0) return void this.#inFlight.set(id, count);
+    this.#inFlight.delete(id);
+    this.onIdle?.(id);
+  }
+
+  isCalling(id: string): boolean {
+    return this.#inFlight.has(id);
   }
 
   describe({ ids, isDrained, revision }: CallerQuestion): ReturnType<LocalCaller['describe']> {

@@ -27,9 +27,14 @@ export interface PoolParts {
   readonly region?: string | undefined;
 }
 
+/** Where a pool gets its instances from. `instances` must be a new array after each change, because the pool caches by its identity. */
+export interface InstanceSource extends Pick<ServiceView, 'close' | 'instances' | 'isStale' | 'ready' | 'service'> {
+  onChange(listener: () => void): () => void;
+}
+
 /** A pool over a view: works out the candidates when something changes, and leaves each choice to the balancer. */
 export class ViewPool implements InstancePool {
-  readonly #view: ServiceView;
+  readonly #view: InstanceSource;
   readonly #caller: PoolCaller;
   readonly #filter: InstanceFilter | undefined;
   readonly #portName: string | undefined;
@@ -51,7 +56,12 @@ export class ViewPool implements InstancePool {
   #isClosed = false;
 
   /** `options`: with nothing left open. */
-  constructor(view: ServiceView, options: ReturnType<typeof checkPoolOptions>, parts: PoolParts, caller: PoolCaller) {
+  constructor(
+    view: InstanceSource,
+    options: ReturnType<typeof checkPoolOptions>,
+    parts: PoolParts,
+    caller: PoolCaller,
+  ) {
     this.#caller = caller;
     const { closed, random, region, timers } = parts;
     this.#view = view;

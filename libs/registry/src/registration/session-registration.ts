@@ -12,14 +12,13 @@ import {
   SessionExpiredError,
   type Timers,
 } from '@corral/client';
-import { callSignal, pause, unlessAborted, linkSignals } from '@corral/client/internal';
+import { callSignal, unlessAborted, linkSignals } from '@corral/client/internal';
 import { Listeners, type Logger, NO_SESSION } from '@corral/primitives';
 import { compareAndSet, isOvertaken, whileConnected } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { hasChecks, ttlCheckOf } from '../checks/check-results.js';
 import { OwnChecks } from '../checks/own-checks.js';
 import { RegistryClosedError } from '../errors.js';
-import { checkGrace } from '../instance/check-instance.js';
 import {
   decodeInstance,
   encodeInstance,
@@ -38,10 +37,9 @@ import { deregister } from './deregister.js';
 import type { ServiceParents } from './service-parents.js';
 import { rejectIfStatic } from './static-instances.js';
 import { endWeightOverride, readAvailability } from './stored-availability.js';
-import { awaitDrain } from '../callers/await-drain.js';
+import { type DrainDependencies, drainRegistration } from './drain-registration.js';
+import { withOwnStatus } from './patched-status.js';
 import type { CallerSurveys } from '../callers/caller-surveys.js';
-import { whole } from '../check-value.js';
-import { limits } from '../instance/limits.js';
 import { isEvacuated } from './evacuated.js';
 
 /** What all registrations of a registry share. */
@@ -124,10 +122,7 @@ export class SessionRegistration implements Registration {
     if (this.#left.signal.aborted) throw new RegistryClosedError(`the registration of ${this.#path}`);
     checkInstanceFields(patch);
     const { service, id } = this.#instance;
-    // A patch may be a copy of `instance`. Its status is then an override, unless the program has put another one into the copy.
-    const { ownStatus, status } = patch as Partial<ServiceInstance>;
-    const isCopied = ownStatus !== undefined && status !== 'UP' && [status, 'UP'].includes(this.instance.status);
-    const spec = { ...specOf(this.#instance), ...patch, ...(isCopied && { status: ownStatus }), service, id };
+    const spec = { ...specOf(this.#instance), ...withOwnStatus(patch, this.instance.status), service, id };
     const wasWritten = this.#isRegistered && this.#written === this.#data;
     this.#instance = newInstance(inRegion(spec, this.#parts.region), () => id, this.#instance.registeredAtMs);
     this.#hasSetWeight ||= patch.weight !== undefined;
@@ -150,32 +145,17 @@ export class SessionRegistration implements Registration {
       this.#checks = new OwnChecks(this.#instance, this.#parts, () => this.#writeAgain(), this.#changed);
   }
 
-  async drain({ activity, confirmWithinMs, graceMs, onDeadline, signal }: DrainOptions): Promise<void> {
-    checkGrace(graceMs);
-    if (confirmWithinMs !== undefined) whole('confirmWithinMs', confirmWithinMs, 1, limits.drainGraceMsMax);
-    if (this.#left.signal.aborted) return;
+  drain(options: DrainOptions): Promise<void> {
     const { client, logger, surveys, timers } = this.#parts;
     const { id, service } = this.#instance;
-    // Without the ensemble the grace still serves requests that are under way.
-    const written = this.update({ status: 'DRAINING' }, { signal }).catch(() => undefined);
-    if (isConnected(client.state)) await written;
-    const cut = linkSignals(this.#left.signal, signal);
-    if (confirmWithinMs === undefined || !isConnected(client.state)) {
-      await pause(timers, graceMs, cut.signal).catch(() => undefined);
-    } else {
-      await awaitDrain({
-        activity,
-        confirmWithinMs,
-        graceMs,
-        onDeadline,
-        timers,
-        signal: cut.signal,
-        ask: (limit) => surveys.confirmations(service, [id], { signal: limit }),
-        logger: (level, message, fields) => logger(level, message, { service, id, ...fields }),
-      });
-    }
-    cut.release();
-    await this.leave();
+    const dependencies: DrainDependencies = {
+      ask: (signal) => surveys.confirmations(service, [id], { signal }),
+      isReachable: () => isConnected(client.state),
+      left: this.#left.signal,
+      timers,
+      logger,
+    };
+    return drainRegistration(this, dependencies, options);
   }
 
   async leave(): Promise<void> {

@@ -52,8 +52,8 @@ const LISTS = [
 /** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
 const FOR_READERS =
   /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/process-heartbeat$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
-/** What takes a writer, though nothing is written: the lease in the path is the worker's own. */
-const FOR_WRITERS = 'GET /v1/sharding/{group}/workers/{leaseId}/watch';
+/** These streams take a writer, because the lease in the path is the worker's own, and a watcher of a name is listed as its user. */
+const FOR_WRITERS = ['GET /v1/sharding/{group}/workers/{leaseId}/watch', 'GET /v1/names/{name}/users/watch'];
 
 /** What may belong to anything, and takes a role on everything. */
 const OF_EVERYTHING = / \/v1\/(znodes|sessions|evacuations\/|identity\/rotate)/;
@@ -85,6 +85,7 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
   [/\/schemas\//, { schema: {} }],
   [/\/acknowledgement$/, { revision: '1.0' }],
   [/\/(reseed|restart-standby)$/, { id: 'b' }],
+  [/\/run$/, { dueAtMs: 1 }],
   [/\/permits$/, { permits: 1 }],
   [/semaphores.*\/leases$/, { ttlMs: 1000, permits: 1 }],
   [/\/leases$/, { ttlMs: 1000 }],
@@ -97,6 +98,7 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
 ];
 const QUERIES: readonly (readonly [RegExp, string])[] = [
   [/\{instance\}\/events$/, '?incarnation=a1'],
+  [/\/users\/watch$/, '?kind=job&service=shop-web'],
   [/\/diff$/, '?from=0&to=0'],
   [/\/owner$/, '?key=a'],
   [/^(GET|DELETE) \/v1\/znodes/, '?path=/a'],
@@ -342,7 +344,7 @@ describe('who may do what', () => {
       .map(([method, path]) => `${method} ${path}`)
       .filter(
         (operation) =>
-          operation === FOR_WRITERS ||
+          FOR_WRITERS.includes(operation) ||
           OF_EVERYTHING.test(operation) ||
           !(operation.startsWith('GET') || FOR_READERS.test(operation)),
       );

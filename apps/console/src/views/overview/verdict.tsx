@@ -88,7 +88,7 @@ function ProblemItems({ problems }: { readonly problems: readonly ProblemView[] 
   return (
     <>
       {problems.slice(0, SHOWN_MAX).map((problem) => (
-        <List.Item key={`${problem.kind} ${problem.name}`}>
+        <List.Item key={`${problem.kind} ${problem.name} ${problem.text}`}>
           <Anchor component={Link} href={placeOf(problem)} inherit fw={600} c="inherit" td="underline">
             {problem.name}
           </Anchor>
@@ -96,7 +96,7 @@ function ProblemItems({ problems }: { readonly problems: readonly ProblemView[] 
         </List.Item>
       ))}
       {problems.length > SHOWN_MAX && (
-        <List.Item>and {problems.length - SHOWN_MAX} more applications or groups</List.Item>
+        <List.Item>and {problems.length - SHOWN_MAX} more problems</List.Item>
       )}
     </>
   );

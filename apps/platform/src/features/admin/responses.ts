@@ -84,7 +84,7 @@ export interface ChangeList {
 }
 
 export interface ProblemView {
-  readonly kind: 'application' | 'failover-group' | 'shard-group';
+  readonly kind: 'application' | 'failover-group' | 'service' | 'shard-group';
   /** `namespace/application` for an application. */
   readonly name: string;
   readonly text: string;

@@ -1,4 +1,4 @@
-import { COORDINATION, HOLDING_KINDS, HOLDINGS } from '@corral/api/internal';
+import { COORDINATION, HOLDING_KINDS, HOLDINGS, JOBS } from '@corral/api/internal';
 import { GrantLeases } from '@corral/presence/internal';
 import { Inject, Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -14,6 +14,7 @@ import { httpController } from '../../transport/http/http-controller.js';
 import { CoordinationService } from './coordination.service.js';
 import { HoldersFeeds } from './holders-feed.js';
 import { HoldingsService } from './holdings.service.js';
+import { JobsService } from './jobs.service.js';
 
 /** Locks, semaphores and elections, held by leases, for programs in any language. */
 @Module({
@@ -22,6 +23,7 @@ import { HoldingsService } from './holdings.service.js';
     // One gRPC method serves all kinds.
     grpcController(HOLDINGS.lock, HoldingsService),
     ...apiControllers(COORDINATION, CoordinationService),
+    ...apiControllers(JOBS, JobsService),
   ],
   providers: [
     {
@@ -36,6 +38,7 @@ import { HoldingsService } from './holdings.service.js';
     HoldersFeeds,
     HoldingsService,
     CoordinationService,
+    JobsService,
   ],
   exports: [GrantLeases],
 })

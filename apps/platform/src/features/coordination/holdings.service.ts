@@ -14,6 +14,7 @@ import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/presence/
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
+import type { Call } from '../../core/operations/call.js';
 import { ownerOf, readable } from '../../core/security/access.js';
 import { heldLeaseOf } from './held-lease.js';
 import { HoldersFeeds } from './holders-feed.js';
@@ -31,26 +32,9 @@ export class HoldingsService extends ApiService<HoldingOperations> {
     },
     holders: (holdable, _served, wait) => this.feeds.duringHolders(holdable, (feed) => this.stateOf(feed, wait)),
     watch: (holdable, _served, { follow }) => this.feeds.duringHolders(holdable, follow),
-    acquire: ({ kind, name, ...terms }, { call }) => {
-      const owner = ownerOf(call.caller);
-      const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner };
-      // A lease that does not reach the caller is released, so that the next in line need not wait for its end.
-      return call.whileConnected(
-        (signal) => this.#acquire({ kind, name }, contender, signal),
-        ({ leaseId }) => void this.#release({ kind, name, leaseId }).catch(() => undefined),
-      );
-    },
-    renew: async (hold, { call }) => {
-      const askedAtMs = this.ensemble.clock.nowMs();
-      try {
-        const lease = await this.#find(hold, hold.leaseId);
-        await this.ensemble.within(this.leases.renew({ ...lease, owner: ownerOf(call.caller) }));
-        return heldLeaseOf(lease, askedAtMs, this.ensemble.clock);
-      } catch (error) {
-        throw error instanceof LeaseEndedError ? ended(hold, hold.leaseId) : error;
-      }
-    },
-    release: (hold) => this.#release(hold),
+    acquire: (request, { call }) => this.acquire(request, call),
+    renew: (hold, { call }) => this.renew(hold, call),
+    release: (hold) => this.release(hold),
   };
 
   constructor(
@@ -62,8 +46,39 @@ export class HoldingsService extends ApiService<HoldingOperations> {
     super(HOLDINGS.lock, ensemble);
   }
 
+  /** This and the other public methods authorize nothing, so their caller must have done so. */
+  acquire({ kind, name, ...terms }: Holdable & AcquireDto, call: Call): Promise<HeldLease> {
+    const owner = ownerOf(call.caller);
+    const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner };
+    // A lease that does not reach the caller is released, so that the next in line need not wait for its end.
+    return call.whileConnected(
+      (signal) => this.#acquire({ kind, name }, contender, signal),
+      ({ leaseId }) => void this.release({ kind, name, leaseId }).catch(() => undefined),
+    );
+  }
+
+  async renew(hold: HoldRef, call: Call): Promise<HeldLease> {
+    const askedAtMs = this.ensemble.clock.nowMs();
+    const lease = await this.leaseOf(hold);
+    try {
+      await this.ensemble.within(this.leases.renew({ ...lease, owner: ownerOf(call.caller) }));
+      return heldLeaseOf(lease, askedAtMs, this.ensemble.clock);
+    } catch (error) {
+      throw error instanceof LeaseEndedError ? ended(hold, hold.leaseId) : error;
+    }
+  }
+
+  /** @throws ProblemError not-found */
+  async leaseOf(hold: HoldRef): Promise<GrantLease> {
+    try {
+      return await this.#find(hold, hold.leaseId);
+    } catch (error) {
+      throw error instanceof LeaseEndedError ? ended(hold, hold.leaseId) : error;
+    }
+  }
+
   /** Releasing a lease that has ended does nothing. */
-  async #release(hold: HoldRef): Promise<void> {
+  async release(hold: HoldRef): Promise<void> {
     try {
       await this.ensemble.within(this.leases.release(await this.#find(hold, hold.leaseId)));
     } catch (error) {

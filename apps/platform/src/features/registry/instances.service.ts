@@ -37,7 +37,7 @@ export class InstancesService extends ApiService<InstanceOperations> {
       }),
     watch: (request, { call }, { follow, revision }) => {
       const { service } = request;
-      const caller = { ...streamCallerOf(call, 'stream'), selector: selectorOf(request) };
+      const caller = { selector: selectorOf(request), ...streamCallerOf(call, 'stream') };
       const resume = async (feed: ServiceFeed): Promise<void> => {
         if (isAhead(revision, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
         return follow(feed).finally(this.callers.addStream(service, caller));

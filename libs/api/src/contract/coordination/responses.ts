@@ -36,3 +36,11 @@ export interface HeldLease {
   readonly expiresAtMs: number;
   readonly fence: Fence;
 }
+
+/** The record of a scheduled job. */
+export interface JobState {
+  /** When its last run was due, in Unix milliseconds. It is 0 if the job has never run. */
+  readonly lastRunMs: number;
+  /** The time of the platform in Unix milliseconds, by which a replica can tell whose clock is wrong. */
+  readonly serverTimeMs: number;
+}

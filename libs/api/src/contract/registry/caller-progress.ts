@@ -1,5 +1,6 @@
 import { Listeners } from '@corral/primitives';
 import type { CallerIdentity } from '@corral/registry';
+import type { InstanceSelector } from '@corral/registry/internal';
 
 /** The header by which a stream names its caller, as a query string. Platforms of earlier releases ignore it. */
 export const CALLER_HEADER = 'corral-caller';
@@ -24,6 +25,8 @@ export interface AppliedState {
  * }
  */
 export class CallerProgress {
+  /** @internal A pool sets this to the instances that it uses. It counts its own calls, so a drain need not wait for late ones. */
+  pool: InstanceSelector | undefined;
   readonly #listeners = new Listeners();
   #state: AppliedState = { released: [], confirms: true };
 

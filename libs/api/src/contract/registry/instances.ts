@@ -81,7 +81,7 @@ export const INSTANCES: Feature<InstanceOperations> = {
       id: 'reportCaller',
       summary: 'Confirm what the reader of a stream has applied',
       description:
-        'The stream names its reader in the header Corral-Caller, as a query string with id, name, host, incarnation, service and kind (stream, proxy, template or observer). Drains wait for a reader that gives an id, and ignore an observer. Any platform takes the report, with the token of the stream.',
+        'The stream names its reader in the header Corral-Caller, as a query string with id, name, host, incarnation, service and kind (stream, proxy, template or observer). A reader that counts its calls in flight adds pool, a JSON object with the optional fields filter and portName. Drains wait for a reader that gives an id, and ignore an observer. Any platform takes the report, with the token of the stream.',
       http: `PUT ${SERVICE_PATH}/callers/{id}`,
       status: 204,
       grpc: 'ReportCaller',

@@ -25,7 +25,7 @@ export const OVERVIEW: Feature<OverviewOperations> = {
   operations: {
     problems: {
       id: 'listProblems',
-      summary: 'List rejected releases, unserved shards and failover groups that need attention',
+      summary: 'List rejected releases, unserved shards, names that collide, and failover groups that need attention',
       http: 'GET /v1/overview/problems',
       role: 'reader',
       on: anyGrant,

@@ -1,6 +1,7 @@
 import { namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
+import { COLLISION_REMEDIES, type NameCollision, readNameCollisions } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { problemOf } from '../../../core/errors/problem-of.js';
@@ -16,7 +17,7 @@ type Finding = Pick<ProblemView, 'text' | 'isCritical'> | undefined;
 
 const critical = (text: string): Finding => ({ text, isCritical: true });
 
-/** Finds rejected releases, unserved shards and failover groups that do not serve or could not fail over. */
+/** Finds rejected releases, unserved shards, names that collide, and failover groups that do not serve or could not fail over. */
 @Injectable()
 export class Problems {
   constructor(
@@ -31,17 +32,20 @@ export class Problems {
     SHARED_MS,
     () => this.ensemble.clock.nowMs(),
     async (): Promise<readonly ProblemView[]> => {
-      const [scopes, failoverGroups, shardGroups] = await Promise.all([
+      const [scopes, failoverGroups, shardGroups, collisions] = await Promise.all([
         this.scopes.all(),
         this.failover.groups({ signal: this.ensemble.deadline() }),
         namesBelow(this.ensemble.client, '/sharding', this.ensemble.deadline()),
+        readNameCollisions(this.ensemble.client, this.ensemble.deadline()),
       ]);
       const found = await Promise.all([
         inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),
         inBatches(failoverGroups, (group) => examine('failover-group', group, this.#failoverTrouble(group))),
         inBatches(shardGroups, (group) => examine('shard-group', group, this.#unservedShards(group))),
       ]);
-      return found.flat(2).sort((a, b) => Number(b.isCritical) - Number(a.isCritical));
+      return [...found.flat(2), ...collisions.flatMap(problemsOfServices)].sort(
+        (a, b) => Number(b.isCritical) - Number(a.isCritical),
+      );
     },
   );
 
@@ -83,6 +87,12 @@ export class Problems {
       ? undefined
       : critical(length === 1 ? '1 shard is not served' : `${length} shards are not served`);
   }
+}
+
+/** Each service gets the problem, because a team sees only the problems of its own services. */
+function problemsOfServices({ collision, services, text }: NameCollision): ProblemView[] {
+  const advice = `${text}; ${COLLISION_REMEDIES[collision]}`;
+  return services.map((name) => ({ kind: 'service', name, text: advice, isCritical: false }));
 }
 
 /** What cannot be read is a problem too, unless it was deleted meanwhile. */

@@ -1,13 +1,13 @@
 import { CALLER_HEADER, INSTANCE_NAME, invalidField } from '@corral/api/internal';
-import type { CallerIdentity } from '@corral/registry';
-import type { InstanceSelector } from '@corral/registry/internal';
+import type { CallerIdentity, PoolOptions } from '@corral/registry';
+import { checkPoolOptions, type InstanceSelector } from '@corral/registry/internal';
 import type { Requester } from '../../../core/security/access.js';
 
 const KINDS = ['stream', 'proxy', 'template', 'observer'] as const;
 
 /** Who reads or watches instances at this platform. An `observer` only shows them, so drains do not wait for it. */
 export interface StreamCaller extends CallerIdentity {
-  readonly kind: (typeof KINDS)[number] | 'poll';
+  readonly kind: (typeof KINDS)[number] | 'poll' | 'pool';
   /** Set if it reports what it has applied. */
   readonly key?: string | undefined;
   /** Set if it watches only a part of the instances. */
@@ -32,12 +32,28 @@ export function streamCallerOf(
   const kind = fields.has('kind') ? KINDS.find((each) => each === fields.get('kind')) : byDefault;
   if (kind === undefined) throw invalidField(`${CALLER_HEADER}.kind`, `must be one of ${KINDS.join(', ')}`);
   const id = field('id');
+  const pool = fields.get('pool');
   return {
-    kind,
+    ...(pool === null ? { kind } : { kind: 'pool', selector: selectorIn(pool) }),
     name: field('name') ?? call.caller.name,
     host: field('host') ?? call.address,
     incarnation: field('incarnation'),
     service: field('service'),
     key: id && callerKey(call, id),
   };
+}
+
+/** A pool watches all instances, so it says in the header which of them it uses. @throws ProblemError */
+function selectorIn(json: string): InstanceSelector {
+  try {
+    const given = JSON.parse(json) as PoolOptions;
+    const { filter, portName } = checkPoolOptions({ filter: given.filter, portName: given.portName });
+    return { filter, portName };
+  } catch (error) {
+    throw invalidField(
+      `${CALLER_HEADER}.pool`,
+      'must be a JSON object with a valid filter and portName, or neither',
+      error,
+    );
+  }
 }

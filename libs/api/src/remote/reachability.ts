@@ -1,0 +1,47 @@
+import { PlatformUnreachableError } from '@corral/platform-client';
+import { errorCodeOf } from '@corral/primitives';
+import { isProblem, isTransient, ProblemError } from '../contract/problem.js';
+
+/** These are the codes of Node.js for a certificate that no known CA has signed, or that names another host. */
+const UNTRUSTED = /SELF_SIGNED|^UNABLE_TO_(?:VERIFY|GET)|^ERR_TLS_CERT_ALTNAME_INVALID$/;
+
+/** Whether the platforms serve this process, judged by the outcome of its last request or stream. */
+export class Reachability {
+  state: 'connected' | 'connecting' | 'suspended' = 'connecting';
+  /** This is the cause of the last failure, and is absent after a success. */
+  failure: string | undefined;
+  /**
+   * Why the platforms refuse this process, as long as they have never accepted it. A later refusal counts as an outage, because it
+   * may be the platforms' fault, and a whole fleet must not be restarted for that.
+   */
+  refusal: string | undefined;
+  /** This grows with each answer, so that a reader can tell whether there was any since it last looked. */
+  answerCount = 0;
+
+  noteAnswer(isStale = false): void {
+    this.state = isStale ? 'suspended' : 'connected';
+    this.failure = isStale ? 'the platform cannot reach the ensemble' : undefined;
+    this.refusal = undefined;
+    this.answerCount += 1;
+  }
+
+  noteError(error: unknown): void {
+    if (!(error instanceof ProblemError)) return;
+    const isRejected = isProblem(error, 'unauthenticated');
+    // Any other problem, such as a lock that is held, is the answer of a platform that works.
+    if (!(isRejected || isTransient(error))) return this.noteAnswer();
+    const { cause, message } = error as ProblemError;
+    this.failure = message;
+    if (this.answerCount > 0) this.state = 'suspended';
+    else if (isRejected)
+      this.refusal = `the platform has rejected the token: ${message}; check tokenFile or CORRAL_TOKEN_FILE`;
+    else if (isUntrusted(cause)) this.refusal = `${message}; check the URL, and caFile or CORRAL_CA_FILE`;
+  }
+}
+
+function isUntrusted(error: unknown): boolean {
+  return (
+    error instanceof PlatformUnreachableError &&
+    error.failures.every(({ cause }) => UNTRUSTED.test(errorCodeOf(cause.cause) ?? ''))
+  );
+}

@@ -1,0 +1,142 @@
+import type { CallOptions } from '@corral/client';
+import { linkSignals, unlessAborted, withinTimeout } from '@corral/client/internal';
+import { describeError } from '@corral/primitives';
+import {
+  type CheckReport,
+  type DrainOptions,
+  type InstancePatch,
+  type InstanceSpec,
+  InvalidInstanceError,
+  type Registration,
+  RegistryClosedError,
+  type ServiceInstance,
+} from '@corral/registry';
+import {
+  checkInstanceFields,
+  type DrainDependencies,
+  drainRegistration,
+  inRegion,
+  withOwnStatus,
+} from '@corral/registry/internal';
+import { fieldsOf } from '../../contract/input/input-fields.js';
+import { isProblem } from '../../contract/problem.js';
+import { RegisterDto, UpdateInstanceDto } from '../../contract/registry/inputs.js';
+import { fieldsAbout, REGISTRY } from '../../contract/registry/registry.js';
+import { LeasedRegistration } from '../leased-registration.js';
+import { routesOf } from '../routes.js';
+import { endLease, type RoleContext, untilAnswered } from './retries.js';
+
+/** Renewals fail every second during an outage, so the warning is repeated only after this time. */
+const WARN_EVERY_MS = 60_000;
+
+/** A leased instance with the methods and errors of the library's `Registration`. Its calls wait while no platform is reachable. */
+export class RemoteRegistration implements Registration {
+  readonly #context: RoleContext;
+  readonly #region: string | undefined;
+  readonly #leased: LeasedRegistration;
+  /** Writes go one after the other, or a repeated one could overtake a newer one. */
+  #writes: Promise<unknown> = Promise.resolve();
+
+  /** The spec must have an id, so that a repeated request replaces its own first attempt. @throws InvalidInstanceError, ProblemError */
+  static async start(
+    context: RoleContext,
+    spec: InstanceSpec,
+    region: string | undefined,
+    signal: AbortSignal,
+  ): Promise<RemoteRegistration> {
+    const { connection, logger } = context;
+    const { id, service } = spec;
+    let warnedAtMs = -Infinity;
+    const warn = (error: unknown): void => {
+      if (connection.clock.nowMs() - warnedAtMs < WARN_EVERY_MS) return;
+      warnedAtMs = connection.clock.nowMs();
+      logger('warn', 'failed to renew the registration, will retry', { service, id, cause: describeError(error) });
+    };
+    try {
+      const leased = new LeasedRegistration(connection, service, fieldsAbout(RegisterDto, inRegion(spec, region)));
+      await untilAnswered(connection, signal, () => leased.start({ signal }, warn));
+      return new RemoteRegistration(context, region, leased);
+    } catch (error) {
+      throw libraryErrorOf(error);
+    }
+  }
+
+  private constructor(context: RoleContext, region: string | undefined, leased: LeasedRegistration) {
+    this.#context = context;
+    this.#region = region;
+    this.#leased = leased;
+  }
+
+  get instance(): ServiceInstance {
+    return this.#leased.instance;
+  }
+
+  get isRegistered(): boolean {
+    return this.#leased.isRegistered;
+  }
+
+  /** This signal aborts when `leave` is called. */
+  get left(): AbortSignal {
+    return this.#leased.left;
+  }
+
+  onChange(listener: () => void): () => void {
+    return this.#leased.onChange(listener);
+  }
+
+  async update(patch: InstancePatch, call?: CallOptions): Promise<void> {
+    checkInstanceFields(patch);
+    if (patch.uriSpec !== undefined) throw new InvalidInstanceError('uriSpec', 'requires a direct connection');
+    const own = withOwnStatus(patch, this.instance.status);
+    // A patch may be a copy of the instance, which has further fields.
+    const fields = Object.entries(own.metadata === undefined ? own : inRegion(own, this.#region));
+    const body = Object.fromEntries(fields.filter(([name]) => fieldsOf(UpdateInstanceDto).has(name)));
+    await this.#write(call, (signal) => this.#leased.update(body, { signal }));
+  }
+
+  report(check: string, report: CheckReport, call?: CallOptions): Promise<void> {
+    return this.#write(call, (signal) => this.#leased.report(check, report, { signal }));
+  }
+
+  drain(options: DrainOptions): Promise<void> {
+    const { connection, logger } = this.#context;
+    const { id, service } = this.instance;
+    const { confirmations } = routesOf(connection, REGISTRY);
+    const dependencies: DrainDependencies = {
+      ask: (signal = this.left) => untilAnswered(connection, signal, () => confirmations({ service, id }, { signal })),
+      // One failed request proves no outage, because another platform may answer the next.
+      isReachable: () => this.isRegistered,
+      left: this.left,
+      timers: connection.clock,
+      logger,
+    };
+    return drainRegistration(this, dependencies, options);
+  }
+
+  async leave(): Promise<void> {
+    const { id, service } = this.instance;
+    if (!this.left.aborted) await endLease(this.#context, { service, id }, () => this.#leased.leave());
+  }
+
+  #write(call: CallOptions = {}, send: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    const { connection } = this.#context;
+    const subject = `the registration of ${this.instance.id}`;
+    return withinTimeout({ timers: connection.clock }, subject, call, async (limit) => {
+      const { release, signal } = linkSignals(this.left, limit.signal);
+      const written = this.#writes.then(() => untilAnswered(connection, signal, () => send(signal)));
+      this.#writes = written.catch(() => undefined);
+      try {
+        await unlessAborted(written, signal);
+      } catch (error) {
+        throw this.left.aborted ? new RegistryClosedError(subject) : libraryErrorOf(error);
+      } finally {
+        release();
+      }
+    });
+  }
+}
+
+function libraryErrorOf(error: unknown): unknown {
+  const [first] = (isProblem(error, 'invalid-input') && error.extras.errors) || [];
+  return first === undefined ? error : new InvalidInstanceError(first.field, first.message);
+}

@@ -1,0 +1,156 @@
+import { type HostClock, linkSignals, pauseUnlessAborted } from '@corral/client/internal';
+import type { Scope, SubscribeOptions } from '@corral/live-config';
+import type { Logger } from '@corral/primitives';
+import type { Grant } from '@corral/recipes';
+import type { JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
+import type { InstancePool, InstanceSpec, PoolOptions, Registration, RegistryOptions } from '@corral/registry';
+import { checkRegistryOptionNames, REGISTRY_OPTIONS } from '@corral/registry/internal';
+import type { DeclarationResult, GroupOptions, ShardWorkerOptions } from '@corral/sharding';
+import { HOLDINGS } from '../../contract/coordination/holdings.js';
+import { NAMES } from '../../contract/names/names.js';
+import { isProblem } from '../../contract/problem.js';
+import { OpenHandles } from '../../open-handles.js';
+import type { Connection } from '../connection.js';
+import type { Reachability } from '../reachability.js';
+import { routesOf } from '../routes.js';
+import { RemoteActives } from './actives.js';
+import { declareShards } from './declare-shards.js';
+import { inTurn, lead } from './grants.js';
+import { LeasedWorker } from './leased-worker.js';
+import { RemotePools } from './pools.js';
+import { RemoteRegistration } from './registration.js';
+import { follow, type RoleContext } from './retries.js';
+import { type StartedSubscription, subscribeAsLibrary } from './subscribe.js';
+import { WatchedOwners } from './watched-owners.js';
+
+/** A process without other traffic asks a platform this often, so that its health does not rest on an old answer. */
+const PROBE_MS = 30_000;
+const PROBE_FAILING_MS = 2000;
+
+export interface RoleOptions {
+  /** Others see this name among the contenders for a job. */
+  readonly processName: string;
+  /** Only `caller`, `localCopy` and `region` apply, because the other options are the platforms' to set. */
+  readonly registry: RegistryOptions;
+  readonly logger: Logger;
+}
+
+interface Call {
+  readonly signal: AbortSignal;
+}
+
+/**
+ * The roles of a process without a session: instance, caller, subscriber, leader and shard worker. They run the rules of the module
+ * libraries and have their types. Unlike the operations of `Api`, they wait while no platform is reachable, as those libraries do.
+ */
+export class RemoteRoles {
+  readonly actives: RemoteActives;
+  readonly #context: RoleContext;
+  readonly #options: RoleOptions;
+  readonly #handles = new OpenHandles();
+  readonly #pools: RemotePools;
+
+  /** @throws InvalidInstanceError */
+  constructor(connection: Connection, options: RoleOptions) {
+    checkRegistryOptionNames(options.registry, REGISTRY_OPTIONS);
+    this.#context = { connection, logger: options.logger, closed: this.#handles.closed };
+    this.#options = options;
+    this.#pools = new RemotePools(this.#context, options.registry);
+    this.actives = new RemoteActives(this.#context);
+    void this.#probe();
+  }
+
+  get clock(): HostClock {
+    return this.#context.connection.clock;
+  }
+
+  get urls(): readonly string[] {
+    return this.#context.connection.platform.urls;
+  }
+
+  get reachability(): Pick<Reachability, 'refusal' | 'state'> {
+    return this.#context.connection.reachability;
+  }
+
+  get isClosed(): boolean {
+    return this.#handles.closed.aborted;
+  }
+
+  async register(spec: InstanceSpec, call: Call): Promise<Registration> {
+    const { release, signal } = linkSignals(this.#handles.closed, call.signal);
+    const starting = RemoteRegistration.start(this.#context, spec, this.#options.registry.region, signal);
+    const registration = await starting.finally(release);
+    this.#handles.add(registration.left, () => registration.leave());
+    return registration;
+  }
+
+  pool(service: string, options: PoolOptions): InstancePool {
+    return this.#pools.open(service, options);
+  }
+
+  subscribe(scope: Scope, options: SubscribeOptions): Promise<StartedSubscription> {
+    return subscribeAsLibrary(this.#context.connection, scope, options);
+  }
+
+  lead(name: string, id: string, action: (grant: Grant) => Promise<void>, { signal }: Call): Promise<void> {
+    return lead(this.#context, { name, id }, action, signal);
+  }
+
+  inTurn<T>(name: string, action: (turn: JobTurn) => Promise<T>, { signal }: Call): Promise<T> {
+    return inTurn(this.#context, { name, id: this.#options.processName }, action, signal);
+  }
+
+  shardWorker(group: string, options: ShardWorkerOptions): LeasedWorker {
+    return new LeasedWorker(this.#context, group, options);
+  }
+
+  declareShards(group: string, options: GroupOptions, { signal }: Call): Promise<DeclarationResult> {
+    return declareShards(this.#context.connection, group, options, signal);
+  }
+
+  shardOwners(group: string): WatchedOwners {
+    return new WatchedOwners(this.#context, group);
+  }
+
+  /** Lists `user` among the users of a name until the signal aborts, and yields all of its users after each change. */
+  async *useName({ kind, name }: UsedName, user: NameUser, call: Call): AsyncIterable<readonly NameUser[]> {
+    const unsupported = new AbortController();
+    const { signal } = linkSignals(unsupported.signal, this.#handles.closed, call.signal);
+    const { watchUsers } = routesOf(this.#context.connection, NAMES);
+    const lists = follow(this.#context, {
+      subject: { [kind]: name },
+      signal,
+      open: () => watchUsers({ kind, name, ...user }, { signal }),
+      onError: (error) => {
+        // Platforms of release 263d0b71 lack the route.
+        if (isProblem(error, 'not-found')) unsupported.abort();
+        return unsupported.signal.aborted;
+      },
+    });
+    for await (const { data } of lists) yield data.users;
+  }
+
+  /** Ends the registrations and watches. The `Api` stays open. */
+  async close(): Promise<void> {
+    await Promise.all([this.#handles.close(), this.#pools.flush()]);
+  }
+
+  /** Keeps `reachability` current, and logs its changes. Every token may list the elections, and that requires the ensemble. */
+  async #probe(): Promise<void> {
+    const { closed: signal, connection, logger } = this.#context;
+    const { reachability } = connection;
+    const { list } = routesOf(connection, HOLDINGS.election);
+    let [seenCount, wasFailing] = [reachability.answerCount, false];
+    while (!signal.aborted) {
+      if (reachability.answerCount === seenCount || reachability.state !== 'connected')
+        await list({ kind: 'election' }, { signal }).catch(() => undefined);
+      if (signal.aborted) return;
+      const { answerCount, failure, refusal } = reachability;
+      const isFailing = failure !== undefined;
+      if (isFailing && !wasFailing) logger('warn', 'failed to reach Corral, will retry', { cause: refusal ?? failure });
+      if (wasFailing && !isFailing) logger('info', 'reached Corral again');
+      [seenCount, wasFailing] = [answerCount, isFailing];
+      await pauseUnlessAborted(connection.clock.background, isFailing ? PROBE_FAILING_MS : PROBE_MS, signal);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import { pauseUnlessAborted } from '@corral/client/internal';
+import { Backoff, describeError, jitteredMs, type LogFields, type Logger } from '@corral/primitives';
+import { isTransient } from '../../contract/problem.js';
+import type { Connection } from '../connection.js';
+
+const RETRY_LIMITS = { minMs: 100, maxMs: 2000 };
+/** This pause follows an error that only an operator can correct, such as a missing grant. */
+export const REFUSED_RETRY_MS = 5000;
+const REOPEN_MS = 500;
+
+/** What all roles of a process share. */
+export interface RoleContext {
+  readonly connection: Connection;
+  readonly logger: Logger;
+  /** This signal aborts when the roles are closed. */
+  readonly closed: AbortSignal;
+}
+
+/**
+ * Repeats an idempotent request while its failure is transient, as a client of the ensemble waits for its connection. One URL may stand
+ * for several platforms, so even a refused connection is worth another attempt. @throws the signal's reason, or another ProblemError
+ */
+export async function untilAnswered<T>(
+  { clock, random }: Connection,
+  signal: AbortSignal,
+  send: () => Promise<T>,
+): Promise<T> {
+  for (const backoff = new Backoff(RETRY_LIMITS, random); ;) {
+    signal.throwIfAborted();
+    try {
+      return await send();
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!isTransient(error)) throw error;
+      await clock.sleep(backoff.nextDelayMs(), signal);
+    }
+  }
+}
+
+/** Ends a lease. Others wait for that, so it is repeated for a short time. It never rejects, because the lease also ends by itself. */
+export async function endLease(
+  { connection, logger }: RoleContext,
+  subject: LogFields,
+  send: () => Promise<void>,
+): Promise<void> {
+  const endsAtMs = connection.clock.nowMs() + RETRY_LIMITS.maxMs;
+  for (const backoff = new Backoff(RETRY_LIMITS, connection.random); ;) {
+    try {
+      return await send();
+    } catch (error) {
+      const delayMs = backoff.nextDelayMs();
+      if (!isTransient(error) || connection.clock.nowMs() + delayMs > endsAtMs)
+        return logger('warn', 'failed to end a lease; it expires by itself', {
+          ...subject,
+          cause: describeError(error),
+        });
+      await connection.clock.sleep(delayMs);
+    }
+  }
+}
+
+export interface Following<Item> {
+  /** These fields say in the log what is watched. */
+  readonly subject: LogFields;
+  readonly signal: AbortSignal;
+  open(): AsyncIterable<Item>;
+  /** It may return `true` for an error that is expected, and so is neither logged nor waited out. */
+  onError?(error: unknown): boolean | undefined;
+}
+
+/** Yields the items of a stream until the signal aborts. It opens the stream again after any error, because even a token can be corrected. */
+export async function* follow<Item>(
+  { connection, logger }: RoleContext,
+  following: Following<Item>,
+): AsyncGenerator<Item> {
+  const { signal, subject } = following;
+  for (let hasWarned = false; !signal.aborted;) {
+    let pauseMs = REOPEN_MS;
+    try {
+      for await (const item of following.open()) {
+        hasWarned = false;
+        yield item;
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      if (following.onError?.(error) !== true && !isTransient(error)) {
+        if (!hasWarned) logger('warn', 'failed to watch, will retry', { ...subject, cause: describeError(error) });
+        hasWarned = true;
+        pauseMs = REFUSED_RETRY_MS;
+      }
+    }
+    await pauseUnlessAborted(connection.clock, jitteredMs(pauseMs, connection.random(), 0.5, 1.5), signal);
+  }
+}

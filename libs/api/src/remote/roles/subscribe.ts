@@ -1,0 +1,53 @@
+import { linkSignals } from '@corral/client/internal';
+import type { ConfigSnapshot, Scope, SnapshotHandler, SubscribeOptions } from '@corral/live-config';
+import {
+  checkMs,
+  type EffectiveState,
+  startTimedOut,
+  SubscriptionMachine,
+  subscriptionSettings,
+} from '@corral/live-config/internal';
+import { randomUUID } from 'node:crypto';
+import type { Connection } from '../connection.js';
+import { ProcessHeartbeat } from '../process-heartbeat.js';
+import { PlatformSource } from '../subscription-source.js';
+
+const TIMEOUT_MS_DEFAULT = 30_000;
+
+/** A subscription that has its first release, with the handlers of the library's `ConfigSubscription`. */
+export class RemoteSubscription extends SubscriptionMachine<EffectiveState> {
+  onChange(handler: SnapshotHandler): () => void {
+    return this.listeners.addHandler(handler);
+  }
+}
+
+export type StartedSubscription = RemoteSubscription & { readonly current: ConfigSnapshot };
+
+/** Does what `subscribe` of the library does, through platforms. @throws ConfigNotReadyError; ProblemError if access is denied */
+export async function subscribeAsLibrary(
+  connection: Connection,
+  scope: Scope,
+  { signal, timeoutMs = TIMEOUT_MS_DEFAULT, ...options }: SubscribeOptions,
+): Promise<StartedSubscription> {
+  checkMs('timeoutMs', timeoutMs);
+  const { clock, handles, platform, random } = connection;
+  const settings = subscriptionSettings({ clock, newId: randomUUID, random }, scope, options);
+  const parts = { platform, heartbeat: ProcessHeartbeat.of(connection), settings, onStale: undefined };
+  const subscription = new RemoteSubscription(settings, (subscriber) => new PlatformSource(subscriber, parts)).start();
+  handles.add(subscription.closed, () => subscription.close());
+  const late = new AbortController();
+  const cancel = clock.after(timeoutMs, () =>
+    late.abort(startTimedOut(scope, timeoutMs, [], subscription.lastFailure?.error ?? subscription.outage)),
+  );
+  const limit = linkSignals(late.signal, signal);
+  try {
+    await subscription.started({ signal: limit.signal });
+    return subscription as StartedSubscription;
+  } catch (error) {
+    await subscription.close();
+    throw error;
+  } finally {
+    cancel();
+    limit.release();
+  }
+}

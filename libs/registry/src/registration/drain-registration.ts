@@ -1,0 +1,49 @@
+import type { Timers } from '@corral/client';
+import { linkSignals, pause } from '@corral/client/internal';
+import type { Logger } from '@corral/primitives';
+import { awaitDrain, type DrainWait } from '../callers/await-drain.js';
+import { whole } from '../check-value.js';
+import { checkGrace } from '../instance/check-instance.js';
+import { limits } from '../instance/limits.js';
+import type { DrainOptions, Registration } from '../types.js';
+
+/** What a drain requires besides the registration, whether that lives by a session or by a lease. */
+export interface DrainDependencies extends Pick<DrainWait, 'ask'> {
+  readonly isReachable: () => boolean;
+  /** This signal aborts when the registration leaves. */
+  readonly left: AbortSignal;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/** Sets the status `DRAINING`, waits, and deregisters. */
+export async function drainRegistration(
+  registration: Pick<Registration, 'instance' | 'leave' | 'update'>,
+  { ask, isReachable, left, logger, timers }: DrainDependencies,
+  { activity, confirmWithinMs, graceMs, onDeadline, signal }: DrainOptions,
+): Promise<void> {
+  checkGrace(graceMs);
+  if (confirmWithinMs !== undefined) whole('confirmWithinMs', confirmWithinMs, 1, limits.drainGraceMsMax);
+  if (left.aborted) return;
+  const { id, service } = registration.instance;
+  // Without the ensemble the grace still serves requests that are under way.
+  const written = registration.update({ status: 'DRAINING' }, { signal }).catch(() => undefined);
+  if (isReachable()) await written;
+  const cut = linkSignals(left, signal);
+  if (confirmWithinMs === undefined || !isReachable()) {
+    await pause(timers, graceMs, cut.signal).catch(() => undefined);
+  } else {
+    await awaitDrain({
+      activity,
+      confirmWithinMs,
+      graceMs,
+      onDeadline,
+      timers,
+      signal: cut.signal,
+      ask,
+      logger: (level, message, fields) => logger(level, message, { service, id, ...fields }),
+    });
+  }
+  cut.release();
+  await registration.leave();
+}
