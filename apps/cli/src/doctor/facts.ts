@@ -1,5 +1,6 @@
 /** What a survey finds out about an installation. The rules judge it, without any I/O. */
 import type { MemberProblem } from '@corral/net';
+import type { NameCollision } from '@corral/recipes/internal';
 
 /** How a caller without credentials fares at a port. `rejected`: the port asks for a certificate, a login or a token. */
 export type StrangerAccess = 'served' | 'rejected';
@@ -97,6 +98,14 @@ export interface MemberFacts {
   readonly problems?: readonly MemberProblem[] | undefined;
 }
 
+/** The names that running services use in one tree. */
+export interface NameFacts {
+  /** This is the connect string of the tree. */
+  readonly place: string;
+  /** This is absent if the names could not be read. */
+  readonly collisions: readonly NameCollision[] | undefined;
+}
+
 /** Everything together. */
 export interface Facts {
   readonly settingsFile: SettingsFile;
@@ -113,6 +122,7 @@ export interface Facts {
   readonly placesWithAllWords: readonly string[];
   readonly adminTokens: readonly AdminTokenFacts[];
   readonly members: readonly MemberFacts[];
+  readonly names: readonly NameFacts[];
 }
 
 /** Facts of which some are known. */
@@ -133,5 +143,6 @@ export function joinFacts(settingsFile: SettingsFile, parts: readonly PartialFac
     placesWithAllWords: parts.flatMap(({ placesWithAllWords = [] }) => placesWithAllWords),
     adminTokens: parts.flatMap(({ adminTokens = [] }) => adminTokens),
     members: parts.flatMap(({ members = [] }) => members),
+    names: parts.flatMap(({ names = [] }) => names),
   };
 }

@@ -10,7 +10,7 @@ export type PlatformOptions = ConnectionOptions & {
 
 const OPTIONS = [
   ['--url <urls>', 'use these platforms, not the ensemble [CORRAL_URL]'],
-  ['--token-file <file>', 'their token; or the token itself in [CORRAL_TOKEN]'],
+  ['--token-file <file>', 'their token [CORRAL_TOKEN_FILE], or [CORRAL_TOKEN]'],
 ] as const;
 
 /** Adds the options of a command that works on the ensemble or through a platform. */

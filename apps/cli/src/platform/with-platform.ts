@@ -55,7 +55,8 @@ export async function withPlatform<T>(
 }
 
 /** The token of a file is a function, which follows a replaced file. */
-export function tokenOf({ tokenFile }: PlatformOptions): string | (() => string) | undefined {
+export function tokenOf(options: PlatformOptions): string | (() => string) | undefined {
+  const tokenFile = options.tokenFile ?? (process.env['CORRAL_TOKEN_FILE'] || undefined);
   if (tokenFile === undefined) return process.env['CORRAL_TOKEN']?.trim() || undefined;
   try {
     return tokenFromFile(tokenFile);
@@ -63,7 +64,8 @@ export function tokenOf({ tokenFile }: PlatformOptions): string | (() => string)
     const { option, reason } = error as InvalidPlatformOptionError;
     if (option === 'token') throw new UsageError(`${OPTION_NAMES[option]} ${reason}`);
     // The name is left out, in case it is the token.
-    throw new CommandFailedError('failed to read the file of --token-file; it must be a text file with the token');
+    const source = options.tokenFile === undefined ? 'CORRAL_TOKEN_FILE' : '--token-file';
+    throw new CommandFailedError(`failed to read the file of ${source}; it must be a text file with the token`);
   }
 }
 

@@ -14,7 +14,7 @@ import { outputOption, show } from '../../output/output-option.js';
 const DESCRIPTION = `Check for security and reliability problems. With a file, checks that local
 server or platform. Otherwise checks the ensemble of --server, which may be Apache ZooKeeper. Tests
 what an unauthenticated client can do on each port, and writes nothing. With credentials, it also
-reads protected ACLs and the member list.`;
+reads protected ACLs, the member list, and the names that services share by accident.`;
 
 /** `corral doctor [FILE]` */
 export const doctor: DefineCommand = (command) =>

@@ -13,7 +13,7 @@ import { ownAddress } from './own-address.js';
 import { runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
 
-const CREDENTIALS = ['CORRAL_TOKEN', 'CORRAL_AUTH', 'CORRAL_CONFIG_KEYS'];
+const CREDENTIALS = ['CORRAL_TOKEN', 'CORRAL_TOKEN_FILE', 'CORRAL_AUTH', 'CORRAL_CONFIG_KEYS'];
 
 /** Resolves with the exit code. */
 export async function startRun(flags: RunFlags, command: readonly string[]): Promise<number> {

@@ -12,6 +12,7 @@ import type { Credentials } from './client-port.js';
 import { surveyCoordinator } from './coordinator.js';
 import { surveyEnsemble } from './ensemble.js';
 import { faultsIn, ifUsable } from './faults.js';
+import { withNames } from './names.js';
 import { surveyPlatform } from './platform.js';
 import { surveySpringMirror } from './spring-mirror.js';
 
@@ -25,7 +26,7 @@ export async function surveyFile(file: string, own: Credentials): Promise<Facts>
 }
 
 async function surveyZooCfg(file: string, own: Credentials): Promise<PartialFacts[]> {
-  return surveyCoordinator((await loadConfiguration(file)).config, own);
+  return withNames(await surveyCoordinator((await loadConfiguration(file)).config, own), own);
 }
 
 async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[]> {
@@ -39,7 +40,12 @@ async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[
     hasPlatform ? surveyPlatform(platform, file) : [],
     hasPlatform && platform.connect !== undefined ? surveyEnsemble(platform.connect, credentialsOf(platform, own)) : [],
   ]);
-  const found = parts.flat();
+  const connectsTo = hasPlatform ? platform.connect : undefined;
+  const found = await withNames(
+    parts.flat(),
+    connectsTo === undefined ? own : credentialsOf(platform, own),
+    connectsTo,
+  );
   const isAnswering = found.some(({ ports = [] }) => ports.some((port) => port.kind === 'client' && port.isAnswering));
   if (!hasPlatform || !isAnswering) return found;
   const { springNamespace, springRoot } = platform;
@@ -63,7 +69,7 @@ async function surveyAccess(platform: PlatformConfig, file: string): Promise<Par
 
 /** Looks at the ensemble of a connect string. @throws InvalidOptionError */
 export async function surveyServers(connect: string, own: Credentials): Promise<Facts> {
-  return joinFacts(undefined, await surveyEnsemble(connect, own));
+  return joinFacts(undefined, await withNames(await surveyEnsemble(connect, own), own, connect));
 }
 
 /** Looks at what `corral serve` starts without a file. A platform is optional there. */
@@ -74,7 +80,7 @@ export async function surveyDefaults(own: Credentials): Promise<Facts> {
     ...facts,
     ports: facts.ports?.filter(({ isAnswering }) => isAnswering) ?? [],
   }));
-  return joinFacts(undefined, [...(await surveyCoordinator(config, own)), ...answering]);
+  return joinFacts(undefined, await withNames([...(await surveyCoordinator(config, own)), ...answering], own));
 }
 
 /** What the platform itself uses, unless the operator says otherwise. */

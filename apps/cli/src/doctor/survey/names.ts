@@ -1,0 +1,30 @@
+import { Client } from '@corral/client';
+import { silentLogger } from '@corral/primitives';
+import { readNameCollisions } from '@corral/recipes/internal';
+import type { PartialFacts } from '../facts.js';
+import type { Credentials } from './client-port.js';
+
+const ANSWER_MS_MAX = 5000;
+
+/** Adds the names that collide to what was found, if a member has let the survey read. `connect` defaults to that member. */
+export async function withNames(
+  found: readonly PartialFacts[],
+  own: Credentials,
+  connect?: string,
+): Promise<PartialFacts[]> {
+  const [tree] = found.flatMap(({ trees = [] }) => trees);
+  if (tree === undefined) return [...found];
+  const place = connect ?? tree.place;
+  let client: Client | undefined;
+  try {
+    const options = { connect: place, ...own, readOnly: true, logger: silentLogger };
+    client = await Client.connect(options, { timeoutMs: ANSWER_MS_MAX });
+    const collisions = await readNameCollisions(client, AbortSignal.timeout(ANSWER_MS_MAX));
+    return [...found, { names: [{ place, collisions }] }];
+  } catch {
+    // A secured ensemble is meant to show nothing to a survey without a login, so that is no finding.
+    return own.auth?.length ? [...found, { names: [{ place, collisions: undefined }] }] : [...found];
+  } finally {
+    await client?.close();
+  }
+}
