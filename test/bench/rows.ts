@@ -235,6 +235,13 @@ export const XDS_GOALS = {
   resources: { kind: 'value-at-most', bound: 1 },
 } as const satisfies Record<string, Goal>;
 
+/** What `CorralModule` adds to a NestJS service. */
+export const NEST_ROW_NAME = 'nest';
+export const NEST_GOALS = {
+  cpuPercent: { kind: 'value-at-most', bound: 105 },
+  memoryMb: { kind: 'value-at-most', bound: 15 },
+} as const satisfies Record<string, Goal>;
+
 export const PLAN_ROW_NAME = 'plan';
 
 /** `corral run` beside consul-template. */
@@ -266,7 +273,7 @@ export const GROWTH_ROW_NAME = 'growth';
 export const ROW_GROUPS: Readonly<Record<string, readonly string[]>> = {
   server: [...LOAD_ROW_NAMES, MILLION_ROW_NAME, START_ROW_NAME],
   tls: TLS_ROW_NAMES,
-  client: [CLIENT_ROW_NAME],
+  client: [CLIENT_ROW_NAME, NEST_ROW_NAME],
   recipes: [LOCKS_ROW_NAME],
   sharding: [SHARDING_ROW_NAME],
   platform: [

@@ -24,6 +24,7 @@ import {
   LOAD_ROWS,
   LOCKS_ROW_NAME,
   MILLION_ROW_NAME,
+  NEST_ROW_NAME,
   OVERLOAD_ROW_NAME,
   PLAN_ROW_NAME,
   REGIONS_ROW_NAME,
@@ -48,6 +49,7 @@ import { measureLeases } from './run-leases.js';
 import { measureLoad } from './run-load.js';
 import { measureLocks } from './run-locks.js';
 import { measureMillion, type MillionFigures } from './run-million.js';
+import { measureNest } from './run-nest.js';
 import { measurePlan } from './run-plan.js';
 import { measureRegions } from './run-regions.js';
 import { measureRegistry } from './run-registry.js';
@@ -80,6 +82,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     }
     if (options.rows.includes(START_ROW_NAME)) figures.push(...(await measureStart(options, progress)));
     if (options.rows.includes(CLIENT_ROW_NAME)) figures.push(...(await measureClient(options, progress)));
+    if (options.rows.includes(NEST_ROW_NAME)) figures.push(...(await measureNest(options, progress)));
     if (options.rows.includes(LOCKS_ROW_NAME)) figures.push(...(await measureLocks(options, progress)));
     if (options.rows.includes(SHARDING_ROW_NAME)) figures.push(...(await measureSharding(options, progress)));
     if (options.rows.includes(RELEASE_ROW_NAME)) figures.push(...(await measureRelease(options, progress)));
