@@ -132,7 +132,18 @@ const layers = {
   nest: {
     floor: 'nest',
     home: 'libs/nest',
-    mayImport: ['primitives', 'model', 'client', 'recipes', 'registry', 'live-config', 'failover', 'sharding'],
+    mayImport: [
+      'primitives',
+      'model',
+      'client',
+      'recipes',
+      'registry',
+      'live-config',
+      'failover',
+      'sharding',
+      'platform-client',
+      'api',
+    ],
     npm: [
       '@nestjs/common',
       '@nestjs/core',

@@ -1,3 +1,4 @@
+import type { RemoteApi } from '@corral/api';
 import { type Client, type ClientOptions, InvalidOptionError } from '@corral/client';
 import { checkOptionNames, checkWhole, CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS } from '@corral/client/internal';
 import type { SubscriptionOptions } from '@corral/live-config';
@@ -8,8 +9,30 @@ import { ConfigurableModuleBuilder } from '@nestjs/common';
 import type { HttpOptions } from './http/http-options.js';
 import type { ServiceOptions } from './registration/service-options.js';
 
-/** The options of `CorralModule.forRoot`: how to connect, or a connected client, and the features that the application uses. */
-export type CorralOptions = (ClientOptions | SharedClient) & CorralUses;
+/**
+ * The options of `CorralModule.forRoot`: how to connect, and the features that the application uses. Without `connect` and `url`, the
+ * module reads the variables of the `corral` command: `CORRAL_URL` if it is set, and otherwise `CORRAL_SERVER`.
+ */
+export type CorralOptions = ((Partial<ClientOptions> & PlatformOptions) | SharedClient | SharedApi) & CorralUses;
+
+/** How to connect through platforms, instead of with a session on the ensemble. */
+export interface PlatformOptions {
+  /** One or more platforms, such as `https://corral:8181`. Default: `CORRAL_URL`, unless `connect` is given. */
+  readonly url?: string | readonly string[] | undefined;
+  /** A file with the token. The module reads it again when it changes. Default: `CORRAL_TOKEN_FILE`. */
+  readonly tokenFile?: string | undefined;
+  /** The token itself, or a function that returns the current one. Default: `CORRAL_TOKEN`, if there is no token file. */
+  readonly token?: string | (() => string) | undefined;
+  /** A file with the certificate of a private CA. Default: `CORRAL_CA_FILE`. */
+  readonly caFile?: string | undefined;
+  /** A file with a client certificate and its key. Default: `CORRAL_CERT_FILE`. */
+  readonly certFile?: string | undefined;
+}
+
+/** A `remoteApi` that the caller creates and closes. Its client should have `acceptStale`, so that a start works during an outage of the ensemble. */
+export interface SharedApi {
+  readonly api: RemoteApi;
+}
 
 /** A client that the caller creates and closes. For several applications in one process, and for tests. */
 export interface SharedClient {
@@ -61,7 +84,17 @@ export interface ConfigOptions extends Omit<
 
 const TIMER_MS_MAX = 0x7fff_ffff;
 
-const OPTIONS: OptionNames<ClientOptions & SharedClient & CorralUses> = {
+export const PLATFORM_OPTIONS: OptionNames<PlatformOptions> = {
+  url: true,
+  tokenFile: true,
+  token: true,
+  caFile: true,
+  certFile: true,
+};
+
+const OPTIONS: OptionNames<ClientOptions & PlatformOptions & SharedClient & SharedApi & CorralUses> = {
+  ...PLATFORM_OPTIONS,
+  api: true,
   client: true,
   processName: true,
   registerService: true,

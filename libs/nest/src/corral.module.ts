@@ -16,6 +16,9 @@ import { ConfigExplorer } from './config/config-explorer.js';
 import { LiveConfigService } from './config/live-config.service.js';
 import { declarationOf, type TypedConfig, typedConfigToken } from './config/typed-config.js';
 import { typedConfigView } from './config/typed-config-view.js';
+import { connectionProviders } from './connection/connection.providers.js';
+import { CorralApi } from './connection/corral-api.js';
+import type { DirectOptions } from './connection/resolve-connection.js';
 import {
   ConfigurableModuleClass,
   type CorralOptions,
@@ -25,7 +28,6 @@ import {
 } from './corral-options.js';
 import { providers } from './corral.providers.js';
 import { DirectConnection } from './direct/direct-connection.js';
-import { directProviders } from './direct/direct.providers.js';
 import { type ActiveClientOptions, activeClientProvider } from './failover/active-client.js';
 import { CorralHealthIndicator } from './health/corral.health.js';
 import { CorralReadinessIndicator } from './health/corral.readiness.js';
@@ -52,7 +54,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
   imports: [DiscoveryModule, FirstToStopModule],
   providers: [
     ...providers,
-    ...directProviders,
+    ...connectionProviders,
     ConfigExplorer,
     CorralHealthIndicator,
     CorralReadinessIndicator,
@@ -67,6 +69,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     Connection,
     Coordination,
     Discovery,
+    CorralApi,
     CorralProcess,
     Registry,
     Failover,
@@ -137,7 +140,7 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
     super();
   }
 
-  /** The connection, and what the application uses. @throws InvalidOptionError without options */
+  /** The connection, and what the application uses. With `{}`, the environment names the connection. @throws InvalidOptionError without options */
   static override forRoot(options: typeof OPTIONS_TYPE): DynamicModule {
     return super.forRoot(requireOptions(options));
   }
@@ -172,7 +175,7 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
 
   async onApplicationShutdown(): Promise<void> {
     await this.config.close({ isFailure: this.health?.hasFailed });
-    await (this.connection ?? new DirectConnection(this.client, this.registry, this.options)).close();
+    await (this.connection ?? new DirectConnection(this.client, this.registry, this.options as DirectOptions)).close();
   }
 }
 

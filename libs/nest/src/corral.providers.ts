@@ -13,10 +13,11 @@ import {
 } from './config/config-explorer.js';
 import { HeldCopy } from './config/held-copy.js';
 import { LiveConfigService } from './config/live-config.service.js';
+import { loadValidators } from './config/load-validators.js';
 import { StartReads } from './config/start-reads.js';
 import { subscribe } from './config/subscribe.js';
 import { TypedConfigs } from './config/typed-configs.js';
-import { checkDecorators } from './config/validate-typed.js';
+import { resolveConnection } from './connection/resolve-connection.js';
 import {
   ADJUST_OPTIONS,
   checkCorralOptions,
@@ -69,7 +70,7 @@ export const providers: Provider[] = [
     provide: OPTIONS_IN_FORCE,
     inject: [MODULE_OPTIONS_TOKEN, ADJUST_OPTIONS],
     useFactory: (given: CorralOptions, adjust: (options: CorralOptions) => CorralOptions) =>
-      adjust(checkCorralOptions(given)),
+      resolveConnection(adjust(checkCorralOptions(given)), process.env),
   },
   { provide: CorralProcess, inject: [OPTIONS_IN_FORCE], useFactory: processOf },
   {
@@ -87,7 +88,7 @@ export const providers: Provider[] = [
       ...[configuration, connection, { config, registerService }, discovery, modules, health, guard]: ConfigDependencies
     ) => {
       const declared = declaredConfigs(discovery);
-      for (const one of declared) checkDecorators(one, log);
+      for (const one of declared) (await loadValidators()).checkDecorators(one, log);
       const typed = new TypedConfigs(declared, declaredValues(discovery));
       const startReads = new StartReads(config?.ignoreStartReads);
       const checks = { typed, validators: [...liveValueValidators(discovery), startReads.validate] };

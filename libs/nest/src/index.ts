@@ -21,8 +21,17 @@ export { ConfigValue, type ConfigValueOptions } from './config/config-value.deco
 export { OnConfigChange } from './config/on-config-change.decorator.js';
 export { ConfigClass, type TypedConfig, typedConfig, typedConfigToken } from './config/typed-config.js';
 export { withLiveValues } from './config/with-live-values.js';
+export { CorralApi } from './connection/corral-api.js';
 export { CorralModule } from './corral.module.js';
-export type { ConfigOptions, CorralModuleExtras, CorralOptions, CorralUses, SharedClient } from './corral-options.js';
+export type {
+  ConfigOptions,
+  CorralModuleExtras,
+  CorralOptions,
+  CorralUses,
+  PlatformOptions,
+  SharedApi,
+  SharedClient,
+} from './corral-options.js';
 export type { ActiveClientOptions } from './failover/active-client.js';
 export { type ActiveMethodOptions, RunWhileActive } from './failover/run-while-active.decorator.js';
 export { type CorralHealth, CorralHealthIndicator, type CorralHealthResult } from './health/corral.health.js';

@@ -2,8 +2,8 @@ import type { ConfigSnapshot } from '@corral/live-config';
 import type { Type } from '@nestjs/common';
 import { type ConfigIssue, ConfigUsageError } from './config-errors.js';
 import { type ScalarType, typeFault } from './declared-type.js';
+import { loadValidators } from './load-validators.js';
 import { declarationOf, type TypedConfig } from './typed-config.js';
-import { validateTyped } from './validate-typed.js';
 
 /** A value that a property with `@ConfigValue` reads. */
 export interface DeclaredValue {
@@ -35,6 +35,7 @@ export class TypedConfigs {
     const made: Made[] = [];
     const issues: ConfigIssue[] = [];
     for (const declared of this.#declared) {
+      const { validateTyped } = await loadValidators();
       const verdict = await validateTyped(declared, snapshot.get(declared.path));
       if ('issues' in verdict) issues.push(...verdict.issues);
       else made.push({ declared, instance: verdict.instance });

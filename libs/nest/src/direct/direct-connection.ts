@@ -1,3 +1,4 @@
+import type { Api } from '@corral/api';
 import {
   AuthFailedError,
   type Client,
@@ -8,17 +9,19 @@ import {
 } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import type { Registry } from '@corral/registry';
-import type { CorralOptions } from '../corral-options.js';
+import type { DirectOptions } from '../connection/resolve-connection.js';
 import type { Connection } from '../ports/connection.js';
 
 /** A session with the ensemble. */
 export class DirectConnection implements Connection {
   readonly #client: Client;
   readonly #registry: Registry;
-  readonly #options: CorralOptions;
+  readonly #options: DirectOptions;
+  readonly #api: Api | undefined;
   #refusal: string | undefined;
 
-  constructor(client: Client, registry: Registry, options: CorralOptions) {
+  constructor(client: Client, registry: Registry, options: DirectOptions, api?: Api) {
+    this.#api = api;
     this.#client = client;
     this.#registry = registry;
     this.#options = options;
@@ -50,6 +53,7 @@ export class DirectConnection implements Connection {
   }
 
   async close(): Promise<void> {
+    await this.#api?.close();
     await this.#registry.close();
     // Closing ends the session, and with it all ephemeral znodes of this process.
     if (!('client' in this.#options)) await this.#client.close();

@@ -1,10 +1,11 @@
 import type { Grant } from '@corral/recipes';
+import type { JobTurn } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { type CorralUses, OPTIONS_IN_FORCE } from '../corral-options.js';
 import { InProgress } from '../lifecycle/in-progress.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
 import { log } from '../nest-logging.js';
-import { Coordination, type JobTurn } from '../ports/coordination.js';
+import { Coordination } from '../ports/coordination.js';
 
 /**
  * Two firings that are closer are the same one. Each instance takes the time from the clock by which it fires, so clocks may differ by more. A

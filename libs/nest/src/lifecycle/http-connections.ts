@@ -13,6 +13,8 @@ const SWEEP_MS = 250;
 interface Connection {
   /** The responses that are not finished yet. */
   readonly responses: Set<ServerResponse>;
+  /** All responses of the connection share this listener, so that a request allocates none. */
+  readonly onClose: (this: ServerResponse) => void;
   /** What the socket had received when it was first found idle in this drain, and when that was. */
   idle: { readonly bytesRead: number; readonly sinceMs: number } | undefined;
 }
@@ -42,7 +44,11 @@ export class HttpConnections {
 
   attach(server: HttpServer): void {
     server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => {
-      this.#open.set(socket, { responses: new Set(), idle: undefined });
+      const responses = new Set<ServerResponse>();
+      function onClose(this: ServerResponse): void {
+        responses.delete(this);
+      }
+      this.#open.set(socket, { responses, onClose, idle: undefined });
       socket.once('close', () => this.#open.delete(socket));
     });
     server.once('close', () => this.setDraining(false));
@@ -66,7 +72,7 @@ export class HttpConnections {
     if (connection === undefined) return;
     if (this.#stopSweeping !== undefined) endConnectionWith(response);
     connection.responses.add(response);
-    response.once('close', () => connection.responses.delete(response));
+    response.on('close', connection.onClose);
   }
 
   #closeIdle(): void {

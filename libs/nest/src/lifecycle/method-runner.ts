@@ -32,7 +32,7 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
   onApplicationBootstrap(): void {
     const { connection, discovery, registrar } = this;
     // Programs of release 263d0b71 that create the runner themselves pass a client.
-    const coordination = connection instanceof Coordination ? connection : new DirectCoordination(connection);
+    const coordination = 'inTurn' in connection ? connection : new DirectCoordination(connection);
     const { host, incarnation, name } = this.identity ?? processOf(this.options);
     // Clients find the owner of a shard among the instances, by its id.
     const role = { id: registrar.instanceId ?? name, incarnation, host };

@@ -43,7 +43,8 @@ export class ServerActivity {
     // An HTTP/2 server has sessions instead, which only its clients end.
     if ('updateSettings' in server) this.#hasUncountedConnections = true;
     else this.#connections.attach(server);
-    server.prependListener('request', (request, response) => response.once('close', this.#begin(request, response)));
+    // A response closes only once, and `once` would cost each request a wrapper and a removal.
+    server.prependListener('request', (request, response) => response.on('close', this.#begin(request, response)));
   }
 
   /** Must be called before the handlers are added. */

@@ -1,3 +1,11 @@
+import {
+  type Collision,
+  COLLISION_REMEDIES,
+  collisionOf,
+  encodeUser,
+  type NameUser,
+  type UsedName,
+} from '@corral/recipes/internal';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { type CorralOptions, OPTIONS_IN_FORCE } from '../corral-options.js';
@@ -9,23 +17,14 @@ import { log, messageOf } from '../nest-logging.js';
 import { Coordination } from '../ports/coordination.js';
 import { shardMethods } from '../sharding/serve-shards.decorator.js';
 import { fullNameOf, type JobName, serviceOf } from './job-scope.js';
-import { type Collision, collisionOf, decodeUser, encodeUser, type NameUser } from './name-users.js';
 
-interface UsedName {
-  readonly kind: 'election' | 'failover' | 'job' | 'service' | 'shards';
-  readonly name: string;
+interface OwnName extends UsedName {
   readonly isShared: boolean;
 }
 
-const WARNINGS: Readonly<Record<Collision, { readonly message: string; readonly remedy: string }>> = {
-  services: {
-    message: 'another service uses the same name, so only one of the two runs its method',
-    remedy: "add { scope: 'service' } to the decorator, or { scope: 'cluster' } if the services share it on purpose",
-  },
-  environments: {
-    message: 'this service also runs with the configuration of another namespace, and the two share their work',
-    remedy: 'connect each environment to a tree of its own; see docs/nestjs.md#keep-environments-apart',
-  },
+const WARNINGS: Readonly<Record<Collision, string>> = {
+  services: 'another service uses the same name, so only one of the two runs its method',
+  environments: 'this service also runs with the configuration of another namespace, and the two share their work',
 };
 
 /** Publishes the names that this application uses, and logs a warning when another service or environment uses one of them too. */
@@ -42,7 +41,7 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** @throws ConfigUsageError if a job belongs to a service that has no name */
   onApplicationBootstrap(): void {
-    let names: UsedName[];
+    let names: OwnName[];
     try {
       names = this.#usedNames();
     } catch (error) {
@@ -53,19 +52,19 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
     if (service === undefined) return;
     const namespace = this.options.config?.namespace;
     const distinct = new Map(names.map((used) => [`${used.kind}:${used.name}`, used]));
-    for (const [key, used] of distinct) void this.#watch(key, used, { service, namespace, isShared: used.isShared });
+    for (const used of distinct.values()) void this.#watch(used, { service, namespace, isShared: used.isShared });
   }
 
   onModuleDestroy(): void {
     this.#stop.abort();
   }
 
-  #usedNames(): UsedName[] {
+  #usedNames(): OwnName[] {
     const { discovery, options } = this;
-    const jobs = (kind: UsedName['kind'], marks: readonly JobName[]): UsedName[] =>
+    const jobs = (kind: UsedName['kind'], marks: readonly JobName[]): OwnName[] =>
       marks.map((job) => ({ kind, name: fullNameOf(job, options), isShared: job.scope === 'cluster' }));
     // Groups are made for processes of several kinds, and their status lists the members.
-    const groups = (kind: UsedName['kind'], marks: readonly { readonly group: string }[]): UsedName[] =>
+    const groups = (kind: UsedName['kind'], marks: readonly { readonly group: string }[]): OwnName[] =>
       marks.map(({ group }) => ({ kind, name: group, isShared: true }));
     const service = options.config && options.registerService?.name;
     return [
@@ -77,18 +76,18 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
     ];
   }
 
-  async #watch(key: string, { kind, name }: UsedName, own: NameUser): Promise<void> {
+  async #watch({ kind, name }: UsedName, own: NameUser): Promise<void> {
     const signal = AbortSignal.any([this.#stop.signal, this.guard.signal]);
     let known: readonly string[] = [];
     try {
-      for await (const users of this.coordination.useName(key, encodeUser(own), { signal })) {
-        for (const other of users.flatMap((user) => (known.includes(user) ? [] : (decodeUser(user) ?? [])))) {
+      for await (const users of this.coordination.useName({ kind, name }, own, { signal })) {
+        for (const other of users.filter((user) => !known.includes(encodeUser(user)))) {
           const collision = collisionOf(own, other);
           if (collision === undefined) continue;
-          const { message, remedy } = WARNINGS[collision];
+          const [message, remedy] = [WARNINGS[collision], COLLISION_REMEDIES[collision]];
           log('warn', message, { [kind]: name, otherService: other.service, otherNamespace: other.namespace, remedy });
         }
-        known = users;
+        known = users.map(encodeUser);
       }
     } catch (error) {
       if (signal.aborted) return;

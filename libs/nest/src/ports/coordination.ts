@@ -1,27 +1,20 @@
 import type { CandidateOptions, Failover, FailoverGroup } from '@corral/failover';
 import type { Grant } from '@corral/recipes';
+import type { JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
 import type { DeclarationResult, GroupOptions, ShardMap, ShardWorker, ShardWorkerOptions } from '@corral/sharding';
 
 interface Call {
   readonly signal: AbortSignal;
 }
 
-/** The turn of this process at a job of `@Exclusive`. It lasts while the process holds the job's lock. */
-export interface JobTurn {
-  readonly grant: Grant;
-  /** Reads when the last run was due. It is 0 if the job has never run. */
-  lastRunMs(): Promise<number>;
-  /** Reads when this process asked for the lock, by the clock of Corral's servers. */
-  serverTimeMs(): Promise<number>;
-  /** Records a run, unless the lock has been lost. */
-  recordRun(dueAtMs: number): Promise<void>;
-}
-
 /** Tells which candidate of a failover group is active. */
 export type ActiveFinder = Pick<Failover, 'activeOf' | 'connection' | 'watch'>;
 
 /** Tells which worker owns the shard of a key. */
-export type ShardOwners = Pick<ShardMap, 'close' | 'ownerOf' | 'ready' | 'watch'>;
+export interface ShardOwners extends Pick<ShardMap, 'close' | 'ownerOf' | 'ready'> {
+  /** Yields after each change of an owner, until it is closed. */
+  watch(): AsyncIterable<unknown>;
+}
 
 /** Decides which instance runs a method with `@Leader`, `@Exclusive`, `@RunWhileActive` or `@ServeShards`. */
 export abstract class Coordination {
@@ -38,5 +31,5 @@ export abstract class Coordination {
   abstract declareShards(group: string, options: GroupOptions, call: Call): Promise<DeclarationResult>;
   abstract shardOwners(group: string): ShardOwners;
   /** Lists `user` among the users of a name until the signal aborts, and yields all of its users after each change. */
-  abstract useName(name: string, user: string, call: Call): AsyncIterable<readonly string[]>;
+  abstract useName(used: UsedName, user: NameUser, call: Call): AsyncIterable<readonly NameUser[]>;
 }

@@ -13,8 +13,19 @@ const APP = '/v1/config/namespaces/shop/applications/cart';
 const STAGE = { select: { percent: 100 }, soakMs: 20_000, gate: 'applied' };
 const LATE_MS = 5000;
 
-describe('a NestJS application as a canary', () => {
+describe.each(['with a session', 'through a platform'])('a NestJS application as a canary, %s', (way) => {
   const two = new TwoPlatforms();
+  const isDirect = way === 'with a session';
+  const connect = () => {
+    const { cluster } = two.stage;
+    if (isDirect) return { client: cluster.client() };
+    return {
+      api: remoteApi(
+        two.stage.platformClient({ urls: two.platforms.map(({ url }) => url), token: 'team' }),
+        cluster.caller,
+      ),
+    };
+  };
   const publish = (limit: number, stage?: object) =>
     two.apis[0].send('POST', `${APP}/releases`, {
       changes: [{ name: 'main', format: 'yaml', content: `limit: ${limit}` }],
@@ -29,7 +40,7 @@ describe('a NestJS application as a canary', () => {
   /** Resolves once the application runs the candidate, before its hooks are called. */
   async function create(bootstrap: () => Promise<void> = async () => undefined) {
     const config = { namespace: 'shop', application: 'cart' };
-    @Module({ imports: [CorralModule.forRoot({ client: two.stage.cluster.client(), config })] })
+    @Module({ imports: [CorralModule.forRoot({ ...connect(), config })] })
     class Root {
       readonly onApplicationBootstrap = bootstrap;
     }
@@ -57,8 +68,9 @@ describe('a NestJS application as a canary', () => {
   it('passes no stage while it is drained, also if its id in the registry is not its name', async () => {
     const config = { namespace: 'shop', application: 'cart' };
     const registerService = { name: 'shop-cart', id: 'cart-7', address: '127.0.0.1', port: 80 };
-    const client = two.stage.cluster.client();
-    @Module({ imports: [CorralModule.forRoot({ client, config, processName: 'pod-a', registerService })] })
+    // Through a platform, two different names fail the start.
+    const processName = isDirect ? 'pod-a' : 'cart-7';
+    @Module({ imports: [CorralModule.forRoot({ ...connect(), config, processName, registerService })] })
     class Root {}
     const app = await two.stage.wait(NestFactory.createApplicationContext(Root, { logger: false }));
     await two.stage.wait(app.get(ServiceRegistrar).register());
@@ -79,23 +91,27 @@ describe('a NestJS application as a canary', () => {
         inject: [LiveConfigService],
         useFactory: (live: LiveConfigService) => live.get('limit'),
       };
-      const client = two.stage.cluster.client();
-      @Module({ imports: [CorralModule.forRoot({ client, config, processName, registerService })], providers: [kept] })
+      @Module({
+        imports: [CorralModule.forRoot({ ...connect(), config, processName, registerService })],
+        providers: [kept],
+      })
       class Root {}
       const app = await two.stage.wait(NestFactory.createApplicationContext(Root, { logger: false }));
       await two.stage.wait(app.get(ServiceRegistrar).register());
       return app;
     }
 
-    it('passes the stage with the next process that starts, under whichever name, and only with that one', async () => {
-      const apps = [await replica('pod-a'), await replica('pod-b')];
-      await publish(2, SMALL);
-      await two.stage.sleep(4000);
-      apps.push(await replica('pod-c'), await replica('pod-d'));
-      expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 1]);
-      expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
-      for (const app of apps) await two.stage.wait(app.close());
-    });
+    // A platform does not tell a rollout that a subscriber is starting, as docs/nestjs.md says.
+    if (isDirect)
+      it('passes the stage with the next process that starts, under whichever name, and only with that one', async () => {
+        const apps = [await replica('pod-a'), await replica('pod-b')];
+        await publish(2, SMALL);
+        await two.stage.sleep(4000);
+        apps.push(await replica('pod-c'), await replica('pod-d'));
+        expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 1]);
+        expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
+        for (const app of apps) await two.stage.wait(app.close());
+      });
 
     it('passes the stage after one restart under the same name, although a successor was named meanwhile', async () => {
       const apps = new Map([
@@ -112,19 +128,20 @@ describe('a NestJS application as a canary', () => {
       for (const app of apps.values()) await two.stage.wait(app.close());
     });
 
-    it('gives the place of a drained canary to the next process that starts', async () => {
-      const apps = [await replica('pod-a', true), await replica('pod-b', true)];
-      await publish(2, SMALL);
-      await two.stage.sleep(4000);
-      apps.push(await replica('pod-c', true));
-      const availability = '/v1/registry/services/shop-cart/instances/pod-c/availability';
-      await two.apis[0].send('PATCH', availability, { status: 'DRAINING' });
-      await two.stage.sleep(SMALL.soakMs + LATE_MS);
-      apps.push(await replica('pod-d', true));
-      expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 2]);
-      expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
-      for (const app of apps) await two.stage.wait(app.close());
-    });
+    if (isDirect)
+      it('gives the place of a drained canary to the next process that starts', async () => {
+        const apps = [await replica('pod-a', true), await replica('pod-b', true)];
+        await publish(2, SMALL);
+        await two.stage.sleep(4000);
+        apps.push(await replica('pod-c', true));
+        const availability = '/v1/registry/services/shop-cart/instances/pod-c/availability';
+        await two.apis[0].send('PATCH', availability, { status: 'DRAINING' });
+        await two.stage.sleep(SMALL.soakMs + LATE_MS);
+        apps.push(await replica('pod-d', true));
+        expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 2]);
+        expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
+        for (const app of apps) await two.stage.wait(app.close());
+      });
 
     it('is named by a wait if it keeps a release that was withdrawn', async () => {
       await publish(2, { ...STAGE, promote: 'manual' });
@@ -160,7 +177,7 @@ describe('a NestJS application as a canary', () => {
 
   it('is not counted by a wait until it has finished its start', async () => {
     const config = { namespace: 'shop', application: 'cart' };
-    @Module({ imports: [CorralModule.forRoot({ client: two.stage.cluster.client(), config })] })
+    @Module({ imports: [CorralModule.forRoot({ ...connect(), config })] })
     class Root {}
     const app = await two.stage.wait(NestFactory.create(Root, new FastifyAdapter(), { logger: false }));
     const laggingAfter = async (durationMs: number): Promise<unknown> => {
@@ -177,7 +194,7 @@ describe('a NestJS application as a canary', () => {
     let fail = (_error: Error): void => undefined;
     const database = { provide: 'database', useFactory: () => new Promise((_resolve, reject) => (fail = reject)) };
     const config = { namespace: 'shop', application: 'cart' };
-    @Module({ imports: [CorralModule.forRoot({ client: two.stage.cluster.client(), config })], providers: [database] })
+    @Module({ imports: [CorralModule.forRoot({ ...connect(), config })], providers: [database] })
     class Root {}
     const started = NestFactory.createApplicationContext(Root, { logger: false, abortOnError: false });
     await two.stage.until(

@@ -1,0 +1,74 @@
+/** Decides how an application connects. The file reads neither files nor the environment of the process. */
+import { type ClientOptions, connectOptionsFromEnvironment, InvalidOptionError } from '@corral/client';
+import { CLIENT_OPTIONS } from '@corral/client/internal';
+import {
+  type CorralOptions,
+  type CorralUses,
+  PLATFORM_OPTIONS,
+  type PlatformOptions,
+  type SharedApi,
+  type SharedClient,
+} from '../corral-options.js';
+
+/** The platforms to use, with every default from the environment filled in. */
+export interface Platforms extends Omit<PlatformOptions, 'url'>, Pick<ClientOptions, 'logger'> {
+  readonly url: readonly string[];
+}
+
+export type DirectOptions = (ClientOptions | SharedClient) & CorralUses;
+export type ThroughPlatforms = (Platforms | SharedApi) & CorralUses;
+
+/** These options name exactly one way of connecting. */
+export type ResolvedOptions = DirectOptions | ThroughPlatforms;
+
+type Environment = Readonly<Record<string, string | undefined>>;
+type Given = Partial<ClientOptions & SharedClient & SharedApi> & PlatformOptions & CorralUses;
+
+const PLATFORM_NAMES = Object.keys(PLATFORM_OPTIONS);
+const SESSION_NAMES = Object.keys(CLIENT_OPTIONS).filter((name) => name !== 'logger');
+
+export function isThroughPlatforms(options: ResolvedOptions): options is ThroughPlatforms {
+  return 'url' in options || 'api' in options;
+}
+
+/**
+ * An option wins over a variable. Options of the other way of connecting are an error if the code chooses the way, and are ignored if the
+ * environment does, because the same code must then run in both ways. @throws InvalidOptionError
+ */
+export function resolveConnection(options: CorralOptions, environment: Environment): ResolvedOptions {
+  const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Given;
+  if (given.client !== undefined) return rejecting(given, 'client', [...PLATFORM_NAMES, 'api']);
+  if (given.api !== undefined) return rejecting(given, 'api', [...PLATFORM_NAMES, ...SESSION_NAMES]);
+  if (given.connect !== undefined) return rejecting(given, 'connect', PLATFORM_NAMES);
+  if (given.url !== undefined) rejecting(given, 'url', SESSION_NAMES);
+  const variable = (name: string): string | undefined => environment[name]?.trim() || undefined;
+  const {
+    caFile = variable('CORRAL_CA_FILE'),
+    certFile = variable('CORRAL_CERT_FILE'),
+    url = variable('CORRAL_URL'),
+  } = given;
+  if (url === undefined) {
+    const variables = { ...environment, CORRAL_CA_FILE: caFile, CORRAL_CERT_FILE: certFile };
+    return { ...connectOptionsFromEnvironment(variables), ...without(given, PLATFORM_NAMES) };
+  }
+  if (given.token !== undefined) rejecting(given, 'token', ['tokenFile']);
+  const tokenFile = given.token === undefined ? (given.tokenFile ?? variable('CORRAL_TOKEN_FILE')) : undefined;
+  const token = tokenFile === undefined ? (given.token ?? variable('CORRAL_TOKEN')) : undefined;
+  return { ...without(given, SESSION_NAMES), url: urlsIn(url), token, tokenFile, caFile, certFile };
+}
+
+function urlsIn(url: string | readonly string[]): readonly string[] {
+  if (typeof url === 'string') return url.split(',').map((part) => part.trim());
+  if (Array.isArray(url)) return url as readonly string[];
+  throw new InvalidOptionError('url', 'must be a string such as https://corral:8181, or a list of them');
+}
+
+function rejecting(given: Given, chosen: string, names: readonly string[]): ResolvedOptions {
+  const other = names.find((name) => name in given);
+  if (other === undefined) return given as ResolvedOptions;
+  throw new InvalidOptionError(other, `cannot be combined with ${chosen}; remove one of the two`);
+}
+
+function without(given: Given, names: readonly string[]): CorralUses {
+  return Object.fromEntries(Object.entries(given).filter(([name]) => !names.includes(name)));
+}

@@ -1,0 +1,58 @@
+/** One program connects by the variables of its environment: to a platform with TLS and a token file, or to the members. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { type RunningServer, startCorral, TestProcess } from '../../../harness/index.js';
+import { repositoryRoot } from '../../../harness/repository.js';
+import { until } from '../../../harness/until.js';
+import { CORRAL, type SecuredPlatform, startSecuredPlatform } from './secured-platform.js';
+
+const SERVICE = join(repositoryRoot(), 'test/dist/system/e2e/nest/priced-service.js');
+const folder = mkdtempSync(join(tmpdir(), 'corral-nest-platform-'));
+const services: TestProcess[] = [];
+let server: RunningServer;
+let platform: SecuredPlatform;
+let connect: string;
+
+async function start(name: string, environment: Readonly<Record<string, string>>) {
+  const program = new TestProcess(process.execPath, [SERVICE, name], { environment });
+  services.push(program);
+  const [, url] = await program.untilOutput(/listening at (\S+)/);
+  await program.untilOutput(/registered service/);
+  return { program, get: async (path: string) => (await fetch(`${url}/${path}`)).text() };
+}
+
+beforeAll(async () => {
+  server = await startCorral();
+  connect = `127.0.0.1:${server.clientPort}`;
+  platform = await startSecuredPlatform(connect, folder);
+});
+
+afterAll(async () => {
+  for (const program of [...services, platform?.program]) await program?.kill();
+  await server?.stop();
+  rmSync(folder, { recursive: true });
+});
+
+it('follows releases across a rotation of its token, is named by doctor if its job collides, and leaves on SIGTERM', async () => {
+  const corral = (...args: string[]) =>
+    execFileSync(process.execPath, [CORRAL, ...args, '--server', connect], { encoding: 'utf8', timeout: 30_000 });
+  const pricing = await start('pricing', platform.variables);
+  expect([await pricing.get('price'), await pricing.get('job')]).toEqual(['{"discount":1}', 'ran']);
+  platform.rotateToken('second');
+  corral('config', 'set', 'shop/pricing', 'discount=2', '--wait');
+  expect(await pricing.get('price')).toBe('{"discount":2}');
+
+  await start('users', { CORRAL_SERVER: connect });
+  await pricing.program.untilOutput(/another service uses the same name/);
+  const doctor = new TestProcess(process.execPath, [CORRAL, 'doctor', '--server', connect]);
+  await doctor.ended();
+  expect(doctor.stdout).toContain('the job cleanup is used by the services pricing and users');
+  await until('the job runs with the new token', async () => (await pricing.get('job')) === 'ran', Boolean);
+
+  await pricing.program.stop();
+  expect(pricing.program.output).toContain('all callers confirmed the drain');
+  expect(pricing.program.output).not.toMatch(/failed to (remove|end)/);
+});
