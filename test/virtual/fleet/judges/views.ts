@@ -73,6 +73,7 @@ export function* violationsIn(truth: Truth, sighting: Sighting): Iterable<Violat
   for (const process of own) {
     if (entries.some((entry) => entry.isServing && keyOf(entry) === keyOf(process))) continue;
     if (seenFor(mustServeFromMs(truth, process, sighting.toMs)) <= LATENCY_MS) continue;
+    if (view === 'Consul' && seenFor(firstVerdictAtMs(truth, process)) <= LATENCY_MS) continue;
     const wasCutOffAtUndo = process.machine.evacuations.some(({ liftedAtMs }) =>
       process.cutOffs.some(({ fromMs, toMs }) => fromMs <= liftedAtMs && liftedAtMs <= toMs + RETURN_MS),
     );
@@ -122,6 +123,13 @@ function verdictAtMs(truth: Truth, process: Process, sinceMs: number, count: (ch
   const returns = truth.platformFaults.flat().map(({ toMs }) => ({ fromMs: toMs, toMs }));
   const moves = isSupervised(process) ? [] : [...takeoversOf(truth), ...returns, ...outagesOf(truth)];
   return lastOfChain(moves, sinceMs, checksMs) + checksMs;
+}
+
+/** Consul counts a check without a result as critical, and the checks of a failed platform wait until its session has expired. */
+function firstVerdictAtMs(truth: Truth, process: Process): number {
+  if (checkOf(process) === undefined || isSupervised(process)) return 0;
+  const readyAtMs = Math.max(process.registeredAtMs, process.fitness[0]?.fromMs ?? 0);
+  return lastOfChain(takeoversOf(truth), readyAtMs, LATENCY_MS);
 }
 
 const drainsOf = (process: Process): Drain[] => [...process.drains, ...process.machine.evacuations];
