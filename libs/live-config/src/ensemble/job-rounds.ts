@@ -81,7 +81,10 @@ export class JobRounds {
       await pauseUnlessAborted(clock, intervalMs, signal);
     }
     this.#setActive(false);
-    await whileConnected(this.#client, releaseZnode(this.#client, claim));
+    await whileConnected(
+      this.#client,
+      releaseZnode(this.#client, claim, () => this.#fence === fence),
+    );
   }
 
   #setActive(isActive: boolean): void {

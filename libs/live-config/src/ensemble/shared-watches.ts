@@ -1,14 +1,14 @@
 import { type Client, isConnected, UnimplementedError, type Znode } from '@corral/client';
 import { pauseUnlessAborted } from '@corral/client/internal';
-import { Listeners } from '@corral/primitives';
+import { backoffMs, Listeners } from '@corral/primitives';
 import { decodePreflightRequest, type PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';
-import { type ConfigClient, isConnectionLost } from './client-port.js';
+import type { ConfigClient } from './client-port.js';
 import { JoinedReads } from './joined-reads.js';
 import { type CurrentZnode, ScopeReader } from './scope-reader.js';
 
-const RETRY_MS_AFTER_LOSS = 500;
-const RETRY_MS = 30_000;
+/** A member that throttles requests accepts them again soon, while an ACL may deny a read for days. */
+const RETRY = { minMs: 500, maxMs: 30_000 };
 
 export interface Follower<T> {
   /** Gets the value soon after it has begun to follow, and again after each change. */
@@ -27,6 +27,7 @@ interface Followed<T> {
   /** Whether the znode may differ from `last`. */
   isOutdated: boolean;
   isReading: boolean;
+  failuresInARow: number;
   /** Whether a follower has not been given `last` yet. */
   hasNewcomer: boolean;
   /** Servers without recursive watches need one watch for each znode, which this ends. */
@@ -108,6 +109,7 @@ export class SharedWatches {
       last: undefined,
       isOutdated: true,
       isReading: false,
+      failuresInARow: 0,
       hasNewcomer: false,
       ownWatch: undefined,
     };
@@ -132,7 +134,7 @@ export class SharedWatches {
   }
 
   async #watchAll(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
+    for (let failures = 0; !signal.aborted; failures += 1) {
       try {
         for await (const event of this.#client.watchEvents(this.#reader.root, { recursive: true, signal })) {
           if (signal.aborted) return;
@@ -144,7 +146,7 @@ export class SharedWatches {
         if (error instanceof UnimplementedError) return this.#watchEach();
         this.#isWatching = false;
         for (const { followers } of this.#followed.values()) followers.emit({ error });
-        await pauseUnlessAborted(this.#client.lifetime.host.clock, RETRY_MS, signal);
+        await pauseUnlessAborted(this.#client.lifetime.host.clock, backoffMs(failures, RETRY), signal);
       }
     }
   }
@@ -162,13 +164,13 @@ export class SharedWatches {
 
   async #watchOne(followed: Followed<unknown>): Promise<void> {
     const { signal } = (followed.ownWatch = new AbortController());
-    while (this.#isFollowed(followed)) {
+    for (let failures = 0; this.#isFollowed(followed); failures += 1) {
       try {
         for await (const _ of this.#client.watchData(followed.path, { signal })) this.#outdate(followed);
         return;
       } catch (error) {
         followed.followers.emit({ error });
-        await pauseUnlessAborted(this.#client.lifetime.host.clock, RETRY_MS, signal);
+        await pauseUnlessAborted(this.#client.lifetime.host.clock, backoffMs(failures, RETRY), signal);
       }
     }
   }
@@ -188,12 +190,13 @@ export class SharedWatches {
     while (this.#isWatching && this.#isFollowed(followed) && (followed.isOutdated || followed.hasNewcomer)) {
       try {
         await this.#readAndTell(followed);
+        followed.failuresInARow = 0;
       } catch (error) {
         followed.isOutdated = true;
         if (!this.#isFollowed(followed)) break;
         followed.followers.emit({ error });
         const { background } = this.#client.lifetime.host.clock;
-        background.after(isConnectionLost(error) ? RETRY_MS_AFTER_LOSS : RETRY_MS, () => void this.#update(followed));
+        background.after(backoffMs(followed.failuresInARow++, RETRY), () => void this.#update(followed));
         break;
       }
     }

@@ -5,6 +5,8 @@
 import { ErrorCode } from '@corral/model';
 import { type ConfigClient, hasCode } from '../ensemble/client-port.js';
 
+const RETRY_MS = 1000;
+
 /** Returns whether the znode belongs to this session now. */
 export async function claimZnode(
   client: ConfigClient,
@@ -23,11 +25,19 @@ export async function claimZnode(
   }
 }
 
-/** Deletes the znode if it belongs to this session. It never rejects, because the znode also ends with the session. */
-export async function releaseZnode(client: ConfigClient, path: string): Promise<void> {
+/**
+ * Deletes the znode if it belongs to this session. No other platform can run the job while it stands, so a failed attempt is repeated in
+ * the background for as long as `isWanted` holds. It resolves after the first attempt, and never rejects.
+ */
+export async function releaseZnode(client: ConfigClient, path: string, isWanted = (): boolean => true): Promise<void> {
   try {
-    if ((await client.exists(path))?.ephemeralOwner === client.sessionId) await client.delete(path);
+    const isOwn = (await client.exists(path))?.ephemeralOwner === client.sessionId;
+    if (isOwn && isWanted()) await client.delete(path);
   } catch {
-    // The session has ended, or another client has deleted the znode.
+    if (client.state === 'closed') return;
+    client.lifetime.host.clock.background.after(
+      RETRY_MS,
+      () => void (isWanted() && releaseZnode(client, path, isWanted)),
+    );
   }
 }

@@ -108,16 +108,6 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
   };
 }
 
-/**
- * Whether a process that comes with other credentials may keep its record, as it must after its token was rotated. It has to name its
- * incarnation and open a new stream. If another process has done that in its name, its next heartbeat fails, and it takes the record back.
- */
-export function mayChangeOwner(known: Ack, { heartbeats, incarnation, request }: Arrival): boolean {
-  return (
-    heartbeats === true && request?.isStream === true && incarnation !== undefined && incarnation === known.incarnation
-  );
-}
-
 /** @throws ForeignSubscriberError */
 export function checkOwner(known: Ack, owner: string | undefined): void {
   if (known.owner !== undefined && known.owner !== owner) throw new ForeignSubscriberError(known.instanceId);

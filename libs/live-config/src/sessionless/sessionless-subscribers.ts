@@ -25,7 +25,6 @@ import {
   canShareLease,
   checkOwner,
   isPredecessor,
-  mayChangeOwner,
   type SessionlessSubscriber,
   takesBack,
 } from './hosted-record.js';
@@ -179,6 +178,7 @@ export class SessionlessSubscribers {
       if (leases.mayConfirm(lease) || (await leases.store(lease, leaseholder, SILENCE_MS, true)) !== undefined) return;
       throw new BadVersionError('set', found.path);
     };
+    await leases.joined();
     await compareAndSet(renew, { triesMax: TRIES_MAX });
   }
 
@@ -277,7 +277,10 @@ export class SessionlessSubscribers {
         before !== undefined && here?.claim !== undefined && here.claim === known.hosting?.claim ? here : undefined;
       // A subscriber whose stream has ended may return with another token, as after a rotation.
       const hasStreamEnded = held?.isStreaming === true && held.connections <= (held === own ? 1 : 0);
-      if (!hasStreamEnded && !mayChangeOwner(known, arrival)) checkOwner(known, arrival.owner);
+      // Another platform cannot see that. It waits until the subscriber is doubted, which one that still uses its old token never is.
+      const isSilent = before !== undefined && !leases.mayConfirm(before);
+      const isSameProcess = arrival.incarnation !== undefined && arrival.incarnation === known.incarnation;
+      if (!hasStreamEnded && !(isSilent && isSameProcess)) checkOwner(known, arrival.owner);
       const isNew = znode === undefined || isPredecessor(known, arrival);
       const goesOn =
         !isNew && before !== undefined && (held === own || canShareLease(arrival)) && leases.mayConfirm(before);

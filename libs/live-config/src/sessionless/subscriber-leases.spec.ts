@@ -48,12 +48,13 @@ describe('the lease of a hosted subscriber', () => {
     };
     await stage.run(Promise.all(all.map((each) => connect(a.host, each))));
     stage.ensemble.crash(a.client);
+    await stage.run(b.host.host(SCOPE, beating('local')));
     const writes = countRequests(b.client, ['set', 'create', 'delete', 'multi']);
     const reads = countRequests(b.client, ['getOrUndefined', 'exists', 'children', 'multiRead', 'sync']);
     await stage.run(Promise.all(all.map((each) => connect(b.host, each))));
     expect(writes()).toBe(0);
     expect(reads()).toBeLessThan(all.length / 5);
-    expect(await present()).toHaveLength(all.length);
+    expect(await present()).toHaveLength(all.length + 1);
   });
 
   it('goes on by heartbeats at any platform, and ends without them although its stream is open', async () => {
@@ -126,11 +127,15 @@ describe('the lease of a hosted subscriber', () => {
     expect(JSON.parse(String(data))).toMatchObject({ ending: 'lost', trials: ['own:2'], given: { release: 2 } });
   });
 
-  it('passes to a new token when its process opens a new stream with that, at any platform', async () => {
+  it('passes to the new token of its process at any platform, but only once the old token has fallen silent', async () => {
     const { stage, a, b } = await open();
     await stage.run(a.host.host(SCOPE, { ...beating('one'), owner: 'old' }));
     const heartbeat = () => stage.run(a.host.heartbeat(SCOPE, { ...processNamed('one'), owner: 'new' }));
     await expect(heartbeat()).rejects.toThrow(ForeignSubscriberError);
+    await expect(stage.run(b.host.host(SCOPE, { ...beating('one'), owner: 'new' }))).rejects.toThrow(
+      ForeignSubscriberError,
+    );
+    await stage.pass(20_000);
     const stranger = { ...beating('one'), incarnation: 'another', owner: 'new' };
     await expect(stage.run(b.host.host(SCOPE, stranger))).rejects.toThrow(ForeignSubscriberError);
     await stage.run(b.host.host(SCOPE, { ...beating('one'), owner: 'new' }));
@@ -167,6 +172,38 @@ describe('the lease of a hosted subscriber', () => {
     expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 1, rollout: { release: 2 } });
     await stage.pass(10_000);
     expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2 });
+  });
+
+  it('ends at the platform that has heard it last, also after a third one has left', async () => {
+    const { stage, operator, a, b, platform } = await open();
+    const third = await platform();
+    await stage.run(third.host.host(SCOPE, beating('other')));
+    (await stage.run(a.host.host(SCOPE, beating('moved')))).end();
+    await stage.pass(1000);
+    const stream = await stage.run(b.host.host(SCOPE, beating('moved')));
+    await stage.publish(stage.store(operator), 'a: 2', { rollout: ROLLOUT });
+    await stage.pass(1000);
+    stream.end();
+    // The first platform learns of the departure later than the second.
+    stage.ensemble.suspend(a.client);
+    third.host.close();
+    await stage.pass(100);
+    stage.ensemble.resume(a.client);
+    await stage.pass(40_000);
+    const { data } = await stage.run(operator.get('/corral/config/shop/cart/endings/:moved@run-moved'));
+    expect(JSON.parse(String(data))).toMatchObject({ trials: ['own:2'], given: { release: 2 } });
+  });
+
+  it('is not kept by a platform that keeps crashing before it serves', async () => {
+    const { stage, a, platform, present } = await open();
+    await stage.run(a.host.host(SCOPE, beating('dead')));
+    for (let start = 0; start < 4; start += 1) {
+      const { client } = await platform();
+      await stage.pass(100);
+      stage.ensemble.crash(client);
+      await stage.pass(10_000);
+    }
+    expect(await present()).toEqual([]);
   });
 
   it('is left to a platform of release 263d0b71 while that one lives', async () => {

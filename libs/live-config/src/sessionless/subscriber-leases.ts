@@ -162,7 +162,6 @@ export class SubscriberLeases {
         onTick: (nowMs) => this.#tick(nowMs),
       },
     );
-    void this.#presence.joined().then(() => this.#presence!.search());
   }
 
   #tick(nowMs: number): void {

@@ -31,7 +31,10 @@ interface TimedLease {
   stage: 'running' | 'asked' | 'silent' | 'lost';
   /** The time to live runs from here. This is the last sign of life, plus the time that was given back since. */
   fromMs: number;
-  /** The monotonic time of the last sign of life, or of the moment at which the time started without one. */
+  /**
+   * The monotonic time of the last sign of life, or `-Infinity` if there was none. It does not move when the time starts again, so a lease
+   * always ends at the platform that has heard its process last and knows most about it.
+   */
   signAtMs: number;
   /** When the process last renewed the lease at this platform. Only such a renewal is a reason for others to stop timing the lease. */
   heardAtMs: number | undefined;
@@ -161,7 +164,8 @@ export class LeaseClock {
       named.push(...adopted.slice(0, Math.max(0, Math.min(earlyLeft, limits.absencesMax - named.length))));
     return named.map(([leaseId, lease]) => {
       lease.stage = 'asked';
-      return [leaseId, Math.round(now.monotonicMs - lease.signAtMs), Math.round(now.workingMs - lease.fromMs)];
+      const silenceMs = Math.min(now.monotonicMs - lease.signAtMs, Number.MAX_SAFE_INTEGER);
+      return [leaseId, Math.round(silenceMs), Math.round(now.workingMs - lease.fromMs)];
     });
   }
 
@@ -218,6 +222,11 @@ export class LeaseClock {
     }
   }
 
+  /** This platform has lost its session. The others have allowed for all that it has heard, so that is no reason to vouch any more. */
+  forgetSigns(): void {
+    for (const lease of this.#leases.values()) lease.signAtMs = -Infinity;
+  }
+
   /** A new platform has not been asked, and confirms any renewal from memory. An open roll call waits for it too. */
   platformJoined(): void {
     for (const lease of this.#leases.values()) if (lease.stage !== 'asked') lease.stage = 'running';
@@ -231,7 +240,6 @@ export class LeaseClock {
       // The answers of the other platforms to an open roll call still hold.
       if (!isAsked) lease.stage = 'running';
       lease.fromMs = now.workingMs;
-      lease.signAtMs = now.monotonicMs;
       lease.restarts += 1;
     }
   }
@@ -254,7 +262,7 @@ export class LeaseClock {
       ttlMs,
       stage: 'running',
       fromMs: from.workingMs,
-      signAtMs: from.monotonicMs,
+      signAtMs: -Infinity,
       heardAtMs: undefined,
       longestGapMs: undefined,
       restarts: 0,

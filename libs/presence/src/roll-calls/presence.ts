@@ -65,19 +65,21 @@ export class Presence {
   #participants: readonly string[];
   /** The platforms that may confirm renewals: the others that take part, and those of releases without roll calls. */
   #witnesses: ReadonlySet<string> = new Set();
-  /** Whether the others can see that this platform takes part. */
+  /** Whether the others can see that this platform takes part, if only as a bystander. */
+  #isListed = false;
+  /** Whether they can see that it is no bystander. */
   #hasJoined = false;
   #onJoined: (() => void)[] = [];
   #isStopped = false;
-  /** Whether this platform has published that it takes part. */
-  #isJoining = false;
+  /** A platform is a bystander until a renewal waits for it. */
+  #isBystander = true;
   /** The monotonic time at which a report that was refused is published again. */
   #republishAtMs = Infinity;
   #sweptAtMs = 0;
 
   /**
-   * The membership must have been started. If the role is not loaded yet, the platform joins the roll calls only when `joined` is called.
-   * Each platform that joins and leaves gives all leases their time anew, so one that keeps crashing while it loads must not join.
+   * The membership must have been started. The platform begins as a bystander, which times leases but confirms none. When any other
+   * platform leaves, all leases get their time anew, so one that keeps crashing before it serves would keep dead processes for ever.
    */
   constructor(dependencies: PresenceDependencies, role: PresenceRole) {
     const { client, membership, timers } = (this.#dependencies = dependencies);
@@ -95,7 +97,7 @@ export class Presence {
       membership.onReport(() => this.#follow()),
       client.onState((state) => this.#connectionChanged(state)),
     );
-    if (role.isLoaded?.() !== false) this.#join();
+    this.#publish(this.#rollCalls.report);
     this.#time.start();
   }
 
@@ -112,7 +114,10 @@ export class Presence {
   /** Resolves when the other platforms would ask this one before they end a lease, or when it has stopped. */
   joined(): Promise<void> {
     if (this.#hasJoined || this.#isStopped) return Promise.resolve();
-    this.#join();
+    if (this.#isBystander) {
+      this.#isBystander = false;
+      this.#publish(this.#rollCalls.report);
+    }
     return new Promise((resolve) => this.#onJoined.push(resolve));
   }
 
@@ -132,7 +137,7 @@ export class Presence {
     if (this.#fallsHere(leaseId, this.#participants)) this.#adopt(leaseId, ttlMs, this.#time.now);
   }
 
-  /** Has the role look for leases that no platform times. That happens by itself when a platform leaves, and with each new connection. */
+  /** Has the role look for leases that no platform times. That happens by itself at the start, when a platform leaves, and with each new connection. */
   search(): void {
     this.#search(new Map());
   }
@@ -178,17 +183,11 @@ export class Presence {
   /** The other platforms then give every lease its time anew. */
   stop(): void {
     this.#isStopped = true;
-    this.#hasJoined = false;
+    this.#isListed = this.#hasJoined = false;
     this.#time.stop();
     for (const stop of this.#stops.splice(0)) stop();
     for (const resolve of this.#onJoined.splice(0)) resolve();
     this.#publish(undefined);
-  }
-
-  #join(): void {
-    if (this.#isJoining) return;
-    this.#isJoining = true;
-    this.#publish(this.#rollCalls.report);
   }
 
   #tick(): void {
@@ -211,7 +210,7 @@ export class Presence {
   /** A platform that is still loading answers too, because the others wait for it. @returns whether it takes part now */
   #exchange(): boolean {
     const { client, membership } = this.#dependencies;
-    if (!this.#hasJoined || !membership.isCurrent || !isConnected(client.state)) return false;
+    if (!this.#isListed || !membership.isCurrent || !isConnected(client.state)) return false;
     this.#rollCalls.exchange(this.#others, this.#time.now, this.#time.patienceMs);
     return true;
   }
@@ -229,22 +228,30 @@ export class Presence {
       if (report !== undefined) this.#others.set(id, report);
     }
     this.#participants = [membership.id, ...this.#others.keys()];
-    const witnesses = new Set([...this.#others.keys(), ...membership.earlier]);
-    const gone = [...this.#witnesses].filter((id) => !witnesses.has(id));
-    this.#witnesses = witnesses;
-    if (gone.length > 0) this.#platformsLeft(gone);
-    for (const id of this.#others.keys()) if (!before.has(id)) this.#rollCalls.platformJoined(id);
-    if (!this.#hasJoined && reportOf(membership.id) !== undefined) {
+    const wasWitness = this.#witnesses;
+    const confirming = [...this.#others].filter(([, { isBystander }]) => isBystander !== true).map(([id]) => id);
+    this.#witnesses = new Set([...confirming, ...membership.earlier]);
+    const gone = new Set(
+      [...before.keys(), ...wasWitness].filter((id) => !this.#others.has(id) && !this.#witnesses.has(id)),
+    );
+    if (gone.size > 0) this.#platformsLeft([...gone], wasWitness);
+    for (const id of confirming) if (!wasWitness.has(id)) this.#rollCalls.platformJoined(id);
+    const own = reportOf(membership.id);
+    if (!this.#isListed && own !== undefined) {
+      this.#isListed = true;
+      this.search();
+    }
+    if (!this.#hasJoined && own !== undefined && own.isBystander !== true) {
       this.#hasJoined = true;
       for (const resolve of this.#onJoined.splice(0)) resolve();
     }
     if (this.#exchange()) this.#publishNews();
   }
 
-  #platformsLeft(ids: readonly string[]): void {
+  #platformsLeft(ids: readonly string[], witnesses: ReadonlySet<string>): void {
     const { now } = this.#time;
     // Of several platforms that leave together, each may have confirmed what another has doubted. Only the last one's times allow for that.
-    this.#search(ids.map((id) => this.#rollCalls.platformLeft(id, now)).at(-1)!);
+    this.#search(ids.map((id) => this.#rollCalls.platformLeft(id, now, !witnesses.has(id))).at(-1)!);
   }
 
   /** A platform stores every renewal of a lease that it has asked about, so the time of the leases in `doubted` need not start again. */
@@ -273,7 +280,10 @@ export class Presence {
 
   #connectionChanged(state: ConnectionState): void {
     this.#time.update();
-    if (state === 'lost') this.#hasJoined = false;
+    if (state === 'lost') {
+      this.#isListed = this.#hasJoined = false;
+      this.#clock.forgetSigns();
+    }
     if (!isConnected(state)) return;
     const { lifetime, sessionTimeoutMs } = this.#dependencies.client;
     this.#clock.reconnected(this.#time.now, lifetime.timers.nowMs() - lifetime.lostContactAtMs, sessionTimeoutMs);
@@ -291,7 +301,8 @@ export class Presence {
   #publish(report: RollCallReport | undefined): void {
     const { logger, membership, timers } = this.#dependencies;
     this.#republishAtMs = Infinity;
-    membership.report({ [this.#role.name]: report }).catch((error: unknown) => {
+    const published = report && { ...report, isBystander: this.#isBystander || undefined };
+    membership.report({ [this.#role.name]: published }).catch((error: unknown) => {
       this.#republishAtMs = timers.nowMs() + RETRY_MS;
       logger('debug', 'failed to publish a roll call, will retry', { cause: String(error) });
     });

@@ -15,6 +15,8 @@ export interface Answer {
 }
 
 export interface RollCallReport {
+  /** The platform has never confirmed a renewal without a write. No roll call waits for it, and its end gives no lease more time. */
+  readonly isBystander?: true | undefined;
   readonly question?: Question | undefined;
   /** The last answer to each other platform, by its id. */
   readonly answers: Readonly<Record<string, Answer | undefined>>;
@@ -36,12 +38,12 @@ export function heardIn({ absences }: Question, { heard }: Answer): string[] {
 
 /** `undefined` if the platform takes no part in these roll calls, or if someone has damaged its entry. */
 export function rollCallReportIn(value: unknown): RollCallReport | undefined {
-  const { answers, question } = Object(value) as Partial<RollCallReport>;
+  const { answers, isBystander, question } = Object(value) as Partial<RollCallReport>;
   if (typeof answers !== 'object' || answers === null) return undefined;
   const isAbsence = (each: unknown): boolean =>
     Array.isArray(each) && typeof each[0] === 'string' && typeof each[1] === 'number' && typeof each[2] === 'number';
   const isQuestion =
     question === undefined || (Array.isArray(question?.absences) && question.absences.every(isAbsence));
   const areAnswers = Object.values(answers).every((answer) => typeof answer?.heard === 'string');
-  return isQuestion && areAnswers ? { question, answers } : undefined;
+  return isQuestion && areAnswers ? { question, answers, isBystander: isBystander === true || undefined } : undefined;
 }

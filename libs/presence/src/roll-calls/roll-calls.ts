@@ -75,13 +75,13 @@ export class RollCalls {
   }
 
   /**
-   * Gives leases their time anew as far as the platform may have renewed them, and forgets it.
+   * Gives leases their time anew as far as the platform may have renewed them, which a bystander has not, and forgets it.
    * @returns the leases that it has doubted
    */
-  platformLeft(id: string, now: Moment): ReadonlyMap<string, Doubt> {
+  platformLeft(id: string, now: Moment, wasBystander: boolean): ReadonlyMap<string, Doubt> {
     const hasAnsweredOpenRollCall = this.#askers.get(this.#id)?.answeredBy.delete(id) === true;
     const joinedAtRollCall = this.#joinedAtRollCall.get(id) ?? Infinity;
-    this.#clock.platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }, now);
+    if (!wasBystander) this.#clock.platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }, now);
     const own = this.#askers.get(id)?.doubted ?? new Map<string, Doubt>();
     for (const each of [this.#askers, this.#answers, this.#waitingSinceMs, this.#joinedAtRollCall]) each.delete(id);
     // The other askers may have restarted the time of their leases, which they do not publish.
@@ -118,7 +118,7 @@ export class RollCalls {
     }
     if (this.#open === undefined) return;
     const { answeredBy } = this.#askers.get(this.#id)!;
-    if (![...others.keys()].every((id) => answeredBy.has(id))) return;
+    if (![...others].every(([id, { isBystander }]) => isBystander === true || answeredBy.has(id))) return;
     this.#clock.settle(this.#open.question.absences, now.workingMs - this.#open.askedAtMs, now);
     this.#withdraw();
   }
