@@ -30,7 +30,7 @@ export class Reachability {
     const isRejected = isProblem(error, 'unauthenticated');
     // Any other problem, such as a lock that is held, is the answer of a platform that works.
     if (!(isRejected || isTransient(error))) return this.noteAnswer();
-    const { cause, message } = error as ProblemError;
+    const { cause, message } = error;
     this.failure = message;
     if (this.answerCount > 0) this.state = 'suspended';
     else if (isRejected)

@@ -188,7 +188,7 @@ describe.each<[Way, Way]>([
     }
     const cart = await start(firstWay, { registerService: { ...CART, drainGraceMs: 0 } }, { providers: [Jobs] });
     const users = await start(secondWay, { registerService: { ...CART, name: 'shop-users' } }, { providers: [Jobs] });
-    const problems = async () => (await two.apis[1].get('/v1/overview/problems')).body.problems;
+    const problems = async (): Promise<unknown> => (await two.apis[1].get('/v1/overview/problems')).body.problems;
     // All applications of a process log to the logger of the last one.
     expect(users.warnings.filter((line) => line.startsWith('another service uses the same name'))).toHaveLength(2);
     await restartPlatforms();

@@ -18,6 +18,9 @@ const MARGIN = 0.05;
 const PROBLEMS_MAX = 250;
 const PROBLEM_LENGTH_MAX = 1000;
 
+/** A platform would reject the whole report for a NUL or for a text that is too long. */
+const fitForReport = (text: string): string => text.replaceAll('\0', ' ').slice(0, PROBLEM_LENGTH_MAX);
+
 export interface LeasedShardsParts extends ServeOptions {
   readonly group: string;
   readonly handler: ShardHandler;
@@ -115,7 +118,7 @@ export class LeasedShards {
     const askedAtMs = clock.nowMs();
     // A report may be repeated, because its revision keeps it from overtaking a later one.
     const input = { path: this.#path, body, idempotent: true, signal, timeoutMs: waitMs + ANSWER_MS };
-    const answer = (await request('put', '/v1/sharding/{group}/workers/{leaseId}/report', input)) as WorkerLease;
+    const answer: WorkerLease = await request('put', '/v1/sharding/{group}/workers/{leaseId}/report', input);
     if (this.signal.aborted) return;
     this.#revision = answer.revision;
     this.#endsAtMs = askedAtMs + WORKER_TTL_MS * (1 - MARGIN);
@@ -126,7 +129,7 @@ export class LeasedShards {
   }
 
   readonly #noteProblem = (shard: string, problem: string | undefined): void => {
-    const text = problem?.replaceAll('\0', ' ').slice(0, PROBLEM_LENGTH_MAX);
+    const text = problem === undefined ? undefined : fitForReport(problem);
     if (this.#problems.get(shard) === text) return;
     if (text === undefined) this.#problems.delete(shard);
     else {
