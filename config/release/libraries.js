@@ -48,6 +48,8 @@ async function buildCommonJs(name) {
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name]-[hash].cjs',
     dynamicImportInCjs: false,
+    // Every service installs this second copy, and only its tests run it. Classes and functions keep their names.
+    minify: { mangle: { toplevel: false, keepNames: true }, compress: false, codegen: { removeWhitespace: true } },
   });
 }
 

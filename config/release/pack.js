@@ -10,6 +10,7 @@ import { bundleCommand } from './bundle.js';
 import { sourceCommit } from './commit.js';
 import { buildLibraries } from './libraries.js';
 import { clientPackages, publishOrder, readJson, ROOT } from './packages.js';
+import { removeUnusedDeclarations, withoutIndentation } from './slim.js';
 import layersModule from '../tooling/layers.cjs';
 
 const { layers } = layersModule;
@@ -32,13 +33,15 @@ export function packClient(into) {
 export function stageWithoutSources(name, staging) {
   const folder = stage(name, staging);
   rmSync(join(folder, 'src'), { recursive: true });
+  removeUnusedDeclarations(folder);
   for (const path of readdirSync(folder, { recursive: true })) {
     const file = join(folder, path);
     if (file.endsWith('.map')) rmSync(file);
     // Bundlers warn of a reference to a missing map.
-    else if (file.endsWith('.ts')) writeFileSync(file, readFileSync(file, 'utf8').replace(MAP_REFERENCE, ''));
+    else if (file.endsWith('.ts'))
+      writeFileSync(file, withoutIndentation(readFileSync(file, 'utf8').replace(MAP_REFERENCE, '')));
     // Editors show the comments of the declarations, so the code needs no second copy of them.
-    else if (file.endsWith('.js')) writeFileSync(file, withoutComments(readFileSync(file, 'utf8')));
+    else if (file.endsWith('.js')) writeFileSync(file, withoutIndentation(withoutComments(readFileSync(file, 'utf8'))));
   }
   return folder;
 }
