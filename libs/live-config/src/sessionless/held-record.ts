@@ -42,6 +42,8 @@ export class HeldRecord {
   claimsUnderWay = 0;
   /** Whether its last connection was a stream. */
   isStreaming = false;
+  /** Whether it could connect to another platform without changing its record. */
+  canMoveUnnoticed = false;
   readonly #parts: HostingParts;
   readonly #watch: ApplicationWatch;
   readonly #lost = new AbortController();

@@ -112,6 +112,7 @@ export class SessionlessSubscribers {
     } finally {
       record.claimsUnderWay -= 1;
     }
+    record.canMoveUnnoticed = canShareLease(arrival);
     record.isStreaming = arrival.request?.isStream === true;
     record.claimed({ ...tenant, path: claimedPath }, known);
     const hasSaidNothing = known.release + known.defaultsRelease === 0 && known.failed === undefined;
@@ -277,10 +278,14 @@ export class SessionlessSubscribers {
         before !== undefined && here?.claim !== undefined && here.claim === known.hosting?.claim ? here : undefined;
       // A subscriber whose stream has ended may return with another token, as after a rotation.
       const hasStreamEnded = held?.isStreaming === true && held.connections <= (held === own ? 1 : 0);
-      // Another platform cannot see that. It waits until the subscriber is doubted, which one that still uses its old token never is.
-      const isSilent = before !== undefined && !leases.mayConfirm(before);
+      // Another platform cannot see that. It waits until the subscriber is silent, which one that still uses its old token never is.
       const isSameProcess = arrival.incarnation !== undefined && arrival.incarnation === known.incarnation;
-      if (!hasStreamEnded && !(isSilent && isSameProcess)) checkOwner(known, arrival.owner);
+      const mayRotate = (): boolean =>
+        isSameProcess &&
+        before !== undefined &&
+        known.owner !== arrival.owner &&
+        leases.isSilent(before, { ...tenant, path });
+      if (!hasStreamEnded && !mayRotate()) checkOwner(known, arrival.owner);
       const isNew = znode === undefined || isPredecessor(known, arrival);
       const goesOn =
         !isNew && before !== undefined && (held === own || canShareLease(arrival)) && leases.mayConfirm(before);

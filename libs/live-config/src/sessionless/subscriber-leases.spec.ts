@@ -38,6 +38,20 @@ function countRequests(client: Client, kinds: readonly (keyof Client)[]): () => 
   return () => spies.reduce((sum, spy) => sum + spy.mock.calls.length, 0);
 }
 
+/** Tries once a second, as a client does. */
+async function reconnectWithNewToken(
+  stage: ConfigStage,
+  host: SessionlessSubscribers,
+  triesMax: number,
+): Promise<void> {
+  const connect = () => stage.run(host.host(SCOPE, { ...beating('one'), owner: 'new' }));
+  for (let tries = 1; tries < triesMax; tries += 1) {
+    if (await connect().catch(() => undefined)) return;
+    await stage.pass(1000);
+  }
+  await connect();
+}
+
 describe('the lease of a hosted subscriber', () => {
   it('moves from a failed platform without a write, and with far less than a request each', async () => {
     const { stage, a, b, present } = await open();
@@ -138,7 +152,7 @@ describe('the lease of a hosted subscriber', () => {
     await stage.pass(20_000);
     const stranger = { ...beating('one'), incarnation: 'another', owner: 'new' };
     await expect(stage.run(b.host.host(SCOPE, stranger))).rejects.toThrow(ForeignSubscriberError);
-    await stage.run(b.host.host(SCOPE, { ...beating('one'), owner: 'new' }));
+    await reconnectWithNewToken(stage, b.host, 2);
     await heartbeat();
   });
 
@@ -205,6 +219,30 @@ describe('the lease of a hosted subscriber', () => {
     }
     expect(await present()).toEqual([]);
   });
+
+  it('passes to a new token long before it would end, also if its platform has failed', async () => {
+    const { stage, a, b, present } = await open();
+    await stage.run(a.host.host(SCOPE, { ...beating('one'), owner: 'old' }));
+    stage.ensemble.crash(a.client);
+    await reconnectWithNewToken(stage, b.host, 18);
+    expect(await present()).toEqual(['one']);
+  });
+
+  it.each([true, false])(
+    'counts for a rollout after it has moved to a platform that has failed (acknowledged: %s)',
+    async (hasAcknowledged) => {
+      const { stage, operator, a, b } = await open();
+      (await stage.run(a.host.host(SCOPE, beating('moved')))).end();
+      await stage.run(b.host.host(SCOPE, beating('moved')));
+      await stage.publish(stage.store(operator), 'a: 2', { rollout: ROLLOUT });
+      if (hasAcknowledged)
+        await stage.run(b.host.acknowledge(SCOPE, processNamed('moved'), { release: 2, defaultsRelease: 0 }));
+      stage.ensemble.crash(b.client);
+      await stage.pass(50_000);
+      const { data } = await stage.run(operator.get('/corral/config/shop/cart/endings/:moved@run-moved'));
+      expect(JSON.parse(String(data))).toMatchObject({ trials: ['own:2'], given: { release: 2 } });
+    },
+  );
 
   it('is left to a platform of release 263d0b71 while that one lives', async () => {
     const { stage, operator, present } = await open();

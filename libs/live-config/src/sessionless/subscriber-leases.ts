@@ -26,8 +26,8 @@ export interface Leaseholder {
 
 /** What the leases need to know about the connections at this platform. */
 export interface Connections {
-  /** What the subscriber was given here, if it has connected here. */
-  evidenceOf(subscriber: Leaseholder): Omit<HowEnded, 'ending'> | undefined;
+  /** What the subscriber was given, if it has connected here. `mayHaveMoved` says that a platform has left whose memory is lost. */
+  evidenceOf(subscriber: Leaseholder, mayHaveMoved: boolean): Omit<HowEnded, 'ending'> | undefined;
   /** The record of the subscriber no longer exists. */
   onEnded(subscriber: Leaseholder): void;
   /** Is called as often as subscribers send heartbeats, while this platform works. */
@@ -84,6 +84,12 @@ export class SubscriberLeases {
   /** Whether a renewal of this lease needs no write. Otherwise the record must get a new one. */
   mayConfirm(lease: string): boolean {
     return this.#presence?.mayConfirm(lease) === true;
+  }
+
+  /** Whether no platform has heard the subscriber for three heartbeats. A caller must ask again, because that takes a roll call. */
+  isSilent(lease: string, subscriber: Leaseholder): boolean {
+    if (!this.#timed.has(lease)) this.#timed.set(lease, subscriber);
+    return this.#presence?.isSilentFor(lease, SILENCE_MS, 3 * limits.heartbeatMs) === true;
   }
 
   isTimed(lease: string): boolean {
@@ -221,13 +227,16 @@ export class SubscriberLeases {
 
   async #end(lease: string, subscriber: Leaseholder, how: HowEnded, isDue: () => boolean): Promise<void> {
     const { client, reads } = this.#parts;
-    const evidence = this.#connections.evidenceOf(subscriber);
+    const evidence = this.#connections.evidenceOf(subscriber, this.#presence?.hasRestarted(lease) === true);
     const { known, path, znode } = await reads.read(subscriber.path, 'synced');
     const isOwn =
       known !== undefined && znode.stat.ephemeralOwner === 0n && (await this.#isTimedAs(lease, subscriber, known));
     if (!isDue()) return;
     if (isOwn) {
-      await recordEnding(this.#parts, subscriber.scope, known, { ...how, ...evidence });
+      await recordEnding(this.#parts, subscriber.scope, known, {
+        ...how,
+        ...(isOutdated(evidence, known) ? { given: 'current' } : evidence),
+      });
       await client.delete(path, { version: znode.stat.version });
     }
     this.forget(lease);
@@ -241,4 +250,11 @@ export class SubscriberLeases {
     if (this.#timedIdOf(path, known) !== lease) return false;
     return hosting.holder === this.#parts.holder || !(await this.#marks.otherLiveHolders()).has(hosting.holder);
   }
+}
+
+/** A subscriber that has answered a newer release than it was given here has been connected elsewhere since. */
+function isOutdated(evidence: Omit<HowEnded, 'ending'> | undefined, known: Ack): boolean {
+  const given = evidence?.given;
+  const { defaultsRelease, release } = known.failed ?? known;
+  return typeof given === 'object' && (release > given.release || defaultsRelease > given.defaultsRelease);
 }

@@ -61,8 +61,10 @@ export class SubscriberRecords {
   constructor(parts: SubscriberLeasesParts) {
     this.#parts = parts;
     this.leases = new SubscriberLeases(parts, {
-      evidenceOf: ({ incarnation, path }) => {
+      evidenceOf: ({ incarnation, path }, mayHaveMoved) => {
         const record = this.find(path, incarnation);
+        // In doubt, the subscriber counts for every rollout that selects it, because a bad release must not pass.
+        if (mayHaveMoved && record?.canMoveUnnoticed === true && !record.isConnected) return { given: 'current' };
         return record && { trials: record.trials, given: record.given };
       },
       onEnded: (subscriber) => this.#ended(subscriber),

@@ -36,6 +36,10 @@ interface TimedLease {
    * always ends at the platform that has heard its process last and knows most about it.
    */
   signAtMs: number;
+  /** The monotonic time at which the time to live has last started, with or without a sign of life. */
+  startedAtMs: number;
+  /** Whether the next roll call names it, however much time it has left. */
+  isSuspected: boolean;
   /** When the process last renewed the lease at this platform. Only such a renewal is a reason for others to stop timing the lease. */
   heardAtMs: number | undefined;
   /** The longest time between two renewals here, which tells a slow process from a silent one. `undefined` until it has been heard here. */
@@ -48,8 +52,11 @@ interface TimedLease {
   refundedMs: number;
 }
 
-/** A lease in a roll call, with the monotonic time since the asker has had a sign of life, and how much of its time to live that has used. */
-export type Absence = readonly [leaseId: string, silenceMs: number, usedMs: number];
+/**
+ * A lease in a roll call. `silenceMs` is the monotonic time since the asker has had a sign of life, and `timedMs` that since its time to live
+ * has last started. `usedMs` says how much of that is used up.
+ */
+export type Absence = readonly [leaseId: string, silenceMs: number, usedMs: number, timedMs: number];
 
 /** How many leases one roll call may name. */
 export interface RollCallLimits {
@@ -68,6 +75,7 @@ export interface Testimony {
 export class LeaseClock {
   readonly #leases = new Map<string, TimedLease>();
   #settledCount = 0;
+  #sessionLostAtMs = -Infinity;
 
   /** How many roll calls have been settled. */
   get settledCount(): number {
@@ -121,6 +129,7 @@ export class LeaseClock {
     if (lease === undefined) return;
     lease.fromMs = Math.min(lease.fromMs, now.workingMs - lease.ttlMs);
     lease.signAtMs = Math.min(lease.signAtMs, now.monotonicMs - lease.ttlMs);
+    lease.startedAtMs = Math.min(lease.startedAtMs, now.monotonicMs - lease.ttlMs);
   }
 
   /** The time that a lease has left, which is negative once it is over. */
@@ -134,10 +143,30 @@ export class LeaseClock {
   }
 
   /** Whether this platform has heard the process later than the platform that asks. That one then leaves the lease to this one. */
-  vouchesFor([leaseId, silenceMs]: Absence, now: Moment): boolean {
+  vouchesFor([leaseId, silenceMs, , timedMs]: Absence, now: Moment): boolean {
     const lease = this.#leases.get(leaseId);
-    if (lease?.heardAtMs === undefined) return false;
-    return now.monotonicMs - lease.signAtMs < silenceMs && now.workingMs - lease.fromMs < lease.ttlMs;
+    if (lease?.heardAtMs === undefined || now.workingMs - lease.fromMs >= lease.ttlMs) return false;
+    // Leases stood still here without a session. If the asker has allowed for this sign of life already, taking over would only add time.
+    return now.monotonicMs - lease.signAtMs < (lease.signAtMs < this.#sessionLostAtMs ? timedMs : silenceMs);
+  }
+
+  /** Asks in the next roll call whether any platform has heard the process in the last `silenceMs`. `isSilent` then has the answer. */
+  suspect(leaseId: string, ttlMs: number, silenceMs: number, now: Moment): void {
+    const lease = this.#leases.get(leaseId) ?? this.#add(leaseId, ttlMs, now);
+    if (lease.stage !== 'running' || now.monotonicMs - lease.signAtMs < silenceMs) return;
+    lease.signAtMs = lease.startedAtMs = now.monotonicMs - silenceMs;
+    lease.isSuspected = true;
+  }
+
+  /** Whether a roll call has found no later sign of life than this platform's. */
+  isSilent(leaseId: string): boolean {
+    const stage = this.#leases.get(leaseId)?.stage;
+    return stage === 'silent' || stage === 'lost';
+  }
+
+  /** Whether a platform has left that may have heard the process later than this one. */
+  hasRestarted(leaseId: string): boolean {
+    return (this.#leases.get(leaseId)?.restarts ?? 0) > 0;
   }
 
   /**
@@ -155,7 +184,8 @@ export class LeaseClock {
       if (stage !== 'running') continue;
       const isSuspicious =
         lease.restarts >= RESTARTS_BEFORE_ASKING || silenceMs >= Math.max(ttlMs / 2, GAPS_BEFORE_ASKING * longestGapMs);
-      if (silenceMs >= ttlMs || (isSuspicious && (earlyLeft -= 1) >= 0)) named.push([leaseId, lease]);
+      if (silenceMs >= ttlMs || lease.isSuspected || (isSuspicious && (earlyLeft -= 1) >= 0))
+        named.push([leaseId, lease]);
       else if (lease.heardAtMs === undefined && silenceMs >= ttlMs / 2 && adopted.length < limits.earlyAbsencesMax)
         adopted.push([leaseId, lease]);
       if (named.length === limits.absencesMax) break;
@@ -164,8 +194,9 @@ export class LeaseClock {
       named.push(...adopted.slice(0, Math.max(0, Math.min(earlyLeft, limits.absencesMax - named.length))));
     return named.map(([leaseId, lease]) => {
       lease.stage = 'asked';
-      const silenceMs = Math.min(now.monotonicMs - lease.signAtMs, Number.MAX_SAFE_INTEGER);
-      return [leaseId, Math.round(silenceMs), Math.round(now.workingMs - lease.fromMs)];
+      lease.isSuspected = false;
+      const since = (atMs: number): number => Math.round(Math.min(now.monotonicMs - atMs, Number.MAX_SAFE_INTEGER));
+      return [leaseId, since(lease.signAtMs), Math.round(now.workingMs - lease.fromMs), since(lease.startedAtMs)];
     });
   }
 
@@ -222,9 +253,8 @@ export class LeaseClock {
     }
   }
 
-  /** This platform has lost its session. The others have allowed for all that it has heard, so that is no reason to vouch any more. */
-  forgetSigns(): void {
-    for (const lease of this.#leases.values()) lease.signAtMs = -Infinity;
+  sessionLost(now: Moment): void {
+    this.#sessionLostAtMs = now.monotonicMs;
   }
 
   /** A new platform has not been asked, and confirms any renewal from memory. An open roll call waits for it too. */
@@ -240,6 +270,7 @@ export class LeaseClock {
       // The answers of the other platforms to an open roll call still hold.
       if (!isAsked) lease.stage = 'running';
       lease.fromMs = now.workingMs;
+      lease.startedAtMs = now.monotonicMs;
       lease.restarts += 1;
     }
   }
@@ -263,6 +294,8 @@ export class LeaseClock {
       stage: 'running',
       fromMs: from.workingMs,
       signAtMs: -Infinity,
+      startedAtMs: from.monotonicMs,
+      isSuspected: false,
       heardAtMs: undefined,
       longestGapMs: undefined,
       restarts: 0,
@@ -277,7 +310,8 @@ export class LeaseClock {
 function renew(lease: TimedLease, now: Moment): void {
   lease.stage = 'running';
   lease.fromMs = now.workingMs;
-  lease.signAtMs = now.monotonicMs;
+  lease.signAtMs = lease.startedAtMs = now.monotonicMs;
+  lease.isSuspected = false;
   lease.restarts = 0;
   lease.silentInRollCall = 0;
   lease.refundedMs = 0;

@@ -18,6 +18,8 @@ import { LeaseWrites, ORPHANED_MS } from './lease-writes.js';
 /** A lease is kept so much longer than its holder was told, for the time that the reply takes to the holder. */
 const REPLY_MS_MAX = 1_000;
 
+const RETRY_MS = 1000;
+
 /** A revoked owner's lease lasts so long, in which a holder whose token was rotated renews it with the new one. */
 export const REVOKED_GRACE_MS = 25_000;
 
@@ -290,7 +292,8 @@ export class GrantLeases {
       // It was renewed: the cache will tell.
       if (error instanceof BadVersionError) return;
       this.#logger('warn', 'failed to end lease, will retry', { path, cause: String(error) });
-      if (this.#known.has(leaseId)) this.#time(leaseId, lease.record);
+      // A renewal that has arrived meanwhile has given it its full time.
+      if (this.#timed.isLost(leaseId)) this.#timed.renew(leaseId, RETRY_MS);
     }
   }
 }

@@ -3,7 +3,7 @@
  * simulated fleet can scale them down, and run the same code with a dozen leases.
  */
 export const largeFleet = {
-  /** A roll call names at most so many leases. Each takes about 50 bytes, and the question must fit into a znode with room to spare. */
+  /** A roll call names at most so many leases. Each takes about 70 bytes, and the question must fit into a znode with room to spare. */
   absencesMax: 5000,
   /** At most so many of them still have time left. Their next renewal costs a write, so a fleet that is only late is not named at once. */
   earlyAbsencesMax: 200,

@@ -167,6 +167,17 @@ export class Presence {
     this.#clock.cutShort(leaseId, this.#time.now);
   }
 
+  /** Whether no platform has heard the process for so long. The first call only begins the roll call that finds that out. */
+  isSilentFor(leaseId: string, ttlMs: number, silenceMs: number): boolean {
+    this.#clock.suspect(leaseId, ttlMs, silenceMs, this.#time.now);
+    return this.#clock.isSilent(leaseId);
+  }
+
+  /** Whether a platform has left that may have heard the process later than this one. */
+  hasRestarted(leaseId: string): boolean {
+    return this.#clock.hasRestarted(leaseId);
+  }
+
   isLost(leaseId: string): boolean {
     return this.#clock.isLost(leaseId);
   }
@@ -282,7 +293,7 @@ export class Presence {
     this.#time.update();
     if (state === 'lost') {
       this.#isListed = this.#hasJoined = false;
-      this.#clock.forgetSigns();
+      this.#clock.sessionLost(this.#time.now);
     }
     if (!isConnected(state)) return;
     const { lifetime, sessionTimeoutMs } = this.#dependencies.client;

@@ -41,7 +41,7 @@ export function rollCallReportIn(value: unknown): RollCallReport | undefined {
   const { answers, isBystander, question } = Object(value) as Partial<RollCallReport>;
   if (typeof answers !== 'object' || answers === null) return undefined;
   const isAbsence = (each: unknown): boolean =>
-    Array.isArray(each) && typeof each[0] === 'string' && typeof each[1] === 'number' && typeof each[2] === 'number';
+    Array.isArray(each) && typeof each[0] === 'string' && [1, 2, 3].every((index) => typeof each[index] === 'number');
   const isQuestion =
     question === undefined || (Array.isArray(question?.absences) && question.absences.every(isAbsence));
   const areAnswers = Object.values(answers).every((answer) => typeof answer?.heard === 'string');

@@ -94,6 +94,18 @@ describe('clients that move to another platform', () => {
     expect(await stage.running(platforms[0]!)).toBe(0);
   });
 
+  it('keep a long lease through an outage in which all platforms lose their sessions', async () => {
+    const stage = new CountingStage();
+    const platforms = [await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await stage.grant(platforms[0]!, 20, 120_000);
+    await stage.beat(leaseIds, 1, () => platforms[0]!, 110_000);
+    stage.ensemble.stop();
+    await stage.ensemble.pass(12_000);
+    stage.ensemble.restart();
+    await stage.ensemble.pass(60_000);
+    expect(await stage.running(platforms[1]!)).toBe(20);
+  });
+
   it('cost nothing once they have settled', async () => {
     const stage = new CountingStage();
     const [first, second] = [await platformOn(stage), await platformOn(stage)];
