@@ -7,7 +7,7 @@ export type Freshness = 'synced' | 'as-the-member-has-it';
 interface WaitingRead {
   readonly path: string;
   readonly freshness: Freshness;
-  resolve(znode: Promise<Znode | undefined>): void;
+  readonly resolve: (znode: Promise<Znode | undefined>) => void;
 }
 
 /**

@@ -42,13 +42,12 @@ export async function storeReport(
   registry: Registry,
   instance: ServiceInstance,
   name: string,
-  report: CheckReport,
-  checkFresh: () => void = () => undefined,
+  report: CheckReport & { readonly checkFresh?: () => void },
 ): Promise<void> {
   reportableCheck(instance, name);
   const result = { ...reportedResult(name, report), heardBy: [client.lifetime.host.newId()] };
   await writeResult(client, registry.layout, instance, name, () => {
-    checkFresh();
+    report.checkFresh?.();
     return result;
   });
 }
@@ -95,7 +94,8 @@ export class CheckReports {
     const { membership } = this.#registry;
     const checkFresh = this.#freshnessCheck(name, checkWanted);
     // The others would not take this platform for a living one.
-    if (!membership.isCurrent) return storeReport(this.#client, this.#registry, instance, name, report, checkFresh);
+    if (!membership.isCurrent)
+      return storeReport(this.#client, this.#registry, instance, name, { ...report, checkFresh });
     const check = reportableCheck(instance, name);
     const result = reportedResult(name, report);
     const heard = this.#hear(instance, check);

@@ -12,14 +12,13 @@ describe('the heartbeat of a process', () => {
   afterEach(() => stage.stop());
 
   const other = (token = 'team') => stage.http(stage.platforms[1]!.url, token);
-  const present = async () => [
-    ...(await other().get('/v1/registry/services/shop-cart/instances')).body.instances.map(
-      ({ id }: { id: string }) => id,
-    ),
-    ...(await other().get(`/v1/${CART}/subscribers`)).body.subscribers.map(
-      ({ instanceId }: { instanceId: string }) => instanceId,
-    ),
-  ];
+  const present = async () => {
+    const instances = (await other().get('/v1/registry/services/shop-cart/instances')).body.instances as {
+      id: string;
+    }[];
+    const subscribers = (await other().get(`/v1/${CART}/subscribers`)).body.subscribers as { instanceId: string }[];
+    return [...instances.map(({ id }) => id), ...subscribers.map(({ instanceId }) => instanceId)];
+  };
 
   /** `jointRoute` replaces the route of the joint heartbeat. */
   async function startProcess(jointRoute = JOINT) {
@@ -29,10 +28,10 @@ describe('the heartbeat of a process', () => {
     const platform = stage.platformClient({ urls: stage.platforms.map(({ url }) => url), token: 'team' });
     const heartbeats: string[] = [];
     const request = platform.request.bind(platform) as (method: string, path: string, input: object) => Promise<never>;
-    platform.request = ((method: string, path: string, input: object) => {
+    platform.request = (method: string, path: string, input: object) => {
       if (path.endsWith('heartbeat')) heartbeats.push(path);
       return request(method, path === JOINT ? jointRoute : path, input);
-    }) as never;
+    };
     const api = remoteApi(platform, stage.cluster.caller);
     const registration = await stage.wait(
       api.registry.register({ service: 'shop-cart', id: 'instance', address: '127.0.9.1' }),
@@ -81,7 +80,7 @@ describe('the heartbeat of a process', () => {
     const subscribers = [{ namespace: 'shop', application: 'cart', instance: 'subscriber', incarnation }];
     const renewed = async (token: string) => {
       const { body } = await other(token).send('POST', JOINT, { instances, subscribers });
-      return [body.instances[0].isRenewed, body.subscribers[0].isRenewed];
+      return [body.instances[0].isRenewed, body.subscribers[0].isRenewed] as boolean[];
     };
     expect(await renewed('team')).toEqual([true, true]);
     expect(await renewed('colleague')).toEqual([true, false]);

@@ -8,6 +8,9 @@ import { Violation } from '../../world/violation.js';
 import { disturbances, mustBePresent, mustBePresentThroughout } from './presence.js';
 import { hasReceived, isNewsTo, mustSelect } from './selection.js';
 
+/** A process measures its soak time by its own clock, which may run this much fast. */
+const DRIFT_MAX = 0.002;
+
 export function checkPassedStage(truth: Truth, release: Release, index: number): void {
   const stage = release.stages[index]!;
   const { gate, soakMs } = truth.stages[index]!;
@@ -15,7 +18,7 @@ export function checkPassedStage(truth: Truth, release: Release, index: number):
     new Violation(invariant, `${describeRelease(release)} passed stage ${index + 1}, although ${what}`);
   const hasSoaked = (process: Process, during: Interval, ms: number): boolean =>
     healthySpans(truth, process, release).some(
-      ({ fromMs, toMs }) => Math.min(toMs, during.toMs) - Math.max(fromMs, during.fromMs) >= ms,
+      ({ fromMs, toMs }) => Math.min(toMs, during.toMs) - Math.max(fromMs, during.fromMs) >= ms * (1 - DRIFT_MAX),
     );
   const processes = truth.subscribersOf(release.scope);
   if (!processes.some((process) => hasSoaked(process, stage, soakMs))) {
