@@ -198,7 +198,8 @@ describe.each<[Way, Way]>([
       { kind: 'service', name: 'shop-users', text },
     ]);
     await cart.close();
-    await two.stage.sleep(3000);
+    // A platform that has crashed keeps its users listed until its session has expired.
+    await two.stage.sleep(15_000);
     expect(await problems()).toEqual([]);
     await users.close();
   });
