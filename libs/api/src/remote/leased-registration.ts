@@ -19,6 +19,8 @@ const RETRY_MS = 1000;
  * would leave no time to move from a platform that hangs before the lease ends.
  */
 const TIMEOUT_INTERVALS = 1.3;
+/** A platform answers within five seconds, if only with a refusal. A new process gets no calls while it waits longer for one that hangs. */
+const REGISTER_MS_MAX = 6500;
 
 /** Renews a lease, and registers again under the same id if the lease has ended during an outage. */
 export class LeasedRegistration implements Registration {
@@ -104,7 +106,12 @@ export class LeasedRegistration implements Registration {
 
   async #register(options: CallOptions): Promise<void> {
     // With an id, a repeated request replaces its own first attempt.
-    const limit = { ...options, idempotent: this.#fields.id !== undefined };
+    const idempotent = this.#fields.id !== undefined;
+    const limit = {
+      ...options,
+      idempotent,
+      timeoutMs: options.timeoutMs ?? (idempotent ? REGISTER_MS_MAX : undefined),
+    };
     const post = (body: RegisterDto): Promise<LeaseView> =>
       this.#leases.register({ ...body, service: this.#service }, limit);
     this.#setView(await registerCompatibly(this.#fields, post));

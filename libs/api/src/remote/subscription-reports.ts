@@ -81,7 +81,8 @@ export class SubscriptionReports {
         await this.#platform.request('post', `${SUBSCRIBER}/heartbeat`, input);
         isFailing = false;
       } catch (error) {
-        if (isProblem(remoteProblem(error), 'not-found')) return;
+        // After a rotation of the token, the record belongs to the old one until a new stream has taken it over.
+        if (isProblem(remoteProblem(error), 'not-found', 'forbidden')) return;
         isFailing = true;
       }
     }

@@ -143,6 +143,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     for (let protocol: Protocol = newest; !signal.aborted;) {
       try {
         await this.#follow(protocol);
+        protocol = newest;
       } catch (cause) {
         const error = remoteProblem(cause) ?? cause;
         const earlier: Protocol | undefined = earlierProtocol(protocol, error);
@@ -165,7 +166,10 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     if (protocol === 'heartbeats')
       void this.#reports!.keepPresent(this.#parts.heartbeat, over.signal).then(() => over.abort());
     try {
-      await this.#readEvents(protocol, over.signal);
+      // A stream that resumes may have reached an upgraded platform, so it begins again with the newest protocol.
+      const isFallback = protocol !== 'heartbeats' && this.#reports !== undefined;
+      let openings = 0;
+      await this.#readEvents(protocol, over.signal, () => void ((openings += 1) > 1 && isFallback && over.abort()));
     } catch (error) {
       if (!over.signal.aborted) throw error;
     } finally {
@@ -174,14 +178,14 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     }
   }
 
-  async #readEvents(protocol: Protocol, signal: AbortSignal): Promise<void> {
+  async #readEvents(protocol: Protocol, signal: AbortSignal, onOpen: () => void): Promise<void> {
     const { platform, settings } = this.#parts;
     const { instance, labels } = this.#identity;
     const onStale = (isStale: boolean): void => {
       this.#isPlatformStale = isStale;
       this.#parts.onStale?.(isStale);
     };
-    const options = { signal, onStale };
+    const options = { signal, onOpen, onStale };
     const query = { profiles: this.#profiles, labels };
     const events =
       protocol !== 'watch'

@@ -8,10 +8,14 @@ const CART = 'config/namespaces/shop/applications/cart';
 
 describe('the heartbeat of a process', () => {
   let stage: ApiStage;
-  beforeEach(async () => void (stage = await new ApiStage().start()));
+  let token: string;
+  beforeEach(async () => {
+    token = 'team';
+    stage = await new ApiStage().start();
+  });
   afterEach(() => stage.stop());
 
-  const other = (token = 'team') => stage.http(stage.platforms[1]!.url, token);
+  const other = (name = 'team') => stage.http(stage.platforms[1]!.url, name);
   const present = async () => {
     const instances = (await other().get('/v1/registry/services/shop-cart/instances')).body.instances as {
       id: string;
@@ -25,7 +29,7 @@ describe('the heartbeat of a process', () => {
     await other().send('POST', `/v1/${CART}/releases`, {
       changes: [{ name: 'main', format: 'yaml', content: 'n: 1' }],
     });
-    const platform = stage.platformClient({ urls: stage.platforms.map(({ url }) => url), token: 'team' });
+    const platform = stage.platformClient({ urls: stage.platforms.map(({ url }) => url), token: () => token });
     const heartbeats: string[] = [];
     const request = platform.request.bind(platform) as (method: string, path: string, input: object) => Promise<never>;
     platform.request = (method: string, path: string, input: object) => {
@@ -65,6 +69,15 @@ describe('the heartbeat of a process', () => {
     await close();
   });
 
+  it('keeps the subscriber present when its token is replaced by another', async () => {
+    const { close } = await startProcess();
+    token = 'colleague';
+    await stage.sleep(120_000);
+    expect(await present()).toEqual(['instance', 'subscriber']);
+    expect((await other().get(`/v1/${CART}/subscribers?ended=true`)).body.ended ?? []).toEqual([]);
+    await close();
+  });
+
   it('falls back to one request for each role at platforms that lack the route', async () => {
     const { close, heartbeats } = await startProcess('/v1/no-such/heartbeat');
     await stage.sleep(120_000);
@@ -78,8 +91,8 @@ describe('the heartbeat of a process', () => {
     const [{ incarnation }] = (await other().get(`/v1/${CART}/subscribers`)).body.subscribers;
     const instances = [{ service: 'shop-cart', id: 'instance' }];
     const subscribers = [{ namespace: 'shop', application: 'cart', instance: 'subscriber', incarnation }];
-    const renewed = async (token: string) => {
-      const { body } = await other(token).send('POST', JOINT, { instances, subscribers });
+    const renewed = async (name: string) => {
+      const { body } = await other(name).send('POST', JOINT, { instances, subscribers });
       return [body.instances[0].isRenewed, body.subscribers[0].isRenewed] as boolean[];
     };
     expect(await renewed('team')).toEqual([true, true]);
