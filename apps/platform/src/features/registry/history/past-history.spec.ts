@@ -58,3 +58,11 @@ it('keeps what a platform has found where the timeline lacks it, and repeats not
   ] as const;
   expect(joinHistories(past, own, 10)).toEqual([own[0], ...past, { ...own[2], atMs: 10 }, own[3]]);
 });
+
+it('ends the history of an instance that the platform has not found at its start', () => {
+  const past = ['dead', 'alive'].map((id) => ({ atMs: 1, id, state: 'up' as const }));
+  expect(joinHistories(past, [past[1]!], 10, (id) => id === 'dead')).toEqual([
+    ...past,
+    { atMs: 10, id: 'dead', state: 'gone' },
+  ]);
+});

@@ -37,18 +37,24 @@ export function historiesOf(events: readonly TimelineEvent[]): Map<string, Insta
 
 /**
  * The history from the timeline, followed by what a platform has seen since `startedAtMs`. Its own earlier entries only stand for the
- * instances that it found, so they are dropped where the timeline has come to the same state.
+ * instances that it found, so they are dropped where the timeline has come to the same state. An instance that `isMissing` and
+ * that the platform has never seen has ended while no platform was recording.
  */
 export function joinHistories(
   past: readonly InstanceEvent[],
   own: readonly InstanceEvent[],
   startedAtMs: number,
+  isMissing: (id: string) => boolean = () => false,
 ): InstanceEvent[] {
   const lastStates = new Map(past.map(({ id, state }) => [id, state]));
   const found = own
     .filter(({ atMs, id, state }) => atMs < startedAtMs && lastStates.get(id) !== state)
     .map((event) => (lastStates.has(event.id) ? { ...event, atMs: startedAtMs } : event));
-  const earlier = [...past, ...found].sort((a, b) => a.atMs - b.atMs);
+  const seen = new Set(own.map(({ id }) => id));
+  const ended = [...lastStates]
+    .filter(([id, state]) => state !== 'gone' && !seen.has(id) && isMissing(id))
+    .map(([id]): InstanceEvent => ({ atMs: startedAtMs, id, state: 'gone' }));
+  const earlier = [...past, ...found, ...ended].sort((a, b) => a.atMs - b.atMs);
   return [...earlier, ...own.filter(({ atMs }) => atMs >= startedAtMs)].slice(-HISTORY_EVENTS_MAX);
 }
 

@@ -32,6 +32,7 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
   readonly #stopped = new AbortController();
   #past: ReadonlyMap<string, readonly InstanceEvent[]> = new Map();
   #startedAtMs = 0;
+  #isLoaded = false;
   #services: AllServices | undefined;
 
   constructor(
@@ -54,6 +55,10 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
       for (const id of change?.removed ?? []) known?.miss(id, nowMs);
       this.#listeners.emit();
     });
+    void this.#services.loaded.then(() => {
+      this.#isLoaded = true;
+      this.#listeners.emit();
+    });
   }
 
   onApplicationShutdown(): void {
@@ -64,7 +69,9 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
   /** The oldest first; none of an unknown service. */
   eventsOf(service: string): readonly InstanceEvent[] {
     const [past, own] = [this.#past.get(service), this.#histories.get(service)?.events ?? []];
-    return past === undefined ? own : joinHistories(past, own, this.#startedAtMs);
+    const isMissing = (id: string): boolean =>
+      this.#isLoaded && this.#services?.get(service)?.instance(id) === undefined;
+    return past === undefined ? own : joinHistories(past, own, this.#startedAtMs, isMissing);
   }
 
   /** Resolves when `instances` is complete. */
