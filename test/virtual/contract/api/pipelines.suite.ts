@@ -52,6 +52,28 @@ describe('a pipeline over gRPC', () => {
     hosts.close();
   });
 
+  it('waits for the default share of the subscribers if a wait names only its time', async () => {
+    const [config, scope] = [client('Config'), { namespace: 'shop', application: 'silent' }];
+    const changes = (n: number) => [{ name: 'main', format: 'yaml', content: `n: ${n}` }];
+    await config.call('Publish', { ...scope, changes: changes(1) });
+    await get('config/namespaces/shop/applications/silent/effective?instance=mute&acknowledge=true');
+    const unreached = { acknowledgement: { subscribers: 1, reached: false } };
+    const wait = { timeoutMs: 2000 };
+    expect(await config.call('Publish', { ...scope, changes: changes(2), wait })).toMatchObject(unreached);
+    expect(await config.call('Rollback', { ...scope, release: 1, wait })).toMatchObject(unreached);
+    config.close();
+  });
+
+  it('finds the released order of parameters and the released tags in the OpenAPI document', async () => {
+    const { paths } = (await stage.http(platform.url).get('/openapi.json')).body;
+    expect(paths['/v1/registry/services/{service}/instances/{id}/heartbeat'].put.parameters).toMatchObject([
+      { name: 'id' },
+      { name: 'leaseId' },
+      { name: 'service' },
+    ]);
+    expect(paths['/v1/registry/services'].get.tags).toEqual(['Api', 'registry']);
+  });
+
   it('lists a large service to several callers, and shows the next one a change', async () => {
     const registry = client('Registry');
     const idsListed = async () =>

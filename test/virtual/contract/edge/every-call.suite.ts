@@ -68,6 +68,7 @@ const samples = {
   Applied: { revision: '1.0', error: '', harmful: true, unconfirmed: true },
   Change: change,
   Wait: { share: 1, timeoutMs: 1 },
+  WaitOptions: { share: 1, timeoutMs: 1, confirmed: true },
   PublishRequest: {
     ...{ namespace: 'shop', application: 'app', changes: [change], author: 'ada', comment: 'why', expectedRelease: 1 },
     ...{ wait: { share: 1, timeoutMs: 1 }, fence, rollout, strategy: '' },

@@ -20,12 +20,14 @@ export class ReleasesGrpcController {
   @GrpcMethod(SERVICE, 'Publish')
   @Serves(CONFIG, 'publish')
   async publish(
-    @UncheckedMessage() message: { rollout: proto.Rollout | null },
+    @UncheckedMessage() message: { rollout: proto.Rollout | null; wait: { share: number } | null },
     @Ctx() call: GrpcCall,
   ): Promise<proto.PublishResponse> {
     const rollout = message.rollout && { stages: message.rollout.stages?.map(stageOf) };
+    // A share that was left out arrives as 0, which every release would reach at once.
+    const wait = message.wait && { ...message.wait, share: message.wait.share || undefined };
     return publishResponseOf(
-      await this.config.runMessage(call, 'publish', { ...message, rollout }).catch(withoutSelect),
+      await this.config.runMessage(call, 'publish', { ...message, rollout, wait }).catch(withoutSelect),
     );
   }
 
