@@ -1,6 +1,6 @@
 import type { EventKind, TimelineEvent } from '@corral/api';
 import { expect, it } from '@jest/globals';
-import { historiesOf, joinHistories } from './past-history.js';
+import { historiesAtStart, historiesOf, joinHistories } from './past-history.js';
 
 const timeline = (...steps: (readonly [atMs: number, process: string, kind: EventKind])[]): TimelineEvent[] =>
   steps.map(([atMs, process, kind], id) => ({
@@ -59,10 +59,38 @@ it('keeps what a platform has found where the timeline lacks it, and repeats not
   expect(joinHistories(past, own, 10)).toEqual([own[0], ...past, { ...own[2], atMs: 10 }, own[3]]);
 });
 
-it('ends the history of an instance that the platform has not found at its start', () => {
-  const past = ['dead', 'alive'].map((id) => ({ atMs: 1, id, state: 'up' as const }));
-  expect(joinHistories(past, [past[1]!], 10, (id) => id === 'dead')).toEqual([
-    ...past,
-    { atMs: 10, id: 'dead', state: 'gone' },
+it('keeps the outages of instances that ended while no platform was recording', () => {
+  const events = timeline(
+    [1, 'dead', 'instance.registered'],
+    [2, 'restarted', 'instance.registered'],
+    [3, 'alive', 'instance.registered'],
+  ).map((event) => ({ ...event, incarnation: 'first' }));
+  const found = new Map([
+    ['restarted', { incarnation: 'second', registeredAtMs: 7 }],
+    // The clock of this instance is ahead, which does not make it another process.
+    ['alive', { incarnation: 'first', registeredAtMs: 8 }],
   ]);
+  const past = historiesAtStart(events, (_, id) => found.get(id), 10).get('web')!;
+  const own = [
+    { atMs: 7, id: 'restarted', state: 'up' },
+    { atMs: 8, id: 'alive', state: 'up' },
+    { atMs: 12, id: 'dead', state: 'up' },
+  ] as const;
+  expect(joinHistories(past, own, 10).map(({ atMs, id, state }) => `${atMs} ${id} ${state}`)).toEqual([
+    '1 dead up',
+    '2 restarted up',
+    '3 alive up',
+    '7 restarted gone',
+    '7 restarted up',
+    '10 dead gone',
+    '12 dead up',
+  ]);
+});
+
+it.each([
+  [2_000, ['up']],
+  [60_000, ['up', 'gone', 'up']],
+])('judges an instance without an incarnation by the time of its registration, %d', (registeredAtMs, states) => {
+  const past = historiesAtStart(timeline([1, 'a', 'instance.registered']), () => ({ registeredAtMs }), 90_000);
+  expect(past.get('web')!.map(({ state }) => state)).toEqual(states);
 });

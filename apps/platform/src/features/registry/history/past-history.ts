@@ -1,4 +1,5 @@
 import type { EventKind, TimelineEvent } from '@corral/recipes/internal';
+import type { ServiceInstance } from '@corral/registry';
 import type { InstanceState } from './instance-state.js';
 import { HISTORY_EVENTS_MAX, type InstanceEvent } from './service-history.js';
 
@@ -10,6 +11,9 @@ interface Known {
   readonly status: 'down' | 'draining' | 'gone' | 'guarded' | 'up';
   readonly isFailing: boolean;
 }
+
+/** The clock of an instance may be this far ahead of the timeline's without its registration counting as a later one. */
+const CLOCK_SKEW_MS_MAX = 5_000;
 
 const REGISTERED: Known = { status: 'up', isFailing: false };
 const GONE: Known = { status: 'gone', isFailing: false };
@@ -36,25 +40,53 @@ export function historiesOf(events: readonly TimelineEvent[]): Map<string, Insta
 }
 
 /**
+ * The histories up to the start of a platform. Instances may have ended while no platform was recording, so the timeline is compared with
+ * what the platform has found: an instance that is missing has ended, and one with another incarnation has ended and registered again.
+ * Times are compared only for an instance without an incarnation, because `registeredAtMs` comes from the clock of the instance.
+ */
+export function historiesAtStart(
+  events: readonly TimelineEvent[],
+  find: (service: string, id: string) => Pick<ServiceInstance, 'incarnation' | 'registeredAtMs'> | undefined,
+  startedAtMs: number,
+): Map<string, InstanceEvent[]> {
+  const incarnations = new Map<string, string>();
+  for (const { incarnation, process: id, subject } of events) {
+    if (incarnation !== undefined) incarnations.set(`${subject.name}/${id}`, incarnation);
+  }
+  const histories = historiesOf(events);
+  for (const [service, history] of histories) {
+    for (const [id, last] of new Map(history.map((event) => [event.id, event]))) {
+      if (last.state === 'gone') continue;
+      const found = find(service, id);
+      const recorded = incarnations.get(`${service}/${id}`);
+      if (found === undefined) {
+        history.push({ atMs: startedAtMs, id, state: 'gone' });
+        continue;
+      }
+      const isLater = found.registeredAtMs > last.atMs + CLOCK_SKEW_MS_MAX;
+      if (recorded === undefined ? isLater : found.incarnation !== recorded) {
+        const atMs = Math.min(Math.max(found.registeredAtMs, last.atMs), startedAtMs);
+        history.push({ atMs, id, state: 'gone' }, { atMs, id, state: 'up' });
+      }
+    }
+  }
+  return histories;
+}
+
+/**
  * The history from the timeline, followed by what a platform has seen since `startedAtMs`. Its own earlier entries only stand for the
- * instances that it found, so they are dropped where the timeline has come to the same state. An instance that `isMissing` and
- * that the platform has never seen has ended while no platform was recording.
+ * instances that it found, so they are dropped where the timeline has come to the same state.
  */
 export function joinHistories(
   past: readonly InstanceEvent[],
   own: readonly InstanceEvent[],
   startedAtMs: number,
-  isMissing: (id: string) => boolean = () => false,
 ): InstanceEvent[] {
   const lastStates = new Map(past.map(({ id, state }) => [id, state]));
   const found = own
     .filter(({ atMs, id, state }) => atMs < startedAtMs && lastStates.get(id) !== state)
     .map((event) => (lastStates.has(event.id) ? { ...event, atMs: startedAtMs } : event));
-  const seen = new Set(own.map(({ id }) => id));
-  const ended = [...lastStates]
-    .filter(([id, state]) => state !== 'gone' && !seen.has(id) && isMissing(id))
-    .map(([id]): InstanceEvent => ({ atMs: startedAtMs, id, state: 'gone' }));
-  const earlier = [...past, ...found, ...ended].sort((a, b) => a.atMs - b.atMs);
+  const earlier = [...past, ...found].sort((a, b) => a.atMs - b.atMs);
   return [...earlier, ...own.filter(({ atMs }) => atMs >= startedAtMs)].slice(-HISTORY_EVENTS_MAX);
 }
 

@@ -10,7 +10,7 @@ import { LOG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { libraryLogger } from '../../../core/logging/log.js';
 import { stateOf } from './instance-state.js';
-import { historiesOf, joinHistories, STATE_KINDS } from './past-history.js';
+import { historiesAtStart, joinHistories, STATE_KINDS } from './past-history.js';
 import { type InstanceEvent, ServiceHistory } from './service-history.js';
 
 /** Every service that exists has a history, and so do this many that are gone. */
@@ -32,7 +32,6 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
   readonly #stopped = new AbortController();
   #past: ReadonlyMap<string, readonly InstanceEvent[]> = new Map();
   #startedAtMs = 0;
-  #isLoaded = false;
   #services: AllServices | undefined;
 
   constructor(
@@ -44,9 +43,6 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
 
   onApplicationBootstrap(): void {
     this.#startedAtMs = this.clock.wallClockMs();
-    this.#readPast().catch((err: unknown) =>
-      this.log.debug({ err }, 'failed to read instance histories from the timeline'),
-    );
     this.#services = new AllServices(this.registry, libraryLogger(this.log, 'registry'), (view, change) => {
       const nowMs = this.clock.wallClockMs();
       const known = this.#histories.get(view.service);
@@ -56,9 +52,11 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
       this.#listeners.emit();
     });
     void this.#services.loaded.then(() => {
-      this.#isLoaded = true;
       this.#listeners.emit();
     });
+    this.#readPast().catch((err: unknown) =>
+      this.log.debug({ err }, 'failed to read instance histories from the timeline'),
+    );
   }
 
   onApplicationShutdown(): void {
@@ -69,9 +67,7 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
   /** The oldest first; none of an unknown service. */
   eventsOf(service: string): readonly InstanceEvent[] {
     const [past, own] = [this.#past.get(service), this.#histories.get(service)?.events ?? []];
-    const isMissing = (id: string): boolean =>
-      this.#isLoaded && this.#services?.get(service)?.instance(id) === undefined;
-    return past === undefined ? own : joinHistories(past, own, this.#startedAtMs, isMissing);
+    return past === undefined ? own : joinHistories(past, own, this.#startedAtMs);
   }
 
   /** Resolves when `instances` is complete. */
@@ -114,7 +110,12 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
     const query = { order: 'newest', kinds: STATE_KINDS, expand: true, limit: PAST_EVENTS_MAX } as const;
     // A reader of its own does not keep the segments in memory afterwards.
     const { events } = await new EventLog(this.ensemble.client).page(query, { signal: this.#stopped.signal });
-    this.#past = historiesOf(events.filter(({ atMs }) => atMs < this.#startedAtMs).reverse());
+    await this.loaded();
+    this.#past = historiesAtStart(
+      events.filter(({ atMs }) => atMs < this.#startedAtMs).reverse(),
+      (service, id) => this.#services?.get(service)?.instance(id),
+      this.#startedAtMs,
+    );
   }
 
   #begin(service: string): ServiceHistory {
