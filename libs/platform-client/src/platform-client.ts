@@ -7,7 +7,7 @@ import { checkOptions, checkToken, type PlatformClientOptions } from './options.
 import { requestTarget, type TargetInput } from './request-target.js';
 import { SYSTEM_TIMERS } from './system-timers.js';
 import { type PlatformTimers, sleep } from './timers.js';
-import { type Exchange, NotSentError, Transport } from './transport.js';
+import { type Exchange, NoAnswerError, NotSentError, Transport } from './transport.js';
 
 const ANSWER_MS = 20_000;
 const RETRY_MS = 10_000;
@@ -182,6 +182,7 @@ export class PlatformClient {
         } catch (error) {
           signal?.throwIfAborted();
           const cause = error as Error;
+          if (cause instanceof NoAnswerError && this.#urls.length === 1) this.#reconnect();
           if (!mayRepeat(cause, isIdempotent)) {
             throw cause instanceof PlatformProblemError ? cause : new UnknownOutcomeError(url, cause);
           }
@@ -202,6 +203,12 @@ export class PlatformClient {
       if (cause instanceof PlatformProblemError) continue;
       for (const [stream, source] of this.#streams) if (source === url) stream.destroy();
     }
+  }
+
+  /** A single URL is usually a load balancer, so only a new connection can lead away from a platform that hangs. */
+  #reconnect(): void {
+    this.#transport.closeIdle();
+    for (const stream of this.#streams.keys()) stream.destroy();
   }
 
   /** With jitter: clients that failed together must not return together. */

@@ -21,6 +21,9 @@ export interface Exchange {
 /** The connection failed before a byte of the request was sent. */
 export class NotSentError extends Error {}
 
+/** The request was sent, and the platform has been silent for too long. */
+export class NoAnswerError extends Error {}
+
 type Scheme = 'http' | 'https';
 type TransportOptions = Pick<PlatformClientOptions, 'createConnection' | 'tls'>;
 
@@ -49,16 +52,18 @@ export class Transport {
       const request = { http, https }[scheme].request(url + target, { ...tls, agent, method, headers, signal });
       let response: IncomingMessage | undefined;
       let isConnected = false;
-      const giveUp = (message: string): void => void (response ?? request).destroy(new Error(message));
+      const giveUp = (error: Error): void => void (response ?? request).destroy(error);
       const connectMs = Math.min(CONNECT_MS_MAX, timeoutMs);
-      const connecting = timers.setTimeout(() => giveUp(`no connection within ${connectMs} ms`), connectMs);
+      const connecting = timers.setTimeout(() => giveUp(new Error(`no connection within ${connectMs} ms`)), connectMs);
       request.once('socket', (socket) => {
         const connected = (): void => {
           isConnected = true;
           timers.clearTimeout(connecting);
           // Finds a vanished host during a long wait.
           socket.setKeepAlive(true, KEEPALIVE_MS);
-          this.#onSilence(request, socket, timeoutMs, () => giveUp(`no answer within ${timeoutMs} ms`));
+          this.#onSilence(request, socket, timeoutMs, () =>
+            giveUp(new NoAnswerError(`no answer within ${timeoutMs} ms`)),
+          );
         };
         const isOwn = createConnection === undefined;
         if (request.reusedSocket || !(isOwn || socket.connecting)) connected();
@@ -72,6 +77,13 @@ export class Transport {
       });
       request.end(body);
     });
+  }
+
+  /** The next requests then use new connections, which a load balancer may give to another platform. */
+  closeIdle(): void {
+    for (const { freeSockets } of Object.values(this.#pools)) {
+      for (const socket of Object.values(freeSockets).flat()) socket?.destroy();
+    }
   }
 
   close(): void {

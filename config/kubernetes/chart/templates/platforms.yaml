@@ -80,7 +80,9 @@ spec:
           readinessProbe:
             httpGet: { path: /health/live, port: http, scheme: HTTPS }
           livenessProbe:
-            tcpSocket: { port: http }
+            # The kernel accepts connections for a process that hangs, so the probe needs an answer.
+            httpGet: { path: /health/live, port: http, scheme: HTTPS }
+            timeoutSeconds: 10
             initialDelaySeconds: 30
           {{- with ternary .Values.platformPreStopSeconds 5 (hasKey .Values "platformPreStopSeconds") | int }}
           # Kubernetes stops a pod while its Service still routes to it.

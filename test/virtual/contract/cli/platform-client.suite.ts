@@ -63,6 +63,34 @@ export function platformClientSuite(stage: CliStage): void {
     expect(await stage.result(failure)).toMatchObject({ kind: 'unauthenticated' });
   });
 
+  it('moves a stream off a hanging platform behind a load balancer as soon as a request there times out', async () => {
+    const host = stage.newHost();
+    let target = new URL(stage.platforms[0]!.url);
+    client = new PlatformClient({
+      urls: ['http://corral:8181'],
+      token: 'secret-of-ada',
+      timers: host.clock,
+      random: host.random,
+      createConnection: () =>
+        stage.cluster.network.connect(host, { address: target.hostname, port: Number(target.port) }),
+    });
+    let openings = 0;
+    const onOpen = () => void (openings += 1);
+    const events = client.events('/v1/registry/services/{service}/watch', { path: { service }, onOpen });
+    await stage.result(events.next());
+    const next = events.next();
+    // Two reads at once leave an idle connection beside the one that the next read takes.
+    await timed(() => Promise.all([read(), read()]));
+    stage.platforms[0]!.freeze();
+    target = new URL(stage.platforms[1]!.url);
+    await timed(() => client.request('get', '/v1/registry/services', { timeoutMs: 1000 }));
+    await stage.pass(1000);
+    expect(openings).toBe(2);
+    await timed(write);
+    expect((await stage.result(next)).done).toBe(false);
+    client.close();
+  });
+
   it('does not repeat a write whose answer is missing', async () => {
     stage.platforms[0]!.freeze();
     expect(await timed(write)).toEqual([20_000, expect.any(UnknownOutcomeError)]);
