@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import type { Hold, Holdable } from '../contract/coordination/coordination.js';
 import { type HoldingOperations, HOLDINGS, type HoldRef } from '../contract/coordination/holdings.js';
 import type { HeldLease } from '../contract/coordination/responses.js';
-import { isTransient, ProblemError } from '../contract/problem.js';
+import { ProblemError } from '../contract/problem.js';
 import type { Connection } from './connection.js';
 import { type Routes, routesOf } from './routes.js';
 
@@ -85,7 +85,7 @@ export class LeasedHold implements Hold {
         await clock.sleep(Math.max(0, this.#renewAtMs - clock.nowMs()), this.signal);
         await this.#renew(this.signal);
       } catch (error) {
-        if (!isTransient(error)) this.#end(error);
+        if (!this.#connection.reachability.isOutage(error)) this.#end(error);
         this.#renewAtMs = clock.nowMs() + RETRY_MS;
       }
     }

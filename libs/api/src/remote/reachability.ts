@@ -25,6 +25,14 @@ export class Reachability {
     this.answerCount += 1;
   }
 
+  /**
+   * Whether a request that failed so is worth repeating. During a rotation, a process may get its new token some seconds before the
+   * platforms do. A holder whose token was really revoked still stops, because its lease runs out.
+   */
+  isOutage(error: unknown): boolean {
+    return isTransient(error) || (this.answerCount > 0 && isProblem(error, 'unauthenticated'));
+  }
+
   noteError(error: unknown): void {
     if (!(error instanceof ProblemError)) return;
     const isRejected = isProblem(error, 'unauthenticated');

@@ -3,7 +3,6 @@ import { describeError } from '@corral/primitives';
 import { clockedSignal } from '@corral/recipes/internal';
 import type { ServeOptions, ShardHandler, Worker } from '@corral/sharding';
 import { type Leftovers, ShardRuns } from '@corral/sharding/internal';
-import { isTransient } from '../../contract/problem.js';
 import type { WorkerLease } from '../../contract/sharding/responses.js';
 import { endLease, type RoleContext } from './retries.js';
 
@@ -85,7 +84,8 @@ export class LeasedShards {
       } catch (error) {
         this.#hasNews = true;
         if (signal.aborted) continue;
-        if (isTransient(error)) await pauseUnlessAborted(this.#context.connection.clock, RETRY_MS, this.signal);
+        const { clock, reachability } = this.#context.connection;
+        if (reachability.isOutage(error)) await pauseUnlessAborted(clock, RETRY_MS, this.signal);
         else this.#lose(describeError(error));
       } finally {
         release();

@@ -21,7 +21,7 @@ export interface RoleContext {
  * for several platforms, so even a refused connection is worth another attempt. @throws the signal's reason, or another ProblemError
  */
 export async function untilAnswered<T>(
-  { clock, random }: Connection,
+  { clock, random, reachability }: Connection,
   signal: AbortSignal,
   send: () => Promise<T>,
 ): Promise<T> {
@@ -31,7 +31,7 @@ export async function untilAnswered<T>(
       return await send();
     } catch (error) {
       signal.throwIfAborted();
-      if (!isTransient(error)) throw error;
+      if (!reachability.isOutage(error)) throw error;
       await clock.sleep(backoff.nextDelayMs(), signal);
     }
   }
