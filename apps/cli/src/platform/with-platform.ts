@@ -56,8 +56,11 @@ export async function withPlatform<T>(
 
 /** The token of a file is a function, which follows a replaced file. */
 export function tokenOf(options: PlatformOptions): string | (() => string) | undefined {
-  const tokenFile = options.tokenFile ?? (process.env['CORRAL_TOKEN_FILE'] || undefined);
-  if (tokenFile === undefined) return process.env['CORRAL_TOKEN']?.trim() || undefined;
+  const token = process.env['CORRAL_TOKEN']?.trim() || undefined;
+  // CORRAL_TOKEN wins over CORRAL_TOKEN_FILE, so that an operator can use another token for one command in a pod.
+  const tokenFile =
+    options.tokenFile ?? (token === undefined ? process.env['CORRAL_TOKEN_FILE'] || undefined : undefined);
+  if (tokenFile === undefined) return token;
   try {
     return tokenFromFile(tokenFile);
   } catch (error) {

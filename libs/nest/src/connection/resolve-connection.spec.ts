@@ -19,10 +19,11 @@ it.each<[CorralOptions, Record<string, string>, object]>([
   [{ connect: 'zk:1' }, POD, { connect: 'zk:1' }],
   [
     { sessionTimeoutMs: 5, processName: 'p' },
-    POD,
+    { ...POD, CORRAL_TOKEN: '' },
     { url: ['https://a:8181', 'https://b:8181'], tokenFile: '/token', caFile: '/ca', processName: 'p' },
   ],
   [{ url: 'http://c', token: 'own' }, POD, { url: ['http://c'], token: 'own', caFile: '/ca' }],
+  [{}, POD, { url: ['https://a:8181', 'https://b:8181'], token: 't', caFile: '/ca' }],
   [{ url: undefined }, { CORRAL_URL: 'http://c', CORRAL_TOKEN: 't\n' }, { url: ['http://c'], token: 't' }],
 ])('the options %j with the variables %j name the connection', (options, environment, expected) => {
   expect(resolveConnection(options, environment)).toEqual(expected);
@@ -34,4 +35,12 @@ it.each<[CorralOptions, string]>([
   [{ url: 'http://c', token: 't', tokenFile: '/t' }, 'tokenFile: cannot be combined with token'],
 ])('the options %j contradict each other', (options, message) => {
   expect(() => resolveConnection(options, {})).toThrow(message);
+});
+
+it.each<[object, Record<string, string>, string]>([
+  [{ connect: undefined }, {}, 'connect: is undefined'],
+  [{ url: undefined, token: 't' }, { CORRAL_URL: '' }, 'url: is undefined'],
+  [{}, { CORRAL_TOKEN_FILE: '/token' }, 'url: is missing, although CORRAL_TOKEN_FILE is set'],
+])('the options %j with the variables %j do not fall back to the local member', (options, environment, message) => {
+  expect(() => resolveConnection(options, environment)).toThrow(message);
 });

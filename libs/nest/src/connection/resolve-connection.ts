@@ -48,13 +48,23 @@ export function resolveConnection(options: CorralOptions, environment: Environme
     url = variable('CORRAL_URL'),
   } = given;
   if (url === undefined) {
+    if (variable('CORRAL_SERVER') === undefined) checkLocalIsMeant(options, variable('CORRAL_TOKEN_FILE'));
     const variables = { ...environment, CORRAL_CA_FILE: caFile, CORRAL_CERT_FILE: certFile };
     return { ...connectOptionsFromEnvironment(variables), ...without(given, PLATFORM_NAMES) };
   }
   if (given.token !== undefined) rejecting(given, 'token', ['tokenFile']);
-  const tokenFile = given.token === undefined ? (given.tokenFile ?? variable('CORRAL_TOKEN_FILE')) : undefined;
-  const token = tokenFile === undefined ? (given.token ?? variable('CORRAL_TOKEN')) : undefined;
+  const token = given.tokenFile === undefined ? (given.token ?? variable('CORRAL_TOKEN')) : undefined;
+  const tokenFile = token === undefined ? (given.tokenFile ?? variable('CORRAL_TOKEN_FILE')) : undefined;
   return { ...without(given, SESSION_NAMES), url: urlsIn(url), token, tokenFile, caFile, certFile };
+}
+
+/** A deployment that lacks a variable must fail. With the default of a laptop, its pods would be ready without being registered. */
+function checkLocalIsMeant(options: CorralOptions, tokenFile: string | undefined): void {
+  const unset = ['connect', 'url'].find((name) => name in options);
+  if (unset !== undefined)
+    throw new InvalidOptionError(unset, 'is undefined; give it a value, or set CORRAL_URL or CORRAL_SERVER');
+  if (tokenFile !== undefined)
+    throw new InvalidOptionError('url', 'is missing, although CORRAL_TOKEN_FILE is set; set CORRAL_URL as well');
 }
 
 function urlsIn(url: string | readonly string[]): readonly string[] {
