@@ -25,7 +25,7 @@ export class ReleasesGrpcController {
   ): Promise<proto.PublishResponse> {
     const rollout = message.rollout && { stages: message.rollout.stages?.map(stageOf) };
     // A share that was left out arrives as 0, which every release would reach at once.
-    const wait = message.wait && { ...message.wait, share: message.wait.share || undefined };
+    const wait = message.wait && { ...message.wait, share: message.wait.share === 0 ? undefined : message.wait.share };
     return publishResponseOf(
       await this.config.runMessage(call, 'publish', { ...message, rollout, wait }).catch(withoutSelect),
     );
