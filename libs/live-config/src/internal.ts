@@ -8,6 +8,7 @@ export { ENCRYPT_MARK, hasEncryptedValues } from './encryption/encrypted-documen
 export { decryptText, encryptText, isEncrypted, maskTokens } from './encryption/encrypted-value.js';
 export { isKeyMissingText } from './encryption/key-missing.js';
 export { ScopeReader } from './ensemble/scope-reader.js';
+export { SharedWatches } from './ensemble/shared-watches.js';
 export { isBlank } from './formats/blank.js';
 export { toStoredFormat } from './formats/convert.js';
 export { parseContent, parseNewContent } from './formats/parse.js';

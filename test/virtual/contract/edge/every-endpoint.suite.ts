@@ -43,14 +43,22 @@ describe('every endpoint', () => {
   let platform: VirtualPlatform;
   let api: HttpApi;
   let operations: readonly Operation[];
-  let before: Record<string, number>;
+  let before: Record<string, unknown>;
+
+  /** A platform drops `isBystander` from its own entry at its first heartbeat, so that entry is compared by the rest of its content. */
+  async function withPlatformEntries(versions: Record<string, number>): Promise<Record<string, unknown>> {
+    const found: Record<string, unknown> = { ...versions };
+    for (const path of Object.keys(versions).filter((each) => each.startsWith('/corral/registry/platforms/')))
+      found[path] = String((await stage.client.get(path)).data).replaceAll(',"isBystander":true', '');
+    return found;
+  }
 
   beforeAll(async () => {
     stage = new VirtualStage();
     platform = await stage.startPlatform({ CORRAL_PLATFORM_LIMITS_BODY_BYTES_MAX: `${BODY_BYTES_MAX}` });
     api = stage.http(platform.url);
     operations = operationsOf((await api.get('/openapi.json')).body);
-    before = await stage.everythingAtRest();
+    before = await withPlatformEntries(await stage.everythingAtRest());
   });
 
   afterAll(() => stage?.stop());
@@ -159,6 +167,6 @@ describe('every endpoint', () => {
   it('has met no bug, has stored nothing, and goes on', async () => {
     expect((await api.get('/health/live')).status).toBe(200);
     expect(platform.output).not.toContain('a bug failed');
-    expect(await stage.everything('/')).toEqual(before);
+    expect(await withPlatformEntries(await stage.everything('/'))).toEqual(before);
   });
 });

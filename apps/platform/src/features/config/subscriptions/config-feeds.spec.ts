@@ -1,5 +1,6 @@
 import { TestEnsemble } from '@corral/client/testing';
 import { ConfigStore } from '@corral/live-config';
+import { SharedWatches } from '@corral/live-config/internal';
 import { silentLogger } from '@corral/primitives';
 import { expect, it, jest } from '@jest/globals';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
@@ -11,7 +12,7 @@ const STAGE = { select: { labels: { track: 'canary' } }, soakMs: 60_000 };
 async function start() {
   const servers = new TestEnsemble();
   const [client, store] = [await servers.connect(), new ConfigStore(await servers.connect())];
-  const watches = jest.spyOn(client, 'watchData');
+  const watches = jest.spyOn(SharedWatches.of(client, '/corral/config'), 'followCurrent');
   const options = { root: '/corral/config', keys: undefined, logger: silentLogger };
   const feeds = new ConfigFeeds(new Ensemble(client, silentLogger), options);
   const publish = (limit: number, stage?: object) =>
