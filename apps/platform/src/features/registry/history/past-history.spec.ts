@@ -94,3 +94,8 @@ it.each([
   const past = historiesAtStart(timeline([1, 'a', 'instance.registered']), () => ({ registeredAtMs }), 90_000);
   expect(past.get('web')!.map(({ state }) => state)).toEqual(states);
 });
+
+it('keeps an ending that was recorded at the same time as the next registration', () => {
+  const events = timeline([1, 'a', 'instance.registered'], [5, 'a', 'instance.gone'], [5, 'a', 'instance.registered']);
+  expect(statesIn(events)).toEqual(['1 a up', '5 a gone', '5 a up']);
+});

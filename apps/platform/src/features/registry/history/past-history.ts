@@ -33,7 +33,8 @@ export function historiesOf(events: readonly TimelineEvent[]): Map<string, Insta
     const history = histories.get(subject.name) ?? [];
     histories.set(subject.name, history);
     // One change may have several events, as when an instance registers as DOWN. Only the state after it has ever been listed.
-    if (history.at(-1)?.id === id && history.at(-1)?.atMs === atMs) history.pop();
+    // A registration begins a change, so an ending that was recorded with it after a gap stays.
+    if (kind !== 'instance.registered' && history.at(-1)?.id === id && history.at(-1)?.atMs === atMs) history.pop();
     history.push({ atMs, id, state: shownAs(after) });
   }
   return histories;
