@@ -7,13 +7,17 @@ import { checkOptions, checkToken, type PlatformClientOptions } from './options.
 import { requestTarget, type TargetInput } from './request-target.js';
 import { SYSTEM_TIMERS } from './system-timers.js';
 import { type PlatformTimers, sleep } from './timers.js';
-import { type Exchange, NoAnswerError, NotSentError, Transport } from './transport.js';
+import { type Exchange, LateHeadError, NoAnswerError, NotSentError, Transport } from './transport.js';
 
 const ANSWER_MS = 20_000;
 const RETRY_MS = 10_000;
 const RETRY_PAUSE_MS = 500;
 /** Platforms send a comment every 25 s. */
 const STREAM_SILENCE_MS = 60_000;
+/** A load balancer keeps a hanging platform for about this long. Streams that have been opened again meanwhile are at another one. */
+const RECONNECT_EVERY_MS = 30_000;
+/** A new connection may lead to the hanging platform again. Only the first attempts are short, because all platforms may just be slow. */
+const QUICK_OPENING = { attempts: 5, headMs: 2000 };
 
 /** Another platform, or the same one later, may not have these problems. */
 const TRANSIENT: ReadonlySet<string> = new Set(['ca-unavailable', 'ensemble-away', 'outcome-unknown', 'stopping']);
@@ -62,6 +66,7 @@ export class PlatformClient {
   /** The open streams, with the URL of each. */
   readonly #streams = new Map<IncomingMessage, string>();
   #preferred = 0;
+  #reconnectedAtMs = -Infinity;
   #hasAcceptedStale = false;
 
   /** @throws InvalidPlatformOptionError */
@@ -126,12 +131,7 @@ export class PlatformClient {
     const headers: Record<string, string> = { ...input.headers };
     try {
       for (;;) {
-        const stream = await this.#atAnyPlatform({ ...fixed, headers }, async (response, url) => {
-          if (response.headers['content-type']?.startsWith('text/event-stream') !== true)
-            throw notAPlatform(response.resume());
-          this.#streams.set(response, url);
-          return response;
-        });
+        const stream = await this.#openStream({ ...fixed, headers });
         const source = this.#preferred;
         input.onOpen?.();
         stream.once('close', () => this.#streams.delete(stream));
@@ -154,6 +154,23 @@ export class PlatformClient {
   #token(): string | undefined {
     const { token } = this.#options;
     return typeof token === 'function' ? checkToken(token()) : token;
+  }
+
+  async #openStream(exchange: Exchange): Promise<IncomingMessage> {
+    const isInDoubt = this.#timers.nowMs() < this.#reconnectedAtMs + RECONNECT_EVERY_MS;
+    for (let quickLeft = isInDoubt ? QUICK_OPENING.attempts : 0; ; quickLeft -= 1) {
+      const headMs = quickLeft > 0 ? QUICK_OPENING.headMs : undefined;
+      try {
+        return await this.#atAnyPlatform({ ...exchange, headMs }, async (response, url) => {
+          if (response.headers['content-type']?.startsWith('text/event-stream') !== true)
+            throw notAPlatform(response.resume());
+          this.#streams.set(response, url);
+          return response;
+        });
+      } catch (error) {
+        if (!(error instanceof PlatformUnreachableError && error.failures.some(isLate))) throw error;
+      }
+    }
   }
 
   async #atAnyPlatform<T>(
@@ -208,6 +225,8 @@ export class PlatformClient {
   /** A single URL is usually a load balancer, so only a new connection can lead away from a platform that hangs. */
   #reconnect(): void {
     this.#transport.closeIdle();
+    if (this.#timers.nowMs() < this.#reconnectedAtMs + RECONNECT_EVERY_MS) return;
+    this.#reconnectedAtMs = this.#timers.nowMs();
     for (const stream of this.#streams.keys()) stream.destroy();
   }
 
@@ -256,6 +275,10 @@ function mayRepeat(error: Error, isIdempotent: boolean): boolean {
   if (error.kind === 'too-many-requests' || error.kind === 'provider-unavailable') return true;
   return isIdempotent && TRANSIENT.has(error.kind);
 }
+
+/** The transport wraps the error of a connection that has not been made yet. */
+const isLate = ({ cause }: { readonly cause: Error }): boolean =>
+  cause instanceof LateHeadError || cause.cause instanceof LateHeadError;
 
 /** The body is left out: a proxy's error page may quote the request. */
 const notAPlatform = ({ statusCode }: IncomingMessage): Error =>

@@ -15,6 +15,8 @@ export interface Exchange {
   readonly isIdempotent: boolean;
   /** The longest silence of the platform, before and during its response. */
   readonly timeoutMs: number;
+  /** A shorter limit for the time until the head of the response has arrived. */
+  readonly headMs?: number | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -23,6 +25,9 @@ export class NotSentError extends Error {}
 
 /** The request was sent, and the platform has been silent for too long. */
 export class NoAnswerError extends Error {}
+
+/** The head of the response has not arrived within `headMs`. */
+export class LateHeadError extends Error {}
 
 type Scheme = 'http' | 'https';
 type TransportOptions = Pick<PlatformClientOptions, 'createConnection' | 'tls'>;
@@ -41,7 +46,7 @@ export class Transport {
 
   /** Resolves when the head of the response has arrived. */
   send(url: string, exchange: Exchange): Promise<IncomingMessage> {
-    const { body, headers, isIdempotent, method, signal, target, timeoutMs } = exchange;
+    const { body, headers, headMs, isIdempotent, method, signal, target, timeoutMs } = exchange;
     const { createConnection, tls: given } = this.#options;
     const tls = typeof given === 'function' ? given() : given;
     const timers = this.#timers;
@@ -55,6 +60,11 @@ export class Transport {
       const giveUp = (error: Error): void => void (response ?? request).destroy(error);
       const connectMs = Math.min(CONNECT_MS_MAX, timeoutMs);
       const connecting = timers.setTimeout(() => giveUp(new Error(`no connection within ${connectMs} ms`)), connectMs);
+      if (headMs !== undefined) {
+        const late = timers.setTimeout(() => giveUp(new LateHeadError(`no answer within ${headMs} ms`)), headMs);
+        const cancel = (): void => timers.clearTimeout(late);
+        request.once('response', cancel).once('close', cancel);
+      }
       request.once('socket', (socket) => {
         const connected = (): void => {
           isConnected = true;

@@ -91,6 +91,35 @@ export function platformClientSuite(stage: CliStage): void {
     client.close();
   });
 
+  it('gets a stream past a hanging platform that a load balancer still uses, and then leaves it alone', async () => {
+    const host = stage.newHost();
+    const [frozen, healthy] = stage.platforms.map(({ url }) => new URL(url)) as [URL, URL];
+    const targets = [healthy, frozen, frozen, healthy, frozen];
+    client = new PlatformClient({
+      urls: ['http://corral:8181'],
+      token: 'secret-of-ada',
+      timers: host.clock,
+      random: host.random,
+      createConnection: () => {
+        const { hostname, port } = targets.shift() ?? healthy;
+        return stage.cluster.network.connect(host, { address: hostname, port: Number(port) });
+      },
+    });
+    let openings = 0;
+    const onOpen = () => void (openings += 1);
+    const events = client.events('/v1/registry/services/{service}/watch', { path: { service }, onOpen });
+    await stage.result(events.next());
+    void events.next().catch(() => undefined);
+    stage.platforms[0]!.freeze();
+    for (const _ of [1, 2]) {
+      await timed(() => client.request('get', '/v1/registry/services', { timeoutMs: 1000 }));
+      await stage.pass(4000);
+      expect(openings).toBe(2);
+    }
+    expect(targets).toEqual([]);
+    client.close();
+  });
+
   it('does not repeat a write whose answer is missing', async () => {
     stage.platforms[0]!.freeze();
     expect(await timed(write)).toEqual([20_000, expect.any(UnknownOutcomeError)]);
