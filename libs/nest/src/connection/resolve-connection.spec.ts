@@ -40,6 +40,9 @@ it.each<[CorralOptions, string]>([
 it.each<[object, Record<string, string>, string]>([
   [{ connect: undefined }, {}, 'connect: is undefined'],
   [{ url: undefined, token: 't' }, { CORRAL_URL: '' }, 'url: is undefined'],
+  [{}, { CORRAL_TOKEN: 't' }, 'url: is missing, although CORRAL_TOKEN is set'],
+  [{}, { CORRAL_URL: '' }, 'url: is missing, although CORRAL_URL is set'],
+  [{ token: 't' }, {}, 'url: is missing, although token is set'],
   [{}, { CORRAL_TOKEN_FILE: '/token' }, 'url: is missing, although CORRAL_TOKEN_FILE is set'],
 ])('the options %j with the variables %j do not fall back to the local member', (options, environment, message) => {
   expect(() => resolveConnection(options, environment)).toThrow(message);

@@ -48,7 +48,7 @@ export function resolveConnection(options: CorralOptions, environment: Environme
     url = variable('CORRAL_URL'),
   } = given;
   if (url === undefined) {
-    if (variable('CORRAL_SERVER') === undefined) checkLocalIsMeant(options, variable('CORRAL_TOKEN_FILE'));
+    if (variable('CORRAL_SERVER') === undefined) checkLocalIsMeant(options, environment);
     const variables = { ...environment, CORRAL_CA_FILE: caFile, CORRAL_CERT_FILE: certFile };
     return { ...connectOptionsFromEnvironment(variables), ...without(given, PLATFORM_NAMES) };
   }
@@ -59,12 +59,18 @@ export function resolveConnection(options: CorralOptions, environment: Environme
 }
 
 /** A deployment that lacks a variable must fail. With the default of a laptop, its pods would be ready without being registered. */
-function checkLocalIsMeant(options: CorralOptions, tokenFile: string | undefined): void {
+function checkLocalIsMeant(options: CorralOptions, environment: Environment): void {
   const unset = ['connect', 'url'].find((name) => name in options);
   if (unset !== undefined)
     throw new InvalidOptionError(unset, 'is undefined; give it a value, or set CORRAL_URL or CORRAL_SERVER');
-  if (tokenFile !== undefined)
-    throw new InvalidOptionError('url', 'is missing, although CORRAL_TOKEN_FILE is set; set CORRAL_URL as well');
+  const sign =
+    ['CORRAL_URL', 'CORRAL_TOKEN', 'CORRAL_TOKEN_FILE'].find((name) => environment[name] !== undefined) ??
+    ((options as Given).token === undefined ? undefined : 'token');
+  if (sign !== undefined)
+    throw new InvalidOptionError(
+      'url',
+      `is missing, although ${sign} is set; give CORRAL_URL or CORRAL_SERVER a value`,
+    );
 }
 
 function urlsIn(url: string | readonly string[]): readonly string[] {
