@@ -203,3 +203,9 @@ export interface Wait {
   share?: number;
   timeoutMs?: number;
 }
+
+export interface WaitOptions {
+  share?: number;
+  timeoutMs?: number;
+  confirmed?: boolean;
+}
