@@ -19,7 +19,9 @@ const TIMESTAMP = /(?:^at|^since|At|Since|Until|From)Ms$/;
 const { options } = ts.getParsedCommandLineOfConfigFile(join(import.meta.dirname, 'tsconfig.lint.json'), {}, ts.sys);
 const tableFiles = [CONTRACT, PLATFORM]
   .flatMap((root) => readdirSync(root, { recursive: true }).map((file) => join(root, file)))
-  .filter((file) => /(?<!\.spec)\.ts$/.test(file) && /: Feature<\w+Operations> (= )?\{/.test(readFileSync(file, 'utf8')))
+  .filter(
+    (file) => /(?<!\.spec)\.ts$/.test(file) && /: Feature<\w+Operations> (= )?\{/.test(readFileSync(file, 'utf8')),
+  )
   .sort();
 const program = ts.createProgram([NAMES_FILE, ...tableFiles], options);
 const config = { ...generator.DEFAULT_CONFIG, expose: 'none', topRef: false, extraTags: ['fractional', 'overlapping'] };

@@ -95,9 +95,7 @@ function ProblemItems({ problems }: { readonly problems: readonly ProblemView[] 
           : {problem.text}
         </List.Item>
       ))}
-      {problems.length > SHOWN_MAX && (
-        <List.Item>and {problems.length - SHOWN_MAX} more problems</List.Item>
-      )}
+      {problems.length > SHOWN_MAX && <List.Item>and {problems.length - SHOWN_MAX} more problems</List.Item>}
     </>
   );
 }
