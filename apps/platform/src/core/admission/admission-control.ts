@@ -27,7 +27,7 @@ export interface ArrivingCall extends Requester {
   readonly bodyBytes: number;
   /** A rejection may be held back for at most this long, to slow down a caller that ignores `Retry-After`. */
   readonly patienceMs: number;
-  /** It is called only while the audit log is on. */
+  /** Admission control asks for this description only while the audit log is on. */
   describe(): Pick<AuditedRequest, 'operation' | 'path' | 'port' | 'problem'>;
 }
 

@@ -10,7 +10,7 @@ export interface ChangeListener {
 
 /** Tells any number of listeners of changes, until it ends. */
 export class ChangeSignal {
-  /** They get a reason when the signal ends, and none for a change. */
+  /** The listeners get a reason when the signal ends, and none for a change. */
   readonly #listeners = new Listeners<[reason?: Error]>();
   #ended: { readonly reason: Error } | undefined;
 

@@ -80,7 +80,7 @@ export abstract class ApiService<Operations> {
     return this.start(call, name, request, watcher) as AnswerOf<Operations[Name]>;
   }
 
-  /** As `run`, but an answer from memory is returned at once, because a detour through promises shows in the CPU time of a heartbeat. */
+  /** This method works like `run`, but returns an answer from memory at once, because promises add to the CPU time of a heartbeat. */
   start(call: Call, name: keyof Operations & string, request: object, watcher?: Watcher): unknown {
     const operation = this.#declared.get(name)!;
     authorizeByRow(operation, request as Fields, call);

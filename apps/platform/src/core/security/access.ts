@@ -70,7 +70,7 @@ export function mayDo(caller: Caller, role: Role, subject: Subject): boolean {
   return hasRole(caller, role === 'reader' ? 'viewer' : role, subject);
 }
 
-/** Those of the items whose subjects the caller may read. */
+/** Returns the items whose subjects the caller may read. */
 export function readable<Item>(caller: Caller, items: readonly Item[], subjectOf: (item: Item) => Subject): Item[] {
   return items.filter((item) => mayDo(caller, 'reader', subjectOf(item)));
 }

@@ -20,7 +20,7 @@ export interface ObserverParts {
   readonly roots: readonly string[];
   readonly platform: Omit<PlatformFact, 'state'>;
   readonly logger: Logger;
-  /** It gets the path of each change, and no path when changes may have been missed. */
+  /** The observer calls this function with the path of each change, and without a path when changes may have been missed. */
   readonly onChange?: ((path?: string) => void) | undefined;
 }
 

@@ -35,7 +35,7 @@ export class ConsulCall implements Call, ArrivingCall {
   /** The decoded end of the path: a service, an id or a key. */
   name = '';
   body = '';
-  /** It is absent until the route is found, and if there is none. */
+  /** The policy is absent until the request has been routed, and stays absent if no route matches. */
   route: RoutePolicy | undefined;
   /** Consul's clients do not know `Retry-After`, so they are not slowed down for ignoring it. */
   readonly patienceMs = 0;
