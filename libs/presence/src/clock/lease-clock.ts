@@ -76,6 +76,13 @@ export class LeaseClock {
   readonly #leases = new Map<string, TimedLease>();
   #settledCount = 0;
   #sessionLostAtMs = -Infinity;
+  /**
+   * Before this working time no lease can be due for a roll call, so `ask` need not go through a large fleet at every tick. It may be too
+   * early, but never too late: whatever shortens the time of a lease or returns it to `running` must lower it.
+   */
+  #quietUntilMs = -Infinity;
+  /** False only if no lease is in the stage `silent`. */
+  #mayHaveSilent = false;
 
   /** How many roll calls have been settled. */
   get settledCount(): number {
@@ -104,12 +111,15 @@ export class LeaseClock {
     lease.heardAtMs = now.workingMs;
     lease.ttlMs = ttlMs;
     renew(lease, now);
+    this.#expect(lease);
   }
 
   /** A renewal was stored, here or at another platform. */
   sawRenewal(leaseId: string, now: Moment): void {
     const lease = this.#leases.get(leaseId);
-    if (lease !== undefined) renew(lease, now);
+    if (lease === undefined) return;
+    renew(lease, now);
+    this.#expect(lease);
   }
 
   /** Times a lease that perhaps no other platform does. One that is timed already keeps its time. @returns whether it is new */
@@ -130,6 +140,7 @@ export class LeaseClock {
     lease.fromMs = Math.min(lease.fromMs, now.workingMs - lease.ttlMs);
     lease.signAtMs = Math.min(lease.signAtMs, now.monotonicMs - lease.ttlMs);
     lease.startedAtMs = Math.min(lease.startedAtMs, now.monotonicMs - lease.ttlMs);
+    this.#expect(lease);
   }
 
   /** The time that a lease has left, which is negative once it is over. */
@@ -156,6 +167,7 @@ export class LeaseClock {
     if (lease.stage !== 'running' || now.monotonicMs - lease.signAtMs < silenceMs) return;
     lease.signAtMs = lease.startedAtMs = now.monotonicMs - silenceMs;
     lease.isSuspected = true;
+    this.#expect(lease);
   }
 
   /** Whether a roll call has found no later sign of life than this platform's. */
@@ -174,6 +186,8 @@ export class LeaseClock {
    * @returns the leases to ask about
    */
   ask(now: Moment, patienceMs: number, limits: RollCallLimits): Absence[] {
+    if (now.workingMs - patienceMs < this.#quietUntilMs) return [];
+    this.#quietUntilMs = Infinity;
     const named: [string, TimedLease][] = [];
     // Another platform probably hears these. They join a roll call that happens anyway, so that each does not need one of its own.
     const adopted: [string, TimedLease][] = [];
@@ -182,13 +196,17 @@ export class LeaseClock {
       const { fromMs, longestGapMs = Infinity, stage, ttlMs } = lease;
       const silenceMs = now.workingMs - patienceMs - fromMs;
       if (stage !== 'running') continue;
+      this.#expect(lease);
       const isSuspicious =
         lease.restarts >= RESTARTS_BEFORE_ASKING || silenceMs >= Math.max(ttlMs / 2, GAPS_BEFORE_ASKING * longestGapMs);
       if (silenceMs >= ttlMs || lease.isSuspected || (isSuspicious && (earlyLeft -= 1) >= 0))
         named.push([leaseId, lease]);
       else if (lease.heardAtMs === undefined && silenceMs >= ttlMs / 2 && adopted.length < limits.earlyAbsencesMax)
         adopted.push([leaseId, lease]);
-      if (named.length === limits.absencesMax) break;
+      if (named.length < limits.absencesMax) continue;
+      // The leases after this one have not been looked at.
+      this.#quietUntilMs = -Infinity;
+      break;
     }
     if (named.length > 0)
       named.push(...adopted.slice(0, Math.max(0, Math.min(earlyLeft, limits.absencesMax - named.length))));
@@ -212,6 +230,7 @@ export class LeaseClock {
       const lease = this.#leases.get(leaseId);
       if (lease?.stage !== 'asked') continue;
       lease.stage = 'silent';
+      this.#mayHaveSilent = true;
       if (lease.silentInRollCall === 0) lease.fromMs = Math.min(now.workingMs, lease.fromMs + durationMs);
       lease.silentInRollCall = this.#settledCount;
     }
@@ -227,8 +246,12 @@ export class LeaseClock {
   /** The leases whose time has run out since the last call. */
   takeLost(now: Moment, patienceMs: number): string[] {
     const lost: string[] = [];
+    if (!this.#mayHaveSilent) return lost;
+    this.#mayHaveSilent = false;
     for (const [leaseId, lease] of this.#leases) {
-      if (lease.stage !== 'silent' || now.workingMs - lease.fromMs < lease.ttlMs + patienceMs) continue;
+      if (lease.stage !== 'silent') continue;
+      this.#mayHaveSilent = true;
+      if (now.workingMs - lease.fromMs < lease.ttlMs + patienceMs) continue;
       lease.stage = 'lost';
       lost.push(leaseId);
     }
@@ -242,11 +265,14 @@ export class LeaseClock {
   /** The end of a lost lease could not be written. */
   askAgain(leaseId: string): void {
     const lease = this.#leases.get(leaseId);
-    if (lease?.stage === 'lost') lease.stage = 'running';
+    if (lease?.stage !== 'lost') return;
+    lease.stage = 'running';
+    this.#expect(lease);
   }
 
   /** Stored renewals may have been missed, so the answers to earlier roll calls no longer hold. */
   forgetAnswers(): void {
+    this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) {
       lease.stage = 'running';
       lease.silentInRollCall = 0;
@@ -259,11 +285,13 @@ export class LeaseClock {
 
   /** A new platform has not been asked, and confirms any renewal from memory. An open roll call waits for it too. */
   platformJoined(): void {
+    this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) if (lease.stage !== 'asked') lease.stage = 'running';
   }
 
   /** A platform has left. It may have confirmed a renewal of any lease until now, unless it has answered a roll call about that lease. */
   platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }: Testimony, now: Moment): void {
+    this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) {
       const isAsked = lease.stage === 'asked';
       if (lease.silentInRollCall > joinedAtRollCall || (isAsked && hasAnsweredOpenRollCall)) continue;
@@ -281,6 +309,7 @@ export class LeaseClock {
    * most `refundMsMax`, or frequent outages would keep a dead process for ever.
    */
   reconnected(now: Moment, outageMs: number, refundMsMax: number): void {
+    this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) {
       const refundMs = Math.min(outageMs, refundMsMax - lease.refundedMs);
       lease.fromMs = Math.min(now.workingMs, lease.fromMs + refundMs);
@@ -303,7 +332,14 @@ export class LeaseClock {
       refundedMs: 0,
     };
     this.#leases.set(leaseId, lease);
+    this.#expect(lease);
     return lease;
+  }
+
+  /** Makes sure that `ask` looks at the leases again before this one can be due, which is at half of its time at the earliest. */
+  #expect({ fromMs, isSuspected, restarts, ttlMs }: TimedLease): void {
+    const dueMs = isSuspected || restarts >= RESTARTS_BEFORE_ASKING ? -Infinity : fromMs + ttlMs / 2;
+    if (dueMs < this.#quietUntilMs) this.#quietUntilMs = dueMs;
   }
 }
 
