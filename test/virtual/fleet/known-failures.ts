@@ -12,15 +12,7 @@ export interface KnownFailure {
   readonly seed: number;
 }
 
-export const knownFailures: readonly KnownFailure[] = [
-  {
-    name: 'same-name-without-heartbeats-hides-rejection',
-    invariants: ['WaitIsTrue'],
-    circumstances: ['shared name without heartbeats'],
-    endsRun: true,
-    seed: 5,
-  },
-];
+export const knownFailures: readonly KnownFailure[] = [];
 
 export function knownFailureOf({ circumstances, invariant }: Violation): KnownFailure | undefined {
   return knownFailures.find(

@@ -1,6 +1,8 @@
 import { type Client, isConnected, UnimplementedError, type Znode } from '@corral/client';
 import { pauseUnlessAborted } from '@corral/client/internal';
+import { nodeName } from '@corral/model';
 import { backoffMs, Listeners } from '@corral/primitives';
+import { type Ack, decodeAck } from '../layout/ack.js';
 import { decodePreflightRequest, type PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';
 import type { ConfigClient } from './client-port.js';
@@ -81,6 +83,18 @@ export class SharedWatches {
   /** Returns a function that ends the following. */
   followPreflight(scope: Scope, follower: Follower<PreflightRequest | undefined>): () => void {
     return this.#follow(this.#reader.paths(scope).preflight, decodePreflight, follower);
+  }
+
+  /** Follows the record of a subscriber, which is `undefined` while it does not exist. Returns a function that ends the following. */
+  followRecord(path: string, follower: Follower<Ack | undefined>): () => void {
+    return this.#follow(path, (znode) => znode && decodeAck(nodeName(path), znode.data), follower);
+  }
+
+  /** Returns a followed record without a request, or `undefined` if it may have changed since it was read. */
+  currentRecord(path: string): Ack | undefined {
+    const followed = this.#followed.get(path) as Followed<Ack | undefined> | undefined;
+    const isCurrent = this.#isWatching && followed?.isOutdated === false && !followed.isReading;
+    return isCurrent && isConnected(this.#client.state) ? followed.last?.value : undefined;
   }
 
   #follow<T>(path: string, decode: Followed<T>['decode'], follower: Follower<T>): () => void {

@@ -42,6 +42,11 @@ export interface Acknowledgement
   readonly running?: ReleaseNumbers | undefined;
 }
 
+/** Clients without an incarnation are told apart by their names alone. */
+export function isOwnRecord(known: Ack | undefined, incarnation: string | undefined): boolean {
+  return known !== undefined && (known.incarnation ?? incarnation) === (incarnation ?? known.incarnation);
+}
+
 /** Whether the record is that of another run of the process, whose evidence must not be inherited. */
 export function isPredecessor({ hosting, incarnation }: Ack, { request, ...arrival }: Arrival): boolean {
   if ((incarnation ?? arrival.incarnation) !== undefined) return incarnation !== arrival.incarnation;

@@ -24,6 +24,7 @@ import {
   arrived,
   canShareLease,
   checkOwner,
+  isOwnRecord,
   isPredecessor,
   type SessionlessSubscriber,
   takesBack,
@@ -115,6 +116,7 @@ export class SessionlessSubscribers {
     record.canMoveUnnoticed = canShareLease(arrival);
     record.isStreaming = arrival.request?.isStream === true;
     record.claimed({ ...tenant, path: claimedPath }, known);
+    this.#records.followRecord(path, incarnation);
     const hasSaidNothing = known.release + known.defaultsRelease === 0 && known.failed === undefined;
     const stops: (() => void)[] = [];
     return {
@@ -154,6 +156,11 @@ export class SessionlessSubscribers {
       return { ...next, hosting: { ...known.hosting!, run: this.#client.lifetime.host.newId() } };
     };
     await this.#update(path, scope, subscriber, change, read);
+  }
+
+  /** Takes a heartbeat at once if that needs no request to the ensemble. Returns false if it requires `heartbeat`. */
+  renewFromMemory(scope: Scope | string, subscriber: SessionlessSubscriber): boolean {
+    return this.#records.renewFromMemory(this.#path(scope, subscriber), subscriber);
   }
 
   /**
@@ -332,11 +339,6 @@ export class SessionlessSubscribers {
     checkOwner(found.known, owner);
     return { path: namesakeRecord(path, incarnation) };
   }
-}
-
-/** Clients without an incarnation are told apart by their names alone. */
-function isOwnRecord(known: Ack | undefined, incarnation: string | undefined): boolean {
-  return known !== undefined && (known.incarnation ?? incarnation) === (incarnation ?? known.incarnation);
 }
 
 function applicationOf(scope: Scope | string): Scope {

@@ -110,6 +110,48 @@ describe('the lease of a hosted subscriber', () => {
     expect(await present()).toEqual([]);
   });
 
+  it.each([true, false])(
+    'ends a connection without heartbeats when another platform gives its name away (stream: %s)',
+    async (isStream) => {
+      const { stage, a, b, present } = await open();
+      const first = { ...processNamed('one'), request: { isStream, isResuming: true } };
+      const { lost } = await stage.run(a.host.host(SCOPE, first));
+      await stage.run(a.host.acknowledge(SCOPE, first, { release: 1, defaultsRelease: 0 }));
+      await stage.pass(1000);
+      expect(lost.aborted).toBe(false);
+
+      const second = await stage.run(b.host.host(SCOPE, { ...first, incarnation: 'second' }));
+      await stage.pass(100);
+      expect(lost.aborted).toBe(true);
+
+      const again = await stage.run(a.host.host(SCOPE, first));
+      await stage.pass(120_000);
+      expect(await present()).toEqual(['one', 'one']);
+      expect([again.lost.aborted, second.lost.aborted]).toEqual([false, false]);
+    },
+  );
+
+  it('is renewed without a request where its stream is, but only while its record is unchanged', async () => {
+    const { stage, operator, a, b, present } = await open();
+    const one = { ...processNamed('one'), owner: 'team' };
+    await stage.run(a.host.host(SCOPE, { ...beating('one'), ...one }));
+    await stage.pass(1000);
+    const reads = countRequests(a.client, ['getOrUndefined', 'multiRead', 'sync']);
+    expect(a.host.renewFromMemory(SCOPE, one)).toBe(true);
+    expect(reads()).toBe(0);
+    for (let beat = 0; beat < 30; beat += 1) {
+      await stage.pass(5000);
+      expect(a.host.renewFromMemory(SCOPE, one)).toBe(true);
+    }
+    expect(await present()).toEqual(['one']);
+    expect(a.host.renewFromMemory(SCOPE, { ...one, owner: 'other' })).toBe(false);
+    expect(b.host.renewFromMemory(SCOPE, one)).toBe(false);
+
+    await stage.run(operator.delete(`${ACKS}/:one`));
+    await stage.pass(100);
+    expect(a.host.renewFromMemory(SCOPE, one)).toBe(false);
+  });
+
   it('ends after its platform has failed, also if no other was running then', async () => {
     const { stage, a, b, platform, present } = await open();
     await stage.run(a.host.host(SCOPE, beating('first')));

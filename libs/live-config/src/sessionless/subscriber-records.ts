@@ -1,10 +1,12 @@
 import { childrenOf } from '../ensemble/ensure-znodes.js';
+import { SharedWatches } from '../ensemble/shared-watches.js';
 import { namesakeRecord } from '../layout/paths.js';
 import { limits } from '../limits.js';
 import { describeScope, type Scope } from '../names.js';
 import type { SubscriberInfo } from '../store/types.js';
 import { ApplicationWatch } from './application-watch.js';
 import { HeldRecord, type Questions, type Tenant } from './held-record.js';
+import { isOwnRecord, type SessionlessSubscriber } from './hosted-record.js';
 import { type Leaseholder, SILENCE_MS, SubscriberLeases, type SubscriberLeasesParts } from './subscriber-leases.js';
 
 /** How often it looks whether the records are still there: an operator may have deleted them. */
@@ -37,6 +39,8 @@ interface Entry {
   sendsHeartbeats: boolean;
   lingerMs: number;
   isStoring: boolean;
+  /** Ends what `followRecord` has begun. */
+  stopFollowing?: () => void;
 }
 
 interface Application {
@@ -51,6 +55,7 @@ interface Application {
 export class SubscriberRecords {
   readonly leases: SubscriberLeases;
   readonly #parts: SubscriberLeasesParts;
+  readonly #watches: SharedWatches;
   /** By path and incarnation: the connection of a dead process may still look open when its successor arrives. */
   readonly #entries = new Map<string, Entry>();
   /** Those without a connection, the oldest first. */
@@ -60,6 +65,7 @@ export class SubscriberRecords {
 
   constructor(parts: SubscriberLeasesParts) {
     this.#parts = parts;
+    this.#watches = SharedWatches.of(parts.client, parts.reader.root);
     this.leases = new SubscriberLeases(parts, {
       evidenceOf: ({ incarnation, path }, mayHaveMoved) => {
         const record = this.find(path, incarnation);
@@ -99,6 +105,35 @@ export class SubscriberRecords {
       else this.#hear(entry);
     };
     return { record, end };
+  }
+
+  /**
+   * Follows the record of a subscriber that has an incarnation. Its heartbeats then need no read. Its connections end as soon as a process
+   * at another platform takes its name, so that it returns under a record of its own if it is alive, and releases wait for both.
+   * Call this after each claim, because a change that is seen during a claim is ignored.
+   */
+  followRecord(path: string, incarnation: string | undefined): void {
+    const entry = this.#entries.get(keyOf({ path, incarnation }));
+    if (entry === undefined || incarnation === undefined) return;
+    const { record, stopFollowing } = entry;
+    entry.stopFollowing = this.#watches.followRecord(record.tenant.path, {
+      onValue: (known) => {
+        if (known !== undefined && !isOwnRecord(known, incarnation) && !record.isClaiming) this.#forget(entry);
+      },
+    });
+    // The earlier follower ends last, so that the new one starts from its value and needs no read.
+    stopFollowing?.();
+  }
+
+  /** Takes a heartbeat of a subscriber that is connected here, if that needs no request. Returns whether it has. */
+  renewFromMemory(path: string, { incarnation, owner }: SessionlessSubscriber): boolean {
+    const record = this.find(path, incarnation);
+    const known = record?.isConnected === true ? this.#watches.currentRecord(record.tenant.path) : undefined;
+    if (known === undefined || known.incarnation !== incarnation || known.owner !== owner) return false;
+    const lease = this.leases.leaseOf(known);
+    if (lease === undefined || !this.leases.mayConfirm(lease)) return false;
+    this.leases.hear(lease, record!.tenant, SILENCE_MS, true);
+    return true;
   }
 
   find(path: string, incarnation: string | undefined): HeldRecord | undefined {
@@ -215,6 +250,7 @@ export class SubscriberRecords {
     this.#entries.delete(keyOf(record.tenant));
     this.#lingering.delete(entry);
     application.entries.delete(entry);
+    entry.stopFollowing?.();
     record.release();
     if (application.entries.size > 0) return;
     application.watch.close();

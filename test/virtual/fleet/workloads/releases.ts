@@ -229,7 +229,8 @@ async function releaseBesideDrained(fleet: Fleet, publisher: Publisher, dice: Di
 async function releaseInPipeline(fleet: Fleet, publisher: Publisher, reader: Publisher, dice: Dice): Promise<void> {
   const { scheduler, world } = fleet;
   const { process, replica } = scheduler.live.find((each) => each.process.application === 'web')!;
-  if (world.plan.stages.length > 0 || process.registers || dice.chance(0.7)) {
+  // Requests that carry neither an incarnation nor a name of their own are the same for two processes as for one.
+  if (world.plan.stages.length > 0 || process.registers || dice.chance(0.7) || process.incarnation === undefined) {
     const flaw = dice.chance(0.3) ? undefined : { ...publisher.drawFlaw('web'), afterMs: dice.between(100, 4000) };
     return void (await publisher.publishAndWait('web', flaw));
   }

@@ -31,8 +31,6 @@ export type Circumstance =
   | 'nothing listened'
   | 'not ready'
   | 'no instance'
-  // Rollouts.
-  | 'shared name without heartbeats'
   // The servers.
   | 'wall clocks differ'
   | 'member under another name'

@@ -1,9 +1,9 @@
 /** The exit code of `--wait` is true: with 0, 95 % of the subscribers run the release, and a good release gets 0. */
 import type { Interval } from '../../world/interval.js';
-import { describeProcess, isMute, isSupervised, type Process } from '../../world/process.js';
+import { describeProcess, isSupervised, type Process } from '../../world/process.js';
 import { type Content, describeRelease, holds } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
-import { circumstancesOf, Violation } from '../../world/violation.js';
+import { Violation } from '../../world/violation.js';
 import { isCalm, LATENCY_MS } from './presence.js';
 
 const SHARE = 0.95;
@@ -53,12 +53,8 @@ export function checkWait(truth: Truth, wait: Wait): void {
     each.runs.some(({ config, toMs }) => toMs > wait.fromMs && standIns.some((one) => holds(config, one, each)));
   const failures = witnesses.filter((each) => !hasApplied(each) || (hasDied(each) && standIns.length === 1));
   if (failures.length <= (1 - SHARE) * subscribers.length) return;
-  const isHiddenNamesake = (one: Process): boolean =>
-    (isMute(one) || one.transport === 'poll') &&
-    subscribers.some((other) => other.name === one.name && other.replica !== one.replica);
   throw new Violation(
     'WaitIsTrue',
     `the wait for ${describeRelease(release)} exited with 0, but ${failures.map(describeProcess).join(', ')} did not run it`,
-    circumstancesOf({ 'shared name without heartbeats': failures.every(isHiddenNamesake) }),
   );
 }

@@ -80,6 +80,7 @@ export class EffectiveQuery extends LongPollQuery {
 }
 
 /** A subscriber that confirms soak times and answers preflights. */
+@FastPath()
 export class SubscriptionQuery {
   @FromCommas()
   @NamesField({ description: 'Comma-separated profiles; the last one wins', optional: true, max: limits.profilesMax })
@@ -109,6 +110,7 @@ export class SubscriptionQuery {
 }
 
 /** Which process of those with a name is meant. */
+@FastPath()
 export class SubscriberQuery {
   @FromCommas()
   @NamesField({ description: 'The profiles of the watch, in its order', optional: true, max: limits.profilesMax })

@@ -3,6 +3,7 @@ import type { ConfigSnapshot, Scope } from '@corral/live-config';
 import {
   type Arrival,
   type HostedConnection,
+  type SessionlessSubscriber,
   SessionlessSubscribers,
   type SubscriberRegistration,
 } from '@corral/live-config/internal';
@@ -53,10 +54,9 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       return this.#watch(call, targetOf(request), subscribing, watcher);
     },
     acknowledge: (request, { call }) => this.#acknowledge(call, applicationOf(request), request.instance, request),
-    heartbeat: async (request, { call }) => {
-      const scope = applicationOf(request);
-      if (!this.ensemble.isConnected) await this.ensemble.connected();
-      return this.ensemble.within(this.hosted.heartbeat(scope, subscriberOf(request, call)));
+    heartbeat: (request, { call }) => {
+      const [scope, subscriber] = [applicationOf(request), subscriberOf(request, call)];
+      return this.hosted.renewFromMemory(scope, subscriber) ? undefined : this.#renew(scope, subscriber);
     },
     leave: async (request, { call }) => {
       const [scope, ending] = [applicationOf(request), request.failed === true ? 'lost' : 'left'] as const;
@@ -160,6 +160,11 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     return this.ensemble.within(this.hosted.acknowledge(scope, subscriber, said));
   }
 
+  async #renew(scope: Scope, subscriber: SessionlessSubscriber): Promise<void> {
+    if (!this.ensemble.isConnected) await this.ensemble.connected();
+    return this.ensemble.within(this.hosted.heartbeat(scope, subscriber));
+  }
+
   #withQuestions(configs: ConfigFeed, target: FeedTarget, connection: HostedConnection): Feed {
     return new QuestionsFeed(configs, connection, (request) => {
       const reading = { masksSecrets: target.masksSecrets === true, signal: this.ensemble.deadline() };
@@ -227,6 +232,6 @@ function targetOf(request: Scope & EffectiveQuery): FeedTarget {
 function subscriberOf(
   { incarnation, instance, profiles = [] }: SubscriberRef & SubscriberQuery,
   { caller }: Call,
-): Parameters<SessionlessSubscribers['heartbeat']>[1] {
+): SessionlessSubscriber {
   return { instanceId: instance, profiles, incarnation, owner: ownerOf(caller) };
 }
