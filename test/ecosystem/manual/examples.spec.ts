@@ -28,7 +28,7 @@ const below = (folder: string): string[] => readdirSync(inRoot(folder)).map((nam
 const examplesIn = (page: string): Example[] => examplesOf(readFileSync(inRoot(page), 'utf8'));
 
 const readmes = ['apps', 'libs'].flatMap(below).map((home) => `${home}/README.md`);
-const pages = [...below('docs'), ...readmes]
+const pages = ['README.md', ...below('docs'), ...readmes]
   .filter((page) => page.endsWith('.md') && !ELSEWHERE.includes(page) && existsSync(inRoot(page)))
   .filter((page) => examplesIn(page).length > 0);
 

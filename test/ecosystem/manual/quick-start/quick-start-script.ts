@@ -19,8 +19,6 @@ export interface LongRunning {
   readonly upWhen: string;
   /** How many such lines; one unless said otherwise. */
   readonly count?: number;
-  /** Whether the reader ends it then; otherwise it runs beside the commands that follow. */
-  readonly isEnded?: boolean;
 }
 
 /** Parts of the repository that commands of the README use. Its `data` is not among them: a reader's own stays untouched. */
@@ -70,11 +68,11 @@ function scriptOf(commands: readonly string[], running: readonly LongRunning[]):
   return ['ip link set lo up', ...steps].join('\n');
 }
 
-function inBackground(command: string, { upWhen, count = 1, isEnded }: LongRunning, log: string): string {
+function inBackground(command: string, { upWhen, count = 1 }: LongRunning, log: string): string {
   const isUp = `[ "$(grep -c '${upWhen}' ${log})" -ge ${count} ]`;
   const wait = `for i in $(seq ${UP_TENTHS_MAX}); do ${isUp} && break; sleep 0.1; done`;
   const run = `{ exec ${command}\n} >${log} 2>&1 &`;
-  return `{ ${run} ${wait}; ${isEnded === true ? 'kill $!;' : ''} cat ${log}; ${isUp}; }`;
+  return `{ ${run} ${wait}; cat ${log}; ${isUp}; }`;
 }
 
 function outcomesOf(printed: string): CommandOutcome[] {

@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import ts from 'typescript';
 import { expect, it } from '@jest/globals';
 import { describeWith, type Requirement } from '../../../harness/requirements.js';
 import { type CommandOutcome, hasOwnNetwork, runCommands } from './quick-start-script.js';
@@ -22,20 +21,18 @@ const needsCurl: Requirement = () => (runs('curl', '--version') ? undefined : 'c
 const RUNNING = [
   { command: /^npm start$/, upWhen: 'platform at http' },
   { command: /^npm run demo$/, upWhen: 'registered service', count: 9 },
-  { command: /<<'TS'/, upWhen: 'the currency is EUR', isEnded: true },
 ];
 
 /** What a reader is told to see. A command that is not here has to succeed and to print something. */
 const EXPECTED: readonly { readonly pattern: RegExp; readonly output: RegExp; readonly exitCode?: number }[] = [
   { pattern: /discount 20/, output: /in force at 2 of 2 instances/ },
-  { pattern: /^node --input-type/, output: /the price is 42/ },
   { pattern: /demo -- kill/, output: /acknowledged, 0 are lost/ },
   { pattern: /discount 95/, output: /discount\.percent: percent must not be greater than 90/, exitCode: 1 },
 ];
 
-describeWith('the quick start of the README and the demo', [needsOwnNetwork, needsCurl], () => {
+describeWith('the quick start of the demo', [needsOwnNetwork, needsCurl], () => {
   it('works as it is written', async () => {
-    const commands = [...readmeBlocks('apps/demo/README.md'), ...readmeBlocks('README.md')].flatMap(commandsIn);
+    const commands = readmeBlocks('apps/demo/README.md').flatMap(commandsIn);
     const outcomes = await runCommands(commands, RUNNING);
 
     expect(outcomes.map(({ command }) => command)).toEqual(commands);
@@ -53,15 +50,8 @@ describeWith('the quick start of the README and the demo', [needsOwnNetwork, nee
 });
 
 function commandsIn(block: ReadmeBlock): string[] {
-  if (block.language === 'ts') return [`node --input-type=module - <<'TS'\n${javaScriptOf(block)}TS`];
   if (block.language !== 'sh') return [];
   return commandsOf(block).map((line) => line.replace(/\s+#.*$/, ''));
-}
-
-/** A block of TypeScript as a module: what a reader gets who pastes it into a file and compiles that. */
-function javaScriptOf({ text }: ReadmeBlock): string {
-  const compilerOptions = { module: ts.ModuleKind.ES2022, target: ts.ScriptTarget.ES2022 };
-  return ts.transpileModule(text, { compilerOptions }).outputText;
 }
 
 function discountOf({ output }: CommandOutcome): number {
