@@ -6,7 +6,7 @@ const END = 'corral-end-of-reply';
 export interface Dialect {
   /** The command that prints this text on a line of its own. */
   readonly echo: (text: string) => string;
-  /** Whether the output shows that the reply will never end. */
+  /** Whether the output shows that the command was refused, in which case the reply may never end. */
   readonly isBroken?: (stdout: string, stderr: string) => boolean;
 }
 
@@ -62,8 +62,9 @@ export class ToolSession {
         const fail = (): void => reject(toolError(this.#tool, stderr || stdout || 'ended without a reply'));
         const abort = (): void => reject(signal.reason as Error);
         const look = (): void => {
-          if (stdout.endsWith(`${END}\n`)) resolve(stdout.slice(0, -END.length - 1).trim());
-          else if (isBroken?.(stdout, stderr) === true) fail();
+          // A refusal is checked first, because its cause may pass before the echo, and both lines may arrive together.
+          if (isBroken?.(stdout, stderr) === true) fail();
+          else if (stdout.endsWith(`${END}\n`)) resolve(stdout.slice(0, -END.length - 1).trim());
         };
         child.stdout.on('data', (text: string) => ((stdout += text), look()));
         child.stderr.on('data', (text: string) => ((stderr += text), look()));
