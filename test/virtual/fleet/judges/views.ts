@@ -44,6 +44,8 @@ const RETURN_MS = 30_000;
 const TAKEOVER_MS = 12_000;
 /** A platform that has come back works fully after this time. */
 const PLATFORM_START_MS = 9000;
+/** A platform suspects its own network only if at least so many of its probes fail. */
+const SELF_DOUBT_FAILURES = 3;
 const REVOCATION_MS = 30_000;
 /** When three instances vanish within this time, self-preservation lists the first ones again until they are found dead. */
 const PRESERVATION_MS = 10_000;
@@ -206,7 +208,13 @@ function objectionToLive(truth: Truth, process: Process, seenFor: SeenFor): Obje
   const { cutOffs, drains, fitness, registeredAtMs } = process;
   if (isOpen(fitness.at(-1)) || checkOf(process) === undefined) return undefined;
   const sinceMs = Math.max(registeredAtMs, fitness.at(-1)?.toMs ?? 0, ...cutOffs.map(({ toMs }) => toMs + RETURN_MS));
-  if (seenFor(verdictAtMs(truth, process, sinceMs, ({ fall }) => fall)) <= LATENCY_MS) return undefined;
+  let dueAtMs = verdictAtMs(truth, process, sinceMs, ({ fall }) => fall);
+  // Each platform whose probes mostly fail passes the verdicts on. When the last one has, they return, and the count starts again.
+  const isIll = ({ illnesses }: Process): boolean =>
+    illnesses.some((each) => overlaps(each, { fromMs: sinceMs, toMs: dueAtMs }));
+  if (!isSupervised(process) && truth.processes.filter(isIll).length >= SELF_DOUBT_FAILURES)
+    dueAtMs = verdictAtMs(truth, process, dueAtMs, ({ fall }) => fall);
+  if (seenFor(dueAtMs) <= LATENCY_MS) return undefined;
   const circumstances = circumstancesOf({
     'enabled by an operator': drains.some((each) => each.liftedAtMs > sinceMs && each.liftAskedAtMs < Infinity),
   });
