@@ -77,6 +77,7 @@ const layers = {
     home: 'libs/failover',
     mayImport: ['primitives', 'model', 'client', 'recipes', 'probes'],
     npm: [],
+    internal: true,
   },
   sharding: {
     floor: 'module',

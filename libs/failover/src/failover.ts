@@ -289,7 +289,7 @@ export class Failover {
     call: CallOptions,
     run: (view: GroupView, signal: AbortSignal | undefined) => Promise<T>,
   ): Promise<T> {
-    const view = new GroupView(this.#client, layoutOf(group, this.#location));
+    const view = GroupView.of(this.#client, layoutOf(group, this.#location));
     try {
       return await withinTimeout(this.#client.lifetime, name, call, async ({ signal }) => {
         await view.refresh({ signal });

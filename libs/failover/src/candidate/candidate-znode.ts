@@ -1,12 +1,13 @@
-import { type Client, NodeExistsError, NoNodeError, ServerError } from '@corral/client';
-import { encodeRecord, formatSessionId, NO_SESSION, type SessionId } from '@corral/primitives';
+import { NodeExistsError, NoNodeError, ServerError } from '@corral/client';
+import { encodeRecord, formatSessionId } from '@corral/primitives';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
-import { deleteOwn } from '../group/delete-own.js';
+import type { GroupZnode } from '../group/group-tree.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateData } from '../group/znode-data.js';
 import type { CandidateSettings } from '../options.js';
 import type { ReplicaReport } from '../replication/replica-state.js';
 import { EVACUATED } from '../group/evacuated.js';
+import type { CandidateSeat } from './group-access.js';
 
 const HEALTH_UNKNOWN = 'its health is not known yet';
 export const STOPPING = 'it is stopping';
@@ -28,11 +29,11 @@ export interface CandidateCondition {
 }
 
 /**
- * Keeps the ephemeral znode that stands for a candidate: over lost sessions, and when an operator deletes it. While another session has a znode
+ * Keeps the znode that stands for a candidate: over lost sessions and leases, and when an operator deletes it. While another process has a znode
  * of the same id, it waits.
  */
 export class CandidateZnode {
-  readonly #client: Client;
+  readonly #seat: CandidateSeat;
   readonly #view: GroupView;
   readonly #path: string;
   readonly #stopWatching: () => void;
@@ -40,12 +41,13 @@ export class CandidateZnode {
   #condition: CandidateCondition;
   #writing: Promise<void> | undefined;
   #isClosed = false;
-  /** Position reports keep changing the znode, so its own time does not tell how long the candidate has been healthy. This is the host's time. */
+  /** Position reports and renewals keep changing the znode, so its own time does not tell how long the candidate has been healthy. This is the host's time. */
   #changedAtMs: number;
-  #reportedOwner: SessionId | undefined;
+  /** This is the creation of the other process's znode that the log has named last. */
+  #reportedCzxid: number | undefined;
 
-  constructor(client: Client, view: GroupView, path: string, settings: CandidateSettings) {
-    this.#client = client;
+  constructor(seat: CandidateSeat, view: GroupView, path: string, settings: CandidateSettings) {
+    this.#seat = seat;
     this.#view = view;
     this.#path = path;
     this.#settings = settings;
@@ -58,10 +60,10 @@ export class CandidateZnode {
     this.#check();
   }
 
-  /** Whether the znode belongs to this client's session. */
+  /** Whether the znode belongs to this process. */
   get isOwn(): boolean {
-    const owner = this.#view.find(this.#path)?.stat.ephemeralOwner;
-    return owner !== undefined && owner !== NO_SESSION && owner === this.#client.sessionId;
+    const znode = this.#view.find(this.#path);
+    return znode !== undefined && this.#seat.owns(znode);
   }
 
   /** Whether the group can judge this candidate: it is listed, and its health was checked. */
@@ -92,7 +94,8 @@ export class CandidateZnode {
     const evacuated = this.#view.isEvacuated(this.#settings) ? EVACUATED : undefined;
     // Earlier releases know only `problem`, and would wait for this candidate to take over.
     const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated);
-    const changedAtMs = replication && this.#changedAtMs + this.#settings.clock.offsetMs;
+    const isRewritten = replication !== undefined || this.#seat.isLeased;
+    const changedAtMs = isRewritten ? this.#changedAtMs + this.#settings.clock.offsetMs : undefined;
     const data: CandidateData = {
       priority,
       address,
@@ -115,57 +118,47 @@ export class CandidateZnode {
     if (this.#isClosed || this.#writing !== undefined || this.#view.isStale) return;
     const znode = this.#view.find(this.#path);
     if (znode !== undefined && !this.isOwn) {
-      this.#reportOwner(znode.stat.ephemeralOwner);
+      this.#reportOwner(znode);
       return;
     }
     if (znode?.data.toString('utf8') === this.#data) return;
-    this.#writing = this.#write().then(
-      () => {
-        this.#writing = undefined;
-        // What happened meanwhile was not looked at.
-        this.#check();
-      },
-      (error: unknown) => {
-        this.#writing = undefined;
-        // After a lost connection or another writer the view changes, and leads here again.
-        const isRejected =
-          error instanceof ServerError && !(error instanceof NodeExistsError || error instanceof NoNodeError);
-        if (isRejected)
-          this.#settings.logger('error', 'failed to write candidate', { path: this.#path, error: error.message });
-      },
-    );
+    // A candidate that has lost its lease was not healthy meanwhile, so its time until a fail-back begins again.
+    if (znode === undefined && this.#seat.isLeased) this.#changedAtMs = this.#settings.clock.hostMs();
+    this.#writing = this.#seat
+      .write(() => this.#data)
+      .then(
+        () => {
+          this.#writing = undefined;
+          // What happened meanwhile was not looked at.
+          this.#check();
+        },
+        (error: unknown) => {
+          this.#writing = undefined;
+          // After a lost connection or another writer the view changes, and leads here again.
+          const isRejected =
+            error instanceof ServerError && !(error instanceof NodeExistsError || error instanceof NoNodeError);
+          if (isRejected)
+            this.#settings.logger('error', 'failed to write candidate', { path: this.#path, error: error.message });
+        },
+      );
   };
 
   /** Another process has this id, or the former session of this one has not ended yet. */
-  #reportOwner(owner: SessionId): void {
-    if (this.#reportedOwner === owner) return;
-    this.#reportedOwner = owner;
+  #reportOwner({ stat: { czxid, ephemeralOwner } }: GroupZnode): void {
+    if (this.#reportedCzxid === czxid) return;
+    this.#reportedCzxid = czxid;
     this.#settings.logger('warn', 'candidate waits: its id is in use', {
       path: this.#path,
-      session: formatSessionId(owner),
+      ...(ephemeralOwner !== undefined && { session: formatSessionId(ephemeralOwner) }),
     });
   }
 
-  /** The view may lag behind what this candidate has written, so it reads first. */
-  async #write(): Promise<void> {
-    const znode = await this.#client.getOrUndefined(this.#path);
-    const data = this.#data;
-    const { clock } = this.#settings;
-    const sentAtMs = clock.hostMs();
-    if (znode === undefined) {
-      const { stat } = await this.#client.createWithStat(this.#path, data, { mode: 'ephemeral', createParents: true });
-      clock.noteWrite(sentAtMs, stat.mtimeMs);
-    } else if (znode.stat.ephemeralOwner === this.#client.sessionId && znode.data.toString('utf8') !== data) {
-      clock.noteWrite(sentAtMs, (await this.#client.set(this.#path, data)).mtimeMs);
-    }
-  }
-
-  /** Deletes the znode, in the background while no server is connected. */
-  close(): void {
+  /** Deletes the znode, which takes until a server is connected. It never rejects. */
+  async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#stopWatching();
-    const remove = (): Promise<void> => deleteOwn(this.#client, this.#path);
-    void (this.#writing ?? Promise.resolve()).then(remove);
+    await this.#writing;
+    await this.#seat.remove();
   }
 }

@@ -1,4 +1,4 @@
-import { type Client, ConnectionLossError } from '@corral/client';
+import { ConnectionLossError } from '@corral/client';
 import { onAbort, withDeadline } from '@corral/client/internal';
 import type { Grant } from '@corral/recipes';
 import type { Step } from '../decision/decide.js';
@@ -10,10 +10,11 @@ import type { CandidateSettings } from '../options.js';
 import { messageOf } from '../message-of.js';
 import type { Replica } from '../replication/replica.js';
 import type { CandidateZnode } from './candidate-znode.js';
+import type { GroupAccess } from './group-access.js';
 
 /** What a candidate works with while it takes part. */
 export interface Candidacy {
-  readonly client: Client;
+  readonly access: GroupAccess;
   readonly group: string;
   readonly settings: CandidateSettings;
   readonly view: GroupView;
@@ -81,10 +82,10 @@ export class Term {
 
   /** Fences the old active once, and records it. After a failure does what the policy says. */
   async #fence(old: LastActive): Promise<void> {
-    const { client, decisions, group, settings, view, znode } = this.#candidacy;
+    const { access, decisions, group, settings, view, znode } = this.#candidacy;
     const { fence, signal } = this.#grant;
     const { onFailure, retryDelayMs, timeoutMs } = settings.fencing;
-    const { timers } = client.lifetime;
+    const { timers } = access;
     const target = { group, id: old.id, address: old.address, token: old.token, nextId: settings.id };
     const record = async (end: 'fenced' | 'unfenced'): Promise<void> => {
       const present = view.state.record;
@@ -118,9 +119,9 @@ export class Term {
    * An action that takes too long to end leaves the old active to the hook of the next one.
    */
   async act<T>(action: () => Promise<T> | T, handover: () => Handover | undefined): Promise<ActionEnd<T>> {
-    const { client, settings, znode } = this.#candidacy;
+    const { access, settings, znode } = this.#candidacy;
     const { signal } = this.#grant;
-    const { timers } = client.lifetime;
+    const { timers } = access;
     let timer: unknown;
     const stop = onAbort(signal, () => {
       znode.update({ isStopping: true });
@@ -140,7 +141,7 @@ export class Term {
 
   /** Records how this active has ended, and gives the grant back. A record that cannot be written leads to fencing. */
   async #handOver(handover: Handover | undefined, isInOrder: boolean): Promise<void> {
-    const { client, replica, settings, view } = this.#candidacy;
+    const { access, replica, settings, view } = this.#candidacy;
     const { fence } = this.#grant;
     const { record } = view.state;
     if (this.#isOver) return;
@@ -148,7 +149,7 @@ export class Term {
     if (handover !== undefined && record !== 'damaged' && record.lastActive?.token === fence.token) {
       // What is unhealthy may not have stopped, whatever it says.
       const isStopped = isInOrder && handover.cause !== 'unhealthy';
-      const timeoutMs = client.sessionTimeoutMs || undefined;
+      const timeoutMs = access.handoverTimeoutMs;
       const replication = record.replication && { ...record.replication, demoted: replica?.demoted };
       await view
         .writeRecord(steppedDown({ ...record, replication }, handover, isStopped), { fence, timeoutMs })

@@ -128,7 +128,7 @@ export async function* watchStatus(
   group: string,
   { signal }: Pick<CallOptions, 'signal'>,
 ): AsyncIterable<GroupStatus> {
-  const view = new GroupView(client, layout);
+  const view = GroupView.of(client, layout);
   const queue = new AsyncQueue<GroupStatus>({});
   let last = '';
   const look = (): void => {

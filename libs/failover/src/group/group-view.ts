@@ -1,10 +1,9 @@
-import type { CallOptions, Client, FencedCallOptions, Znode } from '@corral/client';
+import type { CallOptions, Client, FencedCallOptions } from '@corral/client';
 import { unlessAborted } from '@corral/client/internal';
-import { TreeCache } from '@corral/recipes';
-import { isOvertaken } from '@corral/recipes/internal';
 import { encodeRecord, Listeners, type NewerRecordError, newerRecordError } from '@corral/primitives';
 import type { Contender, GroupRecord, GroupState } from '../decision/group-state.js';
 import { NEW_GROUP } from '../decision/transitions.js';
+import { type GroupTree, type GroupZnode, SessionTree } from './group-tree.js';
 import type { Layout } from './layout.js';
 import {
   readCandidate,
@@ -19,36 +18,29 @@ import { covers, EVACUATED } from './evacuated.js';
 /** The znodes of a group, kept current. The last known state remains while the ensemble is not reachable. */
 export class GroupView {
   readonly layout: Layout;
-  readonly #client: Client;
-  readonly #cache: TreeCache;
+  readonly #tree: GroupTree;
   readonly #listeners = new Listeners();
   /** The newest record that could be read: an operator may delete or damage the znode. */
   #lastRecord: GroupRecord | undefined;
   /** Set while a later release owns the record: this one can neither decide by it nor replace it. */
   #newerRecord: NewerRecordError | undefined;
-  #isFilled = false;
 
-  constructor(client: Client, layout: Layout) {
-    this.#client = client;
-    this.layout = layout;
-    this.#cache = new TreeCache(client, layout.group);
-    this.#cache.onChange((change) => {
-      if (change.path === layout.record) {
-        const znode = change.type === 'removed' ? undefined : change.node;
-        this.#lastRecord = (znode && readRecord(znode)) ?? this.#lastRecord;
-        this.#newerRecord = znode && newerRecordError(change.path, znode.data.toString('utf8'));
-      }
-      this.#tell();
-    });
-    this.#cache.onState((state) => {
-      this.#isFilled ||= state === 'current';
-      this.#tell();
-    });
+  static of(client: Client, layout: Layout): GroupView {
+    return new GroupView(new SessionTree(client, layout), layout);
   }
 
-  readonly #tell = (): void => {
-    this.#listeners.emit();
-  };
+  constructor(tree: GroupTree, layout: Layout) {
+    this.layout = layout;
+    this.#tree = tree;
+    tree.onChange((change) => {
+      if (change?.path === layout.record) {
+        const { path, znode } = change;
+        this.#lastRecord = (znode && readRecord(znode)) ?? this.#lastRecord;
+        this.#newerRecord = znode && newerRecordError(path, znode.data.toString('utf8'));
+      }
+      this.#listeners.emit();
+    });
+  }
 
   /** Calls the listener when the group may have changed. The returned function removes it. */
   onChange(listener: () => void): () => void {
@@ -56,75 +48,69 @@ export class GroupView {
   }
 
   get isStale(): boolean {
-    return this.#cache.isStale;
+    return this.#tree.isStale;
   }
 
   /** Whether the group was read at least once. */
   get isFilled(): boolean {
-    return this.#isFilled;
+    return this.#tree.isFilled;
   }
 
   /** Why the view ended, when it was not by its owner. */
   get failure(): Error | undefined {
-    return this.#cache.failure ?? this.#newerRecord;
+    return this.#tree.failure ?? this.#newerRecord;
   }
 
   /** Whether the record is missing or cannot be read, although it was there. */
   get isRecordDamaged(): boolean {
-    const znode = this.#cache.get(this.layout.record);
+    const znode = this.#tree.get(this.layout.record);
     return this.#lastRecord !== undefined && (znode === undefined || readRecord(znode) === undefined);
   }
 
   /** A znode of the group as it was last read. */
-  find(path: string): Znode | undefined {
-    return this.#cache.get(path);
+  find(path: string): GroupZnode | undefined {
+    return this.#tree.get(path);
   }
 
   /** The last active is exempt until another one has taken over, so that a failed switchover can return to it. */
   isEvacuated({ host, id }: { readonly id: string; readonly host?: string | undefined }): boolean {
     const { evacuated } = this.layout;
     if (id === this.#lastRecord?.lastActive?.id) return false;
-    return this.#cache.children(evacuated).some((name) => covers(this.find(`${evacuated}/${name}`)?.data, id, host));
+    return this.#tree.children(evacuated).some((name) => covers(this.find(`${evacuated}/${name}`)?.data, id, host));
   }
 
   get state(): GroupState {
     const { candidates, election, maintenance, pause, record, request, reseed, restart } = this.layout;
-    const cache = this.#cache;
-    const requestZnode = cache.get(request);
-    const pauseZnode = cache.get(pause);
-    const maintenanceZnode = cache.get(maintenance);
+    const tree = this.#tree;
+    const requestZnode = tree.get(request);
+    const pauseZnode = tree.get(pause);
+    const maintenanceZnode = tree.get(maintenance);
     return {
-      candidates: cache.children(candidates).flatMap((id) => {
-        const znode = cache.get(`${candidates}/${id}`);
+      candidates: tree.children(candidates).flatMap((id) => {
+        const znode = tree.get(`${candidates}/${id}`);
         const candidate = znode && readCandidate(id, znode);
         if (candidate === undefined) return [];
         return this.isEvacuated(candidate) ? { ...candidate, problem: candidate.problem ?? EVACUATED } : candidate;
       }),
-      contenders: cache
+      contenders: tree
         .children(election)
         .flatMap((name): Contender[] => {
-          const znode = cache.get(`${election}/${name}`);
+          const znode = tree.get(`${election}/${name}`);
           return znode === undefined ? [] : [{ id: znode.data.toString('utf8'), token: znode.stat.czxid }];
         })
         .sort((a, b) => a.token - b.token),
-      record: this.#lastRecord ?? (cache.get(record) === undefined ? NEW_GROUP : 'damaged'),
+      record: this.#lastRecord ?? (tree.get(record) === undefined ? NEW_GROUP : 'damaged'),
       request: requestZnode && readRequest(requestZnode),
-      reseed: readStandbyRequest(cache.get(reseed)),
-      restart: readStandbyRequest(cache.get(restart)),
+      reseed: readStandbyRequest(tree.get(reseed)),
+      restart: readStandbyRequest(tree.get(restart)),
       paused: pauseZnode && readPause(pauseZnode),
       maintenance: maintenanceZnode && readMaintenance(maintenanceZnode),
     };
   }
 
   /** Resolves when the view has everything that was acknowledged to any client before the call. */
-  async refresh({ signal }: Pick<CallOptions, 'signal'> = {}): Promise<void> {
-    const { group, record } = this.layout;
-    await this.#cache.ready({ signal });
-    await this.#client.sync(group, { signal });
-    // Events come before the reply to the sync. In the next turn the cache has asked for what they are about, and replies come in order.
-    await new Promise<void>((resolve) => this.#client.lifetime.timers.defer(resolve));
-    await this.#client.exists(group, { signal });
-    await unlessAborted(this.#cache.caughtUp(record), signal);
+  refresh({ signal }: Pick<CallOptions, 'signal'> = {}): Promise<void> {
+    return this.#tree.refresh(signal);
   }
 
   /** Resolves when the group is known to be in a wanted state. @throws the signal's reason */
@@ -145,22 +131,12 @@ export class GroupView {
    * @throws FencedError if the grant of the fence has passed on
    */
   async writeRecord(record: GroupRecord, options: FencedCallOptions = {}): Promise<boolean> {
-    const path = this.layout.record;
-    const znode = this.#cache.get(path);
     if (this.#newerRecord !== undefined) throw this.#newerRecord;
-    const data = encodeRecord(record);
-    try {
-      if (znode === undefined) await this.#client.create(path, data, { ...options, createParents: true });
-      else await this.#client.set(path, data, { ...options, version: znode.stat.version });
-      return true;
-    } catch (error) {
-      if (!isOvertaken(error)) throw error;
-      return false;
-    }
+    return this.#tree.writeRecord(encodeRecord(record), this.find(this.layout.record)?.stat.version, options);
   }
 
   close(): void {
     this.#listeners.clear();
-    this.#cache.close();
+    this.#tree.close();
   }
 }

@@ -1,5 +1,4 @@
 /** The JSON in the znodes of a group. What cannot be read is `undefined`. */
-import type { Znode } from '@corral/client';
 import { decodeRecord } from '@corral/primitives';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
 import type {
@@ -13,12 +12,13 @@ import type {
 } from '../decision/group-state.js';
 import { isPosition } from '../replication/position.js';
 import type { ReplicationRecord, Reservation, Rival } from '../replication/replica-state.js';
+import type { GroupZnode } from './group-tree.js';
 
 /** What a candidate says about itself. */
 export type CandidateData = Omit<CandidateReport, 'id' | 'changedAtMs' | 'lag' | 'ineligible'> &
   Partial<Pick<Candidate, 'changedAtMs'>>;
 
-export function readCandidate(id: string, { data, stat }: Znode): CandidateReport | undefined {
+export function readCandidate(id: string, { data, stat }: GroupZnode): CandidateReport | undefined {
   const json = parse<Partial<CandidateData>>(data);
   if (typeof json?.priority !== 'number') return undefined;
   const { changedAtMs = stat.mtimeMs, problem, ...rest } = json;
@@ -28,7 +28,7 @@ export function readCandidate(id: string, { data, stat }: Znode): CandidateRepor
   return { ...rest, ...(hasProblem && { problem }), id, priority: json.priority, changedAtMs };
 }
 
-export function readRecord({ data }: Znode): GroupRecord | undefined {
+export function readRecord({ data }: GroupZnode): GroupRecord | undefined {
   const json = parse<Partial<GroupRecord>>(data);
   if (!Array.isArray(json?.transitions)) return undefined;
   const { lastActive } = json;
@@ -70,23 +70,23 @@ function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefi
 }
 
 /** The znode's existence is what counts. */
-export function readPause({ data, stat }: Znode): Pause {
+export function readPause({ data, stat }: GroupZnode): Pause {
   const askedBy = parse<Partial<Pause>>(data)?.askedBy;
   return { askedBy: typeof askedBy === 'string' ? askedBy : 'an operator', sinceMs: stat.ctimeMs };
 }
 
 /** As with a pause, the znode's existence is what counts. */
-export function readMaintenance(znode: Znode): Maintenance {
+export function readMaintenance(znode: GroupZnode): Maintenance {
   const position = parse<Partial<Maintenance>>(znode.data)?.position;
   return { ...readPause(znode), ...(isPosition(position) && { position }) };
 }
 
-export function readRequest({ data }: Znode): SwitchRequest | undefined {
+export function readRequest({ data }: GroupZnode): SwitchRequest | undefined {
   const json = parse<Partial<SwitchRequest>>(data);
   return typeof json?.token === 'number' ? (json as SwitchRequest) : undefined;
 }
 
-export function readStandbyRequest(znode: Znode | undefined): StandbyRequest | undefined {
+export function readStandbyRequest(znode: GroupZnode | undefined): StandbyRequest | undefined {
   return znode && { id: znode.data.toString('utf8'), token: znode.stat.czxid };
 }
 

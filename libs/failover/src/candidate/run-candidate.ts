@@ -1,0 +1,211 @@
+import { type Fence, FencedError, SessionExpiredError } from '@corral/client';
+import { onAbort } from '@corral/client/internal';
+import { type Grant, GrantLostError } from '@corral/recipes';
+import type { Step } from '../decision/decide.js';
+import { Decisions } from '../decision/decisions.js';
+import { activeIn, type Handover, type TransitionCause } from '../decision/group-state.js';
+import { GroupView } from '../group/group-view.js';
+import type { Layout } from '../group/layout.js';
+import { monitorHealth } from '../health/health-monitor.js';
+import type { CandidateSettings } from '../options.js';
+import type { Replica } from '../replication/replica.js';
+import { acceptRequest } from './accept-request.js';
+import { CandidateZnode } from './candidate-znode.js';
+import type { GroupAccess } from './group-access.js';
+import { type ActionEnd, type Candidacy, Term } from './term.js';
+
+/** Every failover with positions passes through short waits, which are not worth a warning. */
+const QUIET_MS = 2000;
+
+/** The argument of the action while its candidate is active. */
+export interface ActiveTerm {
+  /** Aborts when another candidate is to take over, and before the servers can let it. The action then has to end. */
+  readonly signal: AbortSignal;
+  /** Pass it with writes: the servers reject them once another candidate has taken over. */
+  readonly fence: Fence;
+  /** Why this candidate became active. */
+  readonly cause: TransitionCause;
+}
+
+export interface CandidateRun {
+  readonly access: GroupAccess;
+  readonly group: string;
+  readonly layout: Layout;
+  readonly settings: CandidateSettings;
+  /** Aborting it ends the run with its reason. The run aborts it too, whenever it ends. */
+  readonly stopping: AbortController;
+  /** Only a candidate with a life cycle has a replica. */
+  readonly startReplica?: (view: GroupView, znode: CandidateZnode) => Replica | undefined;
+}
+
+/** Takes part in a group, as `FailoverGroup.run` describes. */
+export async function runCandidate<T>(
+  { access, group, layout, settings, startReplica, stopping }: CandidateRun,
+  action: (term: ActiveTerm) => Promise<T> | T,
+): Promise<T> {
+  const { seat, timers, tree } = access;
+  const view = new GroupView(tree, layout);
+  const stops = [
+    view.onChange(() => {
+      if (view.failure !== undefined) stopping.abort(view.failure);
+    }),
+  ];
+  let znode: CandidateZnode | undefined;
+  let replica: Replica | undefined;
+  try {
+    await view.refresh({ signal: stopping.signal });
+    const { id, policy, wallClockMs } = settings;
+    const own = new CandidateZnode(seat, view, layout.candidate(id), settings);
+    znode = own;
+    if (settings.healthCheck !== undefined) {
+      void monitorHealth(settings.healthCheck, timers, stopping.signal, (healthProblem) => {
+        own.update({ healthProblem });
+      });
+    }
+    const decisions = new Decisions(view, policy, timers, wallClockMs);
+    const parts = { access, group, settings, view, decisions, znode: own };
+    stops.push(reportObstacles(parts));
+    stops.push(
+      decisions.watchLossOf(id, (step) => {
+        const isActive = activeIn(view.state)?.id === id;
+        own.update({ afterLoss: isActive ? { obstacle: step && obstacleIn(step) } : undefined });
+      }),
+    );
+    replica = startReplica?.(view, own);
+    const candidacy: Candidacy = { ...parts, replica };
+    for (;;) {
+      await decisions.until((step) => isChosen(candidacy, step), stopping.signal);
+      const end = await takeTurn(candidacy, action, stopping.signal);
+      if (end?.kind === 'returned') return end.value;
+      if (end?.kind === 'failed') throw end.error;
+      stopping.signal.throwIfAborted();
+    }
+  } finally {
+    for (const stop of stops) stop();
+    stopping.abort();
+    if (replica !== undefined) await replica.close();
+    const removed = znode?.close();
+    view.close();
+    // A session takes its znode along when the process closes it, but a lease would keep the candidate listed until its time is over.
+    if (seat.isLeased) await removed;
+  }
+}
+
+/** Whether this candidate is to take over. Another process with the same id has its own turn. */
+function isChosen({ settings, znode }: Candidacy, step: Step): boolean {
+  return (step.kind === 'fence' || step.kind === 'activate') && step.id === settings.id && znode.isOwn;
+}
+
+/** Tells the log and the group why no candidate takes over, whenever the reason changes. */
+function reportObstacles({ access, decisions, group, settings, znode }: Omit<Candidacy, 'replica'>): () => void {
+  const { timers } = access;
+  let known: string | undefined;
+  let timer: unknown;
+  const stop = decisions.watch((step) => {
+    // Until a candidate is active, the others have to know that this one could not fence.
+    if (step.kind === 'stay' || step.kind === 'step-down') znode.update({ fencingError: undefined });
+    const obstacle = obstacleIn(step);
+    if (obstacle === known || !znode.isReady) return;
+    known = obstacle;
+    znode.update({ obstacle });
+    timers.clearTimeout(timer);
+    if (obstacle === undefined) return;
+    const warn = (): void => settings.logger('warn', 'no automatic failover', { group, reason: obstacle });
+    if (settings.replication === undefined) warn();
+    else timer = timers.setTimeout(warn, QUIET_MS);
+  });
+  return () => {
+    stop();
+    timers.clearTimeout(timer);
+  };
+}
+
+/** Holds the grant of the group, until the action ends or another candidate has its turn. */
+async function takeTurn<T>(
+  candidacy: Candidacy,
+  action: (term: ActiveTerm) => Promise<T> | T,
+  stopping: AbortSignal,
+): Promise<ActionEnd<T> | undefined> {
+  const { access, decisions, group, replica, settings, view, znode } = candidacy;
+  const turn = new AbortController();
+  let handover: Handover | undefined;
+  const endTurn = (next: Pick<Handover, 'to' | 'cause' | 'askedBy'>): void => {
+    handover ??= { ...next, atMs: settings.wallClockMs() };
+    turn.abort();
+  };
+  let isAccepting = false;
+  const followRequest = async (): Promise<void> => {
+    if (isAccepting) return;
+    isAccepting = true;
+    const step = await acceptRequest(candidacy, turn.signal);
+    if (step === undefined) isAccepting = false;
+    else endTurn(step);
+  };
+  let term: Term | undefined;
+  const stops = [
+    onAbort(stopping, () => {
+      if (replica?.isLettingGo === true) turn.abort();
+      else endTurn({ cause: 'shutdown' });
+    }),
+    decisions.watch((step) => {
+      void term?.repair();
+      const isAsked = step.kind === 'step-down' && step.id === settings.id;
+      const waitsFor = isAsked && (step.cause === 'switchover' || step.cause === 'fail-back') ? step.to : undefined;
+      const hasCaughtUp = replica?.hasCaughtUp(waitsFor) !== false;
+      if (replica?.isLettingGo === true && view.state.maintenance !== undefined) turn.abort();
+      else if (isAsked && hasCaughtUp && step.askedBy !== undefined) void followRequest();
+      else if (isAsked && hasCaughtUp) endTurn(step);
+      else if (!isChosen(candidacy, step) && activeIn(view.state)?.id !== settings.id) turn.abort();
+    }),
+  ];
+  if (replica !== undefined) replica.onFailure = () => endTurn({ cause: 'unhealthy' });
+  let end: ActionEnd<T> | undefined;
+  const lead = async (grant: Grant): Promise<void> => {
+    try {
+      const beginning = new Term(candidacy, grant);
+      const cause = await beginning.begin();
+      if (cause === undefined) return;
+      term = beginning;
+      replica?.announced();
+      settings.logger('info', 'became active', { group, id: settings.id, cause });
+      end = await term.act(
+        () => demotingAfter(replica, grant, () => action({ signal: grant.signal, fence: grant.fence, cause })),
+        () => handover ?? (grant.signal.aborted ? undefined : { cause: 'shutdown', atMs: settings.wallClockMs() }),
+      );
+      settings.logger('info', 'stepped down', { group, id: settings.id, cause: handover?.cause });
+    } catch (error) {
+      const isLost = error instanceof SessionExpiredError || error instanceof FencedError || grant.signal.aborted;
+      if (!isLost) end = { kind: 'failed', error };
+    } finally {
+      // Otherwise the election would have this candidate stand again at once.
+      turn.abort();
+      if (replica !== undefined) await replica.release(grant, false).catch(() => undefined);
+    }
+  };
+  try {
+    await access.lead(lead, turn.signal);
+  } catch (error) {
+    if (!turn.signal.aborted) throw error;
+  } finally {
+    for (const stop of stops) stop();
+    znode.update({ isStopping: false, isHandingOver: undefined });
+  }
+  return end;
+}
+
+/** The database is demoted after the action in a planned handover, and at once when the grant is lost. */
+function demotingAfter<T>(replica: Replica | undefined, grant: Grant, action: () => Promise<T> | T): Promise<T> | T {
+  if (replica === undefined) return action();
+  const stop = onAbort(grant.signal, () => {
+    if (grant.signal.reason instanceof GrantLostError) replica.release(grant, false).catch(() => undefined);
+  });
+  return (async () => action())().finally(() => {
+    stop();
+    return replica.release(grant, true);
+  });
+}
+
+function obstacleIn(step: Step): string | undefined {
+  if (step.kind === 'quarantine') return `${step.reason}; it waits until ${new Date(step.untilMs).toISOString()}`;
+  return step.kind === 'wait' ? step.reason : undefined;
+}
