@@ -68,6 +68,16 @@ securityContext:
 {{- merge (dict "checksum/configuration" (index . 1 | sha256sum)) ((index . 0).Values.podAnnotations | default dict) | toJson }}
 {{- end }}
 
+{{/* Takes the user's entries of env. One of them may set the variable itself, and server-side apply rejects a name that occurs twice. */}}
+{{- define "corral.hostName" }}
+{{- $isSet := false }}
+{{- range . }}{{ if eq .name "CORRAL_HOST_NAME" }}{{ $isSet = true }}{{ end }}{{ end }}
+{{- if not $isSet }}
+            # What `corral evacuate` calls this host.
+            - { name: CORRAL_HOST_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+{{- end }}
+{{- end }}
+
 {{- define "corral.env" }}
 {{- range . }}
             - {{ toJson . }}

@@ -49,8 +49,7 @@ spec:
         - name: member
           {{- include "corral.container" . | nindent 10 }}
           env:
-            # What `corral evacuate` calls this host.
-            - { name: CORRAL_HOST_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+            {{- include "corral.hostName" .Values.memberEnv }}
             - name: ZOO_MY_ID
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
             # The operator may do everything.

@@ -58,8 +58,7 @@ spec:
           {{- include "corral.container" . | nindent 10 }}
           args: [{{ if (.Values.serviceAccounts).issuer }}sh, /etc/corral-accounts/start.sh, {{ end }}corral, platform, /conf/platform.yaml]
           env:
-            # What `corral evacuate` calls this host.
-            - { name: CORRAL_HOST_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+            {{- include "corral.hostName" .Values.platformEnv }}
             {{- include "corral.tracing" . }}
             {{- include "corral.env" .Values.platformEnv }}
           ports:

@@ -119,6 +119,12 @@ describeWith('the chart', [needsHelm], () => {
     expect(resourceOf(text, 'Deployment', 'corral-platform')).toMatchObject({ spec: { template } });
   });
 
+  it("lets the user's own CORRAL_HOST_NAME replace the node's name", () => {
+    const own = JSON.stringify([{ name: 'CORRAL_HOST_NAME', value: 'rack-7' }]);
+    const text = render('--set-json', `memberEnv=${own}`, '--set-json', `platformEnv=${own}`);
+    expect(text.match(/.*CORRAL_HOST_NAME.*/g)).toEqual(Array(2).fill(expect.stringContaining('rack-7')));
+  });
+
   it("opens Consul's port, and lets browsers use the host of the Ingress", () => {
     const text = render('--set', 'consul.enabled=true,ingress.host=corral.example.net');
     expect(platformSettingsOf(text)).toMatchObject({
