@@ -102,6 +102,18 @@ describe('a token of an OpenID provider', () => {
     expect((await identify(token({ sub: ACCOUNT }))).grants).toEqual([]);
   });
 
+  it('is rejected once its key is withdrawn from the file, although it was verified before', async () => {
+    const keysFile = join(directory, 'rotated.json');
+    writeFileSync(keysFile, await keySetOf(cluster));
+    const { file, identify, store } = open({ issuers: [{ ...FILE.issuers[0], keysFile }] });
+    const used = token({ sub: ACCOUNT }, CLUSTER);
+    const caller = await identify(used);
+    writeFileSync(keysFile, `${loginKeys}\n`);
+    file.refresh();
+    expect(store.isCurrent(caller)).toBe(false);
+    await expect(identify(used)).rejects.toMatchObject({ status: 401 });
+  });
+
   it("is rejected with another provider's key, an unknown issuer or another audience", async () => {
     const { identify } = open();
     for (const wrong of [token({}, LOGIN, cluster), token({}, 'https://other.example'), token({ aud: 'other' })]) {

@@ -32,6 +32,7 @@ export class TokenFileStore implements TokenStore {
   #content: TokenFile = { entries: [], groups: new Map(), issuers: [] };
   #nextExpiryMs = Infinity;
   #seen: string;
+  #seenKeys = '';
   #changed: () => void = () => undefined;
 
   /** @throws TokenFileError when there is nothing to begin with. */
@@ -78,6 +79,13 @@ export class TokenFileStore implements TokenStore {
       this.#use(this.#content);
       this.#changed();
     }
+    // A token is verified only once, so one whose key was withdrawn would otherwise stay valid until it expires.
+    const keysStamp = keysStampOf(this.#content);
+    if (keysStamp !== this.#seenKeys) {
+      this.#seenKeys = keysStamp;
+      this.#changed();
+      this.#log('info', 'read the keys of an issuer again');
+    }
     const stamp = stampOf(this.#file);
     if (stamp === this.#seen) return;
     this.#seen = stamp;
@@ -104,6 +112,7 @@ export class TokenFileStore implements TokenStore {
     this.#byHash = by(({ hash }) => hash && keyOf(hash));
     this.#bySubject = by(({ certificateSubject }) => certificateSubject);
     this.#current = new Set(entries);
+    if (content !== this.#content) this.#seenKeys = keysStampOf(content);
     this.#content = content;
     this.revocations.update(content.entries.map(({ name }) => name));
     this.#nextExpiryMs = Math.min(...entries.map(({ expiresAtMs = Infinity }) => expiresAtMs));
@@ -122,6 +131,10 @@ function keyOf(hash: Buffer): string {
 function stampOf(file: string): string {
   const stat = statSync(file, { throwIfNoEntry: false, bigint: true });
   return stat === undefined ? 'absent' : `${stat.ino}:${stat.size}:${stat.mtimeNs}`;
+}
+
+function keysStampOf({ issuers }: TokenFile): string {
+  return issuers.map(({ keysFile }) => keysFile && stampOf(keysFile)).join();
 }
 
 /** Entries that have not changed stay the same objects: those are the callers that streams are open for. */
