@@ -1,6 +1,7 @@
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Server, ServerResponse } from 'node:http';
 import type { ConfigSubscription } from '@corral/live-config';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
+import { OpenRequests } from '../lifecycle/open-requests.js';
 
 /** Checks would give a canary without users the traffic that it needs to pass. */
 const CHECKERS = /^(?:kube-probe\/|ELB-HealthChecker\/|GoogleHC\/|Envoy\/HC|Consul Health Check|Prometheus\/)/u;
@@ -27,28 +28,28 @@ export function countRequests(
   subscription: Pick<ConfigSubscription, 'countRequest'>,
   { isFailedStatus = (status) => status >= 500, nowMs }: CountingOptions,
 ): void {
-  // The open requests of this period and of the one before. New requests end a period, so there is no timer for any of them.
-  let [recent, older] = [new Set<ServerResponse>(), new Set<ServerResponse>()];
+  const requests = OpenRequests.of(server);
+  // New requests end a period, so there is no timer for any of them.
+  let period = 0;
   let periodEndMs = -Infinity;
-  const counted = new WeakSet<ServerResponse>();
-  function onClose(this: ServerResponse): void {
-    if (!recent.delete(this) && !older.delete(this) && counted.has(this)) return;
-    subscription.countRequest(!this.headersSent || isFailedStatus(this.statusCode) || isCutShort(this));
-  }
   function endPeriod(): void {
-    for (const response of older) {
-      if (response.headersSent) continue;
-      counted.add(response);
+    for (const open of requests.all) {
+      if (open.period === undefined || open.period === period || open.response.headersSent) continue;
+      open.period = undefined;
       subscription.countRequest(true);
     }
-    [recent, older] = [new Set(), recent];
+    period += 1;
     periodEndMs = nowMs() + PATIENCE_MS;
   }
-  server.prependListener('request', ({ headers }: IncomingMessage, response: ServerResponse) => {
-    if (nowMs() >= periodEndMs) endPeriod();
-    const agent = headers['user-agent'] ?? '';
-    if (agent === CHECK_USER_AGENT || CHECKERS.test(agent)) return;
-    recent.add(response);
-    response.on('close', onClose);
+  requests.observe({
+    began: (open) => {
+      if (nowMs() >= periodEndMs) endPeriod();
+      const agent = open.request.headers['user-agent'] ?? '';
+      if (agent !== CHECK_USER_AGENT && !CHECKERS.test(agent)) open.period = period;
+    },
+    ended: ({ period: begunIn, response }) => {
+      if (begunIn === undefined) return;
+      subscription.countRequest(!response.headersSent || isFailedStatus(response.statusCode) || isCutShort(response));
+    },
   });
 }

@@ -98,7 +98,7 @@ export class GracefulShutdown {
   }
 
   async #drain(): Promise<void> {
-    const { requests } = this.activity;
+    const requests = this.activity.beginShutdown();
     const streamsEndAtMs = performance.now() + this.#streamTimeoutMs;
     this.health.stopping();
     const jobs = this.jobs.stop();

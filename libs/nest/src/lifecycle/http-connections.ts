@@ -1,7 +1,8 @@
-import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
+import type { Server as HttpServer, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
 import type { HostClock } from '@corral/client/internal';
+import { type OpenRequest, OpenRequests } from './open-requests.js';
 
 /**
  * A request that crosses the close of its connection fails. Node.js closes idle connections after this time by default, so most clients
@@ -11,10 +12,6 @@ const IDLE_MS = 6000;
 const SWEEP_MS = 250;
 
 interface Connection {
-  /** The responses that are not finished yet. */
-  readonly responses: Set<ServerResponse>;
-  /** All responses of the connection share this listener, so that a request allocates none. */
-  readonly onClose: (this: ServerResponse) => void;
   /** What the socket had received when it was first found idle in this drain, and when that was. */
   idle: { readonly bytesRead: number; readonly sinceMs: number } | undefined;
 }
@@ -26,6 +23,7 @@ interface Connection {
 export class HttpConnections {
   readonly #open = new Map<Socket, Connection>();
   readonly #clock: HostClock;
+  #requests: readonly OpenRequest[] = [];
   #stopSweeping: (() => void) | undefined;
 
   constructor(clock: HostClock) {
@@ -44,15 +42,17 @@ export class HttpConnections {
 
   attach(server: HttpServer): void {
     server.on(server instanceof TlsServer ? 'secureConnection' : 'connection', (socket: Socket) => {
-      const responses = new Set<ServerResponse>();
-      function onClose(this: ServerResponse): void {
-        responses.delete(this);
-      }
-      this.#open.set(socket, { responses, onClose, idle: undefined });
+      this.#open.set(socket, { idle: undefined });
       socket.once('close', () => this.#open.delete(socket));
     });
     server.once('close', () => this.setDraining(false));
-    server.prependListener('request', (request, response) => this.#onRequest(request, response));
+    const requests = OpenRequests.of(server);
+    this.#requests = requests.all;
+    requests.observe({
+      began: ({ response }) => {
+        if (this.#stopSweeping !== undefined) endConnectionWith(response);
+      },
+    });
   }
 
   /** While the server drains, each response ends its connection, and idle connections are closed. */
@@ -60,27 +60,18 @@ export class HttpConnections {
     if (isDraining === (this.#stopSweeping !== undefined)) return;
     this.#stopSweeping?.();
     this.#stopSweeping = isDraining ? this.#clock.background.every(SWEEP_MS, () => this.#closeIdle()) : undefined;
-    for (const connection of this.#open.values()) {
-      connection.idle = undefined;
-      // A slow call may end after the drain, and its connection would then bring a new call into the shutdown.
-      if (isDraining) connection.responses.forEach(endConnectionWith);
-    }
-  }
-
-  #onRequest({ socket }: IncomingMessage, response: ServerResponse): void {
-    const connection = this.#open.get(socket);
-    if (connection === undefined) return;
-    if (this.#stopSweeping !== undefined) endConnectionWith(response);
-    connection.responses.add(response);
-    response.on('close', connection.onClose);
+    for (const connection of this.#open.values()) connection.idle = undefined;
+    // A slow call may end after the drain, and its connection would then bring a new call into the shutdown.
+    if (isDraining) for (const { response } of this.#requests) endConnectionWith(response);
   }
 
   #closeIdle(): void {
     const nowMs = this.#clock.nowMs();
+    const busy = new Set(this.#requests.map(({ request }) => request.socket));
     for (const [socket, connection] of this.#open) {
       const { bytesRead } = socket;
       const { idle } = connection;
-      if (connection.responses.size > 0 || isUpgraded(socket)) connection.idle = undefined;
+      if (busy.has(socket) || isUpgraded(socket)) connection.idle = undefined;
       else if (idle === undefined || idle.bytesRead !== bytesRead) connection.idle = { bytesRead, sinceMs: nowMs };
       else if (nowMs - idle.sinceMs >= IDLE_MS) socket.end(() => socket.destroy());
     }

@@ -7,6 +7,7 @@ import type { Server } from '../microservices/types.js';
 import { Connection } from '../ports/connection.js';
 import { HttpConnections } from './http-connections.js';
 import { InProgress } from './in-progress.js';
+import { type OpenRequest, OpenRequests } from './open-requests.js';
 import { trackMessages } from './track-requests.js';
 
 /** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
@@ -18,13 +19,11 @@ const CHECKED_PATHS_MAX = 16;
  */
 @Injectable()
 export class ServerActivity {
-  /** The requests and messages that a shutdown waits for. */
-  readonly requests = new InProgress();
-  /** The requests of an `EventSource`. They do not end by themselves and their clients reconnect, so only a drain counts them. */
-  readonly #eventSources = new InProgress();
-  readonly #checks = new InProgress();
-  /** The readiness probes of others, such as a kubelet or a load balancer. */
-  readonly #foreignProbes = new InProgress();
+  /** The messages that a shutdown waits for. HTTP requests join them only when it begins, because that costs time for each. */
+  readonly #awaited = new InProgress();
+  #isShuttingDown = false;
+  #requests: readonly OpenRequest[] = [];
+  #begunRequestCount = 0;
   /** The paths that Corral's checks have asked for. */
   readonly #checkedPaths = new Set<string | undefined>();
   readonly #connections: HttpConnections;
@@ -36,30 +35,41 @@ export class ServerActivity {
 
   /** Whether a health check of Corral is being answered now, and no other probe that could be mistaken for it. */
   get isAnsweringCheck(): boolean {
-    return this.#checks.size > 0 && this.#foreignProbes.size === 0;
+    const has = (kind: OpenRequest['kind']): boolean => this.#requests.some((open) => open.kind === kind);
+    return has('check') && !has('foreign-probe');
   }
 
   attachHttp(server: HttpServer): void {
     // An HTTP/2 server has sessions instead, which only its clients end.
     if ('updateSettings' in server) this.#hasUncountedConnections = true;
     else this.#connections.attach(server);
-    // A response closes only once, and `once` would cost each request a wrapper and a removal.
-    server.prependListener('request', (request, response) => response.on('close', this.#begin(request, response)));
+    const requests = OpenRequests.of(server);
+    this.#requests = requests.all;
+    requests.observe({ began: (open) => this.#began(open) });
+  }
+
+  /** Returns the requests and messages that a shutdown waits for, now and from now on. */
+  beginShutdown(): InProgress {
+    if (!this.#isShuttingDown) for (const open of this.#requests) this.#await(open);
+    this.#isShuttingDown = true;
+    return this.#awaited;
   }
 
   /** Must be called before the handlers are added. */
   attachTransport(server: Server): void {
     // The callers of the other transports connect to a broker, not to the instance.
     if (protocolOf(server) !== undefined) this.#hasUncountedConnections = true;
-    trackMessages(server, this.requests);
+    trackMessages(server, this.#awaited);
   }
 
   read(): InstanceActivity {
     const { plain, upgraded } = this.#connections;
+    const others = this.#requests.filter(({ kind, onEnd }) => kind !== 'check' && onEnd === undefined);
+    const startedCalls = this.#awaited.begunCount + this.#begunRequestCount;
     return {
-      calls: this.requests.size + this.#eventSources.size + upgraded.length,
+      calls: this.#awaited.size + others.length + upgraded.length,
       connections: plain.length + upgraded.length,
-      ...(this.#hasUncountedConnections && { hasUncountedConnections: true, startedCalls: this.requests.begunCount }),
+      ...(this.#hasUncountedConnections && { hasUncountedConnections: true, startedCalls }),
       peers: [...upgraded, ...plain].flatMap(({ remoteAddress }) => remoteAddress?.replace(/^::ffff:/, '') ?? []),
     };
   }
@@ -69,16 +79,31 @@ export class ServerActivity {
     this.#connections.setDraining(isDraining);
   }
 
-  #begin({ headers, url }: IncomingMessage, response: ServerResponse): () => void {
-    if (headers['user-agent'] === CHECK_USER_AGENT) {
-      if (this.#checkedPaths.size < CHECKED_PATHS_MAX) this.#checkedPaths.add(url);
-      return this.#checks.begin();
-    }
-    if (this.#checkedPaths.has(url) || headers['user-agent']?.startsWith('kube-probe/') === true)
-      response.once('close', this.#foreignProbes.begin());
-    if (headers.accept === 'text/event-stream') return this.#eventSources.begin();
-    return this.requests.begin(() => isEventStream(response));
+  #began(open: OpenRequest): void {
+    open.kind = this.#kindOf(open.request);
+    if (this.#isShuttingDown) this.#await(open);
+    else if (isAwaited(open)) this.#begunRequestCount += 1;
   }
+
+  #await(open: OpenRequest): void {
+    if (isAwaited(open)) open.onEnd = this.#awaited.begin(() => isEventStream(open.response));
+  }
+
+  /** A foreign probe is the readiness probe of another program, such as a kubelet or a load balancer. */
+  #kindOf({ headers, url }: IncomingMessage): OpenRequest['kind'] {
+    const agent = headers['user-agent'];
+    if (agent === CHECK_USER_AGENT) {
+      if (this.#checkedPaths.size < CHECKED_PATHS_MAX) this.#checkedPaths.add(url);
+      return 'check';
+    }
+    if (headers.accept === 'text/event-stream') return 'event-source';
+    return this.#checkedPaths.has(url) || agent?.startsWith('kube-probe/') === true ? 'foreign-probe' : 'call';
+  }
+}
+
+/** The requests of an `EventSource` do not end by themselves, and their clients reconnect, so only a drain counts them. */
+function isAwaited({ kind }: OpenRequest): boolean {
+  return kind === 'call' || kind === 'foreign-probe';
 }
 
 /** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */

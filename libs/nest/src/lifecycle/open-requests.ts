@@ -1,0 +1,64 @@
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+
+/** An HTTP request whose response has not closed yet. Its observers keep their notes in it, so that they need no map of their own. */
+export interface OpenRequest {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  /** This is its place in `OpenRequests.all`. */
+  index: number;
+  /** This says how a drain treats it. */
+  kind: 'call' | 'check' | 'event-source' | 'foreign-probe';
+  /** This is the period of the gate `requests` in which it began. It is absent if the gate has counted it already, or ignores it. */
+  period: number | undefined;
+  /** This tells a shutdown that waits for the request of its end. */
+  onEnd: (() => void) | undefined;
+}
+
+export interface RequestObserver {
+  began(open: OpenRequest): void;
+  ended?(open: OpenRequest): void;
+}
+
+const known = new WeakMap<Server, OpenRequests>();
+
+/**
+ * The requests that an HTTP server is answering. Drains, shutdowns and rollouts share it, because each listener and each entry in a hash
+ * table adds to the CPU time of every request. They ask rarely, so they search the list instead of keeping counts.
+ */
+export class OpenRequests {
+  readonly #all: OpenRequest[] = [];
+  readonly #observers: RequestObserver[] = [];
+
+  static of(server: Server): OpenRequests {
+    if (!known.has(server)) known.set(server, new OpenRequests(server));
+    return known.get(server)!;
+  }
+
+  private constructor(server: Server) {
+    const [all, observers] = [this.#all, this.#observers];
+    function onClose(this: OpenRequest): void {
+      // Middleware may emit the event a second time.
+      if (all[this.index] !== this) return;
+      const last = all.pop()!;
+      if (last !== this) all[(last.index = this.index)] = last;
+      for (const observer of observers) observer.ended?.(this);
+      this.onEnd?.();
+    }
+    server.prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
+      const index = all.length;
+      const open: OpenRequest = { request, response, index, kind: 'call', period: undefined, onEnd: undefined };
+      all.push(open);
+      response.on('close', onClose.bind(open));
+      for (const observer of observers) observer.began(open);
+    });
+  }
+
+  /** The list has no order. */
+  get all(): readonly OpenRequest[] {
+    return this.#all;
+  }
+
+  observe(observer: RequestObserver): void {
+    this.#observers.push(observer);
+  }
+}
