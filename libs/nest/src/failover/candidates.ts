@@ -33,7 +33,7 @@ export function candidates(
       failure: 'method with @RunWhileActive failed; another candidate takes over',
       facts: { group },
       stopMsMax: 10_000,
-      stopFailure: 'failed to stop being active; another candidate takes over after the session',
+      stopFailure: 'failed to stop being active; another candidate takes over when this one times out',
     };
   });
 }

@@ -27,7 +27,7 @@ export function elections(
       failure: 'method with @Leader failed; resigned',
       facts: { election: name },
       stopMsMax: 5000,
-      stopFailure: 'failed to resign; leadership ends with the session',
+      stopFailure: 'failed to resign; the leadership expires by itself',
     };
   });
 }

@@ -31,7 +31,7 @@ export function drainAndLeave(
   const overdue = new AbortController();
   return new Promise((resolve) => {
     const giveUp = (reason: string): void => {
-      log('warn', 'failed to remove registration; it ends with the session', { reason });
+      log('warn', 'failed to remove registration; it expires by itself', { reason });
       resolve();
     };
     const at = (ms: number, run: () => void): unknown =>

@@ -118,7 +118,9 @@ describe('the registration of a process', () => {
     await turn();
     timers.pass(3000);
     expect(registrar.state).toBe('registering');
-    expect(lines).toEqual(['warn: ensemble not reachable; service will be registered later {"service":"pricing"}']);
+    expect(lines).toEqual([
+      'warn: Corral is not reachable; the service will be registered later {"service":"pricing"}',
+    ]);
     registry.letPass();
     await turn();
     expect([registrar.state, lines.at(-1)]).toEqual([
@@ -231,7 +233,7 @@ describe('a shutdown', () => {
     timers.pass(3000);
     await stopped;
     expect(lines.at(-1)).toBe(
-      'warn: failed to remove registration; it ends with the session {"reason":"not done within 3000 ms"}',
+      'warn: failed to remove registration; it expires by itself {"reason":"not done within 3000 ms"}',
     );
   });
 });

@@ -159,7 +159,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     const { name } = this.#options;
     const timer = this.#parts.timers.setTimeout(() => {
       this.#isOverdue = true;
-      this.#parts.log('warn', 'ensemble not reachable; service will be registered later', { service: name });
+      this.#parts.log('warn', 'Corral is not reachable; the service will be registered later', { service: name });
     }, AWAY_AFTER_MS);
     try {
       const hasPort = (this.#options.port ?? this.#options.sslPort) !== undefined;

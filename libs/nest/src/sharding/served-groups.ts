@@ -42,7 +42,7 @@ export function servedGroups(
       // An instance with an id of its own may come back, and have its shards again. A random id never returns: its shards move first.
       leave: () => (chosenName(uses) === undefined ? worker.drain({ moveTimeoutMs: DRAIN_MS_MAX }) : worker.stop()),
       stopMsMax: 10_000,
-      stopFailure: 'failed to give up shards; they move when the session ends',
+      stopFailure: 'failed to give up shards; they move when this worker times out',
     };
   });
 }

@@ -26,7 +26,7 @@ export type GrantEnd = 'released' | 'session-ended' | 'znode-deleted' | 'client-
 
 const DESCRIPTIONS: Readonly<Record<GrantEnd, string>> = {
   released: 'the holder has released it',
-  'session-ended': 'the session has ended, or may end soon',
+  'session-ended': 'its session or lease has ended, or may end soon',
   'znode-deleted': 'the znode of the holder was deleted',
   'client-closed': 'the client was closed',
 };
