@@ -43,3 +43,14 @@ it('waits for a platform to report that the ensemble is unreachable, but leaves 
   expect(timeoutMs).toBeGreaterThan(PLATFORM_WAIT_MS + 1000);
   expect(lease.heartbeatEveryMs + timeoutMs).toBeLessThan(lease.ttlMs - 3000);
 });
+
+it('calls a listener once that was added twice', async () => {
+  const registration = await register(async () => ({ instance, lease: { leaseId: 'lease', heartbeatEveryMs: 5_000 } }));
+  await jest.advanceTimersByTimeAsync(0);
+  const listener = jest.fn();
+  registration.onChange(listener);
+  registration.onChange(listener);
+  await registration.update({ weight: 2 });
+  await jest.advanceTimersByTimeAsync(0);
+  expect(listener).toHaveBeenCalledTimes(1);
+});

@@ -27,7 +27,12 @@ export class LeasedRegistration implements Registration {
   readonly #connection: Connection;
   readonly #leases: Routes<LeaseOperations>;
   readonly #service: string;
-  readonly #listeners = new Listeners();
+  /** What a listener throws is its own uncaught exception, and must not keep the others from being called. */
+  readonly #listeners = new Listeners((error) =>
+    queueMicrotask(() => {
+      throw error;
+    }),
+  );
   readonly #left = new AbortController();
   /** What the instance says of itself, with every change that no platform has rejected. */
   #fields: RegisterDto;
@@ -53,14 +58,13 @@ export class LeasedRegistration implements Registration {
   }
 
   onChange(listener: () => void): () => void {
-    // What a listener throws is its own uncaught exception, and must not end the renewals.
-    return this.#listeners.add(() => queueMicrotask(listener));
+    return this.#listeners.add(listener);
   }
 
   #setView(view: LeaseView): void {
     this.#view = view;
     this.#renewedAtMs = this.#connection.clock.nowMs();
-    this.#listeners.emit();
+    queueMicrotask(() => this.#listeners.emit());
   }
 
   /** Aborts when `leave` is called. */
