@@ -1,5 +1,4 @@
 import { uuidFrom } from '@corral/client/internal';
-import { isTransient } from '../contract/problem.js';
 import { CALLER_HEADER, type CallerProgress } from '../contract/registry/caller-progress.js';
 import { RELEASED_MAX } from '../contract/registry/inputs.js';
 import { INSTANCES } from '../contract/registry/instances.js';
@@ -56,7 +55,7 @@ export class CallerReports {
       { signal: this.#end.signal },
     );
     sent.catch((error: unknown) => {
-      if (isTransient(error)) this.#sendIn(REVISION_DELAY_MS);
+      if (connection.reachability.isOutage(error)) this.#sendIn(REVISION_DELAY_MS);
     });
   };
 

@@ -102,7 +102,7 @@ export class SubscriptionReports {
       );
     const failed = ending === 'lost' || (this.#isReporting && (retracted ?? failure) !== undefined) || undefined;
     const query = { profiles: this.#profiles, incarnation: process.incarnation, failed };
-    for (let tries = 0; tries < 2 && !late.signal.aborted; tries += 1) {
+    for (let tries = 0; tries < 2 && !late.signal.aborted;) {
       try {
         await this.#platform.request('delete', SUBSCRIBER, {
           path: this.#path,
@@ -112,9 +112,11 @@ export class SubscriptionReports {
         });
         break;
       } catch (error) {
-        // An earlier platform has ended the record with the stream.
-        if (error instanceof PlatformProblemError && error.problem.status < 500) break;
-        if (tries === 0) await pauseUnlessAborted(clock, LEAVE_RETRY_MS, late.signal);
+        // An earlier platform has ended the record with the stream. A rejected token may pass in a moment, as during a rotation.
+        const isRejected = isProblem(remoteProblem(error), 'unauthenticated');
+        if (!isRejected && error instanceof PlatformProblemError && error.problem.status < 500) break;
+        if (!isRejected) tries += 1;
+        if (tries < 2) await pauseUnlessAborted(clock, LEAVE_RETRY_MS, late.signal);
       }
     }
     cancel();

@@ -1,6 +1,5 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff, describeError, jitteredMs, type LogFields, type Logger } from '@corral/primitives';
-import { isTransient } from '../../contract/problem.js';
 import type { Connection } from '../connection.js';
 
 const RETRY_LIMITS = { minMs: 100, maxMs: 2000 };
@@ -49,7 +48,7 @@ export async function endLease(
       return await send();
     } catch (error) {
       const delayMs = backoff.nextDelayMs();
-      if (!isTransient(error) || connection.clock.nowMs() + delayMs > endsAtMs)
+      if (!connection.reachability.isOutage(error) || connection.clock.nowMs() + delayMs > endsAtMs)
         return logger('warn', 'failed to end a lease; it expires by itself', {
           ...subject,
           cause: describeError(error),
@@ -83,7 +82,7 @@ export async function* follow<Item>(
       }
     } catch (error) {
       if (signal.aborted) return;
-      if (following.onError?.(error) !== true && !isTransient(error)) {
+      if (following.onError?.(error) !== true && !connection.reachability.isOutage(error)) {
         if (!hasWarned) logger('warn', 'failed to watch, will retry', { ...subject, cause: describeError(error) });
         hasWarned = true;
         pauseMs = REFUSED_RETRY_MS;

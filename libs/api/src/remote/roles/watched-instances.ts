@@ -3,7 +3,6 @@ import { linkSignals } from '@corral/client/internal';
 import { Listeners } from '@corral/primitives';
 import { RegistryClosedError, type ServiceInstance, type ServiceUpdate } from '@corral/registry';
 import type { InstanceCopies, InstanceSource, PoolCaller } from '@corral/registry/internal';
-import { isTransient } from '../../contract/problem.js';
 import type { CallerProgress } from '../../contract/registry/caller-progress.js';
 import { remoteRegistry } from '../registry.js';
 import { FirstState } from './first-state.js';
@@ -68,7 +67,7 @@ export class WatchedInstances implements InstanceSource {
       signal,
       open: () => registry.watch({ service }, { progress, signal }),
       onError: (error) => {
-        if (!isTransient(error)) this.#first.refuse(error as Error);
+        if (!context.connection.reachability.isOutage(error)) this.#first.refuse(error as Error);
         if (!this.isStale) this.#show(this.instances, true);
         return false;
       },

@@ -3,7 +3,7 @@ import { AsyncQueue, linkSignals } from '@corral/client/internal';
 import { type Key, keyText } from '@corral/primitives';
 import { keyIndex, type ShardKeys, type ShardOwner } from '@corral/sharding';
 import { FormerOwners, keysIn } from '@corral/sharding/internal';
-import { isProblem, isTransient } from '../../contract/problem.js';
+import { isProblem } from '../../contract/problem.js';
 import type { OwnerChanges, OwnerMap } from '../../contract/sharding/responses.js';
 import type { Watched } from '../connection.js';
 import { FirstState } from './first-state.js';
@@ -55,7 +55,7 @@ export class WatchedOwners {
       // A group that does not exist yet has no owners, and its first worker may create it at any time.
       const isMissing = isProblem(error, 'not-found');
       if (isMissing) this.#first.arrive();
-      else if (!isTransient(error)) this.#first.refuse(error as Error);
+      else if (!context.connection.reachability.isOutage(error)) this.#first.refuse(error as Error);
       return isMissing;
     };
     for await (const { data, isRepeated } of follow(context, { subject: { group }, signal, open, onError }))
