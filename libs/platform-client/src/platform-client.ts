@@ -12,8 +12,8 @@ import { type Exchange, LateHeadError, NoAnswerError, NotSentError, Transport } 
 const ANSWER_MS = 20_000;
 const RETRY_MS = 10_000;
 const RETRY_PAUSE_MS = 500;
-/** Platforms send a comment every 25 s. */
-const STREAM_SILENCE_MS = 60_000;
+/** Platforms send a comment every 25 s. Behind a load balancer, its absence may be the only sign that the platform of a stream hangs. */
+const STREAM_SILENCE_MS = 35_000;
 /** A load balancer keeps a hanging platform for about this long. Streams that have been opened again meanwhile are at another one. */
 const RECONNECT_EVERY_MS = 30_000;
 /** A new connection may lead to the hanging platform again. Only the first attempts are short, because all platforms may just be slow. */
@@ -214,7 +214,7 @@ export class PlatformClient {
     }
   }
 
-  /** A stream would notice only after a minute that its platform hangs, and another platform has just answered. */
+  /** A stream would notice only after half a minute that its platform hangs, and another platform has just answered. */
   #leaveSilent(failures: readonly { readonly url: string; readonly cause: Error }[]): void {
     for (const { cause, url } of failures) {
       if (cause instanceof PlatformProblemError) continue;
