@@ -18,7 +18,7 @@ const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.t
 const NEST_USERS = [
   '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/smoke/|test/bench/peers/)',
   // Nest applications that take part in rollouts and evacuations.
-  '^test/(virtual/contract/(config/nest|nest/roles)\\.suite|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
+  '^test/(virtual/contract/(config/nest\\.suite|nest/[^/]+)|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
   // Its X.509 library requires reflect-metadata.
   '^libs/identity/src/x509\\.ts$',
 ];

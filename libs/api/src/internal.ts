@@ -9,6 +9,7 @@ export * from './contract/config/scope.js';
 export * from './contract/coordination/coordination.js';
 export * from './contract/coordination/holdings.js';
 export * from './contract/events/events.js';
+export * from './contract/failover/candidates.js';
 export * from './contract/failover/failover.js';
 export * from './contract/failover/groups.js';
 export * from './contract/input/fast-path.js';

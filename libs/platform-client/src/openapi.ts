@@ -169,6 +169,13 @@ export interface paths {
   readonly '/v1/failover/{group}/end-maintenance': { readonly post: operations['endFailoverMaintenance'] };
   readonly '/v1/failover/{group}': { readonly get: operations['getFailoverGroup'] };
   readonly '/v1/failover/{group}/watch': { readonly get: operations['watchFailoverGroup'] };
+  readonly '/v1/failover/{group}/znodes': { readonly get: operations['getFailoverZnodes'] };
+  readonly '/v1/failover/{group}/candidates': { readonly post: operations['joinFailoverGroup'] };
+  readonly '/v1/failover/{group}/leases/{leaseId}/candidate': { readonly put: operations['reportFailoverCandidate'] };
+  readonly '/v1/failover/{group}/terms': { readonly post: operations['acquireFailoverTerm'] };
+  readonly '/v1/failover/{group}/leases/{leaseId}/record': { readonly put: operations['writeFailoverRecord'] };
+  readonly '/v1/failover/{group}/leases/{leaseId}/heartbeat': { readonly put: operations['renewFailoverLease'] };
+  readonly '/v1/failover/{group}/leases/{leaseId}': { readonly delete: operations['releaseFailoverLease'] };
   readonly '/v1/sharding': { readonly get: operations['listShardGroups'] };
   readonly '/v1/sharding/{group}': {
     readonly get: operations['getShardGroup'];
@@ -495,6 +502,10 @@ export interface components {
     readonly ReseedDto: { readonly id: string };
     readonly RestartStandbyDto: { readonly id: string; readonly timeoutMs?: number };
     readonly EndMaintenanceDto: { readonly dryRun?: boolean; readonly acceptDataLoss?: boolean };
+    readonly CandidateDto: { readonly id: string; readonly ttlMs: number; readonly data: string };
+    readonly CandidateReportDto: { readonly data: string; readonly version: number };
+    readonly TermDto: { readonly id: string; readonly ttlMs: number };
+    readonly GroupRecordDto: { readonly data: string; readonly version?: number };
     readonly HandoffsDto: { readonly total?: number; readonly perWorker?: number; readonly perZone?: number };
     readonly CreateGroupDto: {
       readonly shards?: number;
@@ -2655,6 +2666,67 @@ export interface operations {
         };
       };
     };
+  };
+  readonly getFailoverZnodes: {
+    readonly parameters: {
+      readonly query?: { readonly index?: string; readonly wait?: string };
+      readonly path: { readonly group: string };
+    };
+    readonly responses: {
+      readonly 200: {
+        content: {
+          readonly 'application/json': {
+            readonly revision: string;
+            readonly znodes: readonly {
+              readonly path: string;
+              readonly data: string;
+              readonly version: number;
+              readonly czxid: number;
+              readonly ctimeMs: number;
+              readonly mtimeMs: number;
+            }[];
+          };
+        };
+      };
+    };
+  };
+  readonly joinFailoverGroup: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['CandidateDto'] } };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
+  readonly reportFailoverCandidate: {
+    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['CandidateReportDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly acquireFailoverTerm: {
+    readonly parameters: { readonly path: { readonly group: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['TermDto'] } };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
+  readonly writeFailoverRecord: {
+    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['GroupRecordDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly renewFailoverLease: {
+    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
+    };
+  };
+  readonly releaseFailoverLease: {
+    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
+    readonly responses: { readonly 204: { content?: never } };
   };
   readonly listShardGroups: {
     readonly responses: {

@@ -22,7 +22,7 @@ export const activeMethods = new MethodMarks<ActiveMethod>('@RunWhileActive');
  *
  * The method has to end when `term.signal` aborts. When it returns earlier, the instance stays active. When it throws, another candidate takes over, and the
  * instance is a candidate again after 5 s. With `registerService`, it takes part once it is registered, and `address` is that of the registration.
- * It works in singletons, and requires a direct connection: through a platform, it fails the start.
+ * It works in singletons. The options `lifecycle`, `replication` and `root` require a direct connection.
  * @throws TypeError
  *
  * @example

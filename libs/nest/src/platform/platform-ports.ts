@@ -100,11 +100,7 @@ function coordinationOf(roles: Roles): Coordination {
     actives: roles.actives,
     lead: (election, id, action, call) => roles.lead(election, id, action, call),
     inTurn: (job, action, call) => roles.inTurn(job, action, call),
-    candidate: (group) => {
-      throw new ConfigUsageError(
-        `@RunWhileActive('${group}') does not work through a platform; use the option connect, or @Leader if any replica may be the active one`,
-      );
-    },
+    candidate: (group, options) => roles.candidate(group, options),
     // `ShardWorkers.of` was released with the type of the class, and the leased worker has all of its public members.
     shardWorker: (group, options) =>
       roles.shardWorker(group, options) as Pick<ShardWorker, keyof ShardWorker> as ShardWorker,

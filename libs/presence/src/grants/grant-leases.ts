@@ -137,6 +137,20 @@ export class GrantLeases {
     return { leaseId, ...record };
   }
 
+  /**
+   * Creates a znode that lasts as long as its lease, as an ephemeral lasts as long as its session. Each renewal must pass the znode's data.
+   * @returns `undefined` if the path is taken
+   * @throws TooManyLeasesError
+   */
+  async create(path: string, data: string, terms: LeaseTerms): Promise<GrantLease | undefined> {
+    if (this.#known.size >= LEASES_MAX) throw new TooManyLeasesError(LEASES_MAX);
+    const leaseId = this.#client.lifetime.host.newId();
+    const record = await this.#writes.create(leaseId, path, data, terms);
+    if (record === undefined) return undefined;
+    this.#learn(leaseId, record, 0, true);
+    return { leaseId, ...record };
+  }
+
   /** @throws LeaseEndedError */
   async find(leaseId: string): Promise<GrantLease> {
     const record = this.#known.get(leaseId)?.record ?? (await this.#writes.read(leaseId))?.record;

@@ -10,7 +10,7 @@ import {
   ops,
   UnimplementedError,
 } from '@corral/client';
-import { childPath } from '@corral/model';
+import { childPath, parentPath } from '@corral/model';
 import { GrantLostError } from '@corral/recipes';
 import { type HeldGrant, leasedPath, leave, revokedPath } from '@corral/recipes/internal';
 import { decodeLease, encodeLease, type LeaseRecord, type LeaseTerms } from './lease.js';
@@ -65,6 +65,30 @@ export class LeaseWrites {
           leave(this.#client, fence).catch(() => undefined);
           throw missing === 0 ? new GrantLostError(fence.path, 'session-ended') : error;
         }
+      }
+    }
+  }
+
+  /** Creates a znode together with the lease that keeps it. Resolves with `undefined` if the path is taken. */
+  async create(leaseId: string, path: string, data: string, terms: LeaseTerms): Promise<LeaseRecord | undefined> {
+    // No process waits in line for such a znode, so the lease needs no fencing token.
+    const record = { ...terms, fence: { path, token: 0 } };
+    for (;;) {
+      try {
+        await this.#client.multi([
+          this.#create(path, data, record),
+          this.#create(this.recordPath(leaseId), encodeLease(record), record),
+        ]);
+        return record;
+      } catch (error) {
+        if (error instanceof ConnectionLossError || this.#mustDoWithoutTtl(error)) continue;
+        // The znode may be that of an attempt whose reply was lost.
+        if (error instanceof MultiError && error.cause instanceof NodeExistsError)
+          return (await this.read(leaseId))?.record;
+        const missing = missingIn(error);
+        if (missing === undefined) throw error instanceof MultiError ? error.cause : error;
+        if (missing === 0) await this.#client.ensurePath(parentPath(path), { mode: 'container' });
+        else await this.#client.ensurePath(this.#root, { mode: 'persistent', parents: 'persistent' });
       }
     }
   }

@@ -52,8 +52,12 @@ const LISTS = [
 /** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
 const FOR_READERS =
   /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/process-heartbeat$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
-/** These streams take a writer, because the lease in the path is the worker's own, and a watcher of a name is listed as its user. */
-const FOR_WRITERS = ['GET /v1/sharding/{group}/workers/{leaseId}/watch', 'GET /v1/names/{name}/users/watch'];
+/** These reads take a writer, because they serve only a worker, a candidate, or a process that is listed as the user of a name. */
+const FOR_WRITERS = [
+  'GET /v1/failover/{group}/znodes',
+  'GET /v1/sharding/{group}/workers/{leaseId}/watch',
+  'GET /v1/names/{name}/users/watch',
+];
 
 /** What may belong to anything, and takes a role on everything. */
 const OF_EVERYTHING = / \/v1\/(znodes|sessions|evacuations\/|identity\/rotate)/;
@@ -85,6 +89,10 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
   [/\/schemas\//, { schema: {} }],
   [/\/acknowledgement$/, { revision: '1.0' }],
   [/\/(reseed|restart-standby)$/, { id: 'b' }],
+  [/\/candidates$/, { id: 'b', ttlMs: 1000, data: '{"priority":0}' }],
+  [/\/terms$/, { id: 'b', ttlMs: 1000 }],
+  [/\/candidate$/, { data: '{"priority":0}', version: 0 }],
+  [/\/record$/, { data: '{"transitions":[]}' }],
   [/\/run$/, { dueAtMs: 1 }],
   [/\/permits$/, { permits: 1 }],
   [/semaphores.*\/leases$/, { ttlMs: 1000, permits: 1 }],

@@ -1,1 +1,3 @@
+import './active.suite.js';
+import './outages.suite.js';
 import './roles.suite.js';

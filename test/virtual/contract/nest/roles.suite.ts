@@ -1,64 +1,16 @@
 /** The features of `@corral/nest` with a session, through platforms, and with replicas of both kinds. */
 import 'reflect-metadata';
-import { remoteApi } from '@corral/api';
 import { type ActiveConnection, FailoverGroup } from '@corral/failover';
 import * as corral from '@corral/nest';
 import { Registry } from '@corral/registry';
 import { ShardGroup } from '@corral/sharding';
 import { describe, expect, it } from '@jest/globals';
-import { Injectable, type ModuleMetadata } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import { Injectable } from '@nestjs/common';
 import { once } from 'node:events';
-import { TwoPlatforms } from '../support/two-platforms.js';
+import { GRANT, restartPlatforms, start, two, type Way } from './replicas.js';
 
-type Way = 'session' | 'platform';
-const GRANT = {
-  role: 'writer',
-  namespace: 'shop',
-  services: 'shop-',
-  locks: 'shop-',
-  failover: 'shop-',
-  sharding: 'shop-',
-};
 const INSTANCES = '/v1/registry/services/shop-cart/instances';
 const CART = { name: 'shop-cart', address: '127.0.0.1', port: 80 };
-const two = new TwoPlatforms();
-/** These token files have the token of the services. */
-const added = new WeakSet<object>();
-
-async function start(way: Way, uses: corral.CorralUses, parts: ModuleMetadata = {}, token = 'service') {
-  const { cluster } = two.stage;
-  if (!added.has(two.tokens)) {
-    added.add(two.tokens);
-    two.tokens.add({ name: 'service', grants: [GRANT] });
-    // For some seconds after the start of a platform, drains take their fixed time.
-    await cluster.sleep(6000);
-  }
-  const host = cluster.host();
-  const urls = two.platforms.map(({ url }) => url);
-  const connection =
-    way === 'session'
-      ? { client: cluster.client({}, host) }
-      : { api: remoteApi(two.stage.platformClient({ urls, token, acceptStale: true }, host), host) };
-  const warnings: string[] = [];
-  const logger = { log: () => undefined, error: () => undefined, warn: (line: string) => warnings.push(line) };
-  const imports = [corral.CorralModule.forRoot({ ...connection, ...uses }), ...(parts.imports ?? [])];
-  const root = { module: class Root {}, ...parts, imports };
-  const app = await cluster.wait(NestFactory.createApplicationContext(root, { logger, abortOnError: false }));
-  void app
-    .get(corral.ServiceRegistrar)
-    .register()
-    .catch(() => undefined);
-  await cluster.sleep(500);
-  return { app, host, warnings, close: () => cluster.wait(app.close()) };
-}
-
-async function restartPlatforms(): Promise<void> {
-  for (const platform of two.platforms) {
-    await platform.restart();
-    await two.stage.sleep(3000);
-  }
-}
 
 describe.each<[Way, Way]>([
   ['platform', 'session'],
@@ -263,11 +215,11 @@ describe('through a platform', () => {
   it('fails the start for what requires a session', async () => {
     @Injectable()
     class Primary {
-      @corral.RunWhileActive('shop-db')
+      @corral.RunWhileActive('shop-db', { root: '/other' })
       async serve() {}
     }
     await expect(start('platform', {}, { providers: [Primary] })).rejects.toThrow(
-      "@RunWhileActive('shop-db') does not work through a platform",
+      /root.* does not work through a platform/,
     );
     const named = {
       processName: 'pod-a',

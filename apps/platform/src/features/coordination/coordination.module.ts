@@ -40,7 +40,7 @@ import { JobsService } from './jobs.service.js';
     CoordinationService,
     JobsService,
   ],
-  exports: [GrantLeases],
+  exports: [GrantLeases, HoldingsService],
 })
 export class CoordinationModule implements OnApplicationBootstrap, OnApplicationShutdown {
   constructor(

@@ -1,18 +1,23 @@
-import { FAILOVER, FAILOVER_GROUPS } from '@corral/api/internal';
+import { FAILOVER, FAILOVER_CANDIDATES, FAILOVER_GROUPS } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { apiControllers } from '../../transport/api-controller.js';
+import { CoordinationModule } from '../coordination/coordination.module.js';
+import { CandidatesService } from './candidates.service.js';
 import { FailoverGrpcController } from './failover.grpc-controller.js';
 import { FailoverService } from './failover.service.js';
 import { GroupFeeds } from './group-feeds.js';
 import { GroupsService } from './groups.service.js';
+import { ZnodeFeeds } from './znode-feeds.js';
 
-/** Failover groups, for operators and for programs that follow the active. */
+/** Failover groups, for operators, for candidates without a session, and for programs that follow the active. */
 @Module({
+  imports: [CoordinationModule],
   controllers: [
     ...apiControllers(FAILOVER, FailoverService),
     ...apiControllers(FAILOVER_GROUPS, GroupsService),
+    ...apiControllers(FAILOVER_CANDIDATES, CandidatesService),
     FailoverGrpcController,
   ],
   providers: [
@@ -20,6 +25,8 @@ import { GroupsService } from './groups.service.js';
     GroupFeeds,
     GroupsService,
     FailoverService,
+    ZnodeFeeds,
+    CandidatesService,
   ],
   exports: [Failover, GroupFeeds],
 })

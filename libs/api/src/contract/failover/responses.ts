@@ -10,3 +10,21 @@ export interface GroupView extends Omit<GroupStatus, 'stale'> {
 export interface GroupList {
   readonly groups: readonly string[];
 }
+
+/** A znode of a failover group. */
+export interface StoredZnode {
+  readonly path: string;
+  readonly data: string;
+  readonly version: number;
+  /** The transaction that created it. For the znode of a lease, this is the token of the lease's fence. */
+  readonly czxid: number;
+  readonly ctimeMs: number;
+  readonly mtimeMs: number;
+}
+
+/** The znodes by which the candidates of a group decide. */
+export interface GroupZnodes {
+  /** Valid on every platform. */
+  readonly revision: string;
+  readonly znodes: readonly StoredZnode[];
+}

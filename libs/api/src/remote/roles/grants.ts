@@ -11,14 +11,14 @@ import { type Routes, routesOf } from '../routes.js';
 import { endLease, type RoleContext, untilAnswered } from './retries.js';
 
 /** Another replica takes over so long after a crash. The time leaves room for one renewal at a platform that hangs. */
-const TTL_MS = 10_000;
-/** A wait in line is begun again after this time, so that it leaves a platform that hangs, and outlasts no proxy's idle timeout. */
-export const WAIT_MS = 50_000;
+export const TTL_MS = 10_000;
+/** A wait in line is begun again after this time, because only a missing answer shows that its platform hangs. */
+export const WAIT_MS = 10_000;
 /** A process that waits for a job asks again after a tenth of the time that it has waited, within these limits. */
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 5000;
 
-interface Contender extends Holdable {
+export interface Contender extends Holdable {
   readonly id: string;
   /** With 0, the process takes no place in line, and asks again later. */
   readonly waitMs: number;
@@ -74,7 +74,8 @@ export async function inTurn<T>(
   });
 }
 
-async function acquire(
+/** Waits until the process holds the grant, through any outage. */
+export async function acquire(
   context: RoleContext,
   contender: Contender,
   signal: AbortSignal,

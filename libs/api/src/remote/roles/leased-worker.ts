@@ -15,7 +15,7 @@ import { isProblem } from '../../contract/problem.js';
 import type { WorkerLease } from '../../contract/sharding/responses.js';
 import { SHARDING } from '../../contract/sharding/sharding.js';
 import { routesOf } from '../routes.js';
-import { WAIT_MS } from './grants.js';
+import { TTL_MS, WAIT_MS } from './grants.js';
 import { LeasedShards, type LeasedShardsParts, WORKER_TTL_MS } from './leased-shards.js';
 import { REFUSED_RETRY_MS, type RoleContext, untilAnswered } from './retries.js';
 
@@ -105,7 +105,7 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
     const { connection } = this.#context;
     const body = { ...this.#fields, id: this.id, ttlMs: WORKER_TTL_MS, waitMs: WAIT_MS };
     // A lease whose answer was lost is not renewed, and ends.
-    const input = { path: { group: this.#group }, body, idempotent: true, signal, waitMs: WAIT_MS };
+    const input = { path: { group: this.#group }, body, idempotent: true, signal, timeoutMs: WAIT_MS + TTL_MS / 2 };
     const join = (): Promise<unknown> => connection.request('post', '/v1/sharding/{group}/workers', input);
     return untilAnswered(connection, signal, join) as Promise<WorkerLease>;
   }

@@ -1,4 +1,5 @@
 import { type HostClock, linkSignals, pauseUnlessAborted } from '@corral/client/internal';
+import type { CandidateOptions } from '@corral/failover';
 import type { Scope, SubscribeOptions } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
@@ -16,6 +17,7 @@ import { routesOf } from '../routes.js';
 import { RemoteActives } from './actives.js';
 import { declareShards } from './declare-shards.js';
 import { inTurn, lead } from './grants.js';
+import { LeasedCandidate } from './leased-candidate.js';
 import { LeasedWorker } from './leased-worker.js';
 import { RemotePools } from './pools.js';
 import { RemoteRegistration } from './registration.js';
@@ -23,9 +25,12 @@ import { follow, type RoleContext } from './retries.js';
 import { type StartedSubscription, subscribeAsLibrary } from './subscribe.js';
 import { WatchedOwners } from './watched-owners.js';
 
-/** A process without other traffic asks a platform this often, so that its health does not rest on an old answer. */
-const PROBE_MS = 30_000;
-const PROBE_FAILING_MS = 2000;
+/** A process that has had no answer for this long asks a platform, because only a request shows that one hangs. */
+const QUIET_MS = 10_000;
+/** The probe looks this often whether it is due, which it always is during an outage. */
+const LOOK_MS = 2000;
+/** A platform answers within five seconds, if only to say that the ensemble is unreachable. */
+const PROBE_MS_MAX = 6500;
 
 export interface RoleOptions {
   /** Others see this name among the contenders for a job. */
@@ -40,7 +45,7 @@ interface Call {
 }
 
 /**
- * The roles of a process without a session: instance, caller, subscriber, leader and shard worker. They run the rules of the module
+ * The roles of a process without a session: instance, caller, subscriber, leader, candidate and shard worker. They run the rules of the module
  * libraries and have their types. Unlike the operations of `Api`, they wait while no platform is reachable, as those libraries do.
  */
 export class RemoteRoles {
@@ -100,6 +105,10 @@ export class RemoteRoles {
     return inTurn(this.#context, { name, id: this.#options.processName }, action, signal);
   }
 
+  candidate(group: string, options: CandidateOptions): LeasedCandidate {
+    return new LeasedCandidate(this.#context, group, options);
+  }
+
   shardWorker(group: string, options: ShardWorkerOptions): LeasedWorker {
     return new LeasedWorker(this.#context, group, options);
   }
@@ -140,17 +149,18 @@ export class RemoteRoles {
     const { closed: signal, connection, logger } = this.#context;
     const { reachability } = connection;
     const { list } = routesOf(connection, HOLDINGS.election);
-    let [seenCount, wasFailing] = [reachability.answerCount, false];
+    let [seenCount, quietMs, wasFailing] = [reachability.answerCount, QUIET_MS, false];
     while (!signal.aborted) {
-      if (reachability.answerCount === seenCount || reachability.state !== 'connected')
-        await list({ kind: 'election' }, { signal }).catch(() => undefined);
+      if ((reachability.answerCount === seenCount && quietMs >= QUIET_MS) || reachability.state !== 'connected')
+        await list({ kind: 'election' }, { signal, timeoutMs: PROBE_MS_MAX }).catch(() => undefined);
       if (signal.aborted) return;
       const { answerCount, failure, refusal } = reachability;
       const isFailing = failure !== undefined;
       if (isFailing && !wasFailing) logger('warn', 'failed to reach Corral, will retry', { cause: refusal ?? failure });
       if (wasFailing && !isFailing) logger('info', 'reached Corral again');
+      quietMs = (answerCount === seenCount ? quietMs : 0) + LOOK_MS;
       [seenCount, wasFailing] = [answerCount, isFailing];
-      await pauseUnlessAborted(connection.clock.background, isFailing ? PROBE_FAILING_MS : PROBE_MS, signal);
+      await pauseUnlessAborted(connection.clock.background, LOOK_MS, signal);
     }
   }
 }

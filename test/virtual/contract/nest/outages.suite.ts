@@ -1,0 +1,84 @@
+/** A service behind one URL, while its platform hangs or rejects its token. */
+import 'reflect-metadata';
+import * as corral from '@corral/nest';
+import { PlatformClient } from '@corral/platform-client';
+import { describe, expect, it } from '@jest/globals';
+import { Injectable, type ModuleMetadata } from '@nestjs/common';
+import { GRANT, start, two } from './replicas.js';
+
+const CART = { name: 'shop-cart', address: '127.0.0.1', port: 80, drainGraceMs: 0 };
+
+/** Starts a replica behind a load balancer, which sends new connections to the first platform until `hang` freezes that. */
+async function startBalanced(uses: corral.CorralUses, parts: ModuleMetadata) {
+  let target = new URL(two.platforms[0].url);
+  const replica = await start(
+    (host) =>
+      new PlatformClient({
+        urls: ['http://corral:8181'],
+        token: 'service',
+        timers: host.clock,
+        random: host.random,
+        createConnection: () =>
+          two.stage.cluster.network.connect(host, { address: target.hostname, port: Number(target.port) }),
+      }),
+    uses,
+    parts,
+  );
+  const hang = (): void => {
+    two.platforms[0].freeze();
+    target = new URL(two.platforms[1].url);
+  };
+  return { ...replica, hang };
+}
+
+function leaderClass(terms: corral.Leadership[]) {
+  @Injectable()
+  class Billing {
+    @corral.Leader('shop-billing')
+    settle(leadership: corral.Leadership) {
+      terms.push(leadership);
+    }
+  }
+  return Billing;
+}
+
+describe('a service behind one URL', () => {
+  it('learns of a new instance within 20 s of a hang, although it sends nothing itself', async () => {
+    const imports = [corral.CorralModule.forClients([{ provide: 'cart', service: 'shop-cart' }])];
+    const caller = await startBalanced({}, { imports });
+    const pool = caller.app.get<corral.ServiceClient>('cart').unwrap<corral.ServicePool>();
+    await two.stage.sleep(3000);
+    caller.hang();
+    const called = await start('session', { registerService: CART });
+    await two.stage.sleep(19_500);
+    expect(pool.instances).toHaveLength(1);
+    two.platforms[0].resume();
+    for (const { close } of [caller, called]) await close();
+  });
+
+  it('leads within 20 s of a hang of the platform at which it has waited', async () => {
+    const terms: corral.Leadership[] = [];
+    const providers = [leaderClass(terms)];
+    const [leader, follower] = [await start('session', {}, { providers }), await startBalanced({}, { providers })];
+    follower.hang();
+    await leader.close();
+    await two.stage.sleep(20_000);
+    expect(terms.map(({ isHeld }) => isHeld)).toEqual([false, true]);
+    two.platforms[0].resume();
+    await follower.close();
+  });
+
+  it('ends its leases when it stops while its token is rejected for a moment', async () => {
+    const config = { namespace: 'shop', application: 'cart' };
+    const { app } = await start('platform', { config }, { providers: [leaderClass([])] });
+    two.tokens.revoke('service');
+    await two.stage.sleep(1500);
+    const closing = app.close();
+    await two.stage.sleep(100);
+    two.tokens.add({ name: 'service', grants: [GRANT] });
+    await two.stage.wait(closing);
+    expect((await two.apis[0].get('/v1/elections/shop-billing')).body.holders).toEqual([]);
+    const subscribers = await two.apis[0].get('/v1/config/namespaces/shop/applications/cart/subscribers');
+    expect(subscribers.body.subscribers).toEqual([]);
+  });
+});
