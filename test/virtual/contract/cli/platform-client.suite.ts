@@ -132,7 +132,7 @@ export function platformClientSuite(stage: CliStage): void {
     expect(await timed(write)).toEqual([10_000, expect.any(PlatformUnreachableError)]);
   });
 
-  it('keeps a quiet stream open, and resumes it elsewhere after 60 s of silence', async () => {
+  it('keeps a quiet stream open, and resumes it elsewhere after 35 s of silence', async () => {
     const seen: string[] = [];
     void (async () => {
       for await (const { event } of client.events('/v1/registry/services/{service}/watch', { path: { service } })) {
@@ -142,8 +142,9 @@ export function platformClientSuite(stage: CliStage): void {
     await stage.pass(70_000);
     stage.cluster.network.silence(stage.platforms[0]!.host);
     await stage.run('platform', `service register ${service} 127.0.0.1:1 --static`);
-    await stage.pass(30_000);
+    // The last comment has arrived 20 s before the silence began.
+    await stage.pass(10_000);
     expect(seen).toHaveLength(1);
-    await stage.until('the change arrives', () => seen.length === 2, 30_000);
+    await stage.until('the change arrives', () => seen.length === 2, 10_000);
   });
 }
