@@ -2,7 +2,7 @@
 connect: {{ include "corral.servers" . }}
 connectTls: { caFile: /etc/corral/ca.crt, certFile: /etc/corral/tls-combined.pem }
 auth:
-  tokenFile: {{ if (.Values.serviceAccounts).issuer }}/dev/shm/corral-tokens.yaml{{ else }}/etc/corral-tokens/tokens.yaml{{ end }}
+  tokenFile: /etc/corral-tokens/tokens.yaml
   credentialFile: /etc/corral-tokens/platform.auth
 tls: { certFile: /etc/corral/tls-combined.pem }
 {{- $hostNames := include "corral.hostNames" (list . (printf "%s-platform" .Release.Name)) | fromJsonArray }}

@@ -59,6 +59,10 @@ spec:
           args: [{{ if (.Values.serviceAccounts).issuer }}sh, /etc/corral-accounts/start.sh, {{ end }}corral, platform, /conf/platform.yaml]
           env:
             {{- include "corral.hostName" .Values.platformEnv }}
+            {{- if (.Values.serviceAccounts).issuer }}
+            # The script writes this file. The shared platform.yaml must not name it, because a pod without the script may still restart.
+            - { name: CORRAL_PLATFORM_AUTH_TOKEN_FILE, value: /dev/shm/corral-tokens.yaml }
+            {{- end }}
             {{- include "corral.tracing" . }}
             {{- include "corral.env" .Values.platformEnv }}
           ports:
