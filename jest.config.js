@@ -45,7 +45,7 @@ export default {
     jestProject('simulation', inTest('virtual/simulation'), seconds(600)),
     jestProject('fleet', inTest('virtual/fleet'), seconds(600)),
     jestProject('e2e', inTest('system/e2e', 'ecosystem/manual'), seconds(120)),
-    jestProject('packages', inTest('ecosystem/packages'), seconds(300)),
+    jestProject('packages', inTest('ecosystem/packages', 'ecosystem/deployment'), seconds(300)),
     jestProject('scenarios', inTest('system/scenarios'), seconds(120)),
     jestProject('interop', [...inTest(...INTEROP), `!**/${ON_DEMAND}/**`], seconds(180)),
     jestProject('on-demand', inTest(ON_DEMAND), seconds(300)),

@@ -274,6 +274,15 @@ const suites = [
     ci: { 'test/ecosystem/consul/packaged-clients.spec.ts': ALL },
   },
   {
+    name: 'deployment',
+    tier: 'ecosystem',
+    reads: ['config/image', 'config/kubernetes', 'libs/nest/src'],
+    // It installs an application from npm.
+    place: 'online',
+    // Its one run takes several minutes.
+    ci: {},
+  },
+  {
     name: 'packages',
     tier: 'ecosystem',
     // The installed projects take gigabytes.

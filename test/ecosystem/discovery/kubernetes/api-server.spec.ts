@@ -1,45 +1,17 @@
 /** The chart and the manual's commands, on a real API server with its controllers and scheduler. */
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { until } from '../../../harness/until.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { ControlPlane, needsKubernetes } from './control-plane.js';
+import { blockOf, node, storageClass, volume } from './fixtures.js';
 
 const IDS = [1, 2, 3, 4, 5];
 const WAIT_MS = 150_000;
 
-/** The block of the manual that contains the text. */
-const manual = (text: string): string =>
-  [...readFileSync(join(repositoryRoot(), 'docs/deploy.md'), 'utf8').matchAll(/```sh no-run\n([^`]+)/g)]
-    .map(([, block]) => block!)
-    .find((block) => block.includes(text))!;
-
-const node = (id: number) => ({
-  apiVersion: 'v1',
-  kind: 'Node',
-  metadata: { name: `node-${id}`, labels: { 'kubernetes.io/hostname': `node-${id}` } },
-  status: { capacity: { cpu: '8', memory: '8Gi', pods: '10' } },
-});
-const volume = (id: number) => ({
-  apiVersion: 'v1',
-  kind: 'PersistentVolume',
-  metadata: { name: `volume-${id}` },
-  spec: {
-    storageClassName: 'standard',
-    capacity: { storage: '10Gi' },
-    accessModes: ['ReadWriteOnce'],
-    hostPath: { path: `/volume-${id}` },
-  },
-});
-const storageClass = {
-  apiVersion: 'storage.k8s.io/v1',
-  kind: 'StorageClass',
-  metadata: { name: 'standard', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
-  provisioner: 'kubernetes.io/no-provisioner',
-  allowVolumeExpansion: true,
-};
+const manual = (text: string): string => blockOf('deploy.md', text);
 
 describeWith('the chart on a Kubernetes API server', [needsCorral, needsKubernetes], () => {
   let cluster: ControlPlane;

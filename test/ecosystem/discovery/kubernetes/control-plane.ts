@@ -1,7 +1,7 @@
 /** A real Kubernetes control plane on loopback. It has no kubelet, so pods are admitted and scheduled but never run. */
 import { execFile, spawnSync } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -21,10 +21,27 @@ export const needsKubernetes: Requirement = () =>
     ? undefined
     : 'Kubernetes is missing (conda-forge: kubernetes-server, kubernetes-client, etcd, kubernetes-helm)';
 
+/** How a program reaches the API server as its admin. */
+export interface ApiAccess {
+  readonly url: string;
+  readonly ca: string;
+  readonly token: string;
+}
+
+type Flags = Readonly<Record<string, string | number | boolean | undefined>>;
+
 export class ControlPlane {
   readonly directory = mkdtempSync(join(tmpdir(), 'corral-kubernetes-'));
   readonly #kubeconfig = join(this.directory, 'kubeconfig');
   readonly #children: TestProcess[] = [];
+  readonly #token = randomUUID();
+  #apiFlags: Flags = {};
+  #apiServer: TestProcess | undefined;
+
+  get access(): ApiAccess {
+    const ca = readFileSync(join(this.directory, 'apiserver.crt'), 'utf8');
+    return { url: `https://127.0.0.1:${this.#apiFlags['secure-port']}`, ca, token: this.#token };
+  }
 
   async start(): Promise<void> {
     const [clientPort, peerPort, port] = await takeFreePorts(DEFAULT_PORT_RANGE, 3);
@@ -36,7 +53,7 @@ export class ControlPlane {
       'unsafe-no-fsync': true,
     });
     this.#writeCredentials(port!);
-    this.#start('kube-apiserver', {
+    this.#apiFlags = {
       'etcd-servers': etcd,
       'bind-address': '127.0.0.1',
       'advertise-address': '127.0.0.1',
@@ -50,18 +67,20 @@ export class ControlPlane {
       'service-cluster-ip-range': '127.1.0.0/24',
       // Only a kubelet would remove the taint of a new node.
       'disable-admission-plugins': 'TaintNodesByCondition',
-    });
-    await until(
-      'the API server is ready',
-      () => this.sh('kubectl get --raw /readyz || { sleep 1; false; }'),
-      Boolean,
-      START_MS_MAX,
-    ).catch((cause: unknown) => {
-      throw new Error('the API server did not become ready', { cause });
-    });
+    };
+    await this.#startApiServer();
     const client = { kubeconfig: this.#kubeconfig, 'leader-elect': false, 'secure-port': 0 };
     this.#start('kube-controller-manager', { ...client, controllers: CONTROLLERS });
     this.#start('kube-scheduler', client);
+  }
+
+  /** Restarts the API server with a new key for the tokens of service accounts. It keeps publishing the earlier keys. */
+  async rotateSigningKey(): Promise<void> {
+    const keysFile = join(this.directory, 'accounts.pem');
+    await this.#apiServer?.kill();
+    // The first key of the file signs.
+    writeFileSync(keysFile, newSigningKey() + readFileSync(keysFile, 'utf8'));
+    await this.#startApiServer();
   }
 
   /** Runs a script in the control plane's directory, with `corral`, `kubectl` and `helm` pointed at it. */
@@ -81,10 +100,21 @@ export class ControlPlane {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
+  async #startApiServer(): Promise<void> {
+    this.#apiServer = this.#start('kube-apiserver', this.#apiFlags);
+    await until(
+      'the API server is ready',
+      () => this.sh('kubectl get --raw /readyz || { sleep 1; false; }'),
+      Boolean,
+      START_MS_MAX,
+    ).catch((cause: unknown) => {
+      throw new Error('the API server did not become ready', { cause });
+    });
+  }
+
   #writeCredentials(port: number): void {
-    const token = randomUUID();
-    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    writeFileSync(join(this.directory, 'accounts.pem'), privateKey.export({ type: 'sec1', format: 'pem' }));
+    const token = this.#token;
+    writeFileSync(join(this.directory, 'accounts.pem'), newSigningKey());
     writeFileSync(join(this.directory, 'tokens.csv'), `${token},admin,admin,system:masters\n`);
     const cluster = { server: `https://127.0.0.1:${port}`, 'certificate-authority': 'apiserver.crt' };
     const kubeconfig = {
@@ -96,8 +126,14 @@ export class ControlPlane {
     writeFileSync(this.#kubeconfig, JSON.stringify(kubeconfig), { mode: 0o600 });
   }
 
-  #start(program: string, flags: Readonly<Record<string, string | number | boolean | undefined>>): void {
+  #start(program: string, flags: Flags): TestProcess {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    this.#children.push(new TestProcess(program, args, { cwd: this.directory }));
+    const child = new TestProcess(program, args, { cwd: this.directory });
+    this.#children.push(child);
+    return child;
   }
+}
+
+function newSigningKey(): string {
+  return String(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'sec1', format: 'pem' }));
 }

@@ -13,23 +13,12 @@ import { repositoryRoot } from '../../../harness/repository.js';
 import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { until } from '../../../harness/until.js';
 import { ControlPlane, needsKubernetes } from './control-plane.js';
+import { blockOf, node } from './fixtures.js';
 
 const WAIT_MS = 150_000;
 const CORRAL = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 
-/** The block of a page that contains the text. */
-const blockOf = (page: string, text: string): string =>
-  [...readFileSync(join(repositoryRoot(), 'docs', page), 'utf8').matchAll(/^```\w.*\n([^`]+)/gm)]
-    .map(([, block]) => block!)
-    .find((block) => block.includes(text))!;
 const manual = (text: string): string => blockOf('kubernetes.md', text);
-
-const node = (id: number) => ({
-  apiVersion: 'v1',
-  kind: 'Node',
-  metadata: { name: `node-${id}`, labels: { 'kubernetes.io/hostname': `node-${id}` } },
-  status: { capacity: { cpu: '8', memory: '8Gi', pods: '20' } },
-});
 
 describeWith('services on a Kubernetes API server', [needsCorral, needsKubernetes], () => {
   let cluster: ControlPlane;
