@@ -1,8 +1,41 @@
 /** For Corral's own packages: it may change in any release. */
 export { type Clock, toHostClock } from './legacy/clock-option.js';
+export { editKeys, isPropertyName, type KeyChange } from './consul/edit-keys.js';
+export { type KeyDocument, readKeyDocuments } from './consul/key-documents.js';
+export {
+  baseOfKeys,
+  guessDataFormat,
+  isLooseScope,
+  isSameScope,
+  LOOSE_APPLICATION,
+  mayHoldPrefix,
+  namespaceOfKey,
+  placeOfKey,
+  ROOT_SCOPE,
+  scopeOfKey,
+} from './consul/key-place.js';
+export { KeyRelease, linesOf } from './consul/key-release.js';
+export {
+  decodeKeyTable,
+  digestOfText,
+  emptyKeyTable,
+  encodeKeyTable,
+  FILE_DOCUMENT,
+  isSameValue,
+  isUint64,
+  KEY_TABLE,
+  type KeyRow,
+  type KeyTable,
+  type KeyValue,
+  keyValueOf,
+  PROPERTIES_DOCUMENT,
+} from './consul/key-table.js';
+export type { DataFormat, KeyEntry } from './consul/native-keys.js';
+export { ScopeKeys } from './consul/scope-keys.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
 export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
+export { isNumeral, isRespelled, type NumberType, type SettableFormat, setValue } from './editing/set-value.js';
 export { type LevelDocument, mergeLevels } from './effective.js';
 export { ENCRYPT_MARK, hasEncryptedValues } from './encryption/encrypted-document.js';
 export { decryptText, encryptText, isEncrypted, maskTokens } from './encryption/encrypted-value.js';
@@ -16,7 +49,14 @@ export { escapePropertyKey, escapePropertyValue, propertyLines } from './formats
 export { type CurrentRelease, decodeCurrentRelease, releaseFor } from './layout/current-release.js';
 export { isCurrentRelease, lastReleaseIn, releaseCounterPaths, withLastRelease } from './layout/release-counter.js';
 export { releasePath, scopePaths, springWritersPath } from './layout/paths.js';
-export { decodeRecordZnode } from './layout/record.js';
+export { decodeContent, encodeLargeContent } from './layout/content.js';
+export {
+  decodeRecordZnode,
+  EMPTY_RECORD,
+  encodeRecordZnode,
+  type ReleaseRecord,
+  splitRecordZnode,
+} from './layout/record.js';
 export { limits } from './limits.js';
 export {
   checkLabels,
@@ -46,10 +86,11 @@ export type { Acknowledgement, Arrival, SessionlessSubscriber } from './sessionl
 export { SessionlessSubscribers } from './sessionless/sessionless-subscribers.js';
 export type { HostedConnection, SubscriberRegistration } from './sessionless/subscriber-records.js';
 export { propertiesOf, propertiesText, propertyName, propertyPath } from './spring/properties-view.js';
-export { readTextLevels } from './spring/text-levels.js';
 export { SpringImport } from './spring/spring-import.js';
 export { SpringMirror } from './spring/spring-mirror.js';
 export { SpringView, type SpringWriteResult } from './spring/spring-view.js';
+export { type JointPart, JointPublisher } from './store/publishing/joint-publisher.js';
+export { isRace } from './store/publishing/release-writer.js';
 export { levelsOf } from './store/reading/levels.js';
 export { checkWait } from './store/subscribers/subscribers.js';
 export type { DocumentChangeInfo, DocumentInfo, SubscriberInfo } from './store/types.js';

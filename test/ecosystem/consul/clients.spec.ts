@@ -73,7 +73,7 @@ describeWith("Consul's clients on Corral", [needsConsulTools, needsCorral, needs
   it('register, discover and reload', async () => {
     await changeEverything('first');
     expect(await ask(traefik, 'any', { 'X-Service': 'go' })).toMatchObject({ port: services[0]!.port });
-    await expect(cli('kv put config/shop/greeting hi')).rejects.toThrow(/501.*corral config set/);
+    await expect(cli('lock config/shop/lock true')).rejects.toThrow(/501.*corral lock/);
   });
 
   it('go on after each platform is killed', async () => {

@@ -1,9 +1,18 @@
-import { propertiesText } from '@corral/live-config/internal';
+import {
+  guessDataFormat,
+  isLooseScope,
+  isPropertyName,
+  FILE_DOCUMENT,
+  placeOfKey,
+  PROPERTIES_DOCUMENT,
+  propertiesText,
+} from '@corral/live-config/internal';
 import { CommandFailedError } from '../command.js';
+import type { ExportedKey } from './consul-export.js';
 import { formatOf } from './format-of.js';
-import { applicationOf, type SourceFile, stemOf } from './imported-document.js';
+import { applicationOf, stemOf } from './imported-document.js';
 import { decodeText } from './read-text-file.js';
-import { type Content, contentOf, inLayers, noteOn, type Part, some, type Source } from './source.js';
+import { type Content, contentOf, inLayers, type Part, type Source } from './source.js';
 import { unconditionalYaml } from './spring-documents.js';
 import { type Place, placesOf } from './spring-names.js';
 
@@ -12,66 +21,54 @@ export const CONSUL_FORMATS = ['key-value', 'yaml', 'properties', 'files'] as co
 
 export interface ConsulOptions {
   readonly applications?: readonly string[] | undefined;
-  readonly prefix?: string | undefined;
   readonly format?: (typeof CONSUL_FORMATS)[number] | undefined;
 }
 
-/** One entry of `consul kv export`. */
-interface Entry {
-  readonly key: string;
-  /** In base64. */
-  readonly value: string;
+/** A part knows the keys that it was made from, so that they can be linked to its document. */
+export interface ConsulPart extends Part {
+  readonly keys: readonly string[];
 }
 
-/** An entry with its key below the prefix. */
-interface Keyed extends Entry {
+export interface ConsulSource extends Source {
+  readonly parts: readonly ConsulPart[];
+}
+
+/** An entry with its name below the namespace. */
+interface Keyed extends ExportedKey {
   readonly name: string;
 }
 
 /** Where Spring Cloud Consul keeps a whole document. */
 const DOCUMENT_KEY = 'data';
-const DEFAULT_PREFIX = 'config';
 
 /**
- * The JSON of `consul kv export`, with keys as Spring Cloud Consul has them: `config/web/server/port` is a property of `web`,
- * `config/web,eu/data` or `config/web-eu.yml` a document for its profile `eu`, and `config/application` is what all applications share.
- * @throws CommandFailedError if a file is no export, or its prefix or format is ambiguous
+ * Reads the keys of one namespace as Spring Cloud Consul does: `config/web/server/port` is a property of `web`, `config/web,eu/data` or
+ * `config/web-eu.yml` is a document for its profile `eu`, and `config/application` is what all applications share. Keys that mean nothing
+ * to Spring are left out. @throws CommandFailedError if a document is invalid, or a name or the format is ambiguous
  */
-export function fromConsul(files: readonly SourceFile[], options: ConsulOptions = {}): Source {
-  const all = files.flatMap(entriesOf).filter(({ key }) => !key.endsWith('/'));
-  const prefix = `${(options.prefix ?? prefixOf(all)).replace(/^\/|\/$/gu, '')}/`;
-  const entries = all
-    .filter(({ key }) => key.startsWith(prefix))
-    .map((entry) => ({ ...entry, name: entry.key.slice(prefix.length) }));
-  const isFile = ({ name }: Keyed): boolean => !name.includes('/') && ['yaml', 'properties'].includes(formatOf(name));
+export function fromConsul(keys: readonly ExportedKey[], options: ConsulOptions = {}): ConsulSource {
+  const entries = keys
+    .filter(({ key }) => isForSpring(key))
+    .map((entry) => ({ ...entry, name: entry.key.slice(entry.key.indexOf('/') + 1) }));
   const hasContexts = entries.some(({ name }) => name.includes('/'));
   const isFiles = options.format === undefined ? !hasContexts : options.format === 'files';
-  const used = new Set<string>();
-  const read = ({ key, value }: Entry): string => {
-    used.add(key);
-    return decodeText(Buffer.from(value, 'base64'), key);
-  };
-  const parts = isFiles ? filesOf(entries.filter(isFile), read, options) : contextsOf(entries, read, options);
-  const ignored = all.map(({ key }) => key).filter((key) => !used.has(key));
-  return {
-    parts,
-    served: inLayers(parts),
-    skipped: ignored,
-    requiredForm: `keys must have the form ${prefix}APPLICATION/NAME, or ${prefix}APPLICATION.yml with --format files; rename them, or check --prefix and --format`,
-    notes: noteOn(`ignored keys that are not configuration below ${prefix}`, ignored),
-  };
+  const parts = isFiles
+    ? filesOf(
+        entries.filter(({ name }) => !name.includes('/')),
+        options,
+      )
+    : contextsOf(entries, options);
+  return { parts, served: inLayers(parts), notes: [] };
 }
 
-function prefixOf(entries: readonly Entry[]): string {
-  const prefixes = [...new Set(entries.flatMap(({ key }) => /^[^/]+(?=\/)/u.exec(key) ?? []))];
-  if (prefixes.length <= 1 || prefixes.includes(DEFAULT_PREFIX))
-    return prefixes.length === 1 ? prefixes[0]! : DEFAULT_PREFIX;
-  throw new CommandFailedError(
-    `the export has the prefixes ${some(prefixes)}; name the one that clients read with --prefix`,
-  );
+function isForSpring(key: string): boolean {
+  const { file, property, scope } = placeOfKey(key);
+  return !isLooseScope(scope) && (file ?? property) !== undefined;
 }
 
-function filesOf(entries: readonly Keyed[], read: (entry: Entry) => string, { applications }: ConsulOptions): Part[] {
+const textOf = ({ key, value }: ExportedKey): string => decodeText(Buffer.from(value), key);
+
+function filesOf(entries: readonly Keyed[], { applications }: ConsulOptions): ConsulPart[] {
   const places = placesOf(
     entries.map(({ name }) => stemOf(name)).filter((stem) => !stem.includes(',')),
     { applications },
@@ -85,24 +82,25 @@ function filesOf(entries: readonly Keyed[], read: (entry: Entry) => string, { ap
       const stem = stemOf(entry.name);
       const place = stem.includes(',') ? placeOf(stem) : places.get(stem);
       if (place === undefined) return [];
-      const contents = documentsOf(formatOf(entry.name) === 'yaml' ? 'yaml' : 'properties', read(entry), entry.key);
+      const contents = documentsOf(formatOf(entry.name) === 'yaml' ? 'yaml' : 'properties', textOf(entry), entry.key);
       return contents.map((content) => ({
         ...content,
         application: place.application,
         profiles: [place.profile],
-        name: 'main',
+        name: FILE_DOCUMENT,
+        keys: [entry.key],
       }));
     });
 }
 
-function contextsOf(entries: readonly Keyed[], read: (entry: Entry) => string, { format }: ConsulOptions): Part[] {
-  const contexts = new Map<string, Map<string, Entry>>();
+function contextsOf(entries: readonly Keyed[], { format }: ConsulOptions): ConsulPart[] {
+  const contexts = new Map<string, Map<string, ExportedKey>>();
   for (const entry of entries) {
     const [, context, name] = /^([^/]+)\/(.+)$/su.exec(entry.name) ?? [];
     if (context !== undefined && name !== undefined)
-      contexts.set(context, (contexts.get(context) ?? new Map<string, Entry>()).set(name, entry));
+      contexts.set(context, (contexts.get(context) ?? new Map<string, ExportedKey>()).set(name, entry));
   }
-  return [...contexts].flatMap(([context, keys]): Part[] => {
+  return [...contexts].flatMap(([context, keys]): ConsulPart[] => {
     const { application, profile } = placeOf(context);
     const place = { application, profiles: [profile] };
     const data = keys.get(DOCUMENT_KEY);
@@ -111,19 +109,34 @@ function contextsOf(entries: readonly Keyed[], read: (entry: Entry) => string, {
         `${context} has a document in "data" beside single keys, and a client reads only one kind; name it with --format`,
       );
     }
-    if (format === 'key-value' || (format === undefined && data === undefined)) {
-      const values = new Map([...keys].map(([key, entry]) => [key.replaceAll('/', '.'), read(entry)]));
-      return [{ ...place, name: 'properties', ...contentOf('properties', propertiesText(values), context) }];
-    }
+    if (format === 'key-value' || (format === undefined && data === undefined))
+      return propertiesOf(context, [...keys.values()]).map((content) => ({ ...place, ...content }));
     if (data === undefined) return [];
-    const text = read(data);
+    const text = textOf(data);
     const contents = documentsOf(
-      format === 'yaml' || format === 'properties' ? format : guessFormat(text),
+      format === 'yaml' || format === 'properties' ? format : guessDataFormat(text),
       text,
       data.key,
     );
-    return contents.map((content) => ({ ...place, name: 'main', ...content }));
+    return contents.map((content) => ({ ...place, name: FILE_DOCUMENT, keys: [data.key], ...content }));
   });
+}
+
+/** If two keys stand for one property, as `log.level` and `log/level` do, the later one gets it. A binary value gets none. */
+function propertiesOf(context: string, entries: readonly ExportedKey[]): Omit<ConsulPart, 'profiles'>[] {
+  const byName = new Map<string, { key: string; text: string }>();
+  for (const entry of entries) {
+    const name = placeOfKey(entry.key).property!;
+    try {
+      if (isPropertyName(name)) byName.set(name, { key: entry.key, text: textOf(entry) });
+    } catch (error) {
+      if (!(error instanceof CommandFailedError)) throw error;
+    }
+  }
+  if (byName.size === 0) return [];
+  const content = propertiesText(new Map([...byName].map(([name, { text }]) => [name, text])));
+  const keys = [...byName.values()].map(({ key }) => key);
+  return [{ name: PROPERTIES_DOCUMENT, keys, ...contentOf('properties', content, context) }];
 }
 
 function placeOf(context: string): Place {
@@ -133,27 +146,3 @@ function placeOf(context: string): Place {
 
 const documentsOf = (format: 'properties' | 'yaml', text: string, key: string): Content[] =>
   format === 'yaml' ? unconditionalYaml(text, key) : [contentOf(format, text, key)];
-
-/** By its first value: `a=1` is not a YAML map. */
-function guessFormat(text: string): 'properties' | 'yaml' {
-  const first = text.split(/[\r\n]+/u).find((line) => !/^\s*(?:[#!]|$)/u.test(line)) ?? '';
-  return /^\s*[^\s:]+\s*=/u.test(first) ? 'properties' : 'yaml';
-}
-
-function entriesOf({ path, text }: SourceFile): readonly Entry[] {
-  try {
-    const entries: unknown = JSON.parse(text);
-    if (Array.isArray(entries) && entries.every(isEntry)) return entries;
-  } catch {
-    // Said below.
-  }
-  throw new CommandFailedError(`${path} is not the output of "consul kv export"`);
-}
-
-const isEntry = (entry: unknown): entry is Entry =>
-  typeof entry === 'object' &&
-  entry !== null &&
-  'key' in entry &&
-  typeof entry.key === 'string' &&
-  'value' in entry &&
-  typeof entry.value === 'string';

@@ -9,6 +9,8 @@ export interface SourceFile {
 
 /** A document, and where it belongs. */
 export interface ImportedDocument {
+  /** A document without a namespace goes into the one that the import names. */
+  readonly namespace?: string | undefined;
   /** Absent: the defaults of the namespace. */
   readonly application?: string | undefined;
   readonly profile?: string | undefined;

@@ -31,8 +31,6 @@ export interface Source {
   readonly remedy?: string;
   /** The keys or files that are not imported. */
   readonly skipped?: readonly string[];
-  /** The form that keys or files must have to be imported. */
-  readonly requiredForm?: string;
   /** What the user has to know, such as files that were skipped. */
   readonly notes: readonly string[];
 }

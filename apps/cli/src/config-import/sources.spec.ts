@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { effectiveValues } from './effective-values.js';
+import { type ExportedKey, type KeySelection, readExports, selectKeys } from './consul-export.js';
 import { fromApollo } from './from-apollo.js';
 import { fromConsul } from './from-consul.js';
 import { fromNacos } from './from-nacos.js';
@@ -238,12 +239,10 @@ describe("the export of Apollo's portal", () => {
 });
 
 describe('the keys of Consul', () => {
-  const exported = (texts: Texts): SourceFile[] =>
-    files({
-      'kv.json': JSON.stringify(
-        Object.entries(texts).map(([key, text]) => ({ key, flags: 0, value: Buffer.from(text).toString('base64') })),
-      ),
-    });
+  const exported = (texts: Texts, selection: KeySelection = { namespace: 'config' }): ExportedKey[] => {
+    const entries = Object.entries(texts).map(([key, text]) => ({ key, flags: 0, value: btoa(text) }));
+    return selectKeys(readExports(files({ 'kv.json': JSON.stringify(entries) })), selection).selected;
+  };
 
   it('are documents and properties', () => {
     const source = fromConsul(
@@ -258,8 +257,7 @@ describe('the keys of Consul', () => {
     );
     expect(placesOf(source)).toEqual(['- - main yaml', 'web eu main properties', 'web - properties properties']);
     expect(seen(source, 'web eu')).toEqual({ a: '2', 'server.name': 'a b', 'server.port': '80' });
-    expect(source.notes).toEqual([expect.stringContaining('locks/web/owner')]);
-    expect(() => fromConsul(files({ 'kv.json': '{}' }))).toThrow('kv.json is not the output of "consul kv export"');
+    expect(() => readExports(files({ 'kv.json': '{}' }))).toThrow('kv.json is not the output of "consul kv export"');
   });
 
   it('are files', () => {
@@ -278,9 +276,9 @@ describe('the keys of Consul', () => {
   });
 
   it('of several prefixes or formats are not mixed', () => {
-    const prefixed = exported({ 'dev/web/a': '1', 'prod/web/a': '2' });
-    expect(() => fromConsul(prefixed)).toThrow('--prefix');
-    expect(seen(fromConsul(prefixed, { prefix: 'dev' }), 'web')).toEqual({ a: '1' });
+    const prefixed = { 'dev/web/a': '1', 'prod/web/a': '2' };
+    expect(() => exported(prefixed)).toThrow('--prefix');
+    expect(seen(fromConsul(exported(prefixed, { namespace: 'config', prefix: 'dev' })), 'web')).toEqual({ a: '1' });
     const mixed = exported({ 'config/web/data': 'a: 1', 'config/web/a': '2' });
     expect(() => fromConsul(mixed)).toThrow('--format');
     expect(seen(fromConsul(mixed, { format: 'yaml' }), 'web')).toEqual({ a: 1 });

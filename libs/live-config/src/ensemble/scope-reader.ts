@@ -106,6 +106,25 @@ export class ScopeReader {
     return record;
   }
 
+  /** Reads a record together with the transaction that made its release. @throws NotFoundError | IntegrityError */
+  async datedRecord(
+    scope: Scope,
+    release: number,
+    signal?: AbortSignal,
+  ): Promise<{ record: ReleaseRecord; zxid: number }> {
+    const path = releasePath(this.paths(scope), release);
+    const znode = await this.#client.getOrUndefined(path, withSignal(signal));
+    if (znode === undefined) throw new NotFoundError(`release ${release} of ${describeScope(scope)}`);
+    return { record: decodeRecordZnode(znode.data, release, undefined, path), zxid: znode.stat.czxid };
+  }
+
+  /** Returns the transaction that removed the scope's configuration, or 0 if it is not removed. */
+  async removalZxid(scope: Scope, signal?: AbortSignal): Promise<number> {
+    const path = this.paths(scope).current;
+    const znode = await this.#client.getOrUndefined(path, withSignal(signal));
+    return intactCurrentRelease(znode, path)?.current.removal === undefined ? 0 : znode!.stat.mzxid;
+  }
+
   /** The record of a release, or nothing when there is none. @throws IntegrityError */
   async recordIfAny(scope: Scope, release: number, signal?: AbortSignal): Promise<ReleaseRecord | undefined> {
     if (release === 0) return EMPTY_RECORD;

@@ -13,7 +13,7 @@ const (
 	reportRounds = 5
 )
 
-// consulOnCorral reads with Consul's client. Corral's keys are read-only, so it publishes a release.
+// consulOnCorral reads with Consul's client. It publishes a release, as Corral's own users do.
 type consulOnCorral struct {
 	consul
 	releases client

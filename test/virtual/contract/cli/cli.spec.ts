@@ -1,6 +1,7 @@
 /** The commands other than `corral run`, in one file: loading the platform takes longer than most of these suites. */
 import { describe } from '@jest/globals';
 import { bridgeSuite } from '../consul/bridge.suite.js';
+import { keyImportSuite } from '../consul/key-import.suite.js';
 import { failoverAgentSuite } from '../failover/agent.suite.js';
 import { failoverCommandSuite } from '../failover/command.suite.js';
 import { shardCommandSuite } from '../sharding/command.suite.js';
@@ -20,3 +21,5 @@ describe('the failover agent', () => failoverAgentSuite(stage));
 describe('PlatformClient', () => platformClientSuite(stage));
 describe('corral bridge consul', () => bridgeSuite(stage));
 describe('corral status --platforms', () => platformStatusSuite(stage));
+// This suite comes last, because it adds a platform.
+describe('corral config import consul', () => keyImportSuite(stage));

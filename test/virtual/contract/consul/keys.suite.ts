@@ -46,6 +46,13 @@ describe("keys of Consul's API", () => {
     expect(await second.json('kv/shop/?keys&separator=/')).toEqual(['shop/till,eu/', 'shop/till/']);
   });
 
+  it('keep their types in a file, and numbers their spelling', async () => {
+    await publish([yaml('debug: false\nrate: 1.10\nproxy: null\nzip: "01"\nports: [80, "81"]\nnone: {}')]);
+    const { text } = await first.get('kv/shop/till.yml?raw');
+    expect(JSON.parse(text)).toEqual({ debug: false, rate: 1.1, proxy: null, zip: '01', ports: [80, '81'], none: {} });
+    expect(text).toContain('1.10');
+  });
+
   it('keep secrets from viewers, and namespaces from strangers', async () => {
     two.tokens.add({ name: 'viewer', grants: [{ role: 'viewer', namespace: 'shop' }] });
     two.tokens.add({ name: 'stranger', grants: [{ role: 'admin', namespace: 'other' }] });

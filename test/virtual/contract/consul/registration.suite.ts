@@ -109,7 +109,7 @@ describe("registration through Consul's API", () => {
       const reply = await first.put('agent/service/register', { Name: 'shop-web', ...fields });
       expect(reply).toMatchObject({ status, text: expect.stringContaining(words) });
     }
-    for (const path of ['kv/shop/a', 'session/create', 'txn', 'connect/intentions'])
+    for (const path of ['kv/shop/a?acquire=1', 'session/create', 'connect/intentions'])
       expect(await first.put(path)).toMatchObject({ status: 501, text: expect.stringContaining('"corral ') });
     const fromPage = await first.put('agent/service/register', { Name: 'shop-web' }, { Origin: 'http://page.invalid' });
     expect(fromPage.status).toBe(403);

@@ -127,17 +127,16 @@ export function commandsSuite(stage: InterfaceStage): void {
       return stage.corral(['config', 'import', 'consul', file, '--namespace', 'billing'], stage.direct);
     };
 
-    it('names the required form if no key has it', async () => {
-      const { code, stderr } = await importKeys('billing/rate');
+    it('says so if no key is in the namespace', async () => {
+      const { code, stderr } = await importKeys('rate');
       expect(code).toBe(1);
-      expect(stderr).toMatch(/no configuration to import; .*billing\/APPLICATION\/NAME/);
-      expect(stderr).not.toContain('is not the output');
+      expect(stderr).toMatch(/no keys to import below billing\/; omit --namespace/);
     });
 
     it('ends with the keys that it has skipped', async () => {
-      const { code, stderr, stdout } = await importKeys('billing/app/rate', 'billing/top');
-      expect([code, stdout]).toEqual([0, expect.stringMatching(/billing\/app +properties +release 1\n$/)]);
-      expect(stderr).toMatch(/1 not imported: billing\/top; .*billing\/APPLICATION\/NAME.*\n$/);
+      const { code, stderr, stdout } = await importKeys('billing/app/rate', 'top');
+      expect([code, stdout]).toEqual([0, expect.stringMatching(/billing\/app +properties consul-keys +release 1\n$/)]);
+      expect(stderr).toMatch(/1 not imported: top; .*omit --namespace.*\n$/);
       expect((await importKeys('billing/app/rate')).stderr).toBe('');
     });
   });

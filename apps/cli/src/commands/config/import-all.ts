@@ -9,6 +9,8 @@ import { documentIfAny, isRejection } from './with-store.js';
 export interface Imported {
   readonly documents: readonly ImportedDocument[];
   readonly schemas: readonly ImportedSchema[];
+  /** The documents of these scopes were made from the given releases, and must not replace later ones. */
+  readonly expectedReleases?: ReadonlyMap<string, number>;
 }
 
 /** Where it goes. */
@@ -38,7 +40,8 @@ export async function importAll(store: ConfigApi, imported: Imported, target: Im
     if (changed === undefined) results.push(row);
     else if (isInvalid) results.push({ ...row, result: 'not released, because others failed' });
     else {
-      const publishing = store.publish({ ...checkScope(row.scope), ...requestOf(changed), comment: target.comment });
+      const note = { comment: target.comment, expectedRelease: imported.expectedReleases?.get(row.scope) };
+      const publishing = store.publish({ ...checkScope(row.scope), ...requestOf(changed), ...note });
       results.push(
         await publishing.then(
           ({ release }) => ({ ...row, result: `release ${release.release}` }),
@@ -64,10 +67,10 @@ async function planAll(
   { documents, schemas }: Imported,
   { isPlan, namespace }: ImportTarget,
 ): Promise<Plan[]> {
-  const scopeOf = ({ application }: { readonly application?: string | undefined }): string =>
-    describeScope({ namespace, application });
+  const scopeOf = (place: Pick<ImportedDocument, 'application' | 'namespace'>): string =>
+    describeScope({ namespace: place.namespace ?? namespace, application: place.application });
   const scopes = [...new Set([...documents, ...schemas].map(scopeOf))].sort(
-    (a, b) => Number(b === namespace) - Number(a === namespace),
+    (a, b) => Number(a.includes('/')) - Number(b.includes('/')),
   );
   const plans: Plan[] = [];
   for (const scope of scopes) {
@@ -76,7 +79,7 @@ async function planAll(
       schemas: schemas.filter((schema) => scopeOf(schema) === scope),
     };
     const row = { scope, documents: namesOf(own), result: 'unchanged', isFailed: false };
-    const hasNewDefaults = plans[0]?.row.scope === namespace && plans[0].changed !== undefined;
+    const hasNewDefaults = plans.some((plan) => plan.changed !== undefined && scope.startsWith(`${plan.row.scope}/`));
     try {
       const changed = await changedOf(store, scope, own);
       if (changed.documents.length + changed.schemas.length === 0) {

@@ -1,9 +1,8 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { CommandFailedError, Exit } from '../../command.js';
+import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
 import { type ApolloOptions, fromApollo } from '../../config-import/from-apollo.js';
-import { CONSUL_FORMATS, type ConsulOptions, fromConsul } from '../../config-import/from-consul.js';
 import { fromCorral, schemasFromCorral } from '../../config-import/from-corral.js';
 import { fromNacos, type NacosOptions } from '../../config-import/from-nacos.js';
 import { fromSpring, type SpringOptions } from '../../config-import/from-spring.js';
@@ -11,17 +10,16 @@ import type { SourceFile } from '../../config-import/imported-document.js';
 import { preserveValues } from '../../config-import/preserve-values.js';
 import { readFiles } from '../../config-import/read-files.js';
 import { some, type Source } from '../../config-import/source.js';
-import { withoutControls } from '../../output/coloured-diff.js';
-import { outputOption, show } from '../../output/output-option.js';
+import { outputOption } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { tableOf } from '../../table.js';
 import { keyFileOption } from './document-options.js';
 import { importAll } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
+import { defineConsulImport } from './import-consul.js';
+import { printNotes, showImport } from './import-output.js';
 import { withWritableStore } from './with-store.js';
 
 type SourceOptions = ApolloOptions &
-  ConsulOptions &
   NacosOptions &
   SpringOptions & { readonly profiles?: readonly (readonly string[])[] };
 
@@ -67,16 +65,6 @@ const IMPORTERS: Readonly<Record<string, Importer>> = {
         list('--order <namespaces>', "Apollo's namespaces, the strongest first"),
       ] as Option[],
   },
-  consul: {
-    what: 'the output of "consul kv export"',
-    read: fromConsul,
-    options: () =>
-      [
-        applications(),
-        new Option('--prefix <folder>', 'the folder that clients read; config by default'),
-        new Option('--format <format>', 'the format that clients use; inferred by default').choices(CONSUL_FORMATS),
-      ] as Option[],
-  },
 };
 
 /** `corral config import corral|spring|nacos|apollo|consul PATH` */
@@ -101,7 +89,6 @@ export function defineImport(parent: Command): void {
       const own = options as SourceOptions;
       const files = readFiles(path);
       const source = read?.(files, own);
-      const remedy = source?.requiredForm ?? `check the options, and that it is ${what}`;
       const preserved = source && preserveValues(source, own.profiles);
       const imported =
         preserved === undefined
@@ -109,30 +96,19 @@ export function defineImport(parent: Command): void {
           : { documents: preserved.documents, schemas: [] };
       printNotes(preserved?.notes);
       if (imported.documents.length + imported.schemas.length === 0)
-        throw new CommandFailedError(`${path} has no configuration to import; ${withoutControls(remedy)}`);
+        throw new CommandFailedError(
+          `${path} has no configuration to import; check the options, and that it is ${what}`,
+        );
       const results = await withWritableStore(options, namespace, async (store) => {
         printNotes(preserved && (await checkExisting(store, namespace, preserved)));
         return importAll(store, imported, { namespace, comment: `imported from ${name}`, isPlan: dryRun });
       });
-      await show(options, results, () =>
-        tableOf([
-          ['scope', 'documents', 'result'],
-          ...results.map((row) => [row.scope, row.documents.join(' '), row.result]),
-        ]),
-      );
-      printNotes(source && skippedSummary(source));
-      if (results.some(({ isFailed }) => isFailed)) throw new Exit();
+      await showImport(options, results, source === undefined ? [] : skippedSummary(source));
     });
   }
+  defineConsulImport(group);
 }
 
-/** Follows the table of releases, which alone would suggest that everything was imported. */
-function skippedSummary({ requiredForm, skipped = [] }: Source): string[] {
-  if (skipped.length === 0) return [];
-  const summary = `${skipped.length} not imported: ${some(skipped)}`;
-  return [requiredForm === undefined ? summary : `${summary}; ${requiredForm}`];
-}
-
-function printNotes(lines: readonly string[] = []): void {
-  for (const line of lines) console.error(`corral: ${withoutControls(line)}`);
+function skippedSummary({ skipped = [] }: Source): string[] {
+  return skipped.length === 0 ? [] : [`${skipped.length} not imported: ${some(skipped)}`];
 }

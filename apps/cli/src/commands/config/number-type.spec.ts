@@ -1,7 +1,7 @@
 import type { ConfigApi } from '@corral/api';
 import { expect, it } from '@jest/globals';
 import { numberTypeOf } from './number-type.js';
-import { setValue } from './set-value.js';
+import { setValue } from '@corral/live-config/internal';
 
 const SCHEMA = { properties: { db: { properties: { share: { type: 'number' }, version: { type: 'string' } } } } };
 const store = {

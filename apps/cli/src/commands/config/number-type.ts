@@ -1,8 +1,7 @@
 /** A command line has only text, so `0.50` may be a ratio or a version. What the configuration already says decides. */
 import { type ConfigApi, unlessMissing } from '@corral/api';
 import type { ConfigValue, DocumentKey, Scope } from '@corral/live-config';
-import { parseContent, valueAt } from '@corral/live-config/internal';
-import { isNumeral, isRespelled, type NumberType } from './set-value.js';
+import { isNumeral, isRespelled, type NumberType, parseContent, valueAt } from '@corral/live-config/internal';
 
 interface Schema {
   readonly type?: string | readonly string[];

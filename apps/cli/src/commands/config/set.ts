@@ -1,5 +1,13 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import { checkScope, parseContent, valueAt } from '@corral/live-config/internal';
+import {
+  checkScope,
+  isRespelled,
+  type NumberType,
+  parseContent,
+  type SettableFormat,
+  setValue,
+  valueAt,
+} from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import {
@@ -13,7 +21,6 @@ import {
 } from './document-options.js';
 import { numberTypeOf } from './number-type.js';
 import { warnIfOverridden } from './overridden-values.js';
-import { isRespelled, type NumberType, type SettableFormat, setValue } from './set-value.js';
 import { editableDocument, warnIfSimilar, withWritableStore } from './with-store.js';
 
 const DESCRIPTION = `Set values in a document and publish it. Other values and comments are kept. A

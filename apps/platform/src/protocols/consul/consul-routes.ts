@@ -7,7 +7,7 @@ import type { CatalogService } from './catalog/catalog.service.js';
 import { DONE, jsonAnswer } from './http/answer.js';
 import type { ConsulCall } from './http/consul-call.js';
 import type { Handler, Route } from './http/router.js';
-import type { KvService } from './kv/kv.service.js';
+import type { KvRoutes } from './kv/kv-routes.js';
 
 const get = (path: string, handle: Handler, admission: Admission = 'reads'): Route => ({
   method: 'GET',
@@ -27,11 +27,11 @@ const put = (path: string, write: (call: ConsulCall) => Promise<void>, admission
 });
 
 /** Everything that is served. The first route whose path fits is taken, so the frequent ones come first. */
-export function consulRoutes(catalog: CatalogService, kv: KvService, reads: AgentReads, writes: AgentWrites): Route[] {
+export function consulRoutes(catalog: CatalogService, kv: KvRoutes, reads: AgentReads, writes: AgentWrites): Route[] {
   const report = (health: CheckReport['health']) => (call: ConsulCall) =>
     writes.report(call, { health, reason: call.query.get('note') ?? undefined });
   return [
-    get('kv/', (call) => kv.read(call)),
+    ...kv.routes(),
     put('agent/check/update/', (call) => writes.update(call), 'renewals'),
     put('agent/check/pass/', report('passing'), 'renewals'),
     ...Object.entries(CATALOG_QUERIES).map(([path, query]) => get(path, (call) => catalog.read(call, query))),

@@ -12,22 +12,24 @@ import { CatalogService } from './catalog/catalog.service.js';
 import { consulRoutes } from './consul-routes.js';
 import { CONSUL_ROUTES, ConsulEdge } from './http/consul-edge.js';
 import { ConsulServer } from './http/consul-server.js';
+import { KvRoutes } from './kv/kv-routes.js';
 import { KvService } from './kv/kv.service.js';
 import { PollingSubscribers } from './kv/polling-subscribers.js';
 import { ReleaseLoader } from './kv/release-loader.js';
 import { ScopeTree } from './kv/scope-tree.js';
+import { KeyTransactions } from './kv/writes/key-transactions.js';
 import { BlockingQueries } from './queries/blocking-queries.js';
 
 export { ConsulServer };
 
-/** Consul's HTTP API, as a view of the registry, the configuration and the failover groups. It stores nothing of its own. */
+/** Consul's HTTP API, as a view of the registry, the configuration and the failover groups. */
 @Module({
   imports: [HttpModule, RegistryModule, ConfigModule, FailoverModule],
   providers: [
     ...[ConsulServer, ConsulEdge, BlockingQueries, Catalog, CatalogService],
     ...[AgentReads, AgentWrites, OwnServices, CriticalReaper],
-    ...[KvService, PollingSubscribers, ReleaseLoader, ScopeTree],
-    { provide: CONSUL_ROUTES, inject: [CatalogService, KvService, AgentReads, AgentWrites], useFactory: consulRoutes },
+    ...[KvRoutes, KvService, KeyTransactions, PollingSubscribers, ReleaseLoader, ScopeTree],
+    { provide: CONSUL_ROUTES, inject: [CatalogService, KvRoutes, AgentReads, AgentWrites], useFactory: consulRoutes },
   ],
 })
 export class ConsulModule {}

@@ -12,6 +12,7 @@ import { isRace } from '../publishing/release-writer.js';
 /** How old a content must be before it counts as left over: its publisher may be about to release it. */
 const GRACE_MS = 3_600_000;
 const DELETES_MAX = 100;
+const READS_MAX = 100;
 /** How long the releases of a removed configuration are kept. */
 const REMOVED_RETAINED_MS = 30 * 86_400_000;
 
@@ -74,13 +75,17 @@ export class Collector {
     }
     const { contents } = this.#reader.paths(scope);
     const deletions: MultiOperation[][] = [];
-    for (const hash of await childrenOf(this.#client, contents, signal)) {
-      if (used.has(hash)) continue;
-      const path = `${contents}/${hash}`;
-      const stat = await this.#client.exists(path, withSignal(signal));
-      if (stat === undefined || this.#clock.wallClockMs() - stat.ctimeMs < GRACE_MS) continue;
-      const parts = Array.from({ length: stat.numChildren }, (_, i) => ops.delete(partPath(path, i)));
-      deletions.push([...parts, ops.delete(path)]);
+    const unused = (await childrenOf(this.#client, contents, signal)).filter((hash) => !used.has(hash));
+    // A burst of releases leaves thousands of young contents, and a publisher waits for each look at them.
+    for (let from = 0; from < unused.length; from += READS_MAX) {
+      const batch = unused.slice(from, from + READS_MAX).map((hash) => `${contents}/${hash}`);
+      const stats = await Promise.all(batch.map((path) => this.#client.exists(path, withSignal(signal))));
+      for (const [index, path] of batch.entries()) {
+        const stat = stats[index];
+        if (stat === undefined || this.#clock.wallClockMs() - stat.ctimeMs < GRACE_MS) continue;
+        const parts = Array.from({ length: stat.numChildren }, (_, i) => ops.delete(partPath(path, i)));
+        deletions.push([...parts, ops.delete(path)]);
+      }
     }
     return deletions;
   }

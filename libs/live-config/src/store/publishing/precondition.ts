@@ -1,4 +1,5 @@
 import { type MultiOperation, ops } from '@corral/client';
+import { TooLargeError } from '../../errors.js';
 import { limits } from '../../limits.js';
 
 /** A znode outside a release's own scope that its check relied on, and the version that was read; none while it was absent. */
@@ -22,4 +23,17 @@ export function withinRequestSize(preconditions: readonly Precondition[]): reado
     bytesLeft -= path.length;
     return bytesLeft >= 0;
   });
+}
+
+/** An operation adds about this much to a request besides its path and its data. */
+const OPERATION_BYTES = 128;
+
+/** Returns the operations of several releases if they fit into one request. @throws TooLargeError */
+export function withinJointSize(operations: MultiOperation[]): MultiOperation[] {
+  const sizeBytes = operations.reduce(
+    (sum, each) => sum + OPERATION_BYTES + each.path.length + ('data' in each ? (each.data?.length ?? 0) : 0),
+    0,
+  );
+  if (sizeBytes <= limits.znodeBytesMax) return operations;
+  throw new TooLargeError('size in bytes of one change of several applications', sizeBytes, limits.znodeBytesMax);
 }

@@ -6,7 +6,7 @@ import { prepareContents } from '../../ensemble/content-writer.js';
 import { ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
 import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
-import { ConflictError, IntegrityError, RolloutActiveError, TooLargeError } from '../../errors.js';
+import { ConflictError, IntegrityError, InvalidInputError, RolloutActiveError, TooLargeError } from '../../errors.js';
 import type { EncodedContent } from '../../layout/content.js';
 import { releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
 import { inlineContents, type CurrentRelease } from '../../layout/current-release.js';
@@ -19,13 +19,13 @@ import {
 } from '../../layout/record.js';
 import { lastReleaseIn } from '../../layout/release-counter.js';
 import { limits } from '../../limits.js';
-import type { Scope } from '../../names.js';
+import { describeScope, type Scope } from '../../names.js';
 import { withCanaries } from '../../rollout/canaries.js';
 import { type Audience, type Fleet, groupsOf } from '../../rollout/groups.js';
 import type { RolloutSpec } from '../../rollout/spec.js';
 import { abortRollout, startRollout } from '../../rollout/state.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
-import { operationOf, type Precondition } from './precondition.js';
+import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import type { LocalView } from './read-ahead.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { ReleaseOrigin } from '../types.js';
@@ -77,6 +77,8 @@ interface CheckedRelease {
   readonly record: ReleaseRecord;
   readonly from: CurrentZnode;
   readonly preconditions: readonly Precondition[];
+  /** The release shares its multi with others, so it leaves them the room that its contents would take. */
+  readonly isJoint?: true;
 }
 
 /** As `Commit.validate`, without a read that the preconditions leave unchecked; `undefined` if that is impossible. */
@@ -164,17 +166,78 @@ export class ReleaseWriter {
       if (attempt === ATTEMPTS_MAX) {
         throw new ConflictError(current.stable?.release ?? 0, [], `; gave up after ${ATTEMPTS_MAX} attempts`);
       }
-      const base = await this.#baseOf(commit, current);
-      checkBase(commit, current, attempts.firstBase, base);
-      attempts.firstBase ??= base;
-      const draft = await commit.make(base);
-      const release = await this.#nextRelease(scope, current, attempt, signal);
-      const record = recordOf(commit, draft, { base, current }, release, attempts);
-      const preconditions = await commit.validate(record, draft);
-      if (commit.isRehearsal === true) return record;
-      attempts.tried.add(release);
-      if (await this.#write(commit, { draft, record, from, preconditions })) return record;
+      const release = await this.#check(commit, from, attempt, attempts);
+      if (commit.isRehearsal === true) return release.record;
+      attempts.tried.add(release.record.release);
+      if (await this.#write(commit, await this.#operations(commit, release))) return release.record;
     }
+  }
+
+  /** Makes the releases of several scopes in one multi, which also checks what `readOthers` returns. @throws as `commit` */
+  async commitTogether(
+    commits: readonly Commit[],
+    readOthers: () => Promise<readonly Precondition[]>,
+  ): Promise<ReleaseRecord[]> {
+    const first = commits[0]!;
+    const { signal } = first;
+    const parts = commits.map((commit) => ({ commit, attempts: this.begin() }));
+    for (let attempt = 0; ; attempt += 1) {
+      await this.#reader.sync(first.scope, signal);
+      const currents = await Promise.all(commits.map(({ scope }) => this.#reader.current(scope, signal)));
+      const made = await Promise.all(parts.map((part) => this.#findMade(part.commit.scope, part.attempts, signal)));
+      if (made.every((record) => record !== undefined)) return made;
+      if (attempt === ATTEMPTS_MAX) throw new ConflictError(0, [], `; gave up after ${ATTEMPTS_MAX} attempts`);
+      const releases = await Promise.all(
+        parts.map(({ attempts, commit }, index) => this.#check(commit, currents[index]!, attempt, attempts)),
+      );
+      const shared = this.#sharedPreconditions(commits, releases, await readOthers());
+      const lists = await Promise.all(
+        releases.map((release, index) => {
+          parts[index]!.attempts.tried.add(release.record.release);
+          // The checks come first, because a later operation of the same multi may change a version.
+          const preconditions = index === 0 ? shared : [];
+          return this.#operations(commits[index]!, { ...release, preconditions, isJoint: true });
+        }),
+      );
+      const operations = lists.every((list) => list !== undefined) ? withinJointSize(lists.flat()) : undefined;
+      if (await this.#write(first, operations)) return releases.map(({ record }) => record);
+    }
+  }
+
+  /** Names each znode once, and none that the multi writes with its version anyway. @throws InvalidInputError */
+  #sharedPreconditions(
+    commits: readonly Commit[],
+    releases: readonly CheckedRelease[],
+    others: readonly Precondition[],
+  ): Precondition[] {
+    const written = new Set(commits.map(({ scope }) => this.#reader.paths(scope).current));
+    commits.forEach(({ scope }, index) => {
+      // The application was validated with the old defaults, so nothing has checked the two new releases together.
+      if (scope.application !== undefined && releases[index]!.preconditions.some(({ path }) => written.has(path)))
+        throw new InvalidInputError(
+          describeScope(scope),
+          "has a schema, so change it apart from its namespace's defaults",
+        );
+    });
+    const byPath = new Map<string, Precondition>();
+    for (const each of [...releases.flatMap(({ preconditions }) => preconditions), ...others]) {
+      // Of two versions that were read, only the older one makes the multi fail.
+      const isOlder =
+        (each.version ?? -1) < (byPath.has(each.path) ? (byPath.get(each.path)!.version ?? -1) : Infinity);
+      if (isOlder && !written.has(each.path)) byPath.set(each.path, each);
+    }
+    return [...byPath.values()];
+  }
+
+  async #check(commit: Commit, from: CurrentZnode, attempt: number, attempts: Attempts): Promise<CheckedRelease> {
+    const { current } = from;
+    const base = await this.#baseOf(commit, current);
+    checkBase(commit, current, attempts.firstBase, base);
+    attempts.firstBase ??= base;
+    const draft = await commit.make(base);
+    const release = await this.#nextRelease(commit.scope, current, attempt, commit.signal);
+    const record = recordOf(commit, draft, { base, current }, release, attempts);
+    return { draft, record, from, preconditions: await commit.validate(record, draft) };
   }
 
   /**
@@ -236,9 +299,8 @@ export class ReleaseWriter {
     }
   }
 
-  /** Writes contents, then record and current release in one multi. False when another release was first, or when the answer was lost. */
-  async #write(commit: Commit, release: CheckedRelease): Promise<boolean> {
-    const operations = await this.#operations(commit, release);
+  /** Sends the multi of a release. It returns false if another release was first, or if the answer was lost. */
+  async #write(commit: Commit, operations: MultiOperation[] | undefined): Promise<boolean> {
     if (operations === undefined) return false;
     try {
       await this.#client.multi(operations, { ...withSignal(commit.signal), fence: commit.fence });
@@ -254,7 +316,7 @@ export class ReleaseWriter {
   /** Writes what must precede the multi, and returns its operations; nothing when the collector or another publisher changed a content. */
   async #operations(
     commit: Commit,
-    { draft, from, preconditions, record }: CheckedRelease,
+    { draft, from, isJoint, preconditions, record }: CheckedRelease,
     view?: LocalView,
   ): Promise<MultiOperation[] | undefined> {
     const { scope, signal } = commit;
@@ -262,17 +324,14 @@ export class ReleaseWriter {
     const encoded = encodeRecord(record);
     if (encoded.ref.parts > 1)
       throw new TooLargeError('record of the release', encoded.bytes.length, limits.znodeBytesMax);
-    const writes = currentReleaseWrites(
-      paths,
-      await nextCurrentRelease(commit, from.current, record, draft, encoded),
-      from.version,
-    );
+    const next = await nextCurrentRelease(commit, from.current, record, draft, encoded);
+    const writes = currentReleaseWrites(paths, isJoint ? { ...next, inline: {} } : next, from.version);
     const sizeBytes = checkedSize(writes, encoded);
     if (view === undefined) await ensureScope(this.#client, paths, signal);
     for (const { path, version } of preconditions) {
       if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
     }
-    const roomBytes = limits.znodeBytesMax - sizeBytes;
+    const roomBytes = isJoint ? 0 : limits.znodeBytesMax - sizeBytes;
     const contents = await unlessRace(
       prepareContents(this.#client, paths, draft.contents, { roomBytes, known: view?.contents, signal }),
     );

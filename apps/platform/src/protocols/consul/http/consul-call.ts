@@ -14,6 +14,7 @@ import { COUNTED_BYTES_MIN } from '../../../transport/http/unread-answers.js';
 import type { Answer } from './answer.js';
 
 const NO_QUERY = new URLSearchParams();
+const NO_BYTES = Buffer.alloc(0);
 /** Answers that some connection has been charged for. Sending their bytes again takes no more memory. */
 const charged = new WeakSet<Answer>();
 
@@ -34,7 +35,8 @@ export class ConsulCall implements Call, ArrivingCall {
   nodeName: string | undefined;
   /** The decoded end of the path: a service, an id or a key. */
   name = '';
-  body = '';
+  /** The body stays as it was sent, because the value of a key may be binary. */
+  bytes: Buffer = NO_BYTES;
   /** The policy is absent until the request has been routed, and stays absent if no route matches. */
   route: RoutePolicy | undefined;
   /** Consul's clients do not know `Retry-After`, so they are not slowed down for ignoring it. */
@@ -71,8 +73,12 @@ export class ConsulCall implements Call, ArrivingCall {
     return this.request.socket.destroyed;
   }
 
+  get body(): string {
+    return this.bytes.toString();
+  }
+
   get bodyBytes(): number {
-    return this.body.length;
+    return this.bytes.length;
   }
 
   get admission(): Admission {

@@ -50,14 +50,14 @@ export class ConsulEdge {
     response.on('close', () => this.#ended(call, this.clock.nowMs() - startedAtMs));
     try {
       this.edge.checkBrowser({ method: request.method!, headers: request.headers });
-      const { admission, handle, method } = (call.route = findRoute(this.routes, call));
+      const { admission, bodyBytesMax = BODY_BYTES_MAX, handle, method } = (call.route = findRoute(this.routes, call));
       if (admission !== 'open') {
         const { authorization, nodeName } = credentialsOf(call);
         const verification = this.control.admit(call, authorization);
         if (verification !== undefined) await verification;
         call.nodeName = nodeName;
         this.#checkDatacenter(call);
-        if (method === 'PUT') call.body = await readBody(request, Math.min(BODY_BYTES_MAX, this.config.bodyBytesMax));
+        if (method === 'PUT') call.bytes = await readBody(request, Math.min(bodyBytesMax, this.config.bodyBytesMax));
         // After its response has closed, nothing would take a write out of the write window.
         call.checkConnected();
         const turn = this.control.awaitTurn(call);
@@ -119,7 +119,7 @@ function isSpringHealthCheck(call: ConsulCall): boolean {
   return isPlainList && credentialsOf(call).authorization === undefined;
 }
 
-function readBody(request: IncomingMessage, bytesMax: number): Promise<string> {
+function readBody(request: IncomingMessage, bytesMax: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -128,7 +128,7 @@ function readBody(request: IncomingMessage, bytesMax: number): Promise<string> {
       if (bytes <= bytesMax) chunks.push(chunk);
       else reject(new ProblemError('too-large', `the body must have at most ${bytesMax} bytes`));
     });
-    request.on('end', () => resolve((chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)).toString()));
+    request.on('end', () => resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)));
     request.on('error', () => reject(new WatcherGoneError()));
   });
 }

@@ -7,14 +7,14 @@ import type { ConsulCall, RoutePolicy } from './consul-call.js';
 export type Handler = (call: ConsulCall) => Answer | Promise<Answer | void> | void;
 
 export interface Route extends RoutePolicy {
-  readonly method: 'GET' | 'PUT';
+  readonly method: 'DELETE' | 'GET' | 'PUT';
+  /** This limit replaces the one that fits a registration. */
+  readonly bodyBytesMax?: number;
   readonly handle: Handler;
 }
 
 const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
-  [/^\/v1\/kv\b/, 'keys are a read-only view of releases; publish with "corral config set", lock with "corral lock"'],
   [/^\/v1\/session\b/, 'there are no sessions; use "corral lock", "corral elect" or "corral semaphore"'],
-  [/^\/v1\/txn\b/, 'there are no transactions; "corral config apply" changes many values in one release'],
   [/^\/v1\/(?:(?:\w+\/)?connect|discovery-chain|config)\b/, 'there is no Connect; use "corral mesh"'],
   [/^\/v1\/acl\b/, 'there are no ACLs; use "corral token"'],
   [/^\/v1\/catalog\/(?:de)?register\b/, 'use /v1/agent/service/register, or "corral service register --static"'],
@@ -26,14 +26,16 @@ const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
 export function findRoute(routes: readonly Route[], call: ConsulCall): Route {
   const { path } = call;
   const { method } = call.request;
-  const route = routes.find((each) => (each.path.endsWith('/') ? path.startsWith(each.path) : path === each.path));
-  if (route !== undefined && route.method === method) {
+  const first = routes.find((each) => (each.path.endsWith('/') ? path.startsWith(each.path) : path === each.path));
+  if (first !== undefined) {
+    const siblings = first.method === method ? [first] : routes.filter((each) => each.path === first.path);
+    const route = siblings.find((each) => each.method === method);
+    if (route === undefined) {
+      const headers = { Allow: siblings.map((each) => each.method).join(',') };
+      throw new ProblemError('method-not-allowed', `${first.path} takes ${headers.Allow}, not ${method}`, { headers });
+    }
     call.name = decoded(path.slice(route.path.length));
     return route;
-  }
-  if (route !== undefined && route.path !== '/v1/kv/') {
-    const headers = { Allow: route.method };
-    throw new ProblemError('method-not-allowed', `${route.path} takes ${route.method}, not ${method}`, { headers });
   }
   const alternative = ALTERNATIVES.find(([pattern]) => pattern.test(path))?.[1];
   if (alternative === undefined) throw new ProblemError('not-found', "this path is no part of Consul's API");

@@ -1,15 +1,18 @@
+import type { Scope } from '@corral/live-config';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
+import { ChangeSignal } from '../../../core/feeds/change-signal.js';
+import { numbersOf } from '../../../features/config/subscriptions/hosted-watch.js';
 import type { SubscriberFeed } from '../../../features/config/subscriptions/subscriber-feed.js';
 import { sharedBarrier } from '../queries/barrier.js';
-import { IndexedView } from '../queries/indexed-view.js';
-import type { ReleaseKeys } from './release-keys.js';
+import type { KeysState } from './indexes/key-history.js';
 import type { ReleaseLoader } from './release-loader.js';
 
 const RETRY_MS = 1_000;
 
-/** The keys of the release that a feed shows. All of them have one index, so Spring refreshes once for a release. */
-export class ApplicationView extends IndexedView<ReleaseKeys> {
+/** This view has the keys of one scope at the release that a feed shows. */
+export class ApplicationView {
+  readonly changes = new ChangeSignal();
+  #state: KeysState | undefined;
   #revision: string | undefined;
   #retry: unknown;
   #hasEnded = false;
@@ -18,18 +21,34 @@ export class ApplicationView extends IndexedView<ReleaseKeys> {
     private readonly ensemble: Ensemble,
     private readonly feed: SubscriberFeed,
     private readonly loader: ReleaseLoader,
-    private readonly target: FeedTarget,
+    private readonly target: { readonly scope: Scope; readonly isMasked: boolean },
   ) {
-    super();
-    feed.onChange({ changed: () => this.#follow(), ended: () => (this.#hasEnded = true) });
+    const ended = new Promise<void>((resolve) => {
+      const end = (): void => {
+        this.#hasEnded = true;
+        resolve();
+      };
+      feed.onChange({ changed: () => this.#follow(), ended: end });
+    });
+    loader.retain(target.scope, ended);
   }
 
-  /** To be waited for before a read. Without the ensemble, the last release that was loaded stays. */
+  /** The revision names the releases of the application and of the defaults that `read` shows. */
+  get revision(): string {
+    return this.#revision!;
+  }
+
+  read(): KeysState {
+    return this.#state!;
+  }
+
+  /** A read must wait for this first. Without the ensemble, the last release that was loaded stays. */
   loading(): Promise<void> | undefined {
     if (this.#revision === this.feed.event!.revision) return undefined;
     return this.#revision === undefined || this.ensemble.isConnected ? this.#update() : undefined;
   }
 
+  /** Resolves when the view shows all that the ensemble had acknowledged before the call. */
   readonly catchUp = sharedBarrier(async () => {
     await this.ensemble.client.sync('/', { signal: this.ensemble.deadline() });
     await this.ensemble.within(this.feed.reread());
@@ -48,9 +67,9 @@ export class ApplicationView extends IndexedView<ReleaseKeys> {
   readonly #update = sharedBarrier(async () => {
     while (this.#revision !== this.feed.event!.revision) {
       const { revision } = this.feed.event!;
-      const keys = await this.loader.load(this.target, revision);
+      this.#state = await this.loader.load(this.target.scope, numbersOf(revision), this.target.isMasked);
       this.#revision = revision;
-      this.put(keys, revision, this.ensemble.client.lastZxid);
+      this.changes.wake();
     }
   });
 }

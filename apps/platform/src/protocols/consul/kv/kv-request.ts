@@ -1,53 +1,71 @@
-/** What a KV read asks for, and its answer. Pure. */
+/** These pure functions read what a KV read asks for, and encode keys as Consul does. */
 import { invalidField } from '@corral/api/internal';
-import { NAME_PATTERN } from '@corral/live-config/internal';
+import { unpooled } from '@corral/client/internal';
+import type { Scope } from '@corral/live-config';
+import { baseOfKeys, isLooseScope, type KeyValue, namespaceOfKey, scopeOfKey } from '@corral/live-config/internal';
 import { type Answer, jsonAnswer, MISSING, textAnswer } from '../http/answer.js';
-import type { Pair } from './release-keys.js';
-
-/** Spring's context for what all applications share. It stays empty: each application's own context has the defaults of its release. */
-export const SHARED_CONTEXT = 'application';
+import type { KeyStamp } from './indexes/key-indexes.js';
 
 export interface KvRequest {
   readonly key: string;
   readonly form: 'entry' | 'keys' | 'raw' | 'recurse';
   readonly separator: string;
-  /** Absent if the key ends before or within this part, or if no such name can exist. */
+  /** The namespace is absent if the key ends before or within it, or if no such name can exist. */
   readonly namespace: string | undefined;
-  readonly application: string | undefined;
+  /** The scope is absent if the keys of a list may be in several. */
+  readonly scope: Scope | undefined;
+  /** The request reads a whole context of Spring's, as a folder or as a file. */
+  readonly isContext: boolean;
 }
 
-const CONTEXT = /^[^/]*\/(?:([^/,]*)[/,]|([^/,]*)\.(?:ya?ml|properties)$)/;
-const validName = (name: string | undefined): string | undefined => (NAME_PATTERN.test(name ?? '') ? name : undefined);
+/** This is a key as Consul's API shows it. */
+export interface KvPair extends KeyStamp {
+  readonly key: string;
+  readonly flags: string;
+  readonly value: KeyValue;
+}
 
-export const isList = ({ form }: KvRequest): boolean => form === 'keys' || form === 'recurse';
+const CONTEXT_ENDING = /^(?:,[^/]*)?(?:\/|\.ya?ml|\.properties)$/;
+
+export const isList = ({ form }: Pick<KvRequest, 'form'>): boolean => form === 'keys' || form === 'recurse';
+
+/** Consul redirects a path with two slashes in a row, so a key that is given with a leading slash has none. */
+export const keyOfPath = (path: string): string => path.replace(/^\//, '');
 
 /** @throws ProblemError */
 export function readKvRequest(path: string, query: URLSearchParams): KvRequest {
-  const key = path.replace(/^\//, '');
+  const key = keyOfPath(path);
   const form = (['keys', 'recurse', 'raw'] as const).find((name) => query.has(name)) ?? 'entry';
-  const namespace = validName(/^([^/]*)\//.exec(key)?.[1]);
-  const [, folder, file] = CONTEXT.exec(key) ?? [];
-  const application = namespace && validName(folder ?? file);
-  const request = { key, form, separator: query.get('separator') ?? '', namespace, application } as const;
-  if (key === '' && !isList(request)) throw invalidField('the key', 'is required without recurse or keys');
-  return request;
+  if (key === '' && !isList({ form })) throw invalidField('the key', 'is required without recurse or keys');
+  const scope = scopeOfKey(key);
+  const below = isLooseScope(scope) ? '' : key.slice(baseOfKeys(scope).length);
+  const isContext = CONTEXT_ENDING.test(below) && (isList({ form }) || !key.endsWith('/'));
+  const isInOneScope = !isList({ form }) || isContext || /^[/,]/.test(below);
+  const separator = query.get('separator') ?? query.get('seperator') ?? '';
+  return { key, form, separator, namespace: namespaceOfKey(key), scope: isInOneScope ? scope : undefined, isContext };
 }
 
-export function kvAnswer(pairs: readonly Pair[], { form, key: prefix, separator }: KvRequest, index: string): Answer {
+/** Consul sorts keys by their bytes, and JavaScript's order differs from that only beyond U+D7FF. */
+export function byKey({ key: one }: { readonly key: string }, { key: other }: { readonly key: string }): number {
+  if (/[\ud800-\uffff]/.test(one + other)) return Buffer.compare(Buffer.from(one), Buffer.from(other));
+  return one < other ? -1 : 1;
+}
+
+/** The JSON is written by hand, because flags and indexes may be too large for a double. */
+export function pairJson({ create, flags, key, modify, value }: KvPair): string {
+  const encoded = value.length === 0 ? 'null' : `"${Buffer.from(value).toString('base64')}"`;
+  const indexes = `"CreateIndex":${create},"ModifyIndex":${modify}`;
+  return `{"LockIndex":0,"Key":${JSON.stringify(key)},"Flags":${flags},"Value":${encoded},${indexes}}`;
+}
+
+export function kvAnswer(pairs: readonly KvPair[], { form, key: prefix, separator }: KvRequest): Answer {
   if (pairs.length === 0) return form === 'keys' && prefix === '' ? jsonAnswer([]) : MISSING;
-  if (form === 'raw') return textAnswer(pairs[0]![1], 200, 'text/plain');
-  const sorted = pairs.toSorted(([a], [b]) => (a < b ? -1 : 1));
-  if (form === 'keys') {
-    const keys = sorted.map(([key]) => {
-      const end = separator === '' ? -1 : key.indexOf(separator, prefix.length);
-      return end < 0 ? key : key.slice(0, end + separator.length);
-    });
-    return jsonAnswer([...new Set(keys)]);
-  }
-  // By hand, since an index may be too large for a double.
-  const entries = sorted.map(([key, value]) => {
-    const encoded = value === '' ? 'null' : `"${Buffer.from(value).toString('base64')}"`;
-    return `{"LockIndex":0,"Key":${JSON.stringify(key)},"Flags":0,"Value":${encoded},"CreateIndex":${index},"ModifyIndex":${index}}`;
+  if (form === 'raw') return { status: 200, type: 'text/plain', body: unpooled(Buffer.from(pairs[0]!.value)) };
+  const sorted = pairs.toSorted(byKey);
+  if (form !== 'keys') return textAnswer(`[${sorted.map(pairJson).join(',')}]`, 200, 'application/json');
+  const keys = sorted.map(({ key }) => {
+    const end = separator === '' ? -1 : key.indexOf(separator, prefix.length);
+    return end < 0 ? key : key.slice(0, end + separator.length);
   });
-  return textAnswer(`[${entries.join(',')}]`, 200, 'application/json');
+  return jsonAnswer([...new Set(keys)]);
 }

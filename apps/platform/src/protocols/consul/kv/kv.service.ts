@@ -1,151 +1,221 @@
 import { anyGrant } from '@corral/api/internal';
-import { ConfigStore, type Scope } from '@corral/live-config';
-import { describeScope } from '@corral/live-config/internal';
+import type { Scope } from '@corral/live-config';
+import { LOOSE_APPLICATION, namespaceOfKey, ROOT_SCOPE } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { onceForEach } from '../../../core/feeds/once-for-each.js';
-import { inBatches } from '../../../core/in-batches.js';
-import { type Caller, hasRole, mayDo } from '../../../core/security/access.js';
+import { type Caller, mayDo } from '../../../core/security/access.js';
 import { ConfigFeeds, type FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
-import { type Answer, MISSING } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import { BlockingQueries, indexSeenBy } from '../queries/blocking-queries.js';
 import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
 import type { Indexed } from '../queries/indexed-view.js';
 import { ApplicationView } from './application-view.js';
 import { ContextSeries } from './context-series.js';
-import { isList, kvAnswer, type KvRequest, readKvRequest, SHARED_CONTEXT } from './kv-request.js';
-import { PollingSubscribers } from './polling-subscribers.js';
-import type { ReleaseKeys } from './release-keys.js';
-import { ReleaseLoader } from './release-loader.js';
+import type { KeysState } from './indexes/key-history.js';
+import { emptyIndex, zxidOfIndex } from './indexes/key-indexes.js';
+import { KvQuery, type KvSource } from './kv-query.js';
+import { type KvRequest, readKvRequest } from './kv-request.js';
+import { type KvResult, resultAcross, resultReader } from './kv-results.js';
+import { type Poll, PollingSubscribers } from './polling-subscribers.js';
+import { PrefixSource, type ScopeList } from './prefix-source.js';
+import { masksSecrets, ReleaseLoader } from './release-loader.js';
 import { ScopeTree, type VersionedScope } from './scope-tree.js';
 
 /** Spring polls its contexts in turn. While it waits on the shared ones, it must not be away long enough to count as lost. */
 const SHARED_WAIT_MS_MAX = 2_000;
 /** A subscriber whose record has ended with the platform's session is back within this time. */
 const SUBSCRIBER_WAIT_MS_MAX = 20_000;
-const ANSWERS_MAX = 64;
-/** A whole context of Spring's, as a folder or as a file. */
-const WHOLE_CONTEXT = /^[^/]+\/[^/]+\/?$/;
+/** A plain read waits this long for the writes of other platforms, and then gets the last known state. */
+const CATCH_UP_MS_MAX = 2_000;
 
-/** Viewers never get secrets, and are no subscribers. */
-function targetOf(caller: Caller, { application, namespace }: Scope, instanceId?: string): FeedTarget {
+/** A feed always belongs to an application, so the keys of the defaults are read through that of the loose keys. */
+function targetOf(
+  caller: Caller,
+  { application = LOOSE_APPLICATION, namespace }: Scope,
+  instanceId?: string,
+): FeedTarget {
   const labels: FeedTarget['labels'] = instanceId === undefined ? {} : { node: instanceId };
   const target = { namespace, application, profiles: [], instanceId, labels };
-  return hasRole(caller, 'reader', { kind: 'namespace', namespace }) ? target : { ...target, masksSecrets: true };
+  return masksSecrets(caller, namespace) ? { ...target, masksSecrets: true } : target;
 }
 
-const answersOf = onceForEach((_state: Indexed<ReleaseKeys>) => new Map<string, Answer>());
+const mayRead = (caller: Caller, { namespace }: Scope): boolean =>
+  mayDo(caller, 'reader', { kind: 'namespace', namespace });
 
-/** Encodes each answer once for all who wait for it. */
-function rendererOf(request: KvRequest): (state: Indexed<ReleaseKeys>) => Answer {
-  const { form, key, separator } = request;
-  const name = JSON.stringify([form, key, separator]);
-  return (state) => {
-    const answers = answersOf(state);
-    const known = answers.get(name);
-    if (known !== undefined) return known;
-    const answer = kvAnswer(isList(request) ? state.value.list(key) : state.value.get(key), request, state.index);
-    if (answers.size < ANSWERS_MAX) answers.set(name, answer);
-    return answer;
-  };
+const render = ({ value }: Indexed<KvResult>): KvResult['answer'] => value.answer;
+
+interface Waiting {
+  readonly waitMsMax?: number | undefined;
+  /** It is called whenever the caller turns out to hold the present result. */
+  readonly onHeld?: (() => void) | undefined;
 }
 
-/** KV reads, as a view of releases. */
+/** This service answers KV reads from releases. */
 @Injectable()
 export class KvService {
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
   @Inject(ConfigFeeds) private readonly feeds!: ConfigFeeds;
-  @Inject(ConfigStore) private readonly store!: ConfigStore;
   @Inject(ReleaseLoader) private readonly loader!: ReleaseLoader;
   @Inject(ScopeTree) private readonly tree!: ScopeTree;
   @Inject(PollingSubscribers) private readonly subscribers!: PollingSubscribers;
   @Inject(BlockingQueries) private readonly queries!: BlockingQueries;
-  /** By their feeds, with which they end. */
-  readonly #views = new WeakMap<object, ApplicationView>();
-  readonly #series = new ContextSeries<Indexed<ReleaseKeys>>();
-  /** Lists that are being read, by the state that they answer. */
-  readonly #listing = new Map<object, Promise<Answer>>();
+  /** The views end with their feeds. */
+  readonly #viewsOf = onceForEach((_feed: object): { own?: ApplicationView; defaults?: ApplicationView } => ({}));
+  readonly #series = new ContextSeries<KeysState>();
+  /** These lists are being read, and all callers who ask for one meanwhile share it. */
+  readonly #listing = new Map<ScopeList, Promise<KvResult>>();
 
   read(call: ConsulCall): Promise<void> {
     const request = readKvRequest(call.name, call.query);
-    const { application, namespace } = request;
+    const { namespace, scope } = request;
     call.authorize(namespace === undefined ? anyGrant() : { kind: 'namespace', namespace });
-    if (application === undefined || application === SHARED_CONTEXT) return this.#readAcross(call, request);
-    return this.#readOne(call, request, targetOf(call.caller, { namespace: namespace!, application }, call.nodeName));
+    if (scope === undefined || !mayRead(call.caller, scope)) return this.#readAcross(call, request);
+    return this.#readOne(call, request, scope);
   }
 
-  async #readOne(call: ConsulCall, request: KvRequest, target: FeedTarget): Promise<void> {
+  /** Makes the next read of this connection show its own write, even if it is in the midst of Spring's contexts. */
+  noteWrite(call: ConsulCall): void {
+    this.#series.end(call.connection);
+  }
+
+  async #readOne(call: ConsulCall, request: KvRequest, scope: Scope): Promise<void> {
     const { ensemble } = this;
+    const target = targetOf(call.caller, scope, call.nodeName);
+    const isMasked = target.masksSecrets === true;
     const isBlocking = indexSeenBy(call) !== undefined;
-    const isSubscriber = isBlocking && target.instanceId !== undefined && target.masksSecrets !== true;
+    const isSubscriber = isBlocking && call.nodeName !== undefined && !isMasked && scope.application !== undefined;
     const poll = isSubscriber ? await this.subscribers.begin(call, target) : undefined;
-    const render = rendererOf(request);
     try {
       await this.feeds.during(target, ensemble.deadline(), async (feed) => {
-        const view = this.#views.get(feed) ?? new ApplicationView(ensemble, feed, this.loader, target);
-        this.#views.set(feed, view);
+        const level = scope.application === undefined ? 'defaults' : 'own';
+        const view = (this.#viewsOf(feed)[level] ??= new ApplicationView(ensemble, feed, this.loader, {
+          scope,
+          isMasked,
+        }));
         const loading = view.loading();
         if (loading !== undefined) await loading;
-        if (!isBlocking && !call.query.has('consistent') && WHOLE_CONTEXT.test(request.key)) {
-          const state = this.#series.read(call.connection, view, request.key, ensemble.clock.nowMs());
-          return this.queries.send(call, render(state), state.index);
-        }
-        this.#series.end(call.connection);
-        const onHeld = poll && (({ revision }: ReleaseKeys): void => poll.holds(revision));
-        return this.queries.answer(call, { view, render, onHeld, waitMsMax: poll && SUBSCRIBER_WAIT_MS_MAX });
+        if (this.#wantsLatest(call)) await ensemble.within(view.catchUp(), CATCH_UP_MS_MAX).catch(() => undefined);
+        return this.#answerFrom(call, request, view, poll);
       });
     } finally {
       poll?.end();
     }
   }
 
-  /** Any release of the namespace ends such a wait. Spring would otherwise sit out the shared contexts before it sees its own. */
-  async #readAcross(call: ConsulCall, request: KvRequest): Promise<void> {
-    const { caller, nodeName } = call;
-    const isShared = request.application === SHARED_CONTEXT;
-    const isEmpty = isShared || !isList(request);
-    await this.tree.ready();
-    if (!isEmpty) await this.tree.catchUp();
-    const render = (state: Indexed<readonly Scope[]>): Answer | Promise<Answer> => {
-      if (isEmpty) return MISSING;
-      const listing =
-        this.#listing.get(state) ?? this.#list(caller, request, state).finally(() => this.#listing.delete(state));
-      this.#listing.set(state, listing);
-      return listing;
-    };
-    const waitMsMax = isShared && nodeName !== undefined ? SHARED_WAIT_MS_MAX : undefined;
-    await this.tree.views.during(caller, this.#scopesFor(caller, request), (view) =>
-      this.queries.answer(call, { view, render, waitMsMax }),
+  /** By default, Consul's leader answers a read, so pipelines expect to read what they have written through any server. */
+  #wantsLatest(call: ConsulCall): boolean {
+    const { query } = call;
+    return (
+      indexSeenBy(call) === undefined && !query.has('stale') && !query.has('consistent') && this.ensemble.isConnected
     );
   }
 
-  #scopesFor(caller: Caller, request: KvRequest): ViewDefinition<readonly VersionedScope[]> {
-    const isWanted = (namespace: string): boolean =>
-      (namespace === request.namespace || namespace.startsWith(request.key)) &&
-      mayDo(caller, 'reader', { kind: 'namespace', namespace });
+  #answerFrom(
+    call: ConsulCall,
+    request: KvRequest,
+    view: ApplicationView,
+    poll: Poll | undefined,
+  ): Promise<void> | void {
+    const isShared = request.scope!.application === undefined;
+    const resultOf = resultReader(request, call.nodeName !== undefined && !isShared);
+    const source: KvSource = {
+      result: () => resultOf(view.read()),
+      listen: (listener) => view.changes.listen(listener),
+      catchUp: view.catchUp,
+    };
+    if (request.isContext && isShared) return this.#answerShared(call, request, source);
+    if (request.isContext && indexSeenBy(call) === undefined && !call.query.has('consistent')) {
+      const { answer, index } = resultOf(
+        this.#series.read(call.connection, view, request.key, this.ensemble.clock.nowMs()),
+      );
+      return this.queries.send(call, answer, String(index));
+    }
+    this.#series.end(call.connection);
+    const waiting = poll && { waitMsMax: SUBSCRIBER_WAIT_MS_MAX, onHeld: () => poll.holds(view.revision) };
+    return this.#answer(call, request, source, waiting);
+  }
+
+  /** While a shared context is empty, any release of the namespace ends a wait on it. Spring would otherwise sit that wait out. */
+  async #answerShared(call: ConsulCall, request: KvRequest, own: KvSource): Promise<void> {
+    const waitMsMax = call.nodeName === undefined ? undefined : SHARED_WAIT_MS_MAX;
+    await this.tree.ready();
+    await this.tree.views.during(call.caller, this.#scopesBelow(call.caller, `${request.namespace}/`), (scopes) => {
+      const source: KvSource = {
+        result: () => {
+          const result = own.result();
+          if (!result.isEmpty) return result;
+          const zxid = scopes
+            .read()
+            .value.reduce((newest, { version }) => Math.max(newest, version), zxidOfIndex(result.index));
+          return { ...result, index: emptyIndex(zxid) };
+        },
+        listen: (listener) => {
+          const stops = [own.listen(listener), scopes.changes.listen(listener)];
+          return () => stops.forEach((stop) => stop());
+        },
+        catchUp: async () => void (await Promise.all([own.catchUp(), scopes.catchUp()])),
+      };
+      return this.#answer(call, request, source, { waitMsMax });
+    });
+  }
+
+  /** Such a read names no application to subscribe to, so it takes no part in stages. */
+  async #readAcross(call: ConsulCall, request: KvRequest): Promise<void> {
+    const { caller } = call;
+    await this.tree.ready();
+    if (request.scope === undefined || this.ensemble.isConnected) await this.tree.catchUp();
+    // A key without a namespace is simply missing for a caller without access, until there are such keys.
+    if (request.scope !== undefined && this.tree.versionOf(ROOT_SCOPE) !== undefined)
+      call.authorize({ kind: 'namespace', namespace: ROOT_SCOPE.namespace });
+    const load = (scopes: ScopeList): Promise<KvResult> => {
+      const listing =
+        this.#listing.get(scopes) ??
+        this.loader
+          .loadStable(caller, request.scope === undefined ? scopes.value : [])
+          .then((all) => resultAcross(all, request))
+          .finally(() => this.#listing.delete(scopes));
+      this.#listing.set(scopes, listing);
+      return listing;
+    };
+    const definition = { ...this.#scopesBelow(caller, request.key), key: JSON.stringify(request) };
+    await this.tree.views.during(caller, definition, async (view) => {
+      const source = new PrefixSource(view, load);
+      await source.refresh();
+      return this.#answer(call, request, source);
+    });
+  }
+
+  #scopesBelow(caller: Caller, prefix: string): ViewDefinition<readonly VersionedScope[]> {
     return {
-      key: JSON.stringify(request),
-      topic: request.namespace ?? EVERYTHING,
+      key: prefix,
+      topic: namespaceOfKey(prefix) ?? EVERYTHING,
       compute: () => {
-        const value = this.tree.namespaces().flatMap((name) => (isWanted(name) ? this.tree.scopesOf(name) : []));
-        return { value, identity: JSON.stringify(value) };
+        const value = this.tree.scopesBelow(prefix).filter((scope) => mayRead(caller, scope));
+        // The keys of an application change with the defaults too, which the prefix may not cover.
+        const defaults = [...new Set(value.map(({ namespace }) => namespace))].map((name) =>
+          this.tree.versionOf({ namespace: name }),
+        );
+        return { value, identity: JSON.stringify([value, defaults]) };
       },
     };
   }
 
-  /** Such a list names no application to subscribe to, so it takes no part in stages. */
-  async #list(caller: Caller, request: KvRequest, { index, value }: Indexed<readonly Scope[]>): Promise<Answer> {
-    const isListed = ({ application = SHARED_CONTEXT, namespace }: Scope): boolean =>
-      application !== SHARED_CONTEXT && describeScope({ namespace, application }).startsWith(request.key);
-    const needed = value.filter((scope) => scope.application === undefined || isListed(scope));
-    const statuses = await inBatches(needed, (scope) => this.store.status(scope, { signal: this.ensemble.deadline() }));
-    const releases = new Map(statuses.map(({ release, scope }) => [describeScope(scope), release]));
-    const present = statuses.filter(({ removal, scope }) => removal === undefined && isListed(scope));
-    const all = await inBatches(present, ({ release, scope }) =>
-      this.loader.load(targetOf(caller, scope), `${release}.${releases.get(scope.namespace) ?? 0}`),
-    );
-    const pairs = all.flatMap((keys) => keys.list(request.key));
-    return kvAnswer(pairs, request, index);
+  async #answer(
+    call: ConsulCall,
+    request: KvRequest,
+    source: KvSource,
+    { onHeld, waitMsMax }: Waiting = {},
+  ): Promise<void> {
+    const view = new KvQuery(source, request.isContext);
+    if (indexSeenBy(call) === undefined) return this.queries.answer(call, { view, render });
+    // A release that leaves the result as it is has reached a waiting caller too.
+    const changed = (): void => void (view.update() || view.changes.listeners === 0 || onHeld?.());
+    const stop = source.listen({ changed, ended: (reason) => view.changes.end(reason) });
+    try {
+      await this.queries.answer(call, { view, render, onHeld, waitMsMax });
+    } finally {
+      stop();
+    }
   }
 }

@@ -23,7 +23,7 @@ const LOOK_MS = 1_000;
 
 /** One blocking query of a named caller. */
 export interface Poll {
-  /** The caller has shown that it has this revision. */
+  /** The caller has what it watches of this revision. A later call replaces an earlier one. */
   holds(revision: string): void;
   end(): void;
 }
@@ -50,10 +50,9 @@ export class PollingSubscribers {
     const connection = await registerUnlessOutage(ensemble, target, () =>
       hosted.host(scope, { ...subscriber, labels: target.labels }),
     );
-    const ended = new AbortController();
-    const { signal } = ended;
-    const checkWanted = (): void => signal.throwIfAborted();
-    const follow = async (held: ReleaseNumbers): Promise<void> => {
+    let following: AbortController | undefined;
+    const follow = async (held: ReleaseNumbers, signal: AbortSignal): Promise<void> => {
+      const checkWanted = (): void => signal.throwIfAborted();
       const { failed } = connection.known;
       // A rejection stands, even if the checks recover.
       let hasRejected = failed != null && isSame(failed, held);
@@ -75,9 +74,13 @@ export class PollingSubscribers {
       }
     };
     return {
-      holds: (revision) => void follow(numbersOf(revision)),
+      holds: (revision) => {
+        following?.abort('replaced');
+        following = new AbortController();
+        void follow(numbersOf(revision), following.signal);
+      },
       end: () => {
-        ended.abort('answered');
+        following?.abort('answered');
         connection.end();
       },
     };

@@ -1,48 +1,81 @@
-import { describeScope, readTextLevels, ScopeReader } from '@corral/live-config/internal';
-import { Inject, Injectable } from '@nestjs/common';
-import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
+import type { Scope } from '@corral/live-config';
+import { describeScope, checkScope, type ReleaseNumbers, ScopeReader } from '@corral/live-config/internal';
+import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import type { Logger } from 'pino';
+import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
+import { FeedPool } from '../../../core/feeds/feed-pool.js';
+import { inBatches } from '../../../core/in-batches.js';
+import { type Caller, hasRole } from '../../../core/security/access.js';
 import { SECRETS, type Secrets } from '../../../core/security/secrets.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
-import type { FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
-import { numbersOf } from '../../../features/config/subscriptions/hosted-watch.js';
-import { ReleaseKeys } from './release-keys.js';
+import { KeyHistory, type KeysState } from './indexes/key-history.js';
+import { ReleaseTimeline } from './indexes/release-timeline.js';
 
-/** Each named caller has a view of its own. Those that get a release within this time share its keys. */
-const SHARED_MS = 60_000;
+const IDLE_MS = 60_000;
+/** Each feed holds at most two histories, so the limit on feeds is normally reached first. */
+const HISTORIES_MAX = 50_000;
 
-/** Reads the keys of releases, which never change. */
+/** These are the keys of a scope at its stable release. */
+export interface StableKeys {
+  readonly scope: Scope;
+  readonly state: KeysState;
+  readonly release: number;
+  readonly isRemoved: boolean;
+}
+
+/** Viewers never get secrets. */
+export const masksSecrets = (caller: Caller, namespace: string): boolean =>
+  !hasRole(caller, 'reader', { kind: 'namespace', namespace });
+
+/** This class reads the keys of releases. All readers and writers of a scope share one history of it. */
 @Injectable()
-export class ReleaseLoader {
+export class ReleaseLoader implements OnApplicationShutdown {
   readonly #reader: ScopeReader;
-  readonly #recent = new Map<string, Promise<ReleaseKeys>>();
+  readonly #histories: FeedPool<KeyHistory>;
 
   constructor(
     private readonly ensemble: Ensemble,
-    @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
-    @Inject(SECRETS) private readonly secrets: Secrets,
+    @Inject(PLATFORM_CONFIG) config: PlatformConfig,
+    @Inject(SECRETS) { keys }: Secrets,
+    @Inject(LOG) log: Logger,
   ) {
     this.#reader = new ScopeReader(ensemble.client, config.configRoot);
+    const sources = { ensemble, reader: this.#reader, keys, dataFormat: config.consulDataFormat };
+    this.#histories = new FeedPool(
+      (name) => new KeyHistory(new ReleaseTimeline(checkScope(name), sources), ensemble, log),
+      {
+        feedsMax: HISTORIES_MAX,
+        idleMs: IDLE_MS,
+        clock: ensemble.clock,
+      },
+    );
   }
 
-  load(target: FeedTarget, revision: string): Promise<ReleaseKeys> {
-    const key = `${describeScope(target)} ${revision} ${target.masksSecrets}`;
-    let loading = this.#recent.get(key);
-    if (loading === undefined) {
-      this.#recent.set(key, (loading = this.#read(target, revision)));
-      const forget = (): void => void this.#recent.delete(key);
-      loading.then(() => this.ensemble.clock.background.setTimeout(forget, SHARED_MS), forget);
-    }
-    return loading;
+  load(scope: Scope, revision: ReleaseNumbers, isMasked: boolean): Promise<KeysState> {
+    return this.#histories.during(describeScope(scope), (history) => history.load(revision, isMasked));
   }
 
-  async #read({ application, masksSecrets, namespace }: FeedTarget, revision: string): Promise<ReleaseKeys> {
-    const { defaultsRelease, release } = numbersOf(revision);
-    const reading = { keys: this.secrets.keys, masksSecrets: masksSecrets === true, signal: this.ensemble.deadline() };
-    const scopes = await Promise.all([
-      readTextLevels(this.#reader, { namespace }, defaultsRelease, reading),
-      readTextLevels(this.#reader, { namespace, application }, release, reading),
-    ]);
-    return new ReleaseKeys(revision, `${namespace}/${application}`, scopes, this.config.consulDataFormat);
+  /** Keeps a scope's history in memory until `ended` resolves, so that its next release needs no replay. */
+  retain(scope: Scope, ended: Promise<void>): void {
+    this.#histories.during(describeScope(scope), () => ended).catch(() => undefined);
+  }
+
+  /** Reads the releases that the platform's member has now, as the caller may see them. */
+  async loadStable(caller: Caller, scopes: readonly Scope[]): Promise<StableKeys[]> {
+    const names = [...new Set(scopes.flatMap((scope) => [describeScope(scope), scope.namespace]))];
+    const read = await inBatches(names, (name) => this.#reader.current(checkScope(name), this.ensemble.deadline()));
+    const currents = new Map(names.map((name, at) => [name, read[at]!.current]));
+    const releaseOf = (name: string): number => currents.get(name)!.stable?.release ?? 0;
+    return inBatches(scopes, async (scope) => {
+      const name = describeScope(scope);
+      const revision = { release: releaseOf(name), defaultsRelease: releaseOf(scope.namespace) };
+      const state = await this.load(scope, revision, masksSecrets(caller, scope.namespace));
+      return { scope, state, release: revision.release, isRemoved: currents.get(name)!.removal !== undefined };
+    });
+  }
+
+  onApplicationShutdown(): void {
+    this.#histories.close();
   }
 }

@@ -1,5 +1,5 @@
 import type { Scope } from '@corral/live-config';
-import { NAME_PATTERN, scopePaths } from '@corral/live-config/internal';
+import { mayHoldPrefix, NAME_PATTERN, namespaceOfKey, scopePaths } from '@corral/live-config/internal';
 import { TreeCache } from '@corral/recipes';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -47,16 +47,21 @@ export class ScopeTree implements OnApplicationShutdown, ViewSource {
     if (this.#tree.state === 'filling') await this.#tree.ready({ signal: this.ensemble.deadline() });
   }
 
-  namespaces(): string[] {
-    return this.#namesBelow(this.#root);
+  /** Returns the defaults and the applications that may have keys with this prefix. */
+  scopesBelow(prefix: string): VersionedScope[] {
+    const named = namespaceOfKey(prefix);
+    return (named === undefined ? this.#namesBelow(this.#root) : [named]).flatMap((namespace) =>
+      [undefined, ...this.#namesBelow(`${this.#root}/${namespace}`)].flatMap((application) => {
+        const scope = { namespace, application };
+        const version = mayHoldPrefix(scope, prefix) ? this.versionOf(scope) : undefined;
+        return version === undefined ? [] : [{ ...scope, version }];
+      }),
+    );
   }
 
-  /** The defaults and the applications. */
-  scopesOf(namespace: string): VersionedScope[] {
-    return [undefined, ...this.#namesBelow(`${this.#root}/${namespace}`)].flatMap((application) => {
-      const version = this.#tree?.get(scopePaths(this.#root, { namespace, application }).current)?.stat.mzxid;
-      return version === undefined ? [] : [{ namespace, application, version }];
-    });
+  /** Returns `undefined` for a scope that has never had a release. */
+  versionOf(scope: Scope): number | undefined {
+    return this.#tree?.get(scopePaths(this.#root, scope).current)?.stat.mzxid;
   }
 
   onApplicationShutdown(): void {

@@ -1,15 +1,13 @@
 /** Changes one value in the text of a document. Comments, order and layout of all the others stay as they are. */
-import { type ConfigTree, type ConfigValue, type DocumentFormat, LiveConfigError } from '@corral/live-config';
-import {
-  ENCRYPT_MARK,
-  escapePropertyKey,
-  escapePropertyValue,
-  isEncrypted,
-  parseContent,
-  propertyLines,
-  valueAt,
-} from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
+import type { DocumentFormat } from '../documents.js';
+import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
+import { isEncrypted } from '../encryption/encrypted-value.js';
+import { LiveConfigError } from '../errors.js';
+import { parseContent } from '../formats/parse.js';
+import { escapePropertyKey, escapePropertyValue, propertyLines } from '../formats/properties-lines.js';
+import { valueAt } from '../values/look-up.js';
+import type { ConfigTree, ConfigValue } from '../values/tree.js';
 import { type Step, yamlEdits } from './yaml-edits.js';
 
 export type SettableFormat = Exclude<DocumentFormat, 'text'>;

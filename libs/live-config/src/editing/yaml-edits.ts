@@ -1,5 +1,6 @@
 /** Ways to write one value into the text of a YAML or JSON document. The caller checks which of them means what it should. */
-import { isMap, isScalar, isSeq, parseDocument, stringify, type ParsedNode, type YAMLMap, type YAMLSeq } from 'yaml';
+import type { ParsedNode, YAMLMap, YAMLSeq } from 'yaml';
+import { yamlPackage } from '../formats/yaml-package.js';
 
 /** A key, or the index of a list item. */
 export type Step = string | number;
@@ -8,6 +9,7 @@ type Collection = YAMLMap.Parsed | YAMLSeq.Parsed;
 
 /** The edited texts, the most natural first. `json` is the value. */
 export function yamlEdits(content: string, steps: readonly Step[], json: string): string[] {
+  const { isMap, parseDocument } = yamlPackage();
   const { contents } = parseDocument(content, { version: '1.2', stringKeys: true, uniqueKeys: false });
   if (isMap(contents)) return editsIn(content, contents, steps, json);
   // A document without values may still have comments.
@@ -15,6 +17,7 @@ export function yamlEdits(content: string, steps: readonly Step[], json: string)
 }
 
 function editsIn(content: string, node: Collection, steps: readonly Step[], json: string): string[] {
+  const { isMap, isScalar, isSeq } = yamlPackage();
   const within = childrenAt(node, steps).flatMap(([child, rest]) => {
     if (rest.length > 0 && (isMap(child) || isSeq(child))) return editsIn(content, child, rest, json);
     if (rest.length > 0 && !(isScalar(child) && child.value === null)) return [];
@@ -30,6 +33,7 @@ function editsIn(content: string, node: Collection, steps: readonly Step[], json
 }
 
 function isWritten(node: Collection, steps: readonly Step[]): boolean {
+  const { isMap, isSeq } = yamlPackage();
   return childrenAt(node, steps).some(
     ([child, rest]) => rest.length === 0 || ((isMap(child) || isSeq(child)) && isWritten(child, rest)),
   );
@@ -37,6 +41,7 @@ function isWritten(node: Collection, steps: readonly Step[]): boolean {
 
 /** The children that the steps may lead into, each with the remaining steps. A key may hold several: `server.port: 80`. */
 function childrenAt(node: Collection, steps: readonly Step[]): [ParsedNode, readonly Step[]][] {
+  const { isScalar, isSeq } = yamlPackage();
   const [first] = steps;
   if (isSeq(node)) {
     const item = typeof first === 'number' ? node.items[first] : undefined;
@@ -51,6 +56,7 @@ function childrenAt(node: Collection, steps: readonly Step[]): [ParsedNode, read
 }
 
 function insertions(content: string, node: Collection, steps: readonly Step[], json: string): string[] {
+  const { isSeq } = yamlPackage();
   const [start, end] = node.range;
   const item = flowValue(steps.slice(1), json);
   if (node.flow) {
@@ -98,6 +104,8 @@ const blockValue = (json: string): string =>
   json.startsWith('"') ? plainOrQuoted(JSON.parse(json) as string) : json.replace(/\s*\n\s*/gu, ' ');
 
 const plainOrQuoted = (text: string): string =>
-  /[\n\r]/.test(text) ? JSON.stringify(text) : stringify(text, { compat: 'yaml-1.1', lineWidth: 0 }).trimEnd();
+  /[\n\r]/.test(text)
+    ? JSON.stringify(text)
+    : yamlPackage().stringify(text, { compat: 'yaml-1.1', lineWidth: 0 }).trimEnd();
 
 const endLine = (text: string): string => (text === '' || text.endsWith('\n') ? text : `${text}\n`);

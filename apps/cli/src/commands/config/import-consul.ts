@@ -1,0 +1,151 @@
+import { type Command, Option } from '@commander-js/extra-typings';
+import type { ConfigApi } from '@corral/api';
+import type { Scope } from '@corral/live-config';
+import {
+  checkScope,
+  decodeKeyTable,
+  describeScope,
+  editKeys,
+  emptyKeyTable,
+  encodeKeyTable,
+  isLooseScope,
+  KEY_TABLE,
+  type KeyDocument,
+  KeyRelease,
+  levelsOf,
+  PROPERTIES_DOCUMENT,
+  ScopeKeys,
+  scopeOfKey,
+} from '@corral/live-config/internal';
+import { CommandFailedError } from '../../command.js';
+import { notes } from '../../command-line/help-text.js';
+import { listed } from '../../command-line/parsers.js';
+import { type ExportedKey, readExports, selectKeys } from '../../config-import/consul-export.js';
+import { type Conversion, convertKeys, keysByScope, tableAfter } from '../../config-import/consul-keys.js';
+import { CONSUL_FORMATS, type ConsulOptions } from '../../config-import/from-consul.js';
+import type { ImportedDocument } from '../../config-import/imported-document.js';
+import { readFiles } from '../../config-import/read-files.js';
+import { some } from '../../config-import/source.js';
+import { withoutControls } from '../../output/coloured-diff.js';
+import { outputOption } from '../../output/output-option.js';
+import { viaPlatform } from '../../platform/platform-options.js';
+import { keyFileOption } from './document-options.js';
+import { importAll, type Imported } from './import-all.js';
+import { checkExisting } from './import-conflicts.js';
+import { printNotes, showImport } from './import-output.js';
+import { editableDocument, withWritableStore } from './with-store.js';
+
+const WHAT = 'the output of "consul kv export"';
+const DESCRIPTION = `Release ${WHAT}, one release for each application. Consul's clients read
+every key under its own name, with the same bytes and flags. Unchanged documents are skipped.`;
+
+/** `corral config import consul PATH` */
+export function defineConsulImport(group: Command): void {
+  viaPlatform(group.command('consul'))
+    .summary(WHAT)
+    .description(DESCRIPTION)
+    .argument('<path>', WHAT)
+    .option('--namespace <name>', 'import only the keys below the prefix, with this name in its place')
+    .option('--dry-run', 'preview without publishing')
+    .addOption(keyFileOption())
+    .addOption(outputOption())
+    .option('--applications <names>', 'all applications; needed if a file name is ambiguous', listed)
+    .option('--prefix <folder>', 'import only this folder; inferred if --namespace is given')
+    .addOption(
+      new Option('--format <format>', 'the format that Spring reads; inferred by default').choices(CONSUL_FORMATS),
+    )
+    .addHelpText('after', notes({ examples: ['corral config import consul keys.json --dry-run'] }))
+    .action(async (path, options) => {
+      const { prefix, selected, skipped } = selectKeys(readExports(readFiles(path)), options);
+      const remedy = 'omit --namespace and --prefix to import every key';
+      if (selected.length === 0) {
+        const reason = prefix === '' ? '' : ` below ${withoutControls(prefix)}; ${remedy}`;
+        throw new CommandFailedError(`${path} has no keys to import${reason}`);
+      }
+      const namespace = options.namespace ?? scopeOfKey(selected[0]!.key).namespace;
+      const warnings: string[] = [];
+      const results = await withWritableStore(options, namespace, async (store) => {
+        checkScope(namespace);
+        const imported = await planImport(store, selected, options, warnings);
+        return importAll(store, imported, {
+          namespace,
+          comment: 'imported from consul',
+          isPlan: options.dryRun === true,
+        });
+      });
+      if (skipped.length > 0)
+        warnings.push(`${skipped.length} not imported: ${some(skipped)}; they are not below ${prefix}, so ${remedy}`);
+      await showImport(options, results, warnings);
+    });
+}
+
+async function planImport(
+  store: ConfigApi,
+  keys: readonly ExportedKey[],
+  options: ConsulOptions,
+  warnings: string[],
+): Promise<Imported> {
+  const byScope = keysByScope(keys);
+  const documents: ImportedDocument[] = [];
+  const expectedReleases = new Map<string, number>();
+  for (const namespace of new Set([...byScope.keys()].map((name) => checkScope(name).namespace))) {
+    const names = [...byScope.keys()].filter((name) => checkScope(name).namespace === namespace);
+    const conversion = convertKeys(
+      namespace,
+      names.flatMap((name) => byScope.get(name)!),
+      options,
+    );
+    warnings.push(...conversion.notes);
+    printNotes(await checkExisting(store, namespace, conversion));
+    documents.push(...conversion.documents.map((document) => ({ ...document, namespace })));
+    const converted = conversion.documents.map(({ application }) => describeScope({ namespace, application }));
+    for (const name of new Set([...names, ...converted])) {
+      const [scope, own] = [checkScope(name), byScope.get(name) ?? []];
+      // The table is rewritten as a whole, so a key that is written meanwhile must make the release fail.
+      expectedReleases.set(name, (await store.status(scope)).release);
+      const added = isLooseScope(scope)
+        ? looseDocuments(store, scope, own)
+        : tableDocument(store, scope, own, conversion);
+      documents.push(...(await added).map((document) => ({ ...document, ...scope })));
+    }
+  }
+  return { documents, schemas: [], expectedReleases };
+}
+
+async function tableDocument(
+  store: ConfigApi,
+  scope: Scope,
+  keys: readonly ExportedKey[],
+  conversion: Conversion,
+): Promise<ImportedDocument[]> {
+  const stored = await editableDocument(store, describeScope(scope), { name: KEY_TABLE });
+  const before = stored === undefined ? emptyKeyTable() : decodeKeyTable(scope, stored.content);
+  if (before === undefined)
+    throw new CommandFailedError(`the document ${KEY_TABLE} of ${describeScope(scope)} is no table of keys; rename it`);
+  return [
+    { name: KEY_TABLE, format: 'text', content: encodeKeyTable(scope, tableAfter(scope, before, keys, conversion)) },
+  ];
+}
+
+/** Unrelated keys share such a scope, so they are written one by one as `PUT` does it, and those that the export lacks stay. */
+async function looseDocuments(
+  store: ConfigApi,
+  scope: Scope,
+  keys: readonly ExportedKey[],
+): Promise<ImportedDocument[]> {
+  const present: KeyDocument[] = [];
+  for (const name of [KEY_TABLE, PROPERTIES_DOCUMENT]) {
+    const stored = await editableDocument(store, describeScope(scope), { name });
+    if (stored === undefined) continue;
+    const level = levelsOf([{ ...stored, encrypted: false }])[0]!;
+    present.push({ ...level, typed: level.value, editable: level.content, isEncrypted: stored.encrypted });
+  }
+  const changes = await editKeys(new ScopeKeys(new KeyRelease(scope, present, []), undefined, 'none'), keys);
+  const changed = changes.map((change): ImportedDocument => ({
+    name: change.name,
+    format: change.name === KEY_TABLE ? 'text' : 'properties',
+    content: change.delete === true ? '' : change.content,
+  }));
+  // The unchanged documents are named too, so that the scope has a row in the result.
+  return [...changed, ...present.filter(({ name }) => !changed.some((document) => document.name === name))];
+}

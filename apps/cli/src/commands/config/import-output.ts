@@ -1,0 +1,25 @@
+import { Exit } from '../../command.js';
+import { withoutControls } from '../../output/coloured-diff.js';
+import { show } from '../../output/output-option.js';
+import { tableOf } from '../../table.js';
+import type { ImportResult } from './import-all.js';
+
+/** The warnings follow the table of releases, which alone would suggest that everything was imported. @throws Exit if a release failed */
+export async function showImport(
+  options: Parameters<typeof show>[0],
+  results: readonly ImportResult[],
+  warnings: readonly string[],
+): Promise<void> {
+  await show(options, results, () =>
+    tableOf([
+      ['scope', 'documents', 'result'],
+      ...results.map((row) => [row.scope, row.documents.join(' '), row.result]),
+    ]),
+  );
+  printNotes(warnings);
+  if (results.some(({ isFailed }) => isFailed)) throw new Exit();
+}
+
+export function printNotes(lines: readonly string[] = []): void {
+  for (const line of lines) console.error(`corral: ${withoutControls(line)}`);
+}

@@ -1,0 +1,124 @@
+/** These pure functions turn the keys of one namespace into documents from which Consul's API returns the same keys. */
+import type { Scope } from '@corral/live-config';
+import {
+  describeScope,
+  digestOfText,
+  documentId,
+  ENCRYPT_MARK,
+  FILE_DOCUMENT,
+  type KeyRow,
+  type KeyTable,
+  linesOf,
+  placeOfKey,
+  PROPERTIES_DOCUMENT,
+  scopeOfKey,
+} from '@corral/live-config/internal';
+import { CommandFailedError } from '../command.js';
+import type { ExportedKey } from './consul-export.js';
+import { type ConsulOptions, type ConsulPart, fromConsul } from './from-consul.js';
+import { type Preserved, preserveValues } from './preserve-values.js';
+
+/** These are the documents that Corral's own subscribers get from the keys. */
+export interface Conversion extends Preserved {
+  readonly parts: readonly ConsulPart[];
+}
+
+/**
+ * Converts the keys that Spring could read. Every key is imported for Consul's clients whatever happens here, so keys that cannot be
+ * converted only get a note, and do not hold up those of other applications.
+ */
+export function convertKeys(namespace: string, keys: readonly ExportedKey[], options: ConsulOptions): Conversion {
+  const attempt = (some: readonly ExportedKey[]): Conversion | CommandFailedError => {
+    try {
+      const source = fromConsul(some, options);
+      return { ...preserveValues(source), parts: source.parts };
+    } catch (error) {
+      if (error instanceof CommandFailedError) return error;
+      throw error;
+    }
+  };
+  const whole = attempt(keys);
+  if (!(whole instanceof Error)) return whole;
+  const notes: string[] = [];
+  const leaveOut = (name: string, some: readonly ExportedKey[], error: Error): never[] => {
+    // Only a document can encrypt a value, so without one the secret would be stored as plain text.
+    if (some.some(({ value }) => value.includes(ENCRYPT_MARK))) throw error;
+    const reason = error.message.replace('nothing was imported, because ', '').replaceAll(/\s*\n\s*/gu, ' ');
+    notes.push(`the keys of ${name} are imported for Consul's clients, but not as values for Corral's: ${reason}`);
+    return [];
+  };
+  const convertible = [...keysByScope(keys)].flatMap(([name, own]) => {
+    const result = attempt(own);
+    return result instanceof Error ? leaveOut(name, own, result) : own;
+  });
+  const rest = attempt(convertible);
+  if (!(rest instanceof Error)) return { ...rest, notes: [...rest.notes, ...notes] };
+  return { documents: leaveOut(namespace, convertible, rest), parts: [], views: [], notes };
+}
+
+/** Groups keys by the names of their scopes. */
+export function keysByScope(keys: readonly ExportedKey[]): Map<string, ExportedKey[]> {
+  const groups = new Map<string, ExportedKey[]>();
+  for (const entry of keys) {
+    const name = describeScope(scopeOfKey(entry.key));
+    if (!groups.has(name)) groups.set(name, []);
+    groups.get(name)!.push(entry);
+  }
+  return groups;
+}
+
+const hasMark = ({ content }: { readonly content: string }): boolean => content.includes(ENCRYPT_MARK);
+
+/** Returns a scope's key table after the import. Of the rows that it had, those stay whose documents are not replaced. */
+export function tableAfter(
+  scope: Scope,
+  before: KeyTable,
+  keys: readonly ExportedKey[],
+  conversion: Conversion,
+): KeyTable {
+  const documents = conversion.documents.filter(({ application }) => application === scope.application);
+  const replaced = new Set(documents.map(documentId));
+  const rows = new Map([...before.rows].filter(([key, row]) => !replaced.has(linkedDocumentOf(key, row) ?? '')));
+  const hidden = new Set(before.hidden);
+  const parts = conversion.parts.filter(({ application }) => application === scope.application);
+  const linked = linkedTexts(parts, scope);
+  const secret = new Set(conversion.parts.filter(hasMark).flatMap((part) => part.keys));
+  for (const { flags: given, key, value } of keys) {
+    const flags = given === '0' ? undefined : given;
+    const { link, text } = linked.get(key) ?? {};
+    // A copy of the original bytes would hold the secrets as plain text, so such a key shows what the documents have.
+    const isSecret = secret.has(key) && (link !== 'property' || text!.startsWith(ENCRYPT_MARK));
+    if (text === value || (isSecret && link !== undefined)) rows.set(key, { flags, link });
+    else if (isSecret) rows.delete(key);
+    else rows.set(key, { flags, link, value, replaces: text === undefined ? undefined : digestOfText(text) });
+  }
+  for (const { name, profile } of documents.filter((document) => document.name !== PROPERTIES_DOCUMENT)) {
+    const own = parts.filter(({ profiles }) => profiles[0] === profile);
+    const isShown = own.some((part) => hasMark(part) && !linked.has(part.keys[0]!));
+    if (isShown) hidden.delete(documentId({ name, profile }));
+    else hidden.add(documentId({ name, profile }));
+  }
+  return { rows, hidden };
+}
+
+function linkedDocumentOf(key: string, { link }: KeyRow): string | undefined {
+  if (link !== 'file' && link !== 'property') return undefined;
+  return documentId({ profile: placeOfKey(key).profile, name: link === 'file' ? FILE_DOCUMENT : PROPERTIES_DOCUMENT });
+}
+
+/** Returns the text that each key has in a document. A file has one only if it became a single document in its own scope. */
+function linkedTexts(parts: readonly ConsulPart[], scope: Scope): Map<string, { link: KeyRow['link']; text: string }> {
+  const texts = new Map<string, { link: KeyRow['link']; text: string }>();
+  for (const { content, keys, name, profiles } of parts) {
+    if (name === PROPERTIES_DOCUMENT) {
+      const lines = linesOf(content);
+      for (const key of keys) texts.set(key, { link: 'property', text: lines.get(placeOfKey(key).property!)! });
+      continue;
+    }
+    const place = placeOfKey(keys[0]!);
+    const isAlone = parts.filter((part) => part.name === name && part.profiles[0] === profiles[0]).length === 1;
+    if (isAlone && place.profile === profiles[0] && place.scope.application === scope.application)
+      texts.set(keys[0]!, { link: 'file', text: content });
+  }
+  return texts;
+}

@@ -1,0 +1,229 @@
+import type { DocumentChange } from '../documents.js';
+import { editProperties } from '../editing/remove-values.js';
+import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
+import { isEncrypted } from '../encryption/encrypted-value.js';
+import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
+import { LiveConfigError } from '../errors.js';
+import { parseNewContent } from '../formats/parse.js';
+import { describeScope, documentId } from '../names.js';
+import { propertiesText } from '../spring/properties-view.js';
+import { isTree } from '../values/tree.js';
+import { EditedDocuments, refusalOf } from './edited-documents.js';
+import { guessDataFormat, type KeyPlace, placeOfKey } from './key-place.js';
+import { linesOf } from './key-release.js';
+import {
+  digestOfText,
+  encodeKeyTable,
+  FILE_DOCUMENT,
+  isPlainText,
+  isSameValue,
+  KEY_TABLE,
+  type KeyRow,
+  type KeyTable,
+  type KeyValue,
+  PROPERTIES_DOCUMENT,
+} from './key-table.js';
+import { NativeEdits } from './native-edits.js';
+import type { KeyOrigin } from './native-keys.js';
+import type { ScopeKeys } from './scope-keys.js';
+
+export type KeyChange =
+  | { readonly key: string; readonly value: KeyValue; readonly flags: string }
+  | { readonly key: string; readonly value: undefined; readonly isRecursive: boolean };
+
+/**
+ * Turns changes of a scope's keys into the changes of its documents. There are none if the keys are as wanted already.
+ * @throws InvalidInputError if a key cannot be written without losing something, or without getting around a schema
+ */
+export async function editKeys(keys: ScopeKeys, changes: readonly KeyChange[]): Promise<DocumentChange[]> {
+  const editor = new KeyEditor(keys);
+  for (const change of changes) if (change.value === undefined) editor.remove(change.key, change.isRecursive);
+  await editor.native.finishRemovals();
+  for (const change of changes)
+    if (change.value !== undefined) await editor.set(change.key, change.value, change.flags);
+  return editor.finish();
+}
+
+/** Whether a properties document can have a line with this name, which excludes `__proto__` and names that nest too deeply. */
+export function isPropertyName(name: string): boolean {
+  const line = propertiesText(new Map([[name, '']]));
+  try {
+    parseNewContent('properties', line, PROPERTIES_DOCUMENT);
+    return linesOf(line).has(name) && isPlainText(name);
+  } catch (error) {
+    if (error instanceof LiveConfigError) return false;
+    throw error;
+  }
+}
+
+/** The lines of one profile's `PROPERTIES_DOCUMENT` are edited together, so that the document is parsed once for many keys. */
+interface Lines {
+  readonly present: Map<string, string>;
+  readonly edits: Map<string, string | undefined>;
+}
+
+class KeyEditor {
+  readonly native: NativeEdits;
+  readonly #documents: EditedDocuments;
+  readonly #table: KeyTable;
+  readonly #lines = new Map<string | undefined, Lines | undefined>();
+
+  constructor(private readonly keys: ScopeKeys) {
+    const { documents, table } = keys.own;
+    this.#documents = new EditedDocuments(keys.own);
+    this.native = new NativeEdits(keys, this.#documents);
+    // A row whose link leads nowhere is dropped, so that it cannot come back with a later value of the same name.
+    const rows = new Map(
+      [...table.rows].filter(
+        ([key, { link }]) => keys.own.entries.has(key) || (link === 'native' && keys.listed.has(key)),
+      ),
+    );
+    this.#table = { rows, hidden: new Set([...table.hidden].filter((id) => documents.has(id))) };
+  }
+
+  remove(key: string, isRecursive: boolean): void {
+    const { link } = this.#table.rows.get(key) ?? {};
+    const { profile, property } = placeOfKey(key);
+    const { origin } = this.keys.get(key) ?? {};
+    this.#table.rows.delete(key);
+    if (origin !== undefined) this.native.remove(key, origin, isRecursive);
+    else if (link === 'property') this.#editLine(profile, property!, undefined);
+    else if (link === 'file') this.#documents.remove({ profile, name: FILE_DOCUMENT });
+  }
+
+  async set(key: string, value: KeyValue, given: string): Promise<void> {
+    const flags = given === '0' ? undefined : given;
+    const row = this.#table.rows.get(key);
+    const isNative = row === undefined || row.link === 'native';
+    const entry = isNative ? this.keys.native.get(key) : this.keys.get(key);
+    const isUnchanged = entry !== undefined && isSameValue(entry.value(), value);
+    const origin = isNative ? entry?.origin : undefined;
+    if (origin !== undefined && (isUnchanged || origin.kind !== 'file')) {
+      if (!isUnchanged) await this.native.set(key, origin, value);
+      // The defaults show a value of their documents only if the table names it.
+      const needsRow = flags !== undefined || this.keys.own.scope.application === undefined;
+      if (needsRow) this.#table.rows.set(key, { flags, link: 'native' });
+      else this.#table.rows.delete(key);
+    } else if (isUnchanged) this.#table.rows.set(key, { ...row, flags });
+    else this.#table.rows.set(key, { ...(await this.#store(key, value, origin)), flags });
+  }
+
+  finish(): DocumentChange[] {
+    for (const [profile, lines] of this.#lines) {
+      if (lines === undefined || lines.edits.size === 0) continue;
+      const key = { profile, name: PROPERTIES_DOCUMENT };
+      const content = editProperties(this.#documents.get(key)?.content ?? '', lines.edits);
+      if (content === '') this.#documents.remove(key);
+      else this.#documents.set(key, { format: 'properties', content });
+    }
+    const changes = this.#documents.changes();
+    for (const change of changes) if (change.delete === true) this.#table.hidden.delete(documentId(change));
+    return [...changes, ...this.#tableChanges()];
+  }
+
+  #tableChanges(): DocumentChange[] {
+    const { documents, scope, table } = this.keys.own;
+    const content = encodeKeyTable(scope, this.#table);
+    if (content === encodeKeyTable(scope, table)) return [];
+    if (documents.has(KEY_TABLE)) {
+      const [key = ''] = this.#table.rows.keys();
+      throw refusalOf(
+        key,
+        `cannot be stored, because the document ${KEY_TABLE} of ${describeScope(scope)} is no table of keys; rename it, or roll back the edit that damaged it`,
+      );
+    }
+    const isEmpty = this.#table.rows.size + this.#table.hidden.size === 0;
+    return [isEmpty ? { name: KEY_TABLE, delete: true } : { name: KEY_TABLE, format: 'text', content }];
+  }
+
+  /** Puts a value into a document if one can hold it, and otherwise into the row that it returns. */
+  async #store(key: string, value: KeyValue, origin: KeyOrigin | undefined): Promise<KeyRow> {
+    const place = placeOfKey(key);
+    const { link } = this.#table.rows.get(key) ?? {};
+    if (place.file !== undefined && link !== 'property') {
+      const row = await this.#storeFile(key, place, value, link === 'file' || origin !== undefined);
+      if (row !== undefined) return row;
+    }
+    if (place.property !== undefined && this.#storeProperty(key, place, value, link === 'property'))
+      return { link: 'property' };
+    if (place.property !== undefined || place.file !== undefined) this.#checkNoSchema(key);
+    return { value };
+  }
+
+  /** `ownsDocument` tells that the key shows the profile's `FILE_DOCUMENT` already, so that it may replace that. */
+  async #storeFile(key: string, place: KeyPlace, value: KeyValue, ownsDocument: boolean): Promise<KeyRow | undefined> {
+    const target = { profile: place.profile, name: FILE_DOCUMENT };
+    const isLinked = this.#table.rows.get(key)?.link === 'file';
+    const isTaken = this.#documents.get(target) !== undefined;
+    if (isTaken && !isLinked && (!ownsDocument || this.#table.hidden.has(documentId(target)))) return undefined;
+    const before = isTaken ? this.keys.own.document(target) : undefined;
+    this.native.checkReplaceable(key, before, '');
+    const content = isPlainText(value) ? value : undefined;
+    const format = place.file === 'data' ? guessDataFormat(content ?? '') : place.file!;
+    const count = content === undefined ? undefined : await countValues(format, content);
+    if (content !== undefined && count !== undefined && (count > 0 || ownsDocument || place.file !== 'data')) {
+      if (!isTaken) this.#table.hidden.add(documentId(target));
+      this.#documents.set(target, { format, content });
+      return { link: 'file' };
+    }
+    if (before === undefined) return undefined;
+    this.#checkNoSchema(key);
+    if (!isLinked || before.isEncrypted)
+      throw refusalOf(key, `shows the document ${documentId(target)}, so its value must be a map in ${format}`);
+    // Corral's own subscribers keep the last document that could be parsed.
+    return { link: 'file', value, replaces: digestOfText(before.content) };
+  }
+
+  #storeProperty(key: string, { profile, property }: KeyPlace, value: KeyValue, isLinked: boolean): boolean {
+    const name = property!;
+    const present = this.#linesOf(profile)?.present;
+    if (present === undefined || (!isLinked && (present.has(name) || !isPropertyName(name)))) return false;
+    const isSecret = isEncrypted(present.get(name) ?? '');
+    if (isSecret ? typeof value === 'string' : isPlainText(value)) {
+      this.#editLine(profile, name, `${isSecret ? ENCRYPT_MARK : ''}${value as string}`);
+      return true;
+    }
+    if (isSecret || this.keys.own.document({ profile, name: PROPERTIES_DOCUMENT })?.isEncrypted === true)
+      throw refusalOf(key, 'is encrypted, and this value could only be stored without encryption; encode it as base64');
+    if (isLinked) this.#editLine(profile, name, undefined);
+    return false;
+  }
+
+  #editLine(profile: string | undefined, name: string, text: string | undefined): void {
+    const { edits, present } = this.#linesOf(profile)!;
+    edits.set(name, text);
+    if (text === undefined) present.delete(name);
+    else present.set(name, text);
+  }
+
+  /** Returns `undefined` if a document in another format has the name. */
+  #linesOf(profile: string | undefined): Lines | undefined {
+    if (!this.#lines.has(profile)) {
+      const { content = '', format = 'properties' } = this.#documents.get({ profile, name: PROPERTIES_DOCUMENT }) ?? {};
+      this.#lines.set(profile, format === 'properties' ? { present: linesOf(content), edits: new Map() } : undefined);
+    }
+    return this.#lines.get(profile);
+  }
+
+  #checkNoSchema(key: string): void {
+    const { schemas, scope } = this.keys.own;
+    if (schemas.length === 0) return;
+    throw refusalOf(
+      key,
+      `cannot be checked against the schema ${schemas.join(', ')} of ${describeScope(scope)}: its value must be UTF-8 text without ${ENCRYPT_MARK}, a file must be a valid map, and no other key may stand for the same property or file`,
+    );
+  }
+}
+
+/** Returns how many names a document has at its top, or `undefined` if it is no valid map. */
+async function countValues(format: 'properties' | 'yaml', content: string): Promise<number | undefined> {
+  try {
+    const value = isLarge(format, content)
+      ? await parseInBackground({ how: 'new', format, content, document: FILE_DOCUMENT })
+      : parseNewContent(format, content, FILE_DOCUMENT);
+    return isTree(value) ? Object.keys(value).length : undefined;
+  } catch (error) {
+    if (error instanceof LiveConfigError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,49 @@
+import type { DocumentChange, DocumentFormat } from '../documents.js';
+import { InvalidInputError } from '../errors.js';
+import { type DocumentKey, documentId } from '../names.js';
+import type { KeyRelease } from './key-release.js';
+
+export interface EditedDocument {
+  readonly format: DocumentFormat;
+  readonly content: string;
+}
+
+/** This class holds the documents of a release while keys are written to them. */
+export class EditedDocuments {
+  readonly #edits = new Map<string, { readonly key: DocumentKey; readonly document: EditedDocument | undefined }>();
+
+  constructor(private readonly base: KeyRelease) {}
+
+  get(key: DocumentKey): EditedDocument | undefined {
+    const edit = this.#edits.get(documentId(key));
+    return edit === undefined ? this.#before(key) : edit.document;
+  }
+
+  set({ name, profile }: DocumentKey, document: EditedDocument | undefined): void {
+    this.#edits.set(documentId({ name, profile }), { key: { name, profile }, document });
+  }
+
+  /** A document with a schema is only emptied, because a schema does not check a document that is absent. */
+  remove(key: DocumentKey): void {
+    const { format } = this.get(key) ?? {};
+    const isKept = format !== undefined && format !== 'text' && this.base.schemas.includes(key.name);
+    this.set(key, isKept ? { format, content: format === 'properties' ? '' : '{}\n' } : undefined);
+  }
+
+  changes(): DocumentChange[] {
+    return [...this.#edits.values()].flatMap(({ document, key }): DocumentChange[] => {
+      const before = this.#before(key);
+      if (before?.content === document?.content && before?.format === document?.format) return [];
+      return [document === undefined ? { ...key, delete: true } : { ...key, ...document }];
+    });
+  }
+
+  #before(key: DocumentKey): EditedDocument | undefined {
+    const document = this.base.document(key);
+    return document && { format: document.format, content: document.editable };
+  }
+}
+
+/** `reason` continues a sentence that begins with the key. */
+export const refusalOf = (key: string, reason: string): InvalidInputError =>
+  new InvalidInputError(`the key ${JSON.stringify(key)}`, reason);

@@ -1,0 +1,86 @@
+import { MASK } from '../encryption/encrypted-value.js';
+import { parseContent } from '../formats/parse.js';
+import { propertyLines } from '../formats/properties-lines.js';
+import { type DocumentKey, documentId, type Scope } from '../names.js';
+import { propertiesText } from '../spring/properties-view.js';
+import type { KeyDocument } from './key-documents.js';
+import { placeOfKey } from './key-place.js';
+import {
+  decodeKeyTable,
+  digestOfText,
+  emptyKeyTable,
+  FILE_DOCUMENT,
+  KEY_TABLE,
+  type KeyRow,
+  type KeyTable,
+  PROPERTIES_DOCUMENT,
+} from './key-table.js';
+import { type KeyEntry, keyEntryOf } from './native-keys.js';
+
+/** This is one release of one scope, divided into the keys that came from Consul and the documents that Spring's view shows. */
+export class KeyRelease {
+  /** The documents are indexed by their ids. The key table is not among them. */
+  readonly documents = new Map<string, KeyDocument>();
+  readonly table: KeyTable;
+  /** These are the keys of the table, except those that link to Spring's view or to something that has been removed. */
+  readonly entries = new Map<string, KeyEntry>();
+  /** These are the documents without the values that belong to keys of the table. */
+  readonly native: readonly KeyDocument[];
+  /** These are the lines of each profile's `PROPERTIES_DOCUMENT` that no key of the table links to, once one does. */
+  readonly #unlinked = new Map<string | undefined, Map<string, string>>();
+
+  /** `schemas` are the names of the schemas that are bound to the release. @throws NewerFormatError */
+  constructor(
+    readonly scope: Scope,
+    documents: readonly KeyDocument[],
+    readonly schemas: readonly string[],
+  ) {
+    for (const document of documents) this.documents.set(documentId(document), document);
+    const stored = this.documents.get(KEY_TABLE);
+    const table = stored?.format === 'text' ? decodeKeyTable(scope, stored.content) : undefined;
+    if (table !== undefined) this.documents.delete(KEY_TABLE);
+    this.table = table ?? emptyKeyTable();
+    for (const [key, row] of this.table.rows) {
+      const linked = this.#linkedText(key, row);
+      if (row.link !== undefined && linked === undefined) continue;
+      const isReplaced = row.value !== undefined && (linked === undefined || row.replaces === digestOfText(linked));
+      this.entries.set(key, keyEntryOf(key, isReplaced ? row.value : (linked ?? ''), row.flags));
+    }
+    this.native = [...this.documents].flatMap(([id, each]) => (this.table.hidden.has(id) ? [] : this.#restOf(each)));
+  }
+
+  document(key: DocumentKey): KeyDocument | undefined {
+    return this.documents.get(documentId(key));
+  }
+
+  #linkedText(key: string, { link }: KeyRow): string | undefined {
+    if (link !== 'file' && link !== 'property') return undefined;
+    const { profile, property } = placeOfKey(key);
+    if (link === 'file') return this.document({ profile, name: FILE_DOCUMENT })?.content;
+    const document = this.document({ profile, name: PROPERTIES_DOCUMENT });
+    if (document === undefined || property === undefined) return undefined;
+    // A viewer gets only the mask of a document that is encrypted as a whole.
+    if (document.isEncrypted && document.content === MASK) return MASK;
+    if (document.format !== 'properties') return undefined;
+    const lines = this.#unlinked.get(profile) ?? linesOf(document.content);
+    this.#unlinked.set(profile, lines);
+    const text = lines.get(property);
+    lines.delete(property);
+    return text;
+  }
+
+  #restOf(document: KeyDocument): KeyDocument[] {
+    const lines = document.name === PROPERTIES_DOCUMENT ? this.#unlinked.get(document.profile) : undefined;
+    if (lines === undefined) return [document];
+    if (lines.size === 0) return [];
+    const content = propertiesText(lines);
+    const value = parseContent('properties', content, documentId(document));
+    return [{ ...document, content, value, typed: value }];
+  }
+}
+
+export function linesOf(content: string): Map<string, string> {
+  const lines = new Map<string, string>();
+  for (const { key, value } of propertyLines(content, PROPERTIES_DOCUMENT)) lines.set(key, value);
+  return lines;
+}

@@ -1,0 +1,109 @@
+/**
+ * The key table is the document that lists the keys which came from Consul, with their exact names and flags. It is a text document, so
+ * it adds nothing to the merged values, and subscribers of every release can read it.
+ *
+ * A value is stored once. If an ordinary document can hold it, the table only points there, so that schemas, encryption and `corral
+ * config set` apply to the key. Any other value, such as a binary one, stands in the table itself.
+ */
+import { isUtf8 } from 'node:buffer';
+import { hash } from 'node:crypto';
+import { ENCRYPT_MARK, hasEncryptedValues } from '../encryption/encrypted-document.js';
+import { NewerFormatError } from '../errors.js';
+import { describeScope, type Scope } from '../names.js';
+import { baseOfKeys, isSameScope, scopeOfKey } from './key-place.js';
+
+export const KEY_TABLE = 'consul-keys';
+/** This document of each profile holds the values of single keys. */
+export const PROPERTIES_DOCUMENT = 'properties';
+/** This document of each profile holds the value of a key that is a whole file. */
+export const FILE_DOCUMENT = 'main';
+
+const FORMAT = 1;
+
+/** A value is a string whenever its bytes are UTF-8, so that equal bytes always have the same form. */
+export type KeyValue = Buffer | string;
+
+export interface KeyRow {
+  /** Consul's flags are a decimal number of 64 bits. They are absent if they are 0. */
+  readonly flags?: string | undefined;
+  /**
+   * The value is the key's line in `PROPERTIES_DOCUMENT`, the whole `FILE_DOCUMENT`, or whatever Spring's view of the other documents
+   * has under the same key. The key ends when that is removed.
+   */
+  readonly link?: 'file' | 'native' | 'property' | undefined;
+  readonly value?: KeyValue | undefined;
+  /** If a row has both a link and a value, the value counts only while the linked text has this digest. */
+  readonly replaces?: string | undefined;
+}
+
+export interface KeyTable {
+  /** The rows are indexed by the full names of their keys. */
+  readonly rows: Map<string, KeyRow>;
+  /** These documents were made from keys, so Spring's view does not show their values as further keys. */
+  readonly hidden: Set<string>;
+}
+
+interface StoredRow extends Omit<KeyRow, 'value'> {
+  readonly key: string;
+  readonly text?: string | undefined;
+  readonly base64?: string | undefined;
+}
+
+export const emptyKeyTable = (): KeyTable => ({ rows: new Map(), hidden: new Set() });
+
+export const keyValueOf = (bytes: Buffer): KeyValue => (isUtf8(bytes) ? bytes.toString() : bytes);
+
+export const isSameValue = (one: KeyValue, other: KeyValue): boolean =>
+  typeof one === 'string' || typeof other === 'string' ? one === other : one.equals(other);
+
+export const digestOfText = (text: string): string => hash('sha256', text, 'hex').slice(0, 32);
+
+/** Whether a document can hold the value without taking a part of it for a secret. */
+export const isPlainText = (value: KeyValue): value is string =>
+  typeof value === 'string' && !value.includes(ENCRYPT_MARK) && !hasEncryptedValues(value);
+
+/** Writes one row on each line, so that the difference between two releases shows the keys that have changed. */
+export function encodeKeyTable(scope: Scope, { hidden, rows }: KeyTable): string {
+  const baseLength = baseOfKeys(scope).length;
+  const lines = [...rows.keys()].sort().map((name) => {
+    const { flags, link, replaces, value } = rows.get(name)!;
+    const key = name.slice(baseLength);
+    const isText = value === undefined || typeof value === 'string';
+    const content = isText ? { text: value } : { base64: value.toString('base64') };
+    return JSON.stringify({ key, flags, link, replaces, ...content } satisfies StoredRow);
+  });
+  // The escape keeps a name or a value from being masked like a secret, or reported as a misplaced mark.
+  const keys = lines.join(',\n').replaceAll(/\{(?=encrypt\}|aes-gcm:)/gu, '\\u007b');
+  return `{"consulKeys":${FORMAT},"hidden":${JSON.stringify([...hidden].sort())},"keys":[\n${keys}\n]}\n`;
+}
+
+/** Returns `undefined` for a document that only has the table's name. @throws NewerFormatError */
+export function decodeKeyTable(scope: Scope, content: string): KeyTable | undefined {
+  let stored: { consulKeys?: unknown; hidden?: unknown; keys?: unknown } | null;
+  try {
+    stored = JSON.parse(content) as typeof stored;
+  } catch {
+    return undefined;
+  }
+  const { consulKeys: format, hidden, keys } = stored ?? {};
+  if (typeof format === 'number' && format > FORMAT)
+    throw new NewerFormatError(`${describeScope(scope)} ${KEY_TABLE}`, format, FORMAT);
+  if (format !== FORMAT || !Array.isArray(hidden) || !Array.isArray(keys) || !keys.every(isStoredRow)) return undefined;
+  const base = baseOfKeys(scope);
+  const rows = new Map<string, KeyRow>();
+  for (const { base64, flags, key, link, replaces, text } of keys) {
+    // Any writer can edit the table, and must not be able to list a key of another scope that way.
+    if (!isSameScope(scopeOfKey(base + key), scope)) continue;
+    const value = base64 === undefined ? text : keyValueOf(Buffer.from(base64, 'base64'));
+    rows.set(base + key, { flags, link, replaces, value });
+  }
+  return { rows, hidden: new Set(hidden.map(String)) };
+}
+
+function isStoredRow(row: unknown): row is StoredRow {
+  const { base64 = '', flags = '0', key, text = '' } = (row ?? {}) as Record<string, unknown>;
+  return [base64, flags, key, text].every((field) => typeof field === 'string') && isUint64(flags as string);
+}
+
+/** Whether a text is a number as Consul writes its flags and indexes. */
+export const isUint64 = (text: string): boolean => /^(?:0|[1-9]\d{0,19})$/u.test(text) && BigInt(text) < 2n ** 64n;

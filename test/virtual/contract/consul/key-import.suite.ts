@@ -1,0 +1,93 @@
+import { ConfigStore } from '@corral/live-config';
+import { fetchOver, type TestPlatform } from '@corral/platform/testing';
+import { beforeAll, expect, it, jest } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
+import { type CliStage, type Via, VIAS } from '../cli/cli-stage.js';
+import { CONSUL_ON } from './consul-caller.js';
+
+/** The values are in Latin-1, so that each character is one byte. */
+type Keys = Readonly<Record<string, string>>;
+
+export function keyImportSuite(stage: CliStage): void {
+  let platform: TestPlatform;
+  beforeAll(async () => {
+    const environment = { ...CONSUL_ON, CORRAL_PLATFORM_CONFIG_KEY_FILE: stage.keyFile };
+    platform = await stage.cluster.startPlatform({ environment });
+  });
+
+  function importKeys(keys: Keys, flags = '', via: Via = 'platform'): Promise<[number, string]> {
+    const entries = Object.entries(keys).map(
+      ([key, value]) => `{"key":"${key}","flags":9007199254740993,"value":"${btoa(value)}"}`,
+    );
+    writeFileSync(stage.file('keys.json'), `[${entries.join()}]`);
+    return stage.run(via, `config import consul ${stage.file('keys.json')} ${flags}`);
+  }
+
+  async function listed(prefix: string): Promise<Keys> {
+    const { caller, network } = stage.cluster;
+    const fetch = fetchOver(() => network.connect(caller, { address: platform.address, port: 8500 }));
+    const text = await stage.result(
+      fetch(`http://localhost/v1/kv/${prefix}?recurse`).then((response) => response.text()),
+    );
+    const entries = JSON.parse(text) as { Key: string; Value: string | null }[];
+    expect(text.split('"Flags":9007199254740993,')).toHaveLength(entries.length + 1);
+    return Object.fromEntries(entries.map(({ Key, Value }) => [Key, atob(Value ?? '')]));
+  }
+
+  const valuesOf = async (scope: string, ...profiles: string[]): Promise<unknown> =>
+    (
+      await stage.result(
+        new ConfigStore(stage.client, { keys: stage.keys }).effective(scope, { profiles, decrypt: true }),
+      )
+    ).values;
+
+  it.each(VIAS)('keeps every name, value and flag through the %s, and changes nothing the second time', async (via) => {
+    const name = `kv-${via}`;
+    const keys = {
+      [name]: 'no namespace',
+      [`${name}-billing/rate`]: '1.10',
+      [`${name}/`]: '',
+      [`${name}/application/region`]: 'eu',
+      [`${name}/edge/`]: '',
+      [`${name}/edge/files/settings.yaml`]: 'port: 8000\n',
+      [`${name}/edge/log.level`]: 'dot',
+      [`${name}/edge/log/level`]: 'slash',
+      [`${name}/edge/store`]: '\xff\x00',
+      [`${name}/mixed/a`]: '1',
+      [`${name}/mixed/data`]: 'a: 2',
+      [`${name}/till,eu/data`]: 'a: 1\n---\nb: 2\n',
+      [`${name}/till/data`]: 'debug: off # YAML 1.1\n',
+    };
+    const warn = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    expect(await importKeys(keys, '', via)).toEqual([0, expect.any(String)]);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/mixed are imported for Consul's clients.*--format/)]]);
+    expect(await listed(name)).toEqual(keys);
+    expect(await valuesOf(`${name}/till`, 'eu')).toEqual({ region: 'eu', debug: false, a: 1, b: 2 });
+    expect(await valuesOf(`${name}/edge`)).toMatchObject({ log: { level: 'slash' } });
+    expect((await importKeys(keys, '', via))[1]).not.toMatch(/release \d/);
+  });
+
+  it('keeps files, and lets corral config change them', async () => {
+    const keys = { 'files/shop-prod.yml': 'port: 81\n', 'files/shop.yaml': 'debug: false\nport: 8080\n' };
+    expect((await importKeys(keys, '--namespace files'))[0]).toBe(0);
+    expect([await listed('files/'), await valuesOf('files/shop', 'prod')]).toEqual([keys, { debug: false, port: 81 }]);
+    await stage.run('platform', 'config set files/shop port=80');
+    expect(await listed('files/')).toEqual({ ...keys, 'files/shop.yaml': 'debug: false\nport: 80\n' });
+  });
+
+  it('adds to the keys that name no application', async () => {
+    await importKeys({ 'loose/a': '1', 'loose/b': '1' });
+    await importKeys({ 'other/b': '2' }, '--namespace loose');
+    expect(await listed('loose/')).toEqual({ 'loose/a': '1', 'loose/b': '2' });
+  });
+
+  it('encrypts marked values, and keeps no plain copy', async () => {
+    await importKeys({ 'vault/web/pin': '{encrypt}s3cret', 'vault/till/data': 'on: off\npin: "{encrypt}s3cret"' });
+    expect(Object.values(await listed('vault/'))).toEqual([expect.stringContaining('"s3cret"'), 's3cret']);
+    for (const scope of ['vault/web', 'vault/till'])
+      expect(await stage.run('platform', `config get ${scope} consul-keys`)).toEqual([
+        0,
+        expect.not.stringContaining('s3cret'),
+      ]);
+  });
+}
