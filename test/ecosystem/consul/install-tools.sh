@@ -8,3 +8,9 @@ set -e
 [ -d "$1/python/consul" ] || python3 -m pip install -q --target "$1/python" py-consul==1.8.0
 [ -d "$1/node/node_modules/consul" ] || npm install --prefix "$1/node" --no-audit --no-fund consul@2.0.1
 [ "${2:-}" = --packaged ] || [ -x "$1/consul" ] || "$(dirname "$0")/../../bench/install-consul.sh" "$1"
+[ "${2:-}" != --packaged ] || exit 0
+[ -x "$1/ansible/bin/ansible-playbook" ] || python3 -m pip install -q --no-compile --target "$1/ansible" ansible==11.12.0
+# @nestcloud/config requires handlebars without declaring it.
+[ -d "$1/nestcloud/node_modules/@nestcloud/config" ] ||
+  npm install --prefix "$1/nestcloud" --no-audit --no-fund --ignore-scripts consul@0.34.1 handlebars@4.7.8 rxjs@6.6.7 \
+    @nestcloud/common@0.7.17 @nestcloud/config@0.7.17 @nestcloud/consul@0.7.17 @nestjs/common@7.6.18 @nestjs/core@7.6.18

@@ -16,3 +16,8 @@ export const needsPackagedClients: Requirement = () =>
 
 export const needsConsulTools: Requirement = () =>
   [tool('consul'), tool('node/node_modules/consul')].every(existsSync) ? undefined : INSTALL;
+
+export const needsKeyClients: Requirement = () =>
+  [tool('ansible/bin/ansible-playbook'), tool('nestcloud/node_modules/@nestcloud/config')].every(existsSync)
+    ? undefined
+    : INSTALL;

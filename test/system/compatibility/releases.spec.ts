@@ -18,6 +18,7 @@ import { until } from '../../harness/until.js';
 import { RunningProgram, startCorral, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
 import { buildRelease, type BuiltRelease } from './build-release.js';
+import { consulKeysSuite } from './consul-keys.suite.js';
 import { failoverAgentsSuite } from './failover-agents.suite.js';
 import { fleetDataSuite } from './fleet-data.suite.js';
 import { platformDataSuite } from './platform-data.suite.js';
@@ -69,6 +70,7 @@ describe.each(selectedReleases())('release %s', (release) => {
   failoverAgentsSuite(() => builds.get(release)!, isSince(release, '263d0b71'));
   rolloutsSuite(() => builds.get(release)!);
   if (isSince(release, '263d0b71')) fleetDataSuite(() => builds.get(release)!);
+  if (isSince(release, '263d0b71')) consulKeysSuite(() => builds.get(release)!);
 });
 
 function ensembleSuite(release: Release): void {

@@ -1,0 +1,84 @@
+/** A platform of a release and today's serve Consul's API side by side, on the keys that the release has imported. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { startCorral } from '../../harness/index.js';
+import { until } from '../../harness/until.js';
+import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
+import type { BuiltRelease } from './build-release.js';
+
+const IMPORTED = {
+  'config/application/region': 'eu',
+  'config/shop/log.level': 'info',
+  'config/shop,eu/data': 'rate: 1.10',
+};
+const PATHS = [
+  'config/?recurse',
+  'config/shop/log.level',
+  'config/shop/region',
+  'config/shop,eu.properties',
+  'config/application/region',
+];
+
+export function consulKeysSuite(built: () => BuiltRelease): void {
+  describe("beside today's platform", () => {
+    const ends: (() => unknown)[] = [];
+
+    afterAll(async () => {
+      for (const end of ends.reverse()) await end();
+    });
+
+    it('serves the keys that it has imported alike, and the values that today writes', async () => {
+      const directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
+      ends.push(() => rmSync(directory, { recursive: true }));
+      const server = await startCorral();
+      ends.push(() => server.stop('SIGKILL'));
+      const start = async (mainFile?: string): Promise<PlatformProcess> => {
+        const environment = { ...ANY_PORTS, CORRAL_PLATFORM_CONSUL_ENABLED: 'true', CORRAL_PLATFORM_CONSUL_PORT: '0' };
+        const commandLine = ['platform', '--connect', `127.0.0.1:${server.clientPort}`];
+        const platform = await PlatformProcess.start({ mainFile, commandLine, environment });
+        ends.push(() => platform.stop('SIGKILL'));
+        return platform;
+      };
+      const [old, today] = await Promise.all([start(built().mainFile), start()]);
+      const oldCommand = async (line: string): Promise<string> => {
+        const commandLine = ['config', ...line.split(' '), '--url', old.url];
+        const { code, output } = await PlatformProcess.run({ mainFile: built().mainFile, commandLine, directory });
+        expect([code, output]).toEqual([0, output]);
+        return output;
+      };
+      const send = (platform: PlatformProcess, path: string, init?: RequestInit): Promise<Response> =>
+        fetch(`http://${platform.consulAddress}/v1/kv/${path}`, init);
+      const read = async (platform: PlatformProcess, path: string): Promise<string> =>
+        (await (await send(platform, path)).text()).replaceAll(/(?<=(?:Create|Modify)Index":)\d+/g, '0');
+
+      const entries = Object.entries(IMPORTED).map(([key, value]) => ({ key, flags: 0, value: btoa(value) }));
+      writeFileSync(join(directory, 'keys.json'), JSON.stringify(entries));
+      await oldCommand('import consul keys.json --namespace config');
+      expect(await read(today, 'config/shop/log/level?raw')).toBe('info');
+      for (const path of PATHS) expect([path, await read(today, path)]).toEqual([path, await read(old, path)]);
+
+      const index = (await send(old, 'config/shop/log.level')).headers.get('x-consul-index');
+      const written = {
+        'shop/log.level': 'debug',
+        'shop/db/host': 'db-1',
+        'shop/store': Buffer.of(255),
+        'application/region': 'us',
+      };
+      for (const [key, body] of Object.entries(written)) await send(today, `config/${key}`, { method: 'PUT', body });
+      expect(await read(today, `config/shop/log.level?raw&index=${index}`)).toBe('debug');
+      const values = 'db.host=db-1\nlog.level=debug\nregion=us\n';
+      await until(
+        'the old platform has the values',
+        () => read(old, 'config/shop.properties?raw'),
+        (text) => text === values,
+      );
+
+      const store = await (await send(today, 'config/shop/store')).text();
+      await oldCommand('set config/shop db.host=db-2 --document properties');
+      expect(await read(today, 'config/shop/db/host?raw')).toBe('db-2');
+      expect(await (await send(today, 'config/shop/store')).text()).toBe(store);
+    });
+  });
+}
