@@ -1,12 +1,15 @@
 import { unlessAborted } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
 import type { Host, Listeners } from '@corral/platform/internal';
-import { portOf, type Probe } from '@corral/registry/internal';
+import { networkProbes, portOf, type Probe } from '@corral/registry/internal';
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { fetchOver } from './memory-fetch.js';
 import { endpointOf, type MemoryNetwork } from './memory-network.js';
 import type { Endpoint } from './memory-socket.js';
+
+/** This is read once, because the simulated fleet replaces the entries of `networkProbes` with those of a simulated host. */
+const httpProbe = networkProbes.http;
 
 /** Answers a DNS query over UDP. */
 export type DnsResponder = (query: Buffer) => Promise<Buffer | undefined>;
@@ -19,15 +22,11 @@ export function simulatedHost(host: TestHost, network: MemoryNetwork): Host {
     const socket = network.connect(host, { address: target.instance.address, port: portOf(target) });
     await unlessAborted(once(socket, 'connect'), target.signal).finally(() => socket.destroy());
   };
-  const http: Probe = async (target) => {
-    const { check, instance, signal } = target;
-    const { path = '/health', statuses, warningStatuses } = check as Extract<typeof check, { kind: 'http' }>;
-    const { body, ok, status } = await fetch(`http://${instance.address}:${portOf(target)}${path}`, { signal });
-    await body?.cancel();
-    if (statuses?.includes(status) ?? ok) return;
-    if (warningStatuses?.includes(status) !== true) throw new Error(`the status is ${status}`);
-    target.onWarning?.(`the status is ${status}`);
-  };
+  const http: Probe = (target) =>
+    httpProbe({
+      ...target,
+      connect: (port) => network.connect(host, { address: target.instance.address, port }),
+    });
   return {
     clock: host.clock,
     ensemble: { transport: host.transport, random: host.random },

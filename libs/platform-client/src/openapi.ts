@@ -374,30 +374,40 @@ export interface components {
     };
     readonly CheckDto: {
       readonly path?: string;
+      readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
+      readonly headers?: { readonly [key: string]: string };
+      readonly followsRedirects?: boolean;
       readonly statuses?: readonly number[];
       readonly warningStatuses?: readonly number[];
       readonly serviceName?: string;
       readonly port?: number;
       readonly portName?: string;
       readonly tls?: boolean;
+      readonly tlsServerName?: string;
       readonly intervalMs?: number;
       readonly timeoutMs?: number;
       readonly rise?: number;
       readonly fall?: number;
+      readonly warnAfter?: number;
       readonly kind: 'http' | 'tcp' | 'grpc';
     };
     readonly NamedCheckDto: {
       readonly path?: string;
+      readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
+      readonly headers?: { readonly [key: string]: string };
+      readonly followsRedirects?: boolean;
       readonly statuses?: readonly number[];
       readonly warningStatuses?: readonly number[];
       readonly serviceName?: string;
       readonly port?: number;
       readonly portName?: string;
       readonly tls?: boolean;
+      readonly tlsServerName?: string;
       readonly intervalMs?: number;
       readonly timeoutMs?: number;
       readonly rise?: number;
       readonly fall?: number;
+      readonly warnAfter?: number;
       readonly name: string;
       readonly kind: 'http' | 'tcp' | 'grpc' | 'ttl';
       readonly ttlMs?: number;
@@ -964,10 +974,12 @@ export interface components {
       readonly timeoutMs?: number;
       readonly rise?: number;
       readonly fall?: number;
+      readonly warnAfter?: number;
       readonly portName?: string;
       readonly kind: 'grpc';
       readonly port?: number;
       readonly tls?: boolean;
+      readonly tlsServerName?: string;
       readonly serviceName?: string;
     };
     readonly HeartbeatsReport: {
@@ -1001,11 +1013,16 @@ export interface components {
       readonly timeoutMs?: number;
       readonly rise?: number;
       readonly fall?: number;
+      readonly warnAfter?: number;
       readonly portName?: string;
       readonly kind: 'http';
       readonly path?: string;
       readonly port?: number;
       readonly tls?: boolean;
+      readonly tlsServerName?: string;
+      readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
+      readonly headers?: { readonly [key: string]: string };
+      readonly followsRedirects?: boolean;
       readonly statuses?: readonly number[];
       readonly warningStatuses?: readonly number[];
     };
@@ -1046,11 +1063,16 @@ export interface components {
             readonly timeoutMs?: number;
             readonly rise?: number;
             readonly fall?: number;
+            readonly warnAfter?: number;
             readonly portName?: string;
             readonly kind: 'http';
             readonly path?: string;
             readonly port?: number;
             readonly tls?: boolean;
+            readonly tlsServerName?: string;
+            readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
+            readonly headers?: { readonly [key: string]: string };
+            readonly followsRedirects?: boolean;
             readonly statuses?: readonly number[];
             readonly warningStatuses?: readonly number[];
           }
@@ -1060,6 +1082,7 @@ export interface components {
             readonly timeoutMs?: number;
             readonly rise?: number;
             readonly fall?: number;
+            readonly warnAfter?: number;
             readonly portName?: string;
             readonly kind: 'tcp';
             readonly port?: number;
@@ -1070,10 +1093,12 @@ export interface components {
             readonly timeoutMs?: number;
             readonly rise?: number;
             readonly fall?: number;
+            readonly warnAfter?: number;
             readonly portName?: string;
             readonly kind: 'grpc';
             readonly port?: number;
             readonly tls?: boolean;
+            readonly tlsServerName?: string;
             readonly serviceName?: string;
           }
         | { readonly name: string; readonly kind: 'ttl'; readonly ttlMs?: number }
@@ -1087,6 +1112,7 @@ export interface components {
         readonly health: 'passing' | 'warning' | 'failing' | 'unknown';
         readonly reason?: string;
       }[];
+      readonly hostProblem?: { readonly state: 'unreachable' | 'unknown'; readonly sinceMs: number };
       readonly registeredAtMs: number;
       readonly serviceType: 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTIAL';
       readonly lease?: components['schemas']['InstanceLease'];
@@ -1616,6 +1642,7 @@ export interface components {
       readonly timeoutMs?: number;
       readonly rise?: number;
       readonly fall?: number;
+      readonly warnAfter?: number;
       readonly portName?: string;
       readonly kind: 'tcp';
       readonly port?: number;

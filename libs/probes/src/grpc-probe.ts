@@ -17,15 +17,21 @@ export interface GrpcTarget extends TcpTarget {
   readonly service?: string;
   /** The certificate is not verified: the check is about availability. */
   readonly tls?: boolean | undefined;
+  /** The probe asks for this name in the TLS handshake. Default: `host`. */
+  readonly tlsServerName?: string | undefined;
 }
 
 /** Healthy when the server answers SERVING to `grpc.health.v1.Health/Check`. */
 export const grpcProbe =
   (target: GrpcTarget): Probe =>
   async (signal) => {
-    const { service = '', tls = false, lookup } = target;
+    const { service = '', tls = false, tlsServerName, lookup } = target;
     const address = addressOf(target);
-    const options = { rejectUnauthorized: false, ...(lookup && { lookup }) };
+    const options = {
+      rejectUnauthorized: false,
+      ...(lookup && { lookup }),
+      ...(tlsServerName !== undefined && { servername: tlsServerName }),
+    };
     const session = connect(`${tls ? 'https' : 'http'}://${address}`, options);
     try {
       const status = await check(session, requestOf(service), signal);

@@ -1,41 +1,94 @@
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
+import type { LookupFunction } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { urlToHttpOptions } from 'node:url';
 import { addressOf, type Probe, type TcpTarget, UnhealthyStatusError } from './probe.js';
+import { type Hop, isRedirect, redirectedHop } from './redirects.js';
 
 /** Lets a server tell health checks from calls. */
 export const CHECK_USER_AGENT = 'corral-check';
+
+const REDIRECTS_MAX = 10;
 
 export interface HttpTarget extends TcpTarget {
   readonly path: string;
   /** The certificate is not verified: the check is about availability. */
   readonly tls?: boolean | undefined;
+  /** The probe asks for this name in the TLS handshake. Default: the name in the `Host` header. */
+  readonly tlsServerName?: string | undefined;
   /** The healthy statuses. Default: 200 to 299. */
   readonly statuses?: readonly number[] | undefined;
+  /** Default: GET. */
+  readonly method?: string | undefined;
+  /** A `Host` among these headers changes only the request, and never where the probe connects. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** The probe follows up to ten redirects that stay on `host`. A redirect to another host fails it. Default: false. */
+  readonly followsRedirects?: boolean | undefined;
+  /** The probe calls this before a redirect leads it to another port. It returns the `lookup` for that port, or throws to forbid it. */
+  readonly lookupFor?: ((port: number) => LookupFunction) | undefined;
+  /** A simulation opens the connections with this function, in place of sockets. */
+  readonly connect?: ((port: number) => Duplex) | undefined;
 }
 
-/** Healthy when a GET is answered with a status from 200 to 299. Redirects are not followed. The certificate of an `https:` URL is verified. */
+interface Head {
+  readonly status: number;
+  readonly location: string | undefined;
+}
+
+/**
+ * Healthy when a request is answered with a status from 200 to 299. For a URL, the request is a GET, redirects are not followed, and
+ * the certificate of `https:` is verified.
+ */
 export const httpProbe =
   (target: string | URL | HttpTarget): Probe =>
   async (signal) => {
     const isUrl = typeof target === 'string' || !('path' in target);
-    const status = await statusOf({ ...(isUrl ? urlToHttpOptions(new URL(target)) : optionsOf(target)), signal });
+    const { status } = await (isUrl
+      ? headOf({ ...urlToHttpOptions(new URL(target)), signal })
+      : lastHeadOf(target, signal));
     if ((isUrl ? undefined : target.statuses)?.includes(status) ?? (status >= 200 && status < 300)) return;
     throw new UnhealthyStatusError(isUrl ? withoutPassword(target) : `${addressOf(target)}${target.path}`, status);
   };
 
 const withoutPassword = (url: string | URL): string => String(url).replace(/^(\w+:\/\/)[^/]*@/, '$1');
 
-function optionsOf({ host = '127.0.0.1', port, path, tls, lookup }: HttpTarget): RequestOptions {
-  const protocol = tls === true ? 'https:' : 'http:';
-  return { protocol, host, port, path, rejectUnauthorized: false, ...(lookup && { lookup }) };
+async function lastHeadOf(target: HttpTarget, signal: AbortSignal): Promise<Head> {
+  const { host = '127.0.0.1', method = 'GET', path, port, tls = false } = target;
+  const authority = Object.entries(target.headers ?? {}).find(([name]) => name.toLowerCase() === 'host')?.[1];
+  let hop: Hop = { authority, method, path, port, tls };
+  let { lookup } = target;
+  for (let count = 0; count <= REDIRECTS_MAX; count += 1) {
+    const head = await headOf({ ...optionsOf(target, hop), ...(lookup && { lookup }), host, signal });
+    if (target.followsRedirects !== true || !isRedirect(head.status) || head.location === undefined) return head;
+    const next = redirectedHop(hop, host, head.status, head.location);
+    if (next.port !== hop.port) lookup = target.lookupFor?.(next.port) ?? lookup;
+    hop = next;
+  }
+  throw new Error(`the server has redirected the check more than ${REDIRECTS_MAX} times`);
 }
 
-function statusOf(options: RequestOptions): Promise<number> {
+function optionsOf({ connect, headers, tlsServerName }: HttpTarget, hop: Hop): RequestOptions {
+  const { authority, method, path, port, tls } = hop;
+  return {
+    protocol: tls ? 'https:' : 'http:',
+    port,
+    path,
+    method,
+    // Node sets headers in order and ignores their case, so this `host` replaces a `Host` of the target.
+    headers: { ...headers, ...(authority !== undefined && { host: authority }) },
+    rejectUnauthorized: false,
+    ...(tlsServerName !== undefined && { servername: tlsServerName }),
+    ...(connect && { agent: undefined, createConnection: () => connect(port) }),
+  };
+}
+
+function headOf(options: RequestOptions): Promise<Head> {
   return new Promise((resolve, reject) => {
     const send = options.protocol === 'https:' ? httpsRequest : httpRequest;
-    const request = send({ ...options, agent: false, headers: { 'user-agent': CHECK_USER_AGENT } }, (response) => {
-      resolve(response.statusCode ?? 0);
+    const headers = { 'user-agent': CHECK_USER_AGENT, ...(options.headers as Record<string, string> | undefined) };
+    const request = send({ agent: false, ...options, headers }, (response) => {
+      resolve({ status: response.statusCode ?? 0, location: response.headers.location });
       response.destroy();
     });
     request.on('error', reject).end();

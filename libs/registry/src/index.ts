@@ -5,6 +5,7 @@ export type {
   CheckState,
   GrpcCheckSpec,
   HealthCheckSpec,
+  HostProblem,
   HttpCheckSpec,
   InstanceDrain,
   InstanceHealth,

@@ -13,10 +13,22 @@ export {
 } from './instance/check-instance.js';
 export { whole as checkWholeField } from './check-value.js';
 export { CheckReports, storeReport } from './checks/check-reports.js';
-export { allChecks, hasChecks } from './checks/check-results.js';
+export { allChecks, hasChecks, isSignOfLife, periodMsOf, type StoredResult } from './checks/check-results.js';
 export { InstanceChecks } from './checks/instance-checks.js';
 export { writeResult } from './checks/write-result.js';
+export { CHECK_METHODS, checkHeaders } from './instance/check-request.js';
 export {
+  CONSUL_EXTRAS,
+  type ConsulExtras,
+  consulExtrasOf,
+  defaultTaggedAddresses,
+  extrasMetadata,
+  ownTaggedAddresses,
+  type TaggedAddress,
+  type TaggedAddresses,
+} from './instance/consul-extras.js';
+export {
+  AGENT_RECORD,
   CONSUL_PREFIX,
   consulMetaOf,
   type ConsulStatus,
@@ -28,7 +40,7 @@ export {
   fromConsulLabels,
   isInMaintenance,
 } from './instance/consul-fields.js';
-export { healthRecordIn, healthWithoutCopies, subjectOf, withRecord } from './health/health-record.js';
+export { healthRecordIn, healthWithoutCopies, storedResults, subjectOf, withRecord } from './health/health-record.js';
 export { availabilityIn } from './instance/availability-record.js';
 export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
 export { decodeVanishedRecord } from './self-preservation/vanished-record.js';
@@ -43,8 +55,9 @@ export { type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
 export { isLeasedInstance } from './lease/replacement.js';
 export type { RegistrationRef } from './lease/listed-leases.js';
 export { HealthChecker } from './health/health-checker.js';
+export { HostProbes } from './health/host-probes.js';
 export { networkProbes } from './health/network-probes.js';
-export { portOf, type Probe, type Probes, type ProbeTarget } from './health/probe.js';
+export { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from './health/probe.js';
 export { VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';
 export { checkInstanceFields, FOREIGN_INSTANCE_FIELDS } from './option-names.js';
 export { Layout } from './layout.js';

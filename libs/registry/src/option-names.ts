@@ -94,6 +94,11 @@ const CHECK_FIELDS: OptionNames<HttpCheckSpec & Omit<GrpcCheckSpec, 'kind'>> = {
   timeoutMs: true,
   rise: true,
   fall: true,
+  warnAfter: true,
+  tlsServerName: true,
+  method: true,
+  headers: true,
+  followsRedirects: true,
 };
 
 const NAMED_CHECK_FIELDS: KnownNames = { ...CHECK_FIELDS, name: true, ttlMs: true };
@@ -108,6 +113,7 @@ export function checkInstanceFields(spec: Partial<InstanceSpec>): void {
     ownStatus: _ownStatus,
     healthReason: _reason,
     checkResults: _results,
+    hostProblem: _hostProblem,
     registeredAtMs: _at,
     serviceType: _type,
     lease: _lease,

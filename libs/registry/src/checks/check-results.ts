@@ -15,6 +15,7 @@ import { limits } from '../instance/limits.js';
 /** The name of an instance's `check` among its results. */
 export const DEFAULT_CHECK = 'default';
 const TTL_MS = 30_000;
+export const PROBE_DEFAULTS = { intervalMs: 10_000, timeoutMs: 2000, rise: 2, fall: 3 } as const;
 /** `unknown` is worse than `passing`: an instance passes only when all its checks do. */
 const WORST_FIRST: readonly InstanceHealth[] = ['failing', 'warning', 'unknown', 'passing'];
 
@@ -37,6 +38,18 @@ export function allChecks({ check, checks = [] }: Checks): readonly NamedCheckSp
 }
 
 export const ttlOf = ({ ttlMs = TTL_MS }: TtlCheckSpec): number => ttlMs;
+
+/** Returns how long a check may take to notice that its instance has failed or recovered. */
+export function periodMsOf(check: NamedCheckSpec): number {
+  if (check.kind === 'ttl') return ttlOf(check);
+  const { fall, intervalMs, rise, timeoutMs } = { ...PROBE_DEFAULTS, ...check };
+  return (intervalMs + timeoutMs) * Math.max(fall, rise);
+}
+
+/** A result shows that its process is alive if a probe has got through, or if a report has arrived within the TTL, even a bad one. */
+export function isSignOfLife(result: StoredResult | undefined): boolean {
+  return result?.health === 'passing' || result?.health === 'warning' || (result?.heardBy?.length ?? 0) > 0;
+}
 
 /** An instance with a session times its own TTL checks, and has their results in its znode. */
 export function timesItself({ lease, serviceType }: Pick<ServiceInstance, 'lease' | 'serviceType'>): boolean {

@@ -2,6 +2,8 @@ import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, stepHealth } from '@corral/probes';
 import { storedResults, subjectOf } from '../health/health-record.js';
+import type { HostProbes } from '../health/host-probes.js';
+import { hasWatchedHost } from '../instance/consul-fields.js';
 import type { HealthCheckSpec, NamedCheckSpec, ServiceInstance } from '../instance/instance.js';
 import { ownStatusOf } from '../instance/override.js';
 import type { Registry } from '../registry.js';
@@ -9,7 +11,9 @@ import type { ServiceView } from '../watch/service-view.js';
 import type { CheckLeases } from './check-leases.js';
 import {
   allChecks,
+  isSignOfLife,
   lapsedResult,
+  PROBE_DEFAULTS,
   resultNamed,
   resultOf,
   type StoredResult,
@@ -17,7 +21,8 @@ import {
   type TtlCheck,
   ttlOf,
 } from './check-results.js';
-import { writeResult, writeSummary } from './write-result.js';
+import { HOST_INTERVAL_MS, HostCheck } from './host-check.js';
+import { writeHostProblem, writeResult, writeSummary } from './write-result.js';
 
 /** What one probe has found. */
 export interface Finding {
@@ -31,6 +36,7 @@ export interface InstanceChecksParts {
   readonly logger: Logger;
   readonly timers: Timers;
   readonly leases: CheckLeases;
+  readonly hosts: HostProbes;
   readonly random: () => number;
   readonly intervalMs: number;
   /** `undefined`: there is no probe of that kind, or another process may have answered. */
@@ -65,8 +71,8 @@ interface Run {
 
 /** A result that could not be written within this time is dropped. A longer loss of the connection also voids the results before it. */
 export const RESULT_AGE_MS_MAX = 5000;
-const RISE = 2;
-const FALL = 3;
+/** The watch of an instance's host runs under this name, which no check can have. */
+const HOST_RUN = '/host';
 /** A TTL that no platform keeps runs over by at most one such part of it. */
 const LOOKS_PER_TTL = 4;
 const RETRY_MS = 1000;
@@ -83,10 +89,12 @@ export interface Verdict {
 
 /** The verdict after one more probe. A warning is a success for `rise` and `fall`, and shows at once. */
 export function stepVerdict(verdict: Verdict, { health: found }: Finding, check: HealthCheckSpec): Verdict {
+  const { fall = PROBE_DEFAULTS.fall, rise = PROBE_DEFAULTS.rise, warnAfter = Infinity } = check;
   const before: HealthState = { ...verdict, health: verdict.health === 'warning' ? 'passing' : verdict.health };
-  const state = stepHealth(before, found !== 'failing', { rise: check.rise ?? RISE, fall: check.fall ?? FALL });
+  const state = stepHealth(before, found !== 'failing', { rise, fall });
   if (state.health !== 'passing') return state;
-  return { health: found === 'failing' ? verdict.health : found, against: state.against };
+  if (found !== 'failing') return { health: found, against: state.against };
+  return { health: state.against >= warnAfter ? 'warning' : verdict.health, against: state.against };
 }
 
 /** Runs the checks of one instance. A verdict belongs to one registration, and is written only while it is recent. */
@@ -113,12 +121,14 @@ export class InstanceChecks {
     this.#duty = duty;
     const checks = allChecks(instance).filter(({ kind }) => kind !== 'ttl' || !timesItself(instance));
     const wanted = new Map(checks.map((check) => [check.name, JSON.stringify([subjectOf(instance), check])]));
+    if (hasWatchedHost(instance)) wanted.set(HOST_RUN, subjectOf(instance));
     for (const [name, run] of this.#runs) if (wanted.get(name) !== run.what) this.#end(name, run);
     for (const check of checks) {
       const running = this.#runs.get(check.name);
       const run = running ?? this.#begin(check, wanted.get(check.name)!);
       if (check.kind !== 'ttl' && (running === undefined || wasOwn !== duty.isOwn)) this.#count(run, false);
     }
+    if (wanted.has(HOST_RUN) && !this.#runs.has(HOST_RUN)) this.#watchHost(this.#newRun(HOST_RUN, subjectOf(instance)));
     this.#summarize(0);
   }
 
@@ -134,6 +144,13 @@ export class InstanceChecks {
   }
 
   #begin(check: NamedCheckSpec, what: string): Run {
+    const run = this.#newRun(check.name, what);
+    if (check.kind === 'ttl') this.#watchTtl(check, run);
+    else this.#probe(check, run);
+    return run;
+  }
+
+  #newRun(name: string, what: string): Run {
     const run: Run = {
       what,
       isOver: false,
@@ -142,9 +159,7 @@ export class InstanceChecks {
       verdict: undefined,
       hasPassed: false,
     };
-    this.#runs.set(check.name, run);
-    if (check.kind === 'ttl') this.#watchTtl(check, run);
-    else this.#probe(check, run);
+    this.#runs.set(name, run);
     return run;
   }
 
@@ -201,7 +216,8 @@ export class InstanceChecks {
       const { health } = (run.verdict = stepVerdict(before, finding, isNew ? { ...check, rise: 1 } : check));
       this.#count(run, finding.health === 'failing');
       // A verdict that could not be written the last time is written now, unless this probe contradicts it.
-      if (stored() === health || finding.health !== health || !this.#mayWrite(run)) return nextMs;
+      const isConfirmed = finding.health === health || (health === 'warning' && finding.health === 'failing');
+      if (stored() === health || !isConfirmed || !this.#mayWrite(run)) return nextMs;
       const expiresAtMs = timers.nowMs() + RESULT_AGE_MS_MAX;
       const verdict = { ...resultOf(name, health, finding.reason), ...(isStarting && { isNew: true as const }) };
       await this.#write(name, () => (this.#mayWrite(run) && timers.nowMs() <= expiresAtMs ? verdict : undefined));
@@ -233,6 +249,33 @@ export class InstanceChecks {
         );
       }
       return lookMs;
+    });
+  }
+
+  #watchHost(run: Run): void {
+    const { client, count, hosts, random, registry, timers } = this.#parts;
+    const check = new HostCheck((instance) => hosts.probe(instance));
+    const read = () => this.#view.healthRecordOf(this.#instance.id);
+    const { wallClockMs } = client.lifetime.host.clock;
+    // The host of a new instance is probed soon, and the others are spread over the interval.
+    const isNew = wallClockMs() - this.#instance.registeredAtMs < HOST_INTERVAL_MS;
+    this.#repeat(random() * (isNew ? STARTING_INTERVAL_MS : HOST_INTERVAL_MS), run, async () => {
+      const livingCount = storedResults(this.#instance, read()).filter(isSignOfLife).length;
+      const { hasFailed, nextMs, state } = await check.round(this.#instance, read);
+      if (run.isOver) return nextMs;
+      count(run, this.#duty.isOwn ? hasFailed : undefined);
+      const stored = this.#instance.hostProblem?.state ?? 'reachable';
+      if (state === 'keep' || state === stored || !this.#mayWrite(run)) return nextMs;
+      const sinceMs = Math.round(wallClockMs());
+      const expiresAtMs = timers.nowMs() + RESULT_AGE_MS_MAX;
+      // A check that has recovered since the probe began is newer evidence than the probe.
+      const isWanted = (results: readonly StoredResult[]): boolean =>
+        this.#mayWrite(run) && timers.nowMs() <= expiresAtMs && results.filter(isSignOfLife).length <= livingCount;
+      const problem = state === 'reachable' ? undefined : { state, sinceMs };
+      await writeHostProblem(client, registry.layout, this.#instance, problem, isWanted).catch((error: unknown) =>
+        this.#warn(error),
+      );
+      return nextMs;
     });
   }
 

@@ -3,14 +3,22 @@ import {
   copiedChecksOf,
   type HealthRecord,
   healthRecordIn,
+  hostProblemOf,
   resultsOf,
   storedResults,
   subjectOf,
+  UNREACHABLE,
 } from '../health/health-record.js';
-import type { ServiceInstance } from '../instance/instance.js';
+import type { HostProblem, ServiceInstance } from '../instance/instance.js';
 import type { Layout } from '../layout.js';
 import { writeRecord } from '../platform/write-record.js';
-import { resultNamed, type StoredResult, worstOf } from './check-results.js';
+import { isSignOfLife, resultNamed, type StoredResult, worstOf } from './check-results.js';
+
+/** A health record holds these facts. Everything else in it is derived from them. */
+interface Findings {
+  readonly results: readonly StoredResult[];
+  readonly host: HostProblem | undefined;
+}
 
 /**
  * Changes one result in the health record of an instance, and keeps the others, which other platforms may write at the same time.
@@ -23,10 +31,24 @@ export function writeResult(
   name: string,
   change: (present: StoredResult | undefined) => StoredResult | undefined,
 ): Promise<void> {
-  return writeResults(client, layout, instance, (stored) => {
-    const changed = change(resultNamed(stored, name));
-    return changed && [changed, ...stored];
+  return writeResults(client, layout, instance, ({ host, results }) => {
+    const present = resultNamed(results, name);
+    const changed = change(present);
+    // A check that comes back to life proves that its host has, so the instance returns without waiting for a probe of the host.
+    const isRevived = isSignOfLife(changed) && !isSignOfLife(present);
+    return changed && { results: [changed, ...results], host: isRevived ? undefined : host };
   });
+}
+
+/** Stores the problem of an instance's host, or that it has none. Nothing is written unless `isWanted` accepts the present record. */
+export function writeHostProblem(
+  client: Client,
+  layout: Layout,
+  instance: ServiceInstance,
+  host: HostProblem | undefined,
+  isWanted: (results: readonly StoredResult[]) => boolean,
+): Promise<void> {
+  return writeResults(client, layout, instance, ({ results }) => (isWanted(results) ? { results, host } : undefined));
 }
 
 /** Brings the record's `health`, which is all that earlier releases read, up to date with the instance's checks and own reports. */
@@ -38,16 +60,19 @@ function writeResults(
   client: Client,
   layout: Layout,
   instance: ServiceInstance,
-  change: (stored: readonly StoredResult[]) => readonly StoredResult[] | undefined,
+  change: (stored: Findings) => Findings | undefined,
 ): Promise<void> {
   const { id, service } = instance;
   return writeRecord(client, layout, { service, kind: 'health', id }, (data) => {
-    const stored = change(storedResults(instance, data && healthRecordIn(data)));
-    if (stored === undefined) return undefined;
+    const present = data && healthRecordIn(data);
+    const findings = change({ results: storedResults(instance, present), host: hostProblemOf(instance, present) });
+    if (findings === undefined) return undefined;
+    const { host, results: stored } = findings;
+    const ofHost = { host, ...(host?.state === 'unreachable' && UNREACHABLE) };
     const subject = subjectOf(instance);
     if (instance.checks === undefined) {
       const { health = 'unknown', isNew, reason } = stored[0] ?? {};
-      return JSON.stringify({ health, reason, subject, isNew } satisfies HealthRecord);
+      return JSON.stringify({ health, reason, subject, isNew, ...ofHost } satisfies HealthRecord);
     }
     const checks = resultsOf(instance, stored).map((result) => ({
       ...result,
@@ -55,6 +80,6 @@ function writeResults(
       isNew: resultNamed(stored, result.name)?.isNew,
     }));
     const copied = copiedChecksOf(instance);
-    return JSON.stringify({ ...worstOf(checks), subject, checks, copied } satisfies HealthRecord);
+    return JSON.stringify({ ...worstOf(checks), subject, checks, copied, ...ofHost } satisfies HealthRecord);
   });
 }

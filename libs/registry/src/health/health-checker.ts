@@ -3,7 +3,7 @@ import { withDeadline } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { WorkingTime } from '@corral/presence/internal';
 import { whole } from '../check-value.js';
-import { hasChecks } from '../checks/check-results.js';
+import { hasChecks, PROBE_DEFAULTS } from '../checks/check-results.js';
 import { CheckLeases } from '../checks/check-leases.js';
 import {
   type Finding,
@@ -11,6 +11,7 @@ import {
   type InstanceChecksParts,
   RESULT_AGE_MS_MAX,
 } from '../checks/instance-checks.js';
+import { hasWatchedHost } from '../instance/consul-fields.js';
 import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { AllServices } from '../platform/all-services.js';
@@ -19,6 +20,7 @@ import type { Registry } from '../registry.js';
 import type { ServiceChange } from '../watch/history.js';
 import type { ServiceView } from '../watch/service-view.js';
 import { AddressClaims } from './address-claims.js';
+import { HostProbes } from './host-probes.js';
 import { networkProbes } from './network-probes.js';
 import type { Probes } from './probe.js';
 import { SelfDoubt } from './self-doubt.js';
@@ -61,7 +63,7 @@ export class HealthChecker {
 
   /** @throws InvalidInstanceError if an option is invalid */
   constructor(client: Client, registry: Registry, options: HealthCheckerOptions = {}) {
-    const { intervalMs = 10_000, timeoutMs = 2000 } = options;
+    const { intervalMs = PROBE_DEFAULTS.intervalMs, timeoutMs = PROBE_DEFAULTS.timeoutMs } = options;
     this.#intervalMs = whole('intervalMs', intervalMs, limits.checkIntervalMsMin, limits.checkIntervalMsMax);
     this.#timeoutMs = whole('timeoutMs', timeoutMs, limits.checkTimeoutMsMin, limits.checkTimeoutMsMax);
     this.#client = client;
@@ -108,6 +110,7 @@ export class HealthChecker {
     for (const key of this.#checked.keys()) this.#forget(key);
     this.#time.stop();
     this.#checkParts?.leases.close();
+    this.#checkParts?.hosts.close();
     this.#checkParts = undefined;
     await this.#registry.membership.stop();
   }
@@ -156,14 +159,15 @@ export class HealthChecker {
     const { membership } = this.#registry;
     const { check, checks, preserved } = instance;
     const key = keyOf(view, instance.id);
-    const isWanted =
-      preserved !== true && (checks !== undefined || (check !== undefined && this.#probes[check.kind] !== undefined));
+    const isCheckable = checks !== undefined || (check !== undefined && this.#probes[check.kind] !== undefined);
+    const isWanted = preserved !== true && (isCheckable || hasWatchedHost(instance));
     const isOwn = isWanted && membership.ownerOf(key) === membership.id;
     const isJudge = isWanted && this.#doubt.judgeOf(key) === membership.id;
     if (isOwn || isJudge) this.#checksOf(key, view, instance).follow(instance, { isOwn, isJudge });
     else this.#forget(key);
     // The last result of a check that was removed would stay in force for ever.
-    if (!hasChecks(instance) && preserved !== true && view.healthRecordOf(instance.id) !== undefined)
+    const needsRecord = hasChecks(instance) || instance.hostProblem !== undefined;
+    if (!needsRecord && preserved !== true && view.healthRecordOf(instance.id) !== undefined)
       this.#removeResult(view, instance.id);
   }
 
@@ -180,6 +184,7 @@ export class HealthChecker {
       logger: this.#logger,
       timers: this.#timers,
       leases: new CheckLeases(this.#client, this.#timers),
+      hosts: new HostProbes(this.#probes.tcp, this.#timers),
       random: this.#random,
       intervalMs: this.#intervalMs,
       probe: (target, check, signal) => this.#probes[check.kind] && this.#probe(target, check, signal),

@@ -9,8 +9,9 @@ import {
   timesItself,
   worstOf,
 } from '../checks/check-results.js';
+import { hasWatchedHost } from '../instance/consul-fields.js';
 import { objectIn, type RegisteredInstance, withHealth } from '../instance/curator-json.js';
-import type { CheckState, InstanceHealth, ServiceInstance } from '../instance/instance.js';
+import type { CheckState, HostProblem, InstanceHealth, ServiceInstance } from '../instance/instance.js';
 
 /** The result of an instance's checks, as platforms write it. Earlier releases read only `health`, and take a `warning` for `unknown`. */
 export interface HealthRecord {
@@ -25,7 +26,12 @@ export interface HealthRecord {
   readonly checks?: readonly StoredResult[];
   /** The checks whose results are copies from the instance's own znode. A copy can be behind the original. */
   readonly copied?: readonly string[] | undefined;
+  /** This is absent while the host answers, so a healthy host costs no write. */
+  readonly host?: HostProblem | undefined;
 }
+
+/** An instance has this health while its host is unreachable, whatever its checks have last said. */
+export const UNREACHABLE = { health: 'failing', reason: 'its host is unreachable' } as const;
 
 /** Tells a registration from an earlier one under the same id. A static instance stands for its address, however often it is declared. */
 export function subjectOf(instance: RegisteredInstance): string {
@@ -36,7 +42,7 @@ export function subjectOf(instance: RegisteredInstance): string {
 
 /** A record; its health is `unknown` when it is damaged. */
 export function healthRecordIn(data: Buffer): HealthRecord {
-  const { checks, copied, health, isNew, reason, subject } = objectIn(data) ?? {};
+  const { checks, copied, health, host, isNew, reason, subject } = objectIn(data) ?? {};
   if (!isHealth(health)) return { health: 'unknown' };
   return {
     health,
@@ -45,7 +51,20 @@ export function healthRecordIn(data: Buffer): HealthRecord {
     ...(isNew === true && { isNew }),
     ...(Array.isArray(checks) && { checks: resultsIn(checks) }),
     ...(Array.isArray(copied) && { copied: copied.filter((name) => typeof name === 'string') }),
+    ...(isHostProblem(host) && { host: { state: host.state, sinceMs: host.sinceMs } }),
   };
+}
+
+function isHostProblem(value: unknown): value is HostProblem {
+  const { sinceMs, state } = Object(value) as Record<string, unknown>;
+  return (state === 'unreachable' || state === 'unknown') && Number.isSafeInteger(sinceMs);
+}
+
+/** Returns what the record says about the host of this registration. */
+export function hostProblemOf(instance: RegisteredInstance, record: HealthRecord | undefined): HostProblem | undefined {
+  return record?.host !== undefined && record.subject === subjectOf(instance) && hasWatchedHost(instance)
+    ? record.host
+    : undefined;
 }
 
 /** What the record says beyond the instance's own znode. */
@@ -78,6 +97,15 @@ export function resultsOf(instance: RegisteredInstance, stored: readonly CheckSt
 
 /** The instance as consumers see it. */
 export function withRecord(instance: RegisteredInstance, record: HealthRecord | undefined): ServiceInstance {
+  const hostProblem = hostProblemOf(instance, record);
+  if (hostProblem === undefined) return withResults(instance, record);
+  // The record of an instance without checks says nothing but what the host's state implies.
+  const seen = withResults(instance, instance.checks === undefined ? undefined : record);
+  if (hostProblem.state === 'unknown') return Object.assign(seen, { hostProblem });
+  return Object.assign(seen, { health: UNREACHABLE.health, healthReason: UNREACHABLE.reason, hostProblem });
+}
+
+function withResults(instance: RegisteredInstance, record: HealthRecord | undefined): ServiceInstance {
   if (instance.checks !== undefined) {
     const checkResults = resultsOf(instance, storedResults(instance, record));
     const { health, reason } = worstOf(checkResults);

@@ -19,11 +19,12 @@ export const tcpProbe: Probe = async (target) => void (await probes.tcpProbe(pla
 
 /** A request that is answered with an expected status. The certificate is not verified: the check is about availability. */
 export const httpProbe: Probe = async (target) => {
-  const { check, signal } = target;
+  const { check, connect, lookupFor, signal } = target;
   if (check.kind !== 'http') throw new TypeError(`a check of kind ${check.kind} does not use HTTP`);
-  const { path = '/health', tls, statuses, warningStatuses } = check;
+  const { followsRedirects, headers, method, path = '/health', statuses, tls, tlsServerName, warningStatuses } = check;
+  const request = { followsRedirects, headers, method, path, statuses, tls, tlsServerName };
   try {
-    await probes.httpProbe({ ...placeOf(target), path, tls, statuses })(signal);
+    await probes.httpProbe({ ...placeOf(target), ...request, connect, lookupFor })(signal);
   } catch (error) {
     if (!(error instanceof probes.UnhealthyStatusError)) throw error;
     const reason = `the status is ${error.status}`;
@@ -36,8 +37,8 @@ export const httpProbe: Probe = async (target) => {
 const grpcProbe: Probe = async (target) => {
   const { check, signal } = target;
   if (check.kind !== 'grpc') throw new TypeError(`a check of kind ${check.kind} is not for gRPC`);
-  const { serviceName: service = '', tls } = check;
-  await run(probes.grpcProbe({ ...placeOf(target), service, tls }), signal, 'the instance says');
+  const { serviceName: service = '', tls, tlsServerName } = check;
+  await run(probes.grpcProbe({ ...placeOf(target), service, tls, tlsServerName }), signal, 'the instance says');
 };
 
 export const networkProbes: Probes = { http: httpProbe, tcp: tcpProbe, grpc: grpcProbe };

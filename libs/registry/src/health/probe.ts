@@ -1,4 +1,5 @@
 import type { LookupFunction } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';
 import { namedPort } from '../instance/named-ports.js';
 
@@ -10,8 +11,24 @@ export interface ProbeTarget {
   readonly signal: AbortSignal;
   /** Resolves the address when it is a name; the system's resolver by default. */
   readonly lookup?: LookupFunction;
+  /** A probe calls this before it follows a redirect to another port. It returns the `lookup` for that port, or throws to forbid it. */
+  readonly lookupFor?: (port: number) => LookupFunction;
+  /** A simulation opens the connections of an HTTP probe with this function. */
+  readonly connect?: (port: number) => Duplex;
   /** Called before the probe resolves, if it succeeds with a warning. */
   readonly onWarning?: (reason: string) => void;
+}
+
+/** A check was not run, because callers choose the address, and a platform may reach what they cannot. */
+export class CheckDeniedError extends Error {
+  override readonly name = 'CheckDeniedError';
+  /** This is set if only a rate limit stands in the way, so that a later check may run. */
+  readonly isTemporary: boolean;
+
+  constructor(message: string, { isTemporary = false } = {}) {
+    super(message);
+    this.isTemporary = isTemporary;
+  }
 }
 
 /** Tries to reach an instance. Resolves when that went well; rejects with what went wrong. */

@@ -5,6 +5,7 @@ import { flag, given, number, oneOf, optional, record, text, whole } from '../ch
 import { DEFAULT_CHECK } from '../checks/check-results.js';
 import { InvalidInstanceError } from '../errors.js';
 import { checkAddress } from './check-address.js';
+import { CHECK_METHODS, checkHeaders } from './check-request.js';
 import { limits } from './limits.js';
 import { checkPortName, checkPorts } from './named-ports.js';
 import type {
@@ -207,13 +208,17 @@ function activeCheck(
     ),
     ...given('rise', spec['rise'], (each) => whole(`${field}.rise`, each, 1, limits.checksInARowMax)),
     ...given('fall', spec['fall'], (each) => whole(`${field}.fall`, each, 1, limits.checksInARowMax)),
+    ...given('warnAfter', spec['warnAfter'], (each) => whole(`${field}.warnAfter`, each, 1, limits.checksInARowMax)),
     ...given('port', spec['port'], (each) => port(`${field}.port`, each)),
     ...given('portName', spec['portName'], (each) => checkPortName(`${field}.portName`, each)),
   };
   if (timing.port !== undefined && timing.portName !== undefined) {
     throw new InvalidInstanceError(`${field}.portName`, 'cannot be combined with port');
   }
-  const tls = given('tls', spec['tls'], (each) => flag(`${field}.tls`, each));
+  const tls = {
+    ...given('tls', spec['tls'], (each) => flag(`${field}.tls`, each)),
+    ...given('tlsServerName', spec['tlsServerName'], (each) => text(`${field}.tlsServerName`, each)),
+  };
   if (
     (spec['port'] ?? spec['portName'] ?? (tls.tls === true ? instance.sslPort : undefined) ?? instance.port) ===
     undefined
@@ -229,6 +234,9 @@ function activeCheck(
         ...timing,
         ...tls,
         ...given('path', spec['path'], (each) => urlPath(`${field}.path`, each)),
+        ...given('method', spec['method'], (each) => oneOf(`${field}.method`, each, CHECK_METHODS)),
+        ...given('headers', spec['headers'], (each) => checkHeaders(`${field}.headers`, each)),
+        ...given('followsRedirects', spec['followsRedirects'], (each) => flag(`${field}.followsRedirects`, each)),
         ...given('statuses', spec['statuses'], (each) => statuses(`${field}.statuses`, each)),
         ...given('warningStatuses', spec['warningStatuses'], (each) => statuses(`${field}.warningStatuses`, each)),
       };

@@ -5,7 +5,17 @@ import { isTag } from './check-instance.js';
 import type { InstanceHealth, InstanceSpec, ServiceInstance } from './instance.js';
 
 export const CONSUL_PREFIX = 'consul-';
+/** This metadata entry holds what a Consul agent would remember of a registration, as JSON. */
+export const AGENT_RECORD = `${CONSUL_PREFIX}agent`;
 const TAGS = `${CONSUL_PREFIX}tags`;
+
+/** Platforms watch the host of an instance from Consul's API, because it has neither a session nor a lease that would end with the host. */
+export const hasWatchedHost = ({
+  check,
+  metadata,
+  serviceType,
+}: Pick<ServiceInstance, 'check' | 'metadata' | 'serviceType'>): boolean =>
+  serviceType === 'PERMANENT' && metadata[AGENT_RECORD] !== undefined && check === undefined;
 
 export type ConsulStatus = 'critical' | 'passing' | 'warning';
 
@@ -18,7 +28,7 @@ export const isInMaintenance = ({ status, weight }: ServiceInstance): boolean =>
   !isServing({ status, weight, health: 'passing' });
 
 export function consulStatusOf(instance: ServiceInstance): ConsulStatus {
-  if (isInMaintenance(instance)) return 'critical';
+  if (isInMaintenance(instance) || instance.hostProblem?.state === 'unreachable') return 'critical';
   return hasChecks(instance) ? consulStatus(instance.health) : 'passing';
 }
 

@@ -37,7 +37,10 @@ const ACTIVITIES: readonly InstanceDrain['activity'][] = ['unknown', 'busy', 'qu
 const PORT_MAX = 65_535;
 
 /** What a registration writes. As read from a znode, `checkResults` has the reports of a session. */
-export type RegisteredInstance = Omit<ServiceInstance, 'health' | 'healthReason' | 'preserved' | 'guarded'>;
+export type RegisteredInstance = Omit<
+  ServiceInstance,
+  'health' | 'healthReason' | 'hostProblem' | 'preserved' | 'guarded'
+>;
 
 /**
  * The instance as consumers see it. A spread with a further property would give each object a hidden class of its own in V8, which costs

@@ -17,6 +17,8 @@ interface CheckTiming {
   readonly rise?: number;
   /** Consecutive failures for a passing check to become `failing`. The first probe of an instance decides at once. Default: 3. */
   readonly fall?: number;
+  /** After this many consecutive failures, a passing check becomes a `warning` until `fall` is reached. By default it stays passing. */
+  readonly warnAfter?: number;
   /** One of the instance's `ports`, in place of `port`. */
   readonly portName?: string;
 }
@@ -29,6 +31,14 @@ export interface HttpCheckSpec extends CheckTiming {
   /** The instance's `port` by default; its `sslPort` with `tls`. */
   readonly port?: number;
   readonly tls?: boolean;
+  /** The check asks for this name in the TLS handshake. Default: the name in the `Host` header. */
+  readonly tlsServerName?: string;
+  /** Default: GET. A request has no body. */
+  readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
+  /** The check sends these headers. Every reader of the service can see them, so they should hold no valuable secret. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The check follows redirects that stay on the instance's address, and fails at any other. Default: false. */
+  readonly followsRedirects?: boolean;
   /** The status codes that pass. Default: 2xx. */
   readonly statuses?: readonly number[];
   /** Status codes that count as a warning instead of a failure, such as 429. */
@@ -47,6 +57,8 @@ export interface GrpcCheckSpec extends CheckTiming {
   /** Default: the instance's port. */
   readonly port?: number;
   readonly tls?: boolean;
+  /** The check asks for this name in the TLS handshake. Default: the instance's address. */
+  readonly tlsServerName?: string;
   /** The gRPC service to check. Default: the whole server. */
   readonly serviceName?: string;
 }
@@ -60,6 +72,8 @@ export interface GrpcCheckSpec extends CheckTiming {
  * | `path`, `port` | `/health`, the instance's port | What to probe |
  * | `portName` | | A named port, in place of `port` |
  * | `warningStatuses` | | HTTP statuses that give a `warning` instead of a failure, such as `[429]` |
+ * | `method`, `headers` | `GET`, none | The HTTP request |
+ * | `followsRedirects` | `false` | Follow redirects that stay on the instance's address |
  * | `tls` | `false` | Use TLS, without verifying the certificate |
  * | `intervalMs`, `timeoutMs` | 10,000, 2,000 | Time between probes; limit for one probe |
  * | `fall`, `rise` | 3, 2 | Consecutive failures to become `failing`; successes to become `passing` |
@@ -150,6 +164,14 @@ export interface InstanceLease {
   readonly ttlMs: number;
 }
 
+/** Platforms have got no answer from the host of an instance. */
+export interface HostProblem {
+  /** An `unreachable` host makes the instance `failing`. The state is `unknown` if the rules for probes forbid the address. */
+  readonly state: 'unreachable' | 'unknown';
+  /** This is when a platform found the problem, in milliseconds since 1970. */
+  readonly sinceMs: number;
+}
+
 /** An instance as consumers see it. */
 export interface ServiceInstance extends InstanceSpec {
   readonly id: string;
@@ -165,6 +187,8 @@ export interface ServiceInstance extends InstanceSpec {
   readonly healthReason?: string;
   /** The result of each check, if the instance has `checks`. */
   readonly checkResults?: readonly CheckState[];
+  /** Only an instance from Consul's API can have this, because no session or lease shows that its host is alive. */
+  readonly hostProblem?: HostProblem;
   /** When it registered, by its own clock, in milliseconds since 1970. */
   readonly registeredAtMs: number;
   readonly serviceType: ServiceType;

@@ -22,6 +22,8 @@ export const limits = {
   checkTimeoutMsMax: 60_000,
   /** Entries of `checks`. */
   checksMax: 16,
+  checkHeadersMax: 32,
+  checkHeaderLengthMax: 4096,
   checkTtlMsMin: 1000,
   checkTtlMsMax: 86_400_000,
   /** Characters of a reason that are kept. */

@@ -19,6 +19,11 @@ const check = {
   intervalMs: 5000,
   timeoutMs: 500,
   statuses: [200],
+  method: 'HEAD',
+  headers: { Accept: 'text/plain' },
+  followsRedirects: true,
+  tlsServerName: '',
+  warnAfter: 1,
 };
 const instance = {
   ...{ service: 'web', id: 'w1', address: '127.0.10.1', port: 80, sslPort: 443, metadata: { team: 'a' }, zone: 'eu' },

@@ -45,6 +45,15 @@ describe('active checks', () => {
     await expect(guard.guard({ http: reaching, tcp: resolving }).tcp(target)).rejects.toThrow('checks may not reach');
   });
 
+  it('apply the same rules to the port of a redirect', async () => {
+    const guard = guardWith({});
+    guard.addOwnPort(8181);
+    const redirected: Probe = async ({ lookupFor }) => void lookupFor!(8181);
+    const instance = { service: 'web', id: 'a', address: '127.0.0.1', port: 80 } as ProbeTarget['instance'];
+    const target = { instance, check: { kind: 'http' }, signal: new AbortController().signal } as const;
+    await expect(guard.guard({ http: redirected, tcp: reaching }).http(target)).rejects.toThrow('own port 8181');
+  });
+
   it('cannot be used by one service to scan a network', async () => {
     const guard = guardWith({});
     const scan = Array.from({ length: 10_500 }, (_, port) => check(guard, '127.0.0.3', port + 1));

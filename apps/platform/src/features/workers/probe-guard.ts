@@ -1,5 +1,5 @@
 import type { HostClock } from '@corral/client/internal';
-import { portOf, type Probe, type Probes, type ProbeTarget } from '@corral/registry/internal';
+import { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from '@corral/registry/internal';
 import { isLoopback } from '@corral/primitives';
 import { lookup as lookupHost } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
@@ -20,11 +20,6 @@ const NEW_TARGETS_PER_SECOND_MAX = 10;
 const KNOWN_TARGETS_MAX = 100_000;
 
 type GuardSettings = Pick<PlatformSettings, 'checksAllowedNetworks' | 'checksDeniedNetworks' | 'httpAddress'>;
-
-/** A check that is not done: callers choose the address, and the platform may reach what they cannot. */
-export class CheckDeniedError extends Error {
-  override readonly name = 'CheckDeniedError';
-}
 
 /** Decides which addresses checks may reach, after names are resolved. */
 export class ProbeGuard {
@@ -76,15 +71,19 @@ export class ProbeGuard {
 
   #guarded(probe: Probe): Probe {
     return async (target) => {
-      const port = portOf(target);
       const { address, service } = target.instance;
-      this.#admit(service, `${address} ${port}`);
-      if (this.#targets.take(`${address} ${port}`, this.#clock.nowMs()) > 0) {
-        throw new CheckDeniedError(
-          `too many checks of ${address}:${port}; at most ${PER_TARGET_PER_SECOND_MAX} in a second`,
-        );
-      }
-      return probe({ ...target, lookup: this.lookupFor(address, port) } satisfies ProbeTarget);
+      // A redirect to another port counts as a further check, so it cannot lead around any rule.
+      const lookupFor = (port: number): LookupFunction => {
+        this.#admit(service, `${address} ${port}`);
+        if (this.#targets.take(`${address} ${port}`, this.#clock.nowMs()) > 0) {
+          throw new CheckDeniedError(
+            `too many checks of ${address}:${port}; at most ${PER_TARGET_PER_SECOND_MAX} in a second`,
+            { isTemporary: true },
+          );
+        }
+        return this.lookupFor(address, port);
+      };
+      return probe({ ...target, lookup: lookupFor(portOf(target)), lookupFor } satisfies ProbeTarget);
     };
   }
 
@@ -95,6 +94,7 @@ export class ProbeGuard {
     if (this.#newTargets.take(service, this.#clock.nowMs()) > 0) {
       throw new CheckDeniedError(
         `service ${service} has too many new addresses and ports to check; they are checked later`,
+        { isTemporary: true },
       );
     }
     if (this.#known.size >= KNOWN_TARGETS_MAX) this.#known.clear();

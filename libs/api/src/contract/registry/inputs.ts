@@ -1,5 +1,6 @@
 import {
   ADDRESS_RULE,
+  CHECK_METHODS,
   isAddress,
   isPortName,
   isServiceName,
@@ -62,6 +63,20 @@ export class ProbeFieldsDto {
   @TextField({ description: 'http: request path', optional: true, ...TEXT, example: '/health' })
   readonly path?: string;
 
+  @ChoiceField({ description: 'http: request method. Default: GET', optional: true, choices: CHECK_METHODS })
+  readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
+
+  @TextMapField({
+    description: 'http: request headers. Every reader of the service can see them',
+    optional: true,
+    entriesMax: limits.checkHeadersMax,
+    valueLengthMax: limits.checkHeaderLengthMax,
+  })
+  readonly headers?: Readonly<Record<string, string>>;
+
+  @FlagField({ description: "http: follow redirects that stay on the instance's address", optional: true })
+  readonly followsRedirects?: boolean;
+
   @IntegersField({
     description: 'http: the statuses that pass. Default: 2xx',
     optional: true,
@@ -93,6 +108,9 @@ export class ProbeFieldsDto {
 
   @FlagField({ description: 'http and grpc: over TLS', optional: true })
   readonly tls?: boolean;
+
+  @TextField({ description: 'http and grpc: the name to ask for in the TLS handshake', optional: true, ...TEXT })
+  readonly tlsServerName?: string;
 
   @IntegerField({
     description: 'Interval between checks',
@@ -127,6 +145,14 @@ export class ProbeFieldsDto {
     max: limits.checksInARowMax,
   })
   readonly fall?: number;
+
+  @IntegerField({
+    description: 'Consecutive failures to become a warning, until fall is reached',
+    optional: true,
+    min: 1,
+    max: limits.checksInARowMax,
+  })
+  readonly warnAfter?: number;
 }
 
 /** An active check that platforms run. */

@@ -18,6 +18,11 @@ export interface Check {
   statuses?: readonly number[];
   portName?: string;
   warningStatuses?: readonly number[];
+  method?: string;
+  headers?: { [key: string]: string };
+  followsRedirects?: boolean;
+  tlsServerName?: string;
+  warnAfter?: number;
 }
 
 export interface CheckState {
@@ -116,6 +121,11 @@ export interface NamedCheck {
   warningStatuses?: readonly number[];
   name?: string;
   ttlMs?: number;
+  method?: string;
+  headers?: { [key: string]: string };
+  followsRedirects?: boolean;
+  tlsServerName?: string;
+  warnAfter?: number;
 }
 
 export interface RegisterResponse {

@@ -1,0 +1,55 @@
+import { type HealthRecord, storedResults } from '../health/health-record.js';
+import type { HostOutcome } from '../health/host-probes.js';
+import type { HostProblem, ServiceInstance } from '../instance/instance.js';
+import { allChecks, isSignOfLife, periodMsOf, resultNamed } from './check-results.js';
+
+export const HOST_INTERVAL_MS = 10_000;
+const RETRY_MS = 1000;
+const SILENCES_MAX = 3;
+/** A check that fails within this time of its host's death makes a probe of the host unnecessary for as long as it passes. */
+const QUICK_MS = 30_000;
+
+/** One round of a `HostCheck` ends with this. */
+export interface HostVerdict {
+  /** `keep` leaves the stored state as it is. */
+  readonly state: HostProblem['state'] | 'reachable' | 'keep';
+  /** This says whether the probe has failed, and is absent if the round tells nothing about the platform's own network. */
+  readonly hasFailed?: boolean;
+  readonly nextMs: number;
+}
+
+/**
+ * Decides whether the host of one instance is reachable, which is what Consul learns from the agent on each host. A probe that passes and a
+ * report that arrives are signs of life too. So an instance that reports its own checks may be behind a firewall that stops all probes.
+ */
+export class HostCheck {
+  readonly #probe: (instance: ServiceInstance) => Promise<HostOutcome>;
+  #silenceCount = 0;
+  #hasAnswered = false;
+
+  constructor(probe: (instance: ServiceInstance) => Promise<HostOutcome>) {
+    this.#probe = probe;
+  }
+
+  /** `read` returns the instance's health record, which may change during the probe. */
+  async round(instance: ServiceInstance, read: () => HealthRecord | undefined): Promise<HostVerdict> {
+    const checks = allChecks(instance);
+    const isVouchedFor = (): boolean => {
+      const results = storedResults(instance, read());
+      return checks.length > 0 && checks.every(({ name }) => isSignOfLife(resultNamed(results, name)));
+    };
+    const isQuick = checks.some((check) => periodMsOf(check) <= QUICK_MS);
+    const outcome = isQuick && isVouchedFor() ? undefined : await this.#probe(instance);
+    const isVouched = isVouchedFor();
+    this.#hasAnswered ||= outcome === 'answered';
+    // Silence says nothing new about a host that has never answered a probe, as long as its checks show that it is alive.
+    const isSilent = outcome === 'silent' && (!isVouched || (this.#hasAnswered && !isQuick));
+    this.#silenceCount = isSilent ? this.#silenceCount + 1 : 0;
+    if (outcome === 'answered') return { state: 'reachable', hasFailed: false, nextMs: HOST_INTERVAL_MS };
+    if (isVouched && (isQuick || outcome === 'forbidden')) return { state: 'reachable', nextMs: HOST_INTERVAL_MS };
+    if (outcome === 'forbidden') return { state: 'unknown', nextMs: HOST_INTERVAL_MS };
+    if (!isSilent) return { state: 'keep', nextMs: HOST_INTERVAL_MS };
+    if (this.#silenceCount < SILENCES_MAX) return { state: 'keep', hasFailed: true, nextMs: RETRY_MS };
+    return { state: 'unreachable', hasFailed: true, nextMs: HOST_INTERVAL_MS };
+  }
+}

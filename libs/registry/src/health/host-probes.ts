@@ -1,0 +1,79 @@
+import type { Timers } from '@corral/client';
+import { withDeadline } from '@corral/client/internal';
+import type { ServiceInstance } from '../instance/instance.js';
+import { CheckDeniedError, type Probe } from './probe.js';
+
+const TIMEOUT_MS = 2000;
+/** Instances with the same address and port share an outcome for this long. Silence is asked about again sooner. */
+const SHARED_MS = { answer: 5000, silence: 1000 };
+/** An instance without a port is probed at that of the discard service, which a living host refuses. */
+const DISCARD_PORT = 9;
+
+/** `forbidden` means that the rules for probes exclude the address, and `postponed` that a rate limit has held the probe back. */
+export type HostOutcome = 'answered' | 'silent' | 'forbidden' | 'postponed';
+
+interface Recent {
+  readonly outcome: Promise<HostOutcome>;
+  untilMs: number;
+}
+
+/** Finds out whether the hosts of instances are alive. A host that refuses a connection has answered, just as one that accepts it. */
+export class HostProbes {
+  readonly #tcp: Probe;
+  readonly #timers: Timers;
+  /** The oldest probe comes first. */
+  readonly #recent = new Map<string, Recent>();
+  readonly #underWay = new Set<AbortController>();
+
+  constructor(tcp: Probe, timers: Timers) {
+    this.#tcp = tcp;
+    this.#timers = timers;
+  }
+
+  /** This method never rejects. */
+  probe(instance: ServiceInstance): Promise<HostOutcome> {
+    const nowMs = this.#timers.nowMs();
+    for (const [place, { untilMs }] of this.#recent) {
+      if (untilMs > nowMs) break;
+      this.#recent.delete(place);
+    }
+    // The instance's own port is the one that a firewall is most likely to let through.
+    const port = instance.port ?? instance.sslPort ?? DISCARD_PORT;
+    const place = `${instance.address} ${port}`;
+    const known = this.#recent.get(place);
+    if (known !== undefined && known.untilMs > nowMs) return known.outcome;
+    const recent: Recent = { outcome: this.#connect(instance, port), untilMs: Infinity };
+    this.#recent.delete(place);
+    this.#recent.set(place, recent);
+    return recent.outcome.then((outcome) => {
+      recent.untilMs = nowMs + (outcome === 'answered' ? SHARED_MS.answer : SHARED_MS.silence);
+      return outcome;
+    });
+  }
+
+  close(): void {
+    for (const probe of this.#underWay) probe.abort();
+  }
+
+  async #connect(instance: ServiceInstance, port: number): Promise<HostOutcome> {
+    const ended = new AbortController();
+    this.#underWay.add(ended);
+    try {
+      await withDeadline({ timeoutMs: TIMEOUT_MS, timers: this.#timers, signal: ended.signal }, (signal) =>
+        this.#tcp({ instance, check: { kind: 'tcp', port }, signal }),
+      );
+      return 'answered';
+    } catch (error) {
+      if (error instanceof CheckDeniedError) return error.isTemporary ? 'postponed' : 'forbidden';
+      return isRefusal(error) ? 'answered' : 'silent';
+    } finally {
+      this.#underWay.delete(ended);
+    }
+  }
+}
+
+/** Node tries each address of a name, and then reports all errors together. */
+function isRefusal(error: unknown): boolean {
+  const { code, errors } = Object(error) as { code?: unknown; errors?: unknown };
+  return code === 'ECONNREFUSED' || code === 'ECONNRESET' || (Array.isArray(errors) && errors.some(isRefusal));
+}
