@@ -38,6 +38,10 @@ platform:
     # address: 127.0.0.1
     port: 8500
     datacenter: dc1
+    # The networks of your load balancers, such as 10.0.5.0/28. For their requests, X-Forwarded-For names the caller's address.
+    trustedProxies: []
+    # The instances of a host are deregistered when it has been unreachable for this long. Give all platforms the same value.
+    reconnectTimeoutMs: 259200000
     # With yaml or properties, the platform adds the key "data", which Spring Cloud Consul reads in those formats.
     dataFormat: none
 

@@ -20,6 +20,8 @@ export interface CallerOptions {
   readonly token?: string;
   /** Its source address. */
   readonly from?: string;
+  /** It sends these with every request. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** A client of the Consul port. Paths are those below `/v1/`. */
@@ -37,7 +39,7 @@ export class ConsulCaller {
     const fetch = fetchOver(() => network.connect(caller, { address, port: 8500 }, from));
     const response = await fetch(`http://${address}:8500/v1/${path}`, {
       method,
-      headers: { 'X-Consul-Token': token, ...headers },
+      headers: { 'X-Consul-Token': token, ...this.options.headers, ...headers },
       body: typeof body === 'string' ? body : JSON.stringify(body),
     });
     const index = BigInt(response.headers.get('x-consul-index') ?? 0);
@@ -59,6 +61,11 @@ export class ConsulCaller {
   /** Of the service `shop-web`, by default with the id `web`. Resolves with the status. */
   async register(fields: object = {}): Promise<number> {
     return (await this.put('agent/service/register', { Name: 'shop-web', ID: 'web', Port: 80, ...fields })).status;
+  }
+
+  /** Returns the address of each instance that passes all its checks and that of its node. */
+  async passing(): Promise<string[]> {
+    return (await this.health('shop-web?passing')).map((summary) => summary.split(' ')[0]!).sort();
   }
 
   /** The address of each instance, followed by the status of each of its own checks. */

@@ -1,6 +1,10 @@
 import './callers.suite.js';
 import './discovery.suite.js';
+import './fields.suite.js';
+import './hosts.suite.js';
 import './key-indexes.suite.js';
 import './key-writes.suite.js';
 import './keys.suite.js';
+import './ownership.suite.js';
 import './registration.suite.js';
+import './watches.suite.js';

@@ -49,7 +49,9 @@ describe("discovery through Consul's API", () => {
   it("shows no service to a caller without a token, which is how Spring's health indicator asks", async () => {
     await add(1);
     const anonymous = new ConsulCaller(two, { token: '' });
-    expect(await anonymous.get('catalog/services')).toMatchObject({ status: 200, text: '{}' });
+    await first.register();
+    for (const path of ['catalog/services', 'agent/services'])
+      expect(await anonymous.get(path)).toMatchObject({ status: 200, text: '{}' });
     for (const path of ['catalog/services?index=1', 'catalog/services?token=wrong', WEB])
       expect((await anonymous.get(path)).status).toBe(403);
   });

@@ -86,9 +86,6 @@ describe("registration through Consul's API", () => {
   it("rejects an id that may be another caller's", async () => {
     await first.register({ Address: '127.0.0.2' });
     expect(await second.register({ Address: '127.0.0.3' })).toBe(409);
-    const colleague = new ConsulCaller(two, { token: 'colleague' });
-    expect(await colleague.register({ Address: '127.0.0.2' })).toBe(409);
-    expect((await colleague.put('agent/service/deregister/web')).status).toBe(403);
     expect(await first.health()).toEqual(['127.0.0.2']);
   });
 

@@ -88,6 +88,14 @@ export class PlatformSettings {
   @TextSetting('consul.datacenter', /^[a-z0-9_-]{1,63}$/, 'a name in lower case, such as dc1')
   consulDatacenter = 'dc1';
 
+  /** Requests from these networks come from proxies, whose `X-Forwarded-For` names the caller's address. */
+  @NetworksSetting('consul.trustedProxies')
+  consulTrustedProxies: readonly string[] = [];
+
+  /** The instances of a host are deregistered when it has been unreachable for this long. */
+  @IntegerSetting('consul.reconnectTimeoutMs', { min: 60_000, max: 366 * 86_400_000 })
+  consulReconnectTimeoutMs = 72 * 3_600_000;
+
   /** Adds the key `data` with all values of a context, for Spring Cloud Consul's formats of these names. */
   @ChoiceSetting('consul.dataFormat', ['none', 'yaml', 'properties'])
   consulDataFormat: 'none' | 'properties' | 'yaml' = 'none';

@@ -42,9 +42,10 @@ export function consulRoutes(catalog: CatalogService, kv: KvRoutes, reads: Agent
     put('agent/service/register', (call) => writes.register(call)),
     put('agent/service/deregister/', (call) => writes.deregister(call)),
     put('agent/service/maintenance/', (call) => writes.maintain(call)),
-    json('agent/service/', (call) => reads.service(call)),
+    get('agent/service/', (call) => reads.service(call)),
     json('agent/services', (call) => reads.services(call)),
     json('agent/checks', (call) => reads.checks(call)),
+    json('agent/members', (call) => reads.members(call)),
     json('agent/self', (call) => reads.self(call)),
     // Consul requires no token for these, and clients send none.
     json('catalog/datacenters', () => reads.datacenters(), 'open'),

@@ -2,11 +2,13 @@ import { Module } from '@nestjs/common';
 import { ConfigModule } from '../../features/config/config.module.js';
 import { FailoverModule } from '../../features/failover/failover.module.js';
 import { RegistryModule } from '../../features/registry/registry.module.js';
+import { WorkersModule } from '../../features/workers/workers.module.js';
 import { HttpModule } from '../../transport/http/http.module.js';
 import { AgentReads } from './agent/agent-reads.js';
 import { AgentWrites } from './agent/agent-writes.js';
 import { CriticalReaper } from './agent/critical-reaper.js';
 import { OwnServices } from './agent/own-services.js';
+import { Predecessors } from './agent/predecessors.js';
 import { Catalog } from './catalog/catalog.js';
 import { CatalogService } from './catalog/catalog.service.js';
 import { consulRoutes } from './consul-routes.js';
@@ -24,10 +26,10 @@ export { ConsulServer };
 
 /** Consul's HTTP API, as a view of the registry, the configuration and the failover groups. */
 @Module({
-  imports: [HttpModule, RegistryModule, ConfigModule, FailoverModule],
+  imports: [HttpModule, RegistryModule, ConfigModule, FailoverModule, WorkersModule],
   providers: [
     ...[ConsulServer, ConsulEdge, BlockingQueries, Catalog, CatalogService],
-    ...[AgentReads, AgentWrites, OwnServices, CriticalReaper],
+    ...[AgentReads, AgentWrites, OwnServices, Predecessors, CriticalReaper],
     ...[KvRoutes, KvService, KeyTransactions, PollingSubscribers, ReleaseLoader, ScopeTree],
     { provide: CONSUL_ROUTES, inject: [CatalogService, KvRoutes, AgentReads, AgentWrites], useFactory: consulRoutes },
   ],

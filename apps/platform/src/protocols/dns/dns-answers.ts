@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
+import { consulEndpointOf } from './consul-endpoint.js';
 import { CONSUL_DOMAIN, type ConsulReading, consulReadings, isConsulParent } from './consul-name.js';
 import type { DnsReply } from './dns-message.js';
 import { type DnsSubject, isAtOrBelow, type ServiceSubject, type SubjectFilter, subjectOf } from './dns-name.js';
@@ -134,7 +135,7 @@ export class DnsAnswers {
       const isKnown = ({ name }: ConsulReading): boolean =>
         this.#serviceNames?.has(name) === true || this.#sources.groups.isFollowed(name);
       for (const reading of readings.some(isKnown) ? readings.filter(isKnown) : readings) {
-        const endpoints = await this.#consulEndpoints(reading);
+        const endpoints = await this.#consulEndpoints(reading, type);
         if (endpoints !== undefined) return endpointRecords(endpoints, type, options);
       }
       if (isConsulParent(labels, datacenter)) return { answers: [] };
@@ -217,7 +218,7 @@ export class DnsAnswers {
   }
 
   /** `undefined`: neither a service nor a failover group has the name. */
-  async #consulEndpoints({ name, tag }: ConsulReading): Promise<Endpoint[] | undefined> {
+  async #consulEndpoints({ name, tag }: ConsulReading, type: string): Promise<Endpoint[] | undefined> {
     const { ensemble, groups, registry, services } = this.#sources;
     const service = this.#serviceNames?.get(name);
     const instances =
@@ -228,7 +229,7 @@ export class DnsAnswers {
             const filter = { tags: tag === undefined ? [] : [tag] };
             const chosen = chooseInstances(usable, filter, this.#random, registry.region);
             this.#sawRead(service, chosen.length > 0 ? filter : undefined);
-            return chosen;
+            return chosen.map((instance) => consulEndpointOf(instance, type));
           });
     const roles = ROLES_BY_TAG.get(tag) ?? [];
     if (instances !== undefined && (instances.length > 0 || roles.length === 0)) return instances;

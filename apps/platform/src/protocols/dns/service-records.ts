@@ -96,7 +96,7 @@ function weightsOf(instances: readonly Target[]): (instance: Target) => number {
   const factor = isExact
     ? SRV_WEIGHT_UNIT
     : SRV_WEIGHT_MAX / weights.reduce((most, weight) => Math.max(most, weight), 0);
-  return ({ weight = 1 }) => Math.max(1, Math.round(weight * factor));
+  return ({ weight = 1 }) => (weight === 0 ? 0 : Math.max(1, Math.round(weight * factor)));
 }
 
 /** SRV records name hosts, and instances have addresses: the address is written in the name, as Consul does. */

@@ -1,9 +1,6 @@
 import type { ServiceInstance } from '@corral/registry';
-import { CONSUL_PREFIX } from '@corral/registry/internal';
+import { AGENT_RECORD } from '@corral/registry/internal';
 import { onceForEach } from '../../../core/feeds/once-for-each.js';
-
-/** The metadata entry that holds the record, as JSON. */
-export const AGENT_RECORD = `${CONSUL_PREFIX}agent`;
 
 /** What a check has in Consul and not in Corral. Its check in the instance is named by the escaped id. */
 export interface AgentCheck {
@@ -11,13 +8,14 @@ export interface AgentCheck {
   readonly name?: string | undefined;
   readonly notes?: string | undefined;
   readonly deregisterAfterMs?: number | undefined;
+  readonly outputBytesMax?: number | undefined;
 }
 
 /** What a Consul agent would remember of a registration. It is stored in the instance, so every platform can act as that agent. */
 export interface AgentRecord {
   readonly id: string;
   readonly node: string;
-  /** The name of the token that has registered it. */
+  /** This is the name of the token that has registered it. It grants nothing, and only tells apart callers that share a node and an id. */
   readonly owner?: string | undefined;
   readonly warningWeight?: number | undefined;
   readonly maintenanceReason?: string | undefined;
@@ -41,11 +39,12 @@ export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInst
       owner: text(owner),
       warningWeight: number(warningWeight),
       maintenanceReason: text(maintenanceReason),
-      checks: checks.map(fieldsOf).map(({ deregisterAfterMs, id: checkId, name, notes }) => ({
+      checks: checks.map(fieldsOf).map(({ deregisterAfterMs, id: checkId, name, notes, outputBytesMax }) => ({
         id: text(checkId) ?? '',
         name: text(name),
         notes: text(notes),
         deregisterAfterMs: number(deregisterAfterMs),
+        outputBytesMax: number(outputBytesMax),
       })),
     };
   } catch {

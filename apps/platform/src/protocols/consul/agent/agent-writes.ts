@@ -9,11 +9,10 @@ import { RegistryService } from '../../../features/registry/registry.service.js'
 import { Catalog } from '../catalog/catalog.js';
 import { NotServedError } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
-import type { AgentService } from './agent-index.js';
-import { agentRecordOf } from './agent-record.js';
-import { healthOf, readCheck, refuseScripts } from './check-definition.js';
+import { CHECK_REQUEST_FIELDS, healthOf, readCheck, refuseScripts } from './check-definition.js';
 import { Fields } from './fields.js';
-import { mayChange, NAME_YOUR_HOST, OwnServices } from './own-services.js';
+import { mayUse, OwnServices } from './own-services.js';
+import { Predecessors } from './predecessors.js';
 import { definitionOf, instanceOf, readService, type ServiceDefinition, withChecks } from './service-definition.js';
 
 /** Registrations and check reports. A Consul service has no lease, so it is a static instance. Each write shows in this platform's next read. */
@@ -25,6 +24,7 @@ export class AgentWrites {
   @Inject(CheckReports) private readonly reports!: CheckReports;
   @Inject(Catalog) private readonly catalog!: Catalog;
   @Inject(OwnServices) private readonly own!: OwnServices;
+  @Inject(Predecessors) private readonly predecessors!: Predecessors;
   /** The last change under way of each instance: changes read the instance and write it whole. */
   readonly #turns = new Map<string, Promise<unknown>>();
 
@@ -37,7 +37,7 @@ export class AgentWrites {
     const replacesChecks = call.flag('replace-existing-checks');
     await this.#inTurn(call, record.id, async () => {
       await this.catalog.catchUp();
-      const previous = this.#predecessor(call, wanted);
+      const previous = await this.predecessors.find(call, wanted);
       // To Consul, maintenance is one more check.
       const kept = previous === undefined || replacesChecks ? undefined : definitionOf(previous);
       const next = {
@@ -51,7 +51,7 @@ export class AgentWrites {
 
   deregister(call: ConsulCall): Promise<void> {
     return this.#inTurn(call, call.name, async () =>
-      this.#remove(call, (await this.own.require(call, 'service', call.name)).instance),
+      this.#remove(call, (await this.own.require(call, 'change', 'service', call.name)).instance),
     );
   }
 
@@ -75,23 +75,27 @@ export class AgentWrites {
     const id = fields.text('ID') ?? fields.text('CheckID') ?? name;
     const withCheck = (present: ServiceDefinition): ServiceDefinition => ({
       ...present,
-      checks: withChecks(present.checks, [readCheck(fields, id, [present.spec.address, call.address])]),
+      checks: withChecks(present.checks, [
+        readCheck(fields, id, [present.spec.address, call.address], CHECK_REQUEST_FIELDS),
+      ]),
     });
     await this.#change(call, serviceId, withCheck);
   }
 
   async deregisterCheck(call: ConsulCall): Promise<void> {
-    const { record } = await this.own.require(call, 'check', call.name);
-    await this.#change(call, record.id, (present) => ({
-      ...present,
-      checks: present.checks.filter(({ extras }) => extras.id !== call.name),
-    }));
+    const find = () => this.own.require(call, 'change', 'check', call.name);
+    await this.#inTurn(call, (await find()).record.id, async () => {
+      const entry = await find();
+      const present = definitionOf(entry);
+      const checks = present.checks.filter(({ extras }) => extras.id !== call.name);
+      await this.#store(call, { ...present, checks }, entry.instance);
+    });
   }
 
   /** A report that changes nothing is answered from memory. */
   async report(call: ConsulCall, report: CheckReport): Promise<void> {
-    const known = this.ensemble.isConnected ? this.own.find(call, 'check', call.name) : undefined;
-    const { instance } = known ?? (await this.own.require(call, 'check', call.name));
+    const known = this.ensemble.isConnected ? this.own.find(call, 'report', 'check', call.name) : undefined;
+    const { instance } = known ?? (await this.own.require(call, 'report', 'check', call.name));
     const writing = this.reports.report(instance, escapeConsulId(call.name), report, () => call.checkConnected());
     if (writing === undefined) return;
     await this.ensemble.within(writing);
@@ -103,34 +107,19 @@ export class AgentWrites {
     return this.report(call, { health: healthOf(fields.text('Status')), reason: fields.text('Output') });
   }
 
-  /** The caller's own instance that a registration replaces. @throws ProblemError if it could be that of another caller */
-  #predecessor(call: ConsulCall, { record: { id, node }, spec }: ServiceDefinition): AgentService | undefined {
-    const taken = (by: string): Error =>
-      new ProblemError('conflict', `the ID ${JSON.stringify(id)} belongs to ${by}; ${NAME_YOUR_HOST}`);
-    const onNode = this.own.find(call, 'service', id);
-    if (onNode !== undefined && call.nodeName === undefined && onNode.instance.address !== spec.address)
-      throw taken(`the instance at ${onNode.instance.address}, which has registered from the same source address`);
-    const instance = this.catalog.instance(spec.service, spec.id);
-    if (instance === undefined || instance.preserved === true) return onNode;
-    const record = agentRecordOf(instance);
-    if (record === undefined || !mayChange(call.caller, { instance, record })) throw taken('another token');
-    // With the same address and port it is the same instance, whichever way its request has come.
-    if (record.node !== node && (instance.port !== spec.port || instance.address !== spec.address))
-      throw taken(`an instance of node ${record.node}`);
-    return onNode ?? { instance, record };
-  }
-
   #change(call: ConsulCall, id: string, change: (present: ServiceDefinition) => ServiceDefinition): Promise<void> {
     return this.#inTurn(call, id, async () => {
-      const present = await this.own.require(call, 'service', id);
+      const present = await this.own.require(call, 'change', 'service', id);
       await this.#store(call, change(definitionOf(present)), present.instance);
     });
   }
 
   async #store(call: ConsulCall, definition: ServiceDefinition, previous: ServiceInstance | undefined): Promise<void> {
     for (const { extras } of definition.checks) {
-      const holder = this.own.find(call, 'check', extras.id)?.record.id ?? definition.record.id;
-      if (holder !== definition.record.id)
+      const { id, node } = definition.record;
+      const others = this.catalog.agents.find(node, 'check', extras.id).filter(({ record }) => record.id !== id);
+      const holder = others.find((each) => mayUse(call.caller, 'change', each))?.record.id;
+      if (holder !== undefined)
         throw new ProblemError('conflict', `service ${holder} has a check with the ID ${extras.id}; use another`);
     }
     const stored = await this.operations.run(call, 'registerStatic', instanceOf(definition));

@@ -2,13 +2,33 @@
 import { invalidField } from '@corral/api/internal';
 import { isLoopback } from '@corral/primitives';
 import type { CheckReport, HealthCheckSpec, NamedCheckSpec } from '@corral/registry';
-import { escapeConsulId, limits } from '@corral/registry/internal';
+import { CHECK_METHODS, checkHeaders, escapeConsulId, limits } from '@corral/registry/internal';
 import type { AgentCheck } from './agent-record.js';
 import type { Fields } from './fields.js';
 
 const TIMEOUT_MS_DEFAULT = 10_000;
 const SCRIPT_FIELDS = ['Args', 'ScriptArgs', 'Script', 'DockerContainerID'];
-const UNSUPPORTED_FIELDS = ['AliasNode', 'AliasService', 'Body', 'H2PING', 'Header', 'OSService', 'UDP'];
+const OTHER_KIND = 'is not supported; use an HTTP, TCP or gRPC check, or a TTL check';
+const REFUSED_FIELDS: Readonly<Record<string, string>> = {
+  AliasNode: OTHER_KIND,
+  AliasService: OTHER_KIND,
+  H2PING: OTHER_KIND,
+  OSService: OTHER_KIND,
+  UDP: OTHER_KIND,
+  Body: 'is refused, because platforms send no content to an address that a caller chooses; use a TTL check instead',
+  TCPUseTLS: 'is not supported; use a plain TCP check, or an HTTP check with https',
+  ProxyGRPC: 'is a part of Connect, which Corral does not serve',
+  ProxyHTTP: 'is a part of Connect, which Corral does not serve',
+};
+const HONOURED_FIELDS = [
+  ...['CheckID', 'Name', 'Notes', 'Status', 'DeregisterCriticalServiceAfter', 'OutputMaxSize', 'TTL'],
+  ...['HTTP', 'Method', 'Header', 'DisableRedirects', 'TCP', 'GRPC', 'GRPCUseTLS', 'TLSServerName', 'TLSSkipVerify'],
+  ...['Interval', 'Timeout', 'SuccessBeforePassing', 'FailuresBeforeWarning', 'FailuresBeforeCritical'],
+];
+/** In Consul too, these fields have no effect unless the check is of a kind that Corral refuses, or is registered on its own. */
+const IDLE_FIELDS = ['H2PingUseTLS', 'Shell', 'ServiceID'];
+/** A check that is registered on its own may have these fields as well. As in Consul, only the request's own token counts. */
+export const CHECK_REQUEST_FIELDS = ['ID', 'Token', 'Namespace', 'Partition'];
 
 export interface CheckDefinition {
   readonly spec: NamedCheckSpec;
@@ -32,14 +52,21 @@ export function refuseScripts(fields: Fields): void {
 }
 
 /** `hosts` are the names by which a check may call its instance: the instance's address first. @throws ProblemError */
-export function readCheck(fields: Fields, id: string, hosts: readonly string[]): CheckDefinition {
+export function readCheck(
+  fields: Fields,
+  id: string,
+  hosts: readonly string[],
+  moreFields: readonly string[] = [],
+): CheckDefinition {
   refuseScripts(fields);
-  const unsupported = UNSUPPORTED_FIELDS.find((name) => fields.has(name));
-  if (unsupported !== undefined)
-    throw invalidField(unsupported, 'is not supported; use a plain HTTP, TCP or gRPC check, or a TTL check');
+  fields.refuse(REFUSED_FIELDS);
+  fields.allowOnly([...HONOURED_FIELDS, ...IDLE_FIELDS, ...moreFields]);
+  fields.refuseTenancy();
   const ttlMs = fields.durationMs('TTL');
   if (['HTTP', 'TCP', 'GRPC'].filter((name) => fields.has(name)).length !== (ttlMs === undefined ? 1 : 0))
     throw invalidField('a check', 'must have exactly one of HTTP, TCP, GRPC and TTL');
+  if (ttlMs !== undefined && fields.durationMs('Interval') !== undefined)
+    throw invalidField('Interval', 'cannot be combined with TTL');
   const name = escapeConsulId(id);
   const deregisterAfterMs = fields.durationMs('DeregisterCriticalServiceAfter');
   return {
@@ -47,7 +74,13 @@ export function readCheck(fields: Fields, id: string, hosts: readonly string[]):
       ttlMs === undefined
         ? { name, ...probeOf(fields, hosts) }
         : { name, kind: 'ttl', ttlMs: Math.max(ttlMs, limits.checkTtlMsMin) },
-    extras: { id, name: fields.text('Name'), notes: fields.text('Notes'), deregisterAfterMs },
+    extras: {
+      id,
+      name: fields.text('Name'),
+      notes: fields.text('Notes'),
+      deregisterAfterMs,
+      outputBytesMax: fields.whole('OutputMaxSize'),
+    },
     initial: fields.has('Status') ? healthOf(fields.text('Status')) : undefined,
   };
 }
@@ -63,20 +96,49 @@ function probeOf(fields: Fields, hosts: readonly string[]): HealthCheckSpec {
     timeoutMs: clamp(timeoutMs, limits.checkTimeoutMsMin, limits.checkTimeoutMsMax),
     rise: fields.whole('SuccessBeforePassing') ?? 1,
     fall: fields.whole('FailuresBeforeCritical') ?? 1,
+    warnAfter: fields.whole('FailuresBeforeWarning'),
   };
+  if ((timing.warnAfter ?? 0) > timing.fall)
+    throw invalidField('FailuresBeforeWarning', 'cannot be higher than FailuresBeforeCritical');
+  const tlsServerName = fields.text('TLSServerName');
   if (fields.has('TCP'))
     return { kind: 'tcp', ...timing, port: Number(targetOf('TCP', `tcp://${fields.text('TCP')}`, hosts).port) };
   if (fields.has('GRPC')) {
     const { pathname, port } = targetOf('GRPC', `tcp://${fields.text('GRPC')}`, hosts);
     const serviceName = pathname.slice(1) || undefined;
-    return { kind: 'grpc', ...timing, port: Number(port), tls: fields.has('GRPCUseTLS'), serviceName };
+    return { kind: 'grpc', ...timing, port: Number(port), tls: fields.has('GRPCUseTLS'), tlsServerName, serviceName };
   }
-  if (!/^(?:GET|HEAD)$/i.test(fields.text('Method') ?? 'GET'))
-    throw invalidField('Method', 'must be GET; use a TTL check for anything else');
-  const { pathname, port, protocol, search } = targetOf('HTTP', fields.text('HTTP')!, hosts);
-  const tls = protocol === 'https:';
-  const path = pathname + search;
-  return { kind: 'http', ...timing, port: Number(port || (tls ? 443 : 80)), tls, path, warningStatuses: [429] };
+  const wanted = fields.text('Method')?.toUpperCase();
+  const method = CHECK_METHODS.find((each) => each === wanted);
+  if (method !== wanted)
+    throw invalidField('Method', `must be one of ${CHECK_METHODS.join(', ')}; use a TTL check for anything else`);
+  const url = targetOf('HTTP', fields.text('HTTP')!, hosts);
+  const tls = url.protocol === 'https:';
+  return {
+    kind: 'http',
+    ...timing,
+    port: Number(url.port || (tls ? 443 : 80)),
+    tls,
+    tlsServerName,
+    path: url.pathname + url.search,
+    method,
+    headers: headersOf(fields, url, hosts[0]!),
+    followsRedirects: !fields.has('DisableRedirects'),
+    warningStatuses: [429],
+  };
+}
+
+/** A server may answer only to the name in the check's URL, so `Host` keeps that name although the probe goes to the instance's address. */
+function headersOf(fields: Fields, url: URL, address: string): Record<string, string> | undefined {
+  const headers = fields.entries('Header').flatMap(([name, values]): [string, string][] => {
+    if (values === null) return [];
+    if (!Array.isArray(values) || !values.every((each) => typeof each === 'string'))
+      throw invalidField('Header', 'must have a list of strings for each name');
+    return values.length === 0 ? [] : [[name, values.join(name.toLowerCase() === 'cookie' ? '; ' : ', ')]];
+  });
+  const hasHost = headers.some(([name]) => name.toLowerCase() === 'host');
+  if (!hasHost && url.hostname !== address) headers.push(['Host', url.host]);
+  return headers.length === 0 ? undefined : checkHeaders('Header', Object.fromEntries(headers));
 }
 
 /** Platforms probe only the address of the instance. On an agent, `localhost` meant the same host. */

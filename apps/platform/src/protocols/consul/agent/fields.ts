@@ -7,14 +7,23 @@ const isObject = (value: unknown): value is object =>
 /** Go's zero values, which clients send for every field that their user has not set. */
 const isZero = (value: unknown): boolean => !value || (typeof value === 'object' && Object.keys(value).length === 0);
 
+/** Go's clients also send a structure that nothing has filled in, such as `Proxy`, with all its zero values. */
+const isBlank = (value: unknown, depth = 0): boolean =>
+  isZero(value) || (depth < 4 && isObject(value) && Object.values(value).every((each) => isBlank(each, depth + 1)));
+
 /** A JSON object as Consul reads it: names match in any case, also in snake case, and a zero value is an absent one. Getters throw `ProblemError`. */
 export class Fields {
   readonly #values = new Map<string, unknown>();
+  /** Errors name a field as its caller has spelled it. */
+  readonly #spellings = new Map<string, string>();
 
   constructor(what: string, value: unknown) {
     if (!isObject(value)) throw invalidField(what, 'must be a JSON object');
-    for (const [name, each] of Object.entries(value))
-      if (each !== null) this.#values.set(name.toLowerCase().replaceAll('_', ''), each);
+    for (const [name, each] of Object.entries(value)) {
+      const key = name.toLowerCase().replaceAll('_', '');
+      if (each !== null) this.#values.set(key, each);
+      this.#spellings.set(key, name);
+    }
   }
 
   get isEmpty(): boolean {
@@ -35,7 +44,27 @@ export class Fields {
     const unknown = [...this.#values.keys()].find(
       (key) => this.has(key) && !names.some((name) => name.toLowerCase() === key),
     );
-    if (unknown !== undefined) throw invalidField(JSON.stringify(unknown.slice(0, 64)), 'is an unknown field');
+    if (unknown !== undefined)
+      throw invalidField(JSON.stringify(this.#spellings.get(unknown)!.slice(0, 64)), 'is an unknown field');
+  }
+
+  /** Refuses the first of these fields that is set. `reasons` has the rest of the message for each name. */
+  refuse(reasons: Readonly<Record<string, string>>): void {
+    const name = Object.keys(reasons).find((each) => !isBlank(this.#get(each)));
+    if (name !== undefined) throw invalidField(name, reasons[name]!);
+  }
+
+  /** Corral has none of the namespaces and partitions of Consul Enterprise, so everything is in their defaults. */
+  refuseTenancy(): void {
+    const name = ['Namespace', 'Partition'].find((each) => (this.text(each) ?? 'default') !== 'default');
+    if (name !== undefined) throw invalidField(name, 'must be default, because Corral has no others');
+  }
+
+  /** Returns the entries of a map, whose keys keep their case. */
+  entries(name: string): [string, unknown][] {
+    const map = this.#get(name) ?? {};
+    if (isObject(map)) return Object.entries(map);
+    throw invalidField(name, 'must be a JSON object');
   }
 
   text(name: string): string | undefined {

@@ -1,58 +1,98 @@
 import { ProblemError } from '@corral/api';
 import { anyGrant, invalidField } from '@corral/api/internal';
+import { isSignOfLife } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
 import { type Caller, mayDo, ownerOf } from '../../../core/security/access.js';
 import { Catalog } from '../catalog/catalog.js';
-import type { HealthRow } from '../catalog/rows.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import type { AgentService, IdKind } from './agent-index.js';
+import { hasDefaultId, isNamed, isNodeCertain } from './host-identity.js';
 
 export const NAME_YOUR_HOST = 'use a unique ID, or name each host: send the token as TOKEN@NAME';
 
-/** The rule of leases: the token that has registered it, or an admin of the service. */
-export function mayChange(caller: Caller, { instance: { service }, record: { owner } }: AgentService): boolean {
-  const role = owner === undefined || owner === caller.name ? 'writer' : 'admin';
-  return mayDo(caller, role, { kind: 'service', service });
+/** What a caller wants to do with an instance decides how far from its own node an id reaches. */
+export type Purpose = 'change' | 'read' | 'report';
+
+/** An instance belongs to all writers of its service, so that it survives the rotation of a token. */
+export function mayUse(caller: Caller, purpose: Purpose, { instance: { service } }: AgentService): boolean {
+  return mayDo(caller, purpose === 'read' ? 'reader' : 'writer', { kind: 'service', service });
 }
 
-/** Resolves the ids of a call among the instances of its node. */
+/**
+ * Resolves the ids of calls. An id means the instance on the caller's own node if there is one, as it does on that node's agent. Otherwise it
+ * means the only instance with that id, unless other hosts may use the same id for instances of their own.
+ */
 @Injectable()
 export class OwnServices {
   constructor(private readonly catalog: Catalog) {}
 
-  /** The instance that the caller means and may change, as far as this platform knows. @throws ProblemError if the id is ambiguous */
-  find({ caller, node }: ConsulCall, kind: IdKind, id: string): AgentService | undefined {
-    const allowed = this.catalog.agents.find(node, kind, id).filter((each) => mayChange(caller, each));
-    if (allowed.length < 2) return allowed[0];
-    const own = allowed.filter(({ record }) => record.owner === ownerOf(caller));
-    if (own.length === 1) return own[0];
-    throw new ProblemError('conflict', `several instances on node ${node} have this ${kind} ID; ${NAME_YOUR_HOST}`);
+  /** Returns the instance that the caller means, as far as this platform knows. @throws ProblemError if the id is ambiguous */
+  find(call: ConsulCall, purpose: Purpose, kind: IdKind, id: string): AgentService | undefined {
+    const { agents } = this.catalog;
+    const isAllowed = (entry: AgentService): boolean => mayUse(call.caller, purpose, entry);
+    const onNode = agents.find(call.node, kind, id).filter(isAllowed);
+    if (onNode.length > 0) return this.#chooseOnNode(call, kind, onNode);
+    const atAddress = call.nodeName === undefined ? agents.findAt(call.address, kind, id).filter(isAllowed) : [];
+    if (atAddress.length === 1) return atAddress[0];
+    const [only, ...others] = agents.findAnywhere(kind, id).filter(isAllowed);
+    return only !== undefined && others.length === 0 && this.#reaches(call, purpose, kind, only) ? only : undefined;
   }
 
   /** The same as the ensemble has it now: another platform may have taken the registration. @throws ProblemError */
-  async require(call: ConsulCall, kind: IdKind, id: string): Promise<AgentService> {
+  async require(call: ConsulCall, purpose: Purpose, kind: IdKind, id: string): Promise<AgentService> {
     if (id === '') throw invalidField(`the ${kind} ID`, 'is required');
     call.authorize(anyGrant());
     await this.catalog.catchUp();
-    const found = this.find(call, kind, id);
+    const found = this.find(call, purpose, kind, id);
     if (found !== undefined) return found;
-    if (this.catalog.agents.find(call.node, kind, id).length > 0)
-      throw new ProblemError(
-        'forbidden',
-        'only the token that has registered the instance, or an admin, can change it',
-      );
+    const { agents } = this.catalog;
+    const [onNode] = agents.find(call.node, kind, id);
+    if (onNode !== undefined && purpose !== 'read' && !mayUse(call.caller, purpose, onNode))
+      throw new ProblemError('forbidden', 'only a writer of its service can change the instance');
+    const other = agents.findAnywhere(kind, id).find((each) => mayUse(call.caller, purpose, each))?.record.node;
+    const hint = other === undefined ? '' : `; to mean the one on node ${other}, send the token as TOKEN@${other}`;
     // Spring Cloud Consul looks for these first words before it registers again.
-    throw new ProblemError('not-found', `Unknown ${kind} ID ${JSON.stringify(id)} on node ${call.node}`);
+    throw new ProblemError('not-found', `Unknown ${kind} ID ${JSON.stringify(id)} on node ${call.node}${hint}`);
   }
 
-  /** The instances of the node that the caller may read. Clients register again if theirs is missing, so the list must be current. */
-  async rows(call: ConsulCall): Promise<HealthRow[]> {
-    const { caller, node } = call;
+  /** The instances of the caller's host that it may read. Clients register again if theirs is missing, so the list must be current. */
+  async list(call: ConsulCall): Promise<AgentService[]> {
     call.authorize(anyGrant());
     await this.catalog.catchUp();
-    return this.catalog.agents
-      .onNode(node)
-      .filter(({ instance: { service } }) => mayDo(caller, 'reader', { kind: 'service', service }))
-      .map(({ instance }) => this.catalog.rowOf(instance));
+    return this.catalog.agents.onNode(call.node).filter((each) => mayUse(call.caller, 'read', each));
+  }
+
+  /** An instance counts as dead if its host is unreachable, or if it fails and none of its checks gives a sign of life. */
+  isDead({ instance }: AgentService): boolean {
+    if (instance.hostProblem?.state === 'unreachable') return true;
+    return instance.health === 'failing' && !this.catalog.resultsOf(instance).some(isSignOfLife);
+  }
+
+  /** Callers behind one address can share an id if their tokens differ. Only then does the name of a token matter. */
+  #chooseOnNode({ caller, node }: ConsulCall, kind: IdKind, holders: AgentService[]): AgentService | undefined {
+    const own = holders.filter(({ record }) => record.owner === ownerOf(caller));
+    if (own.length === 1) return own[0];
+    if (holders.length > 1)
+      throw new ProblemError('conflict', `several instances on node ${node} have this ${kind} ID; ${NAME_YOUR_HOST}`);
+    const only = holders[0]!;
+    const mayMeanAnother = this.catalog.agents.isShared(only, 'node') && !this.isDead(only);
+    return mayMeanAnother && !mayDo(caller, 'admin', { kind: 'service', service: only.instance.service })
+      ? undefined
+      : only;
+  }
+
+  /** Decides whether an id reaches its only holder, which is on another node. */
+  #reaches({ nodeName }: ConsulCall, purpose: Purpose, kind: IdKind, holder: AgentService): boolean {
+    const isShared = this.catalog.agents.isShared(holder, kind);
+    switch (purpose) {
+      case 'read':
+        // Tools such as Ansible register a service only if they cannot read it, so they must not find that of another host.
+        return !isShared && nodeName === undefined && !isNodeCertain(holder);
+      case 'report':
+        return !isShared && !(hasDefaultId(holder) && nodeName !== undefined && isNamed(holder));
+      case 'change':
+        // Many programs deregister their id before they register it, which must not remove the instance of another host.
+        return this.isDead(holder) || (!isShared && !(hasDefaultId(holder) && isNodeCertain(holder)));
+    }
   }
 }

@@ -1,15 +1,34 @@
 /** Consul's definition of a service as a static instance, and back. Pure. */
 import { invalidField } from '@corral/api/internal';
 import type { InstanceSpec } from '@corral/registry';
-import { checkInstanceSpec, CONSUL_PREFIX, escapeConsulId, fromConsulLabels } from '@corral/registry/internal';
+import {
+  AGENT_RECORD,
+  checkInstanceSpec,
+  CONSUL_EXTRAS,
+  CONSUL_PREFIX,
+  type ConsulExtras,
+  escapeConsulId,
+  extrasMetadata,
+  fromConsulLabels,
+  limits,
+  ownTaggedAddresses,
+} from '@corral/registry/internal';
 import { NotServedError } from '../http/answer.js';
 import type { AgentService } from './agent-index.js';
-import { AGENT_RECORD, type AgentRecord } from './agent-record.js';
+import type { AgentRecord } from './agent-record.js';
 import { type CheckDefinition, readCheck } from './check-definition.js';
 import { Fields } from './fields.js';
 
-const USED_FIELDS = ['ID', 'Name', 'Tags', 'Address', 'Port', 'Meta', 'Weights', 'Check', 'Checks', 'Connect', 'Kind'];
-const IGNORED_FIELDS = ['EnableTagOverride', 'Locality', 'Namespace', 'Partition', 'Proxy', 'TaggedAddresses', 'Token'];
+const HONOURED_FIELDS = [
+  ...['ID', 'Name', 'Tags', 'Address', 'TaggedAddresses', 'Port', 'Meta', 'Weights', 'EnableTagOverride', 'Locality'],
+  ...['Check', 'Checks'],
+];
+/** These fields may be present with their defaults. As in Consul, only the request's own token counts, and not a `Token` in its body. */
+const IDLE_FIELDS = ['Connect', 'Proxy', 'Namespace', 'Partition', 'Token'];
+const REFUSED_FIELDS = {
+  Proxy: 'is a part of Connect, which Corral does not serve; use "corral run --mesh"',
+  SocketPath: 'is not supported, because other hosts cannot reach a Unix socket; give an Address and a Port',
+};
 
 export interface ServiceDefinition {
   readonly spec: InstanceSpec & { readonly id: string };
@@ -28,8 +47,12 @@ export interface Registrant {
 export function readService(body: unknown, { address: source, nodeName, owner }: Registrant): ServiceDefinition {
   const fields = new Fields('the body', body);
   if (fields.has('Kind') || fields.object('Connect').has('Native') || fields.object('Connect').names('SidecarService'))
-    throw new NotServedError('Corral does not serve Connect; use "corral run --mesh"');
-  fields.allowOnly([...USED_FIELDS, ...IGNORED_FIELDS]);
+    throw new NotServedError(
+      'Corral does not serve Connect, so a service can have no Kind and no Connect; use "corral run --mesh"',
+    );
+  fields.refuse(REFUSED_FIELDS);
+  fields.allowOnly([...HONOURED_FIELDS, ...IDLE_FIELDS]);
+  fields.refuseTenancy();
   const service = fields.text('Name');
   if (service === undefined) throw invalidField('Name', 'is required');
   const id = fields.text('ID') ?? service;
@@ -39,6 +62,9 @@ export function readService(body: unknown, { address: source, nodeName, owner }:
   if (Object.keys(meta).some((key) => key.startsWith(CONSUL_PREFIX)))
     throw invalidField('Meta', `cannot have keys that begin with ${CONSUL_PREFIX}`);
   const weights = fields.object('Weights');
+  const extras = extrasMetadata(extrasOf(fields, address));
+  if ((extras[CONSUL_EXTRAS]?.length ?? 0) > limits.metadataValueLengthMax)
+    throw invalidField('TaggedAddresses', `must have at most ${limits.metadataValueLengthMax} characters as JSON`);
   const checks = [fields.object('Check'), ...fields.objects('Checks')].filter(({ isEmpty }) => !isEmpty);
   return {
     spec: {
@@ -48,16 +74,33 @@ export function readService(body: unknown, { address: source, nodeName, owner }:
       address,
       port: fields.whole('Port'),
       weight: weights.whole('Passing'),
-      ...fromConsulLabels(fields.texts('Tags'), meta),
+      ...fromConsulLabels(fields.texts('Tags'), { ...meta, ...extras }),
     },
     record: {
-      ...{ id, node: nodeName ?? source, owner },
+      id,
+      node: nodeName ?? source,
+      owner,
       warningWeight: weights.isEmpty ? undefined : (weights.whole('Warning') ?? 0),
     },
     checks: checks.map((check, index) => {
       const defaultId = checks.length === 1 ? `service:${id}` : `service:${id}:${index + 1}`;
       return readCheck(check, check.text('CheckID') ?? defaultId, [address, source]);
     }),
+  };
+}
+
+function extrasOf(fields: Fields, address: string): ConsulExtras {
+  const tagged = fields.entries('TaggedAddresses').map(([tag, value]) => {
+    const each = new Fields('each of TaggedAddresses', value);
+    return [tag, { Address: each.text('Address') ?? '', Port: each.whole('Port') ?? 0 }] as const;
+  });
+  const locality = fields.object('Locality');
+  return {
+    taggedAddresses: ownTaggedAddresses(Object.fromEntries(tagged), address, fields.whole('Port') ?? 0),
+    enableTagOverride: fields.has('EnableTagOverride') || undefined,
+    locality: locality.isEmpty
+      ? undefined
+      : { Region: locality.text('Region') ?? '', Zone: locality.text('Zone') ?? '' },
   };
 }
 

@@ -1,6 +1,6 @@
 /** What each list of the catalog and health endpoints makes of the rows that its caller may read. Pure. */
 import { type Filter, parseFilter } from './filter.js';
-import { catalogRow, type CheckRow, compare, type HealthRow, SAMPLE_ROW } from './rows.js';
+import { catalogRow, type CheckRow, compare, type HealthRow, type NodeRow, SAMPLE_ROW } from './rows.js';
 
 export interface CatalogRequest {
   /** The end of the path. */
@@ -15,6 +15,11 @@ export interface CatalogQuery {
   readonly isOfService?: true;
   /** @throws ProblemError for an invalid filter */
   readonly select: (rows: readonly HealthRow[], request: CatalogRequest) => unknown;
+  /**
+   * Returns the rows whose changes move the query's index. As in Consul, they are taken before any tag or filter is applied, and may be
+   * more than the answer shows. Spring Boot Admin, for example, looks for new instances only when the index of the names has moved.
+   */
+  readonly watched: (rows: readonly HealthRow[], name: string) => readonly object[];
 }
 
 const serviceFilter = (text: string): Filter => parseFilter(text, SAMPLE_ROW.Service);
@@ -26,12 +31,25 @@ const tagged = (rows: readonly HealthRow[], tags: readonly string[]): HealthRow[
   rows.filter(({ Service }) => tags.every((wanted) => Service.Tags.some((tag) => isSame(tag, wanted))));
 const onNode = (rows: readonly HealthRow[], name: string): HealthRow[] =>
   rows.filter(({ Node }) => isSame(Node.Node, name) || Node.ID === name);
-/** Rows are sorted by their node. */
-const isFirstOfNode = ({ Node }: HealthRow, index: number, rows: readonly HealthRow[]): boolean =>
-  rows[index - 1]?.Node.Node !== Node.Node;
 const byId = (a: CheckRow, b: CheckRow): number => compare(a.Node, b.Node) || compare(a.CheckID, b.CheckID);
+const serviceChecksOf = (rows: readonly HealthRow[]): CheckRow[] => rows.flatMap(({ Checks }) => Checks.slice(1));
 const checksOf = (rows: readonly HealthRow[]): CheckRow[] =>
-  rows.flatMap((row, index) => row.Checks.slice(isFirstOfNode(row, index, rows) ? 0 : 1)).sort(byId);
+  [...nodeRowsOf(rows).map(({ Checks }) => Checks[0]!), ...serviceChecksOf(rows)].sort(byId);
+const checksInState = (rows: readonly HealthRow[], state: string): CheckRow[] =>
+  checksOf(rows).filter(({ Status }) => state === 'any' || Status === state);
+const nodesOf = (rows: readonly HealthRow[]): NodeRow[] => nodeRowsOf(rows).map(({ Node }) => Node);
+const registrationsOf = (rows: readonly HealthRow[]): object[] => rows.flatMap(({ Node, Service }) => [Node, Service]);
+
+/** Returns one row for each node. The instances of a node can have different addresses, so it is alive if any of them is reachable. */
+export function nodeRowsOf(rows: readonly HealthRow[]): HealthRow[] {
+  const byNode = new Map<string, HealthRow>();
+  for (const row of rows) {
+    const known = byNode.get(row.Node.Node);
+    const isBetter = known?.Checks[0]!.Status === 'critical' && row.Checks[0]!.Status !== 'critical';
+    if (known === undefined || isBetter) byNode.set(row.Node.Node, row);
+  }
+  return [...byNode.values()];
+}
 
 function tagsByService(rows: readonly HealthRow[], { filter }: CatalogRequest): object {
   const matches = catalogFilter(filter);
@@ -57,39 +75,37 @@ export const CATALOG_QUERIES: Readonly<Record<string, CatalogQuery>> = {
       tagged(rows, tags)
         .filter(({ Checks }) => !isPassingOnly || Checks.every(({ Status }) => Status === 'passing'))
         .filter(parseFilter(filter, SAMPLE_ROW)),
+    watched: (rows) => rows,
   },
   'health/checks/': {
     isOfService: true,
-    select: (rows, { filter }) =>
-      rows
-        .flatMap(({ Checks }) => Checks.slice(1))
-        .sort(byId)
-        .filter(checkFilter(filter)),
+    select: (rows, { filter }) => serviceChecksOf(rows).sort(byId).filter(checkFilter(filter)),
+    watched: serviceChecksOf,
   },
   'health/state/': {
-    select: (rows, { filter, name }) =>
-      checksOf(rows)
-        .filter(({ Status }) => name === 'any' || Status === name)
-        .filter(checkFilter(filter)),
+    select: (rows, { filter, name }) => checksInState(rows, name).filter(checkFilter(filter)),
+    watched: checksInState,
   },
-  'health/node/': { select: (rows, { filter, name }) => checksOf(onNode(rows, name)).filter(checkFilter(filter)) },
-  'catalog/services': { select: tagsByService },
+  'health/node/': {
+    select: (rows, { filter, name }) => checksOf(onNode(rows, name)).filter(checkFilter(filter)),
+    watched: (rows, name) => checksOf(onNode(rows, name)),
+  },
+  'catalog/services': { select: tagsByService, watched: registrationsOf },
   'catalog/service/': {
     isOfService: true,
     select: (rows, { filter, tags }) => tagged(rows, tags).map(catalogRow).filter(catalogFilter(filter)),
+    watched: registrationsOf,
   },
   'catalog/nodes': {
-    select: (rows, { filter }) =>
-      rows
-        .filter(isFirstOfNode)
-        .map(({ Node }) => Node)
-        .filter(parseFilter(filter, SAMPLE_ROW.Node)),
+    select: (rows, { filter }) => nodesOf(rows).filter(parseFilter(filter, SAMPLE_ROW.Node)),
+    watched: nodesOf,
   },
-  'catalog/node-services/': { select: nodeServices },
+  'catalog/node-services/': { select: nodeServices, watched: (rows, name) => registrationsOf(onNode(rows, name)) },
   'catalog/node/': {
     select: (rows, request) => {
       const { Node, Services } = nodeServices(rows, request);
       return Node && { Node, Services: Object.fromEntries(Services.map((service) => [service.ID, service])) };
     },
+    watched: (rows, name) => registrationsOf(onNode(rows, name)),
   },
 };

@@ -1,5 +1,7 @@
 import { anyGrant, invalidField, type Subject } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
+import { hash } from 'node:crypto';
+import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import { type Caller, mayDo } from '../../../core/security/access.js';
 import { PlatformCallers } from '../../../features/registry/callers/platform-callers.js';
 import { type Answer, jsonAnswer } from '../http/answer.js';
@@ -14,6 +16,9 @@ import { Catalog } from './catalog.js';
 const CALLER_MS = 660_000;
 
 const render = ({ value }: Indexed<Answer>): Answer => value;
+
+/** A row stays the same object until its instance changes, so a change costs only the digests of that instance. */
+const digestOf = onceForEach((row: object) => hash('sha256', JSON.stringify(row), 'base64'));
 
 /** A name may be that of a service or of a failover group, in any case. Each row is authorized again under its own name. */
 function subjectNamed(caller: Caller, name: string): Subject {
@@ -54,7 +59,7 @@ export class CatalogService {
     this.callers.sawFilter(service, 'Consul clients', { dns: { tags } }, CALLER_MS);
   }
 
-  #define(call: ConsulCall, { isOfService, select }: CatalogQuery): ViewDefinition<Answer> {
+  #define(call: ConsulCall, { isOfService, select, watched }: CatalogQuery): ViewDefinition<Answer> {
     const { caller, name, path, query } = call;
     const topic = isOfService ? name.toLowerCase() : EVERYTHING;
     const [tags, isPassingOnly, filter] = [query.getAll('tag'), call.flag('passing'), query.get('filter') ?? ''];
@@ -66,7 +71,8 @@ export class CatalogService {
       compute: () => {
         const rows = isEmpty ? [] : this.catalog.rows(caller, topic);
         const value = jsonAnswer(select(rows, { name, tags, isPassingOnly, filter }));
-        return { value, identity: value.body };
+        const digest = hash('sha256', watched(rows, name).map(digestOf).join(), 'buffer');
+        return { value, identity: Buffer.concat([value.body, digest]) };
       },
     };
   }

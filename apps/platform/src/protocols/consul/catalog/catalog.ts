@@ -1,7 +1,7 @@
 import type { Subject } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
-import { AllServices } from '@corral/registry/internal';
+import { AllServices, type StoredResult, storedResults } from '@corral/registry/internal';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
@@ -74,6 +74,11 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
 
   instance(service: string, id: string): ServiceInstance | undefined {
     return this.#services.get(service)?.instance(id);
+  }
+
+  /** Returns the stored results of an instance's checks. Unlike `checkResults`, they say whether reports are arriving. */
+  resultsOf(instance: ServiceInstance): readonly StoredResult[] {
+    return storedResults(instance, this.#services.get(instance.service)?.healthRecordOf(instance.id));
   }
 
   /** What the caller may read of one service or of `EVERYTHING`, in the same order on every platform. */

@@ -3,11 +3,13 @@ import type { GroupStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import {
   allChecks,
+  consulExtrasOf,
   consulMetaOf,
   type ConsulStatus,
   consulStatus,
   consulTagsOf,
   consulWeightOf,
+  defaultTaggedAddresses,
   escapeConsulId,
   isInMaintenance,
 } from '@corral/registry/internal';
@@ -50,18 +52,19 @@ export function nodeRow(name: string, address: string, datacenter: string) {
 function serviceRow(instance: ServiceInstance) {
   const record = agentRecordOf(instance);
   const [Address, Port] = [instance.address, instance.port ?? instance.sslPort ?? 0];
-  const family = isIP(Address);
-  const tagged = [`lan_ipv${family}`, `wan_ipv${family}`];
+  const { enableTagOverride = false, locality, taggedAddresses, warningWeight = 1 } = consulExtrasOf(instance);
+  const tagged = { ...defaultTaggedAddresses(Address, Port), ...taggedAddresses };
   return {
     ID: record?.id ?? instance.id,
     Service: instance.service,
     Tags: consulTagsOf(instance),
     Address,
-    TaggedAddresses: family === 0 ? undefined : Object.fromEntries(tagged.map((tag) => [tag, { Address, Port }])),
+    TaggedAddresses: Object.keys(tagged).length === 0 ? undefined : tagged,
     Meta: consulMetaOf(instance),
     Port,
-    Weights: { Passing: consulWeightOf(instance), Warning: record?.warningWeight ?? 1 },
-    EnableTagOverride: false,
+    Weights: { Passing: consulWeightOf(instance), Warning: warningWeight },
+    EnableTagOverride: enableTagOverride,
+    Locality: locality,
     Proxy: { Mode: '', MeshGateway: {}, Expose: {} },
     Connect: {},
     PeerName: '',
@@ -87,13 +90,19 @@ function checkRow({ Node }: NodeRow, service: ServiceRow | undefined, facts: Che
   };
 }
 
+const NO_ANSWER = 'The host does not answer';
+
 /** Clients expect this check on every node, and some take an instance without any check for an unhealthy one. */
-const NODE_CHECK: CheckFacts = {
-  CheckID: 'serfHealth',
-  Name: 'Serf Health Status',
-  Status: 'passing',
-  Output: 'Corral checks instances, not nodes',
-};
+function nodeCheckOf(instance: ServiceInstance): CheckFacts {
+  const check = { CheckID: 'serfHealth', Name: 'Serf Health Status' };
+  const { hostProblem, serviceType } = instance;
+  if (hostProblem?.state === 'unreachable') return { ...check, Status: 'critical', Output: NO_ANSWER };
+  // Consul has no status for "unknown", and any other than passing would take the instance out of service. So the output says it.
+  const isUnobserved =
+    hostProblem !== undefined || (serviceType === 'PERMANENT' && agentRecordOf(instance) === undefined);
+  const Output = isUnobserved ? 'Unknown: Corral does not probe this host' : 'The host gives signs of life';
+  return { ...check, Status: 'passing', Output };
+}
 
 function checksOf(instance: ServiceInstance, id: string): CheckFacts[] {
   const record = agentRecordOf(instance);
@@ -105,7 +114,7 @@ function checksOf(instance: ServiceInstance, id: string): CheckFacts[] {
       Name: own?.name ?? `Service '${instance.service}' check`,
       Status: consulStatus((result ?? instance).health),
       Notes: own?.notes,
-      Output: result === undefined ? instance.healthReason : result.reason,
+      Output: (result === undefined ? instance.healthReason : result.reason)?.slice(0, own?.outputBytesMax),
       Type: kind,
     };
   });
@@ -114,6 +123,9 @@ function checksOf(instance: ServiceInstance, id: string): CheckFacts[] {
     const Notes = `address ${instance.address}, port ${instance.port ?? instance.sslPort ?? 0}`;
     checks.push({ CheckID: `service:${id}`, Name: 'Registered in Corral', Status: 'passing', Notes });
   }
+  // Some clients see only the checks of services, and a node stays alive while any other of its addresses is reachable.
+  if (instance.hostProblem?.state === 'unreachable')
+    checks.push({ CheckID: `_service_host:${id}`, Name: 'Host Reachability', Status: 'critical', Output: NO_ANSWER });
   if (isInMaintenance(instance)) {
     checks.push({
       CheckID: `_service_maintenance:${id}`,
@@ -130,7 +142,7 @@ export function healthRow(instance: ServiceInstance, datacenter: string): Health
   const Node = nodeRow(agentRecordOf(instance)?.node ?? instance.address, instance.address, datacenter);
   const Service = serviceRow(instance);
   const own = checksOf(instance, Service.ID).map((facts) => checkRow(Node, Service, facts));
-  return { Node, Service, Checks: [checkRow(Node, undefined, NODE_CHECK), ...own] };
+  return { Node, Service, Checks: [checkRow(Node, undefined, nodeCheckOf(instance)), ...own] };
 }
 
 export function catalogRow({ Node: { Meta: NodeMeta, ...node }, Service }: HealthRow) {
@@ -147,15 +159,16 @@ export function catalogRow({ Node: { Meta: NodeMeta, ...node }, Service }: Healt
     ServiceMeta: Service.Meta,
     ServicePort: Service.Port,
     ServiceSocketPath: '',
-    ServiceEnableTagOverride: false,
+    ServiceEnableTagOverride: Service.EnableTagOverride,
+    ServiceLocality: Service.Locality,
     ServiceProxy: Service.Proxy,
     ServiceConnect: Service.Connect,
   };
 }
 
 export function agentServiceRow({ Node: { Datacenter }, Service: row }: HealthRow) {
-  const { Address, EnableTagOverride, ID, Meta, Port, Service, TaggedAddresses, Tags, Weights } = row;
-  return { ID, Service, Tags, Meta, Port, Address, TaggedAddresses, Weights, EnableTagOverride, Datacenter };
+  const { Address, EnableTagOverride, ID, Locality, Meta, Port, Service, TaggedAddresses, Tags, Weights } = row;
+  return { ID, Service, Tags, Meta, Port, Address, TaggedAddresses, Weights, EnableTagOverride, Locality, Datacenter };
 }
 
 const PLAIN = { metadata: {}, weight: 1, status: 'UP', health: 'unknown', serviceType: 'DYNAMIC' } as const;

@@ -8,10 +8,12 @@ import type { UnreadBytes } from '../../../core/limits/unread-bytes.js';
 import type { Call } from '../../../core/operations/call.js';
 import { ANONYMOUS, type Caller } from '../../../core/security/access.js';
 import { authorize } from '../../../core/security/authorize.js';
+import type { NetworkList } from '../../../core/security/network-list.js';
 import { compressedBody, isCompressed } from '../../../transport/http/compressed-body.js';
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';
 import { COUNTED_BYTES_MIN } from '../../../transport/http/unread-answers.js';
 import type { Answer } from './answer.js';
+import { callerAddressOf } from './forwarded-address.js';
 
 const NO_QUERY = new URLSearchParams();
 const NO_BYTES = Buffer.alloc(0);
@@ -53,12 +55,13 @@ export class ConsulCall implements Call, ArrivingCall {
     readonly response: ServerResponse,
     private readonly streams: OpenStreams,
     private readonly unread: UnreadBytes,
+    proxies: NetworkList | undefined,
   ) {
-    const { socket, url = '/' } = request;
+    const { url = '/' } = request;
     const mark = url.indexOf('?');
     this.path = mark < 0 ? url : url.slice(0, mark);
     this.query = mark < 0 ? NO_QUERY : new URLSearchParams(url.slice(mark + 1));
-    this.address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
+    this.address = callerAddressOf(request, proxies);
   }
 
   get connection(): object {

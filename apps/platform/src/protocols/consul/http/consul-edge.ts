@@ -10,6 +10,7 @@ import { problemOf } from '../../../core/errors/problem-of.js';
 import { OpenStreams } from '../../../core/limits/open-streams.js';
 import { UnreadBytes } from '../../../core/limits/unread-bytes.js';
 import { PlatformMetrics } from '../../../core/metrics/platform-metrics.js';
+import { NetworkList } from '../../../core/security/network-list.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';
 import { RequestEdge } from '../../../transport/http/request-edge.js';
@@ -32,7 +33,6 @@ const BODY_BYTES_MAX = 131_072;
 @Injectable()
 export class ConsulEdge {
   @Inject(CONSUL_ROUTES) private readonly routes!: readonly Route[];
-  @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
   @Inject(LOG) private readonly log!: Logger;
   @Inject(HostClock) private readonly clock!: HostClock;
   @Inject(RequestEdge) private readonly edge!: RequestEdge;
@@ -41,11 +41,17 @@ export class ConsulEdge {
   @Inject(UnreadBytes) private readonly unread!: UnreadBytes;
   @Inject(UnreadAnswers) private readonly answers!: UnreadAnswers;
   @Inject(PlatformMetrics) private readonly metrics!: PlatformMetrics;
+  readonly #proxies: NetworkList | undefined;
+
+  constructor(@Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig) {
+    const { consulTrustedProxies } = config;
+    this.#proxies = consulTrustedProxies.length === 0 ? undefined : new NetworkList(consulTrustedProxies);
+  }
 
   /** Never rejects. */
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (!this.answers.admits(request.socket, response)) return;
-    const call = new ConsulCall(request, response, this.streams, this.unread);
+    const call = new ConsulCall(request, response, this.streams, this.unread, this.#proxies);
     const startedAtMs = this.clock.nowMs();
     response.on('close', () => this.#ended(call, this.clock.nowMs() - startedAtMs));
     try {
@@ -85,7 +91,7 @@ export class ConsulEdge {
     }
     const { detail, extras, kind, status } = problemOf(error);
     if (kind === 'internal-error') this.log.error({ path: call.path, err: error }, 'failed to answer a Consul request');
-    if (kind === 'unauthenticated' && isSpringHealthCheck(call))
+    if (kind === 'unauthenticated' && isListWithoutToken(call))
       return call.send(NO_SERVICES, [...NO_SERVICES_HEADERS]);
     call.problem = kind;
     // Consul's clients recognize a refusal by this status and these words.
@@ -111,11 +117,11 @@ const NO_SERVICES = jsonAnswer({});
 const NO_SERVICES_HEADERS = ['X-Consul-Index', '1', 'X-Consul-KnownLeader', 'true', 'X-Consul-LastContact', '0'];
 
 /**
- * Spring's health indicator lists the services without its token, and takes the application down if that fails. It gets Consul's
- * answer, an empty list. A client that goes on to watch is told that it needs a token.
+ * Spring's health indicator and Ansible's module `consul` list the services without their token, and give up if that fails. They get
+ * Consul's answer, an empty list. A client that goes on to watch is told that it needs a token.
  */
-function isSpringHealthCheck(call: ConsulCall): boolean {
-  const isPlainList = call.path === '/v1/catalog/services' && !call.query.has('index');
+function isListWithoutToken(call: ConsulCall): boolean {
+  const isPlainList = /^\/v1\/(?:catalog|agent)\/services$/.test(call.path) && !call.query.has('index');
   return isPlainList && credentialsOf(call).authorization === undefined;
 }
 

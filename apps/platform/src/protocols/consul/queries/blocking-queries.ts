@@ -1,5 +1,6 @@
 import { isProblem } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
+import { Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { OpenStreams } from '../../../core/limits/open-streams.js';
@@ -8,6 +9,7 @@ import type { Answer } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import { durationMs } from '../http/duration.js';
 import type { Indexed, IndexedView } from './indexed-view.js';
+import { paceBesideEarlierPlatforms } from './legacy/earlier-indexes.js';
 import { hashOf } from './query-index.js';
 
 const WAIT_MS_DEFAULT = 300_000;
@@ -30,6 +32,11 @@ export function indexSeenBy({ query }: ConsulCall): string | undefined {
   return Number(index) === 0 ? undefined : index;
 }
 
+function waitMsOf({ query }: ConsulCall): number {
+  const wait = query.get('wait');
+  return (wait ? durationMs('wait', wait) : 0) || WAIT_MS_DEFAULT;
+}
+
 /** Answers reads, at once or when their result has changed. */
 @Injectable()
 export class BlockingQueries {
@@ -38,6 +45,7 @@ export class BlockingQueries {
   constructor(
     private readonly ensemble: Ensemble,
     private readonly streams: OpenStreams,
+    private readonly registry: Registry,
   ) {
     this.#connectedUntilMs = ensemble.clock.nowMs();
     ensemble.onConnection(() => (this.#connectedUntilMs = ensemble.clock.nowMs()));
@@ -46,8 +54,7 @@ export class BlockingQueries {
   async answer<T>(call: ConsulCall, query: Query<T>): Promise<void> {
     const { onHeld, view, waitMsMax = WAIT_MS_MAX } = query;
     const seen = indexSeenBy(call);
-    const wait = call.query.get('wait');
-    const waitMs = Math.min(waitMsMax, (wait ? durationMs('wait', wait) : 0) || WAIT_MS_DEFAULT);
+    const waitMs = Math.min(waitMsMax, waitMsOf(call));
     if (call.query.has('consistent')) {
       if (call.query.has('stale')) throw invalidField('consistent', 'cannot be combined with stale');
       await view.catchUp();
@@ -58,7 +65,14 @@ export class BlockingQueries {
     if (isPast || this.streams.isStopping) return this.#respond(call, query);
     call.checkConnected();
     if (seen === index) onHeld?.(value);
-    return this.#wait(call, query, waitMs);
+    return this.#wait(call, view, waitMs, () => this.#respond(call, query));
+  }
+
+  /** Resolves when the view has changed or the caller's `wait` is over. It is for a query that does not block on an index. */
+  async awaitChange<T>(call: ConsulCall, view: IndexedView<T>): Promise<void> {
+    const waitMs = Math.min(WAIT_MS_MAX, waitMsOf(call));
+    call.checkConnected();
+    if (!this.streams.isStopping) await this.#wait(call, view, waitMs, () => undefined);
   }
 
   /** Sends an answer with the headers of a blocking query. */
@@ -74,6 +88,7 @@ export class BlockingQueries {
   async #meet<T>(view: IndexedView<T>, seen: bigint): Promise<void> {
     const own = BigInt(view.read().index);
     if (seen <= own || (!this.ensemble.isConnected && hashOf(seen) === hashOf(own))) return;
+    if (hashOf(seen) !== hashOf(own)) await paceBesideEarlierPlatforms(this.registry, this.ensemble.clock);
     await view.catchUp();
     view.merge(seen, this.ensemble.client.lastZxid);
   }
@@ -85,7 +100,7 @@ export class BlockingQueries {
     this.send(call, answer, state.index);
   }
 
-  #wait<T>(call: ConsulCall, query: Query<T>, waitMs: number): Promise<void> {
+  #wait<T>(call: ConsulCall, view: IndexedView<T>, waitMs: number, respond: () => Promise<void> | void): Promise<void> {
     const { clock } = this.ensemble;
     return new Promise((resolve, reject: (error: Error) => void) => {
       const end = (reason?: Error): void => {
@@ -96,7 +111,7 @@ export class BlockingQueries {
         // Clients take a normal answer for the end of their wait, and ask again without a pause.
         if (reason !== undefined && !isProblem(reason, 'stopping')) return reject(reason);
         try {
-          resolve(this.#respond(call, query));
+          resolve(respond());
         } catch (error) {
           reject(error as Error);
         }
@@ -104,7 +119,7 @@ export class BlockingQueries {
       const gone = (): void => end(new WatcherGoneError());
       const stream = this.streams.enter(call, end);
       const timer = clock.setTimeout(end, waitMs);
-      const stop = query.view.changes.listen({ changed: end, ended: end });
+      const stop = view.changes.listen({ changed: end, ended: end });
       call.response.on('close', gone);
     });
   }

@@ -1,0 +1,30 @@
+/** These functions say what a registration reveals about its host. They are pure. */
+import type { InstanceSpec } from '@corral/registry';
+import { LOCAL_NAMES } from '@corral/registry/internal';
+import type { AgentRecord } from './agent-record.js';
+
+/** A stored registration and one that is being made both have this shape. */
+export interface Registration {
+  readonly instance: Pick<InstanceSpec, 'address' | 'port' | 'service'> & { readonly id: string };
+  readonly record: Pick<AgentRecord, 'id' | 'node'>;
+}
+
+/** The id of an instance ends with the name of its node if it has one, and otherwise with its address. */
+export const isNamed = ({ instance, record }: Registration): boolean =>
+  record.node !== instance.address && instance.id.endsWith(`@${record.node}`);
+
+/** A registration's node is certainly its host if it was named or has the instance's address. Any other node may be a proxy. */
+export const isNodeCertain = (registration: Registration): boolean =>
+  isNamed(registration) || registration.record.node === registration.instance.address;
+
+/** Two registrations with one address are on one host, unless they name different nodes or every host has that address. */
+export function isSameHost(one: Registration, other: Registration): boolean {
+  if (isNamed(one) && isNamed(other)) return one.record.node === other.record.node;
+  const { address, port } = one.instance;
+  return address === other.instance.address && (!LOCAL_NAMES.has(address) || port === other.instance.port);
+}
+
+/** Consul and Spring make up the same id on every host: the service's name, with or without the port. Such an id is never unique. */
+export function hasDefaultId({ instance: { port, service }, record: { id } }: Registration): boolean {
+  return id === service || (id.startsWith(service) && id.slice(service.length + 1) === String(port));
+}

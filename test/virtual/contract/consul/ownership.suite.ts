@@ -1,0 +1,115 @@
+import { describe, expect, it } from '@jest/globals';
+import { TwoPlatforms } from '../support/two-platforms.js';
+import { CONSUL_ON, ConsulCaller } from './consul-caller.js';
+import { ServiceHost } from './service-host.js';
+
+const PASS = 'agent/check/pass/service:web';
+const DEREGISTER = 'agent/service/deregister/web';
+const Check = { TTL: '10s', Status: 'passing' };
+/** A check that has never been reported may run over its TTL by a quarter. */
+const LAPSE_MS = 13_000;
+
+describe("an instance from Consul's API", () => {
+  const two = new TwoPlatforms({ ...CONSUL_ON, CORRAL_PLATFORM_CONSUL_TRUSTED_PROXIES: '127.0.8.0/24' });
+  const from = (number: number, token = 'team') =>
+    new ConsulCaller(two, { from: `127.0.0.${number}`, token, platform: number % 2 === 0 ? 0 : 1 });
+  const reader = from(99);
+
+  it("belongs to its service's writers, so it survives the rotation of a token", async () => {
+    for (const number of [2, 3]) await from(number).register({ Check });
+    two.tokens.add({
+      name: 'reader',
+      grants: [
+        { role: 'reader', services: 'shop-' },
+        { role: 'writer', services: 'billing' },
+      ],
+    });
+    two.tokens.revoke('team');
+    await two.stage.sleep(40_000);
+    const rotated = from(2, 'colleague');
+    expect((await from(2, 'reader').put(PASS)).status).toBe(403);
+    expect((await from(4, 'reader').put(DEREGISTER)).status).toBe(404);
+    expect((await rotated.put(PASS)).status).toBe(200);
+    expect(await rotated.register({ Check })).toBe(200);
+    expect(await rotated.health()).toEqual(['127.0.0.2 passing', '127.0.0.3 critical']);
+  });
+
+  it('is renewed, changed and removed through a load balancer with two addresses', async () => {
+    await from(8).register({ Address: '127.0.0.2', Check: { TTL: '10s' } });
+    expect((await from(9).put(PASS)).status).toBe(200);
+    expect((await from(9).get('agent/service/web')).status).toBe(200);
+    expect(await from(9).register({ Address: '127.0.0.2', Port: 81, Check })).toBe(200);
+    expect(await reader.json('health/service/shop-web')).toMatchObject([{ Service: { Port: 81 } }]);
+    expect((await from(8).put(DEREGISTER)).status).toBe(200);
+    expect(await reader.health()).toEqual([]);
+  });
+
+  it.each([
+    ['the same source address', 2, '127.0.3.3'],
+    ['another one', 3, '127.0.0.3'],
+  ])('is replaced once it is dead, by a container that returns from %s', async (_where, number, Address) => {
+    await from(2).register({ Address: '127.0.3.2', Check });
+    await two.stage.sleep(LAPSE_MS);
+    expect(await from(number).register({ Address, Check })).toBe(200);
+    expect((await from(7).put(PASS)).status).toBe(200);
+    expect(await reader.health()).toEqual([`${Address} passing`]);
+  });
+
+  it('is not replaced by another host while it is ill, is starting, or has an id that every host has', async () => {
+    const probe = { HTTP: 'http://localhost/', Interval: '1s' };
+    const [ill, starting, cutOff] = [2, 3, 4].map((number) => new ServiceHost(two, `127.0.0.${number}`));
+    starting!.endService();
+    await ill!.caller.register({ ID: 'ill', Check: probe });
+    await starting!.caller.register({ ID: 'starting', Check: probe });
+    await cutOff!.caller.register({ ID: 'shop-web-80' });
+    await two.stage.sleep(3000);
+    ill!.status = 503;
+    cutOff!.cutOff();
+    await two.stage.sleep(20_000);
+    for (const ID of ['ill', 'starting', 'shop-web-80']) expect(await from(5).register({ ID })).toBe(200);
+    expect(await reader.health()).toHaveLength(6);
+  });
+
+  it('gets no heartbeat of another host that has had the same id', async () => {
+    for (const number of [2, 3]) await from(number).register({ Check });
+    await from(2).put(DEREGISTER);
+    await two.stage.sleep(LAPSE_MS);
+    expect(await from(2).put(PASS)).toMatchObject({ status: 404, text: expect.stringMatching(/^Unknown check ID/) });
+    expect(await reader.health()).toEqual(['127.0.0.3 critical']);
+  });
+
+  it('is safe from other hosts under its default id, unless it is dead or they name its node', async () => {
+    const path = 'agent/service/deregister/shop-web';
+    await from(2).register({ ID: undefined, Check });
+    expect((await from(3).get('agent/service/shop-web')).status).toBe(404);
+    expect(await from(3).put(path)).toMatchObject({ status: 404, text: expect.stringContaining('TOKEN@127.0.0.2') });
+    expect((await from(3, 'team@127.0.0.2').put(path)).status).toBe(200);
+    await from(2).register({ ID: undefined, Check });
+    await two.stage.sleep(LAPSE_MS);
+    expect((await from(3).put(path)).status).toBe(200);
+    expect(await reader.health()).toEqual([]);
+  });
+
+  it('is found from another host by a filter, and removed by its unique id', async () => {
+    await from(2).register();
+    const search = 'agent/services?filter=Service == "shop-web"';
+    expect(await from(3).json('agent/services')).toEqual({});
+    expect(await from(3, 'team@other').json(search)).toEqual({});
+    expect(await from(3).json(search)).toHaveProperty('web');
+    expect((await from(3).put(DEREGISTER)).status).toBe(200);
+    expect(await reader.health()).toEqual([]);
+  });
+
+  it.each([
+    ['127.0.8.1', '127.0.0.2', '127.0.0.2'],
+    ['127.0.8.1', '127.0.0.6, 127.0.0.2:4711, 127.0.8.2', '127.0.0.2'],
+    ['127.0.8.1', '127.0.0.6, unknown', '127.0.8.1'],
+    ['127.0.0.5', '127.0.0.2', '127.0.0.5'],
+  ])('that comes from %s and was forwarded for %s has the address %s', async (source, forwarded, Address) => {
+    const caller = new ConsulCaller(two, { from: source, headers: { 'X-Forwarded-For': forwarded } });
+    await caller.register({ Check: { TCP: 'localhost:80', Interval: '5s' } });
+    expect(await caller.json('health/service/shop-web')).toMatchObject([
+      { Node: { Node: Address }, Service: { Address } },
+    ]);
+  });
+});

@@ -1,0 +1,34 @@
+import type { TestHost } from '@corral/client/testing';
+import { createServer } from 'node:http';
+import type { TwoPlatforms } from '../support/two-platforms.js';
+import { ConsulCaller } from './consul-caller.js';
+
+/** This is a machine with a service on port 80, which registers from the machine's own address. */
+export class ServiceHost {
+  readonly caller: ConsulCaller;
+  /** The service answers its checks with this status. */
+  status = 200;
+  /** Ends the service, so that the machine refuses connections. */
+  readonly endService: () => void;
+  readonly #host: TestHost;
+
+  constructor(
+    private readonly two: TwoPlatforms,
+    readonly address: string,
+  ) {
+    const { cluster } = two.stage;
+    const server = createServer((_request, response) => response.writeHead(this.status).end());
+    this.#host = cluster.host();
+    this.endService = cluster.serve(server, { address, port: 80 }, this.#host);
+    this.caller = new ConsulCaller(two, { from: address });
+  }
+
+  /** Platforms can no longer reach the machine. Its `caller` still gets through, as it would from behind a firewall. */
+  cutOff(): void {
+    this.two.stage.cluster.cutOff(this.#host);
+  }
+
+  heal(): void {
+    this.two.stage.cluster.heal(this.#host);
+  }
+}
