@@ -15,10 +15,14 @@ interface Registered {
 class FakeConsul {
   readonly services = new Map<string, Registered>();
   isDown = false;
+  /** It adds these to every answer. */
+  headers = {};
   #index = 0;
   readonly server = createServer((request, response) => {
     void this.#answer(request).then((value) =>
-      response.writeHead(this.isDown ? 500 : 200, { 'X-Consul-Index': ++this.#index }).end(JSON.stringify(value)),
+      response
+        .writeHead(this.isDown ? 500 : 200, { 'X-Consul-Index': ++this.#index, ...this.headers })
+        .end(JSON.stringify(value)),
     );
   });
 
@@ -78,6 +82,30 @@ export function bridgeSuite(stage: CliStage): void {
       await expectAfter(2000, ['2 DRAINING', '3 DOWN'], ['2 critical', '3 critical']);
       expect(await stage.stop(one)).toBe(0);
       await expectAfter(0, ['2 DRAINING'], ['3 critical']);
+    });
+
+    it('carries warnings, warning weights and tagged addresses in both directions', async () => {
+      const TaggedAddresses = { wan: { Address: '127.0.9.9', Port: 443 } };
+      const extras = (warningWeight: number) => JSON.stringify({ taggedAddresses: TaggedAddresses, warningWeight });
+      const copy = async () => (await stage.result(registry.instances(service))).find(({ port }) => port === 1);
+      addToConsul({ TaggedAddresses, Weights: { Passing: 9, Warning: 3 }, Check: { Status: 'warning' } });
+      await addToCorral({ metadata: { 'consul-service': extras(4) } });
+      start();
+      await stage.pass(70_000);
+      expect(await copy()).toMatchObject({ health: 'warning', weight: 9, metadata: { 'consul-service': extras(3) } });
+      expect(consul.services.get(`b1@${service}@own`)).toMatchObject({ TaggedAddresses, Weights: { Warning: 4 } });
+      addToConsul();
+      await stage.pass(2000);
+      expect(await copy()).toMatchObject({ health: 'unknown', status: 'UP' });
+    });
+
+    it("warns once while Consul's ACLs may hide instances from it", async () => {
+      const bridge = start();
+      await stage.pass(2000);
+      expect(bridge.stderr).not.toMatch(/ACLs/);
+      consul.headers = { 'X-Consul-Results-Filtered-By-ACLs': 'true', 'X-Consul-Default-ACL-Policy': 'deny' };
+      await stage.pass(5000);
+      expect(bridge.stderr.match(/ACLs hide services or nodes/g)).toHaveLength(1);
     });
 
     it('leaves alone what has the id of a copy', async () => {

@@ -54,9 +54,10 @@ export const bridge: DefineCommand = (group) => {
           // A wrong address or token ends the command, instead of being retried for ever.
           await registry.services({});
           const { clock } = host;
-          const corral = new CorralSide(registry, settings, signal);
-          const consul = new ConsulSide(client, settings, clock);
-          const mirroring = { intervalMs: INTERVAL_MS, holdMs, clock, logger: hostLogger(host, 'bridge'), signal };
+          const logger = hostLogger(host, 'bridge');
+          const corral = new CorralSide(registry, settings, clock, signal);
+          const consul = new ConsulSide(client, settings, clock, logger);
+          const mirroring = { intervalMs: INTERVAL_MS, holdMs, clock, logger, signal };
           const mirrors = [
             ...(onlyTo === 'consul' ? [] : [new Mirror(consul, corral, mirroring)]),
             ...(onlyTo === 'corral' ? [] : [new Mirror(corral, consul, mirroring)]),

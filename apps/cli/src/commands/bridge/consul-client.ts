@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type IncomingMessage, request as httpRequest } from 'node:http';
+import { type IncomingHttpHeaders, type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { CommandHost } from '../../host/command-host.js';
@@ -13,6 +13,13 @@ export interface ConsulAccess {
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string };
 }
 
+export interface ConsulList<T> {
+  readonly index: string;
+  readonly value: T;
+  /** Consul answers a list with status 200 even if its ACLs have removed entries from it. */
+  readonly isFiltered: boolean;
+}
+
 /** Requests to a Consul agent. Paths are those below `/v1/`. Any status but 200 is an error. */
 export class ConsulClient {
   constructor(
@@ -20,16 +27,20 @@ export class ConsulClient {
     private readonly host: Pick<CommandHost, 'clock' | 'createConnection'>,
   ) {}
 
-  async get<T>(path: string): Promise<{ readonly index: string; readonly value: T }> {
-    const { body, index } = await this.#send('GET', path);
-    return { index, value: JSON.parse(body) as T };
+  async get<T>(path: string): Promise<ConsulList<T>> {
+    const { body, headers } = await this.#send('GET', path);
+    // Consul does not tell a caller without a token what it has removed, but it does say that it denies by default.
+    const isFiltered = this.access.token
+      ? headers['x-consul-results-filtered-by-acls'] === 'true'
+      : headers['x-consul-default-acl-policy'] === 'deny';
+    return { index: String(headers['x-consul-index']), value: JSON.parse(body) as T, isFiltered };
   }
 
   async put(path: string, body?: object): Promise<void> {
     await this.#send('PUT', path, body && JSON.stringify(body));
   }
 
-  async #send(method: string, path: string, content?: string): Promise<{ body: string; index: string }> {
+  async #send(method: string, path: string, content?: string): Promise<{ body: string; headers: IncomingHttpHeaders }> {
     const { tls, token, url } = this.access;
     const { clock, createConnection: connect } = this.host;
     const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(
@@ -47,7 +58,7 @@ export class ConsulClient {
       request.on('error', () => undefined).end(content);
       const [response] = (await once(request, 'response')) as [IncomingMessage];
       const body = await text(response);
-      if (response.statusCode === 200) return { body, index: String(response.headers['x-consul-index']) };
+      if (response.statusCode === 200) return { body, headers: response.headers };
       throw new Error(`Consul answered ${response.statusCode}: ${JSON.stringify(body.trim().slice(0, 200))}`);
     } finally {
       clock.clearTimeout(timer);

@@ -1,7 +1,8 @@
 import type { HostClock } from '@corral/client/internal';
-import { type ConsulStatus, escapeConsulId } from '@corral/registry/internal';
+import type { Logger } from '@corral/primitives';
+import { type ConsulStatus, escapeConsulId, ownTaggedAddresses, type TaggedAddresses } from '@corral/registry/internal';
 import { hash } from 'node:crypto';
-import type { ConsulClient } from './consul-client.js';
+import type { ConsulClient, ConsulList } from './consul-client.js';
 import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
 
 /** Tells whether a copy is current, also one of an earlier run. */
@@ -20,7 +21,9 @@ interface ConsulService {
   readonly Port?: number;
   readonly Tags: readonly string[] | null;
   readonly Meta: Readonly<Record<string, string>> | null;
-  readonly Weights?: { readonly Passing: number };
+  readonly Weights?: { readonly Passing: number; readonly Warning?: number };
+  readonly TaggedAddresses?: TaggedAddresses | null;
+  readonly EnableTagOverride?: boolean;
 }
 
 interface HealthEntry {
@@ -32,14 +35,20 @@ interface HealthEntry {
 function originalOf({ Checks, Node, Service }: HealthEntry): Original {
   const problems = Checks.filter(({ Status }) => Status !== 'passing');
   const isWarning = problems.every(({ Status }) => Status === 'warning');
+  const address = Service.Address || Node.Address;
   return {
     service: Service.Service,
     id: `${escapeConsulId(Service.ID)}@${escapeConsulId(Node.Node)}`,
-    address: Service.Address || Node.Address,
+    address,
     port: Service.Port === 0 ? undefined : Service.Port,
     tags: Service.Tags ?? [],
     meta: Service.Meta ?? {},
     weight: Service.Weights?.Passing ?? 1,
+    extras: {
+      taggedAddresses: ownTaggedAddresses(Service.TaggedAddresses ?? {}, address, Service.Port ?? 0),
+      warningWeight: Service.Weights?.Warning,
+      enableTagOverride: Service.EnableTagOverride === true || undefined,
+    },
     status: problems.length === 0 ? 'passing' : isWarning ? 'warning' : 'critical',
   };
 }
@@ -50,11 +59,13 @@ export class ConsulSide implements Side {
   #read: { readonly indexes: string; readonly atMs: number; readonly originals: readonly Original[] } | undefined;
   /** The last report for each copy. */
   readonly #reports = new Map<string, { readonly status: ConsulStatus; readonly atMs: number }>();
+  #wasFiltered = false;
 
   constructor(
     private readonly consul: ConsulClient,
     private readonly bridge: BridgeSettings,
     private readonly clock: HostClock,
+    private readonly logger: Logger,
   ) {}
 
   /** Two indexes cover all services and checks. A blocking query for each service would exceed Consul's 200 connections per client. */
@@ -65,9 +76,10 @@ export class ConsulSide implements Side {
     const [indexes, atMs] = [`${checks.index} ${services.index}`, this.clock.nowMs()];
     if (this.#read?.indexes === indexes && atMs - this.#read.atMs < REREAD_MS) return this.#read.originals;
     const names = Object.keys(services.value).filter((name) => name !== 'consul' && this.bridge.isSelected(name));
-    const lists: { value: HealthEntry[] }[] = [];
+    const lists: ConsulList<HealthEntry[]>[] = [];
     const read = (name: string) => consul.get<HealthEntry[]>(`health/service/${encodeURIComponent(name)}`);
     while (names.length > 0) lists.push(...(await Promise.all(names.splice(0, READS_AT_ONCE).map(read))));
+    this.#noteFiltering([services, ...lists].some(({ isFiltered }) => isFiltered));
     const originals = lists
       .flatMap(({ value }) => value)
       .filter(({ Service }) => !Service.Kind && Service.Meta?.[BRIDGE_MARK] === undefined)
@@ -93,6 +105,16 @@ export class ConsulSide implements Side {
     ];
   }
 
+  /** A filtered list looks complete, so the operator would otherwise learn of it only from the consumers that miss an instance. */
+  #noteFiltering(isFiltered: boolean): void {
+    if (isFiltered === this.#wasFiltered) return;
+    this.#wasFiltered = isFiltered;
+    if (!isFiltered) return this.logger('info', "resumed reading all of Consul's instances", {});
+    this.logger('warn', "Consul's ACLs hide services or nodes from the bridge, so their instances are not mirrored", {
+      remedy: 'give the token in CONSUL_HTTP_TOKEN read access to every node and to the services that it mirrors',
+    });
+  }
+
   #idOf({ id, service }: Original): string {
     return `${this.bridge.name}@${escapeConsulId(service)}@${id}`;
   }
@@ -112,7 +134,7 @@ export class ConsulSide implements Side {
     this.#reports.set(id, { status, atMs });
   }
 
-  #register(id: string, { address, meta, port, service, status, tags, weight }: Original, digest: string) {
+  #register(id: string, { address, extras, meta, port, service, status, tags, weight }: Original, digest: string) {
     const { name, ttlMs } = this.bridge;
     const entries = Object.entries(meta)
       .filter(([key, value]) => META.key.test(key) && Buffer.byteLength(value) <= META.valueBytesMax)
@@ -120,7 +142,9 @@ export class ConsulSide implements Side {
     return this.consul.put('agent/service/register', {
       ...{ ID: id, Name: service, Address: address, Port: port, Tags: tags },
       Meta: { ...Object.fromEntries(entries), [BRIDGE_MARK]: name, [DIGEST]: digest },
-      Weights: { Passing: weight, Warning: 1 },
+      TaggedAddresses: extras.taggedAddresses,
+      EnableTagOverride: extras.enableTagOverride,
+      Weights: { Passing: weight, Warning: extras.warningWeight ?? 1 },
       Check: { Name: 'Health in Corral', TTL: `${ttlMs}ms`, Status: status, DeregisterCriticalServiceAfter: '1m' },
     });
   }

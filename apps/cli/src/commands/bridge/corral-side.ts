@@ -1,16 +1,28 @@
 import type { Registration, RegistryApi } from '@corral/api';
+import type { HostClock } from '@corral/client/internal';
 import type { ServiceInstance } from '@corral/registry';
 import {
+  consulExtrasOf,
   consulMetaOf,
   consulStatusOf,
   consulTagsOf,
   consulWeightOf,
+  extrasMetadata,
   fromConsulLabels,
   isServiceName,
 } from '@corral/registry/internal';
 import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
 
 const CALL = { timeoutMs: 10_000 };
+/** Only a check can carry a warning, so a copy has this one for as long as its original warns. */
+const WARNING_CHECK = 'consul';
+
+interface Copy {
+  readonly registration: Registration;
+  /** This is the original that the copy was last written from. */
+  text: string;
+  warnedAtMs: number;
+}
 
 /** The instances of one service, as its watch has told them. */
 class FollowedService {
@@ -42,7 +54,7 @@ class FollowedService {
 
 function originalOf(instance: ServiceInstance): Original {
   const { address, id, port = instance.sslPort, service } = instance;
-  const labels = { tags: consulTagsOf(instance), meta: consulMetaOf(instance) };
+  const labels = { tags: consulTagsOf(instance), meta: consulMetaOf(instance), extras: consulExtrasOf(instance) };
   return { service, id, address, port, ...labels, weight: consulWeightOf(instance), status: consulStatusOf(instance) };
 }
 
@@ -50,12 +62,13 @@ function originalOf(instance: ServiceInstance): Original {
 export class CorralSide implements Side {
   readonly name = 'Corral';
   readonly #followed = new Map<string, FollowedService>();
-  readonly #copies = new Map<string, { readonly registration: Registration; readonly text: string }>();
+  readonly #copies = new Map<string, Copy>();
 
   /** `signal` ends the watches. */
   constructor(
     private readonly registry: RegistryApi,
     private readonly bridge: BridgeSettings,
+    private readonly clock: HostClock,
     private readonly signal: AbortSignal,
   ) {
     signal.addEventListener('abort', () => this.#followed.forEach(({ ended }) => ended.abort()));
@@ -91,7 +104,10 @@ export class CorralSide implements Side {
     return [
       ...[...wanted].map(([key, original]) => ({
         what: `copy ${JSON.stringify(key)} to Corral`,
-        run: () => this.#copy(key, original, listOf),
+        run: async () => {
+          const copy = await this.#copy(key, original, listOf);
+          if (original.status === 'warning') await this.#warn(copy);
+        },
       })),
       ...outdated.map(([key, { registration }]) => ({
         what: `remove ${JSON.stringify(key)} from Corral`,
@@ -101,25 +117,38 @@ export class CorralSide implements Side {
     ];
   }
 
-  async #copy(key: string, original: Original, listOf: (service: string) => Promise<readonly ServiceInstance[]>) {
+  async #copy(
+    key: string,
+    original: Original,
+    listOf: (service: string) => Promise<readonly ServiceInstance[]>,
+  ): Promise<Copy> {
     const [copy, text] = [this.#copies.get(key), JSON.stringify(original)];
-    if (copy?.text === text) return;
+    if (copy?.text === text) return copy;
     const { name, ttlMs } = this.bridge;
-    const { address, meta, port, service, tags, weight } = original;
+    const { address, extras, meta, port, service, tags, weight } = original;
     const status = original.status === 'critical' ? ('DOWN' as const) : ('UP' as const);
-    const labels = { tags: [], ...fromConsulLabels(tags, { ...meta, [BRIDGE_MARK]: name }) };
-    const fields = { address, port, weight, status, ...labels };
+    const labels = { tags: [], ...fromConsulLabels(tags, { ...meta, ...extrasMetadata(extras), [BRIDGE_MARK]: name }) };
+    const checks = original.status === 'warning' ? [{ name: WARNING_CHECK, kind: 'ttl' as const, ttlMs }] : [];
+    const fields = { address, port, weight, status, checks, ...labels };
     if (copy !== undefined) {
       // After a failure the copy may be either, so the next round writes it in any case.
-      this.#copies.set(key, { ...copy, text: '' });
+      copy.text = '';
       await copy.registration.update(fields, CALL);
-      this.#copies.set(key, { ...copy, text });
-      return;
+      return Object.assign(copy, { text, warnedAtMs: -Infinity });
     }
     const id = `${original.id}@${name}`;
     if ((await listOf(service)).some((each) => each.id === id && each.metadata[BRIDGE_MARK] !== name))
       throw new Error('another instance has this id');
     const registration = await this.registry.register({ service, id, ttlMs, ...fields }, CALL);
-    this.#copies.set(key, { registration, text });
+    const created = { registration, text, warnedAtMs: -Infinity };
+    this.#copies.set(key, created);
+    return created;
+  }
+
+  async #warn(copy: Copy): Promise<void> {
+    const atMs = this.clock.nowMs();
+    if (atMs - copy.warnedAtMs < this.bridge.ttlMs / 3) return;
+    await copy.registration.report(WARNING_CHECK, { health: 'warning', reason: 'a check warns in Consul' }, CALL);
+    copy.warnedAtMs = atMs;
   }
 }

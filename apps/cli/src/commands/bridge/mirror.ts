@@ -1,6 +1,6 @@
 import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import type { ConsulStatus } from '@corral/registry/internal';
+import type { ConsulExtras, ConsulStatus } from '@corral/registry/internal';
 
 /** The metadata entry that marks a copy, with the name of its bridge. No bridge mirrors a copy, so none can loop. */
 export const BRIDGE_MARK = 'corral-bridge';
@@ -17,6 +17,7 @@ export interface Original {
   readonly tags: readonly string[];
   readonly meta: Readonly<Record<string, string>>;
   readonly weight: number;
+  readonly extras: ConsulExtras;
   readonly status: ConsulStatus;
 }
 
