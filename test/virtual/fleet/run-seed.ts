@@ -1,6 +1,7 @@
 import { enterSandbox } from './corral/sandbox.js';
 import { knownFailureOf } from './known-failures.js';
 import { describePlan } from './story.js';
+import { playConsul } from './workloads/consul.js';
 import { playDatabases } from './workloads/databases.js';
 import { playDeployments } from './workloads/deployments.js';
 import { playDiscovery } from './workloads/discovery.js';
@@ -20,6 +21,7 @@ const PLAYS: Readonly<Record<Workload, (fleet: Fleet) => Promise<void>>> = {
   discovery: playDiscovery,
   databases: playDatabases,
   timeline: playTimeline,
+  consul: playConsul,
 };
 
 /** The result of one seed. It is plain data, so that another process can pass it on. */

@@ -1,4 +1,5 @@
 import type { Workload } from '../world/plan.js';
+import { consulMutants } from './consul.js';
 import { instanceMutants } from './instances.js';
 import type { Mutant } from './mutant.js';
 import { rolloutMutants } from './rollouts.js';
@@ -11,4 +12,5 @@ export const mutants: readonly (Mutant & { readonly workload: Workload })[] = [
   ...searchedIn('releases', rolloutMutants),
   ...searchedIn('discovery', instanceMutants),
   ...searchedIn('timeline', timelineMutants),
+  ...searchedIn('consul', consulMutants),
 ];

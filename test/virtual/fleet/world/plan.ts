@@ -3,7 +3,7 @@ import type { Dice } from './dice.js';
 import type { Check, Habits, Template, Transport } from './process.js';
 
 /** The work that dominates a run. One world with all work at once would be too slow, and its faults would excuse everything. */
-export const WORKLOADS = ['releases', 'deployments', 'discovery', 'databases', 'timeline'] as const;
+export const WORKLOADS = ['releases', 'deployments', 'discovery', 'databases', 'timeline', 'consul'] as const;
 export type Workload = (typeof WORKLOADS)[number];
 
 /** Any twenty consecutive seeds have the same mix of workloads. */
@@ -11,7 +11,7 @@ const ROTATION: readonly Workload[] = [
   ...(['timeline', 'releases', 'deployments', 'discovery', 'databases'] as const),
   ...(['releases', 'deployments', 'discovery', 'releases', 'deployments'] as const),
   ...(['databases', 'releases', 'deployments', 'discovery', 'databases'] as const),
-  ...(['releases', 'deployments', 'discovery', 'releases', 'deployments'] as const),
+  ...(['releases', 'deployments', 'discovery', 'releases', 'consul'] as const),
 ];
 
 export const workloadOf = (seed: number): Workload => ROTATION[seed % ROTATION.length]!;
@@ -99,7 +99,9 @@ export interface Plan extends Surroundings, Population {
 const EMPTY: Population = { applications: [], replicas: [], callers: [], stages: [], members: 'apart' };
 
 export function drawPlan(workload: Workload, dice: Dice): Plan {
-  const faultlessShare = { releases: 0.15, deployments: 0.6, discovery: 0.05, databases: 0.1, timeline: 0 }[workload];
+  const faultlessShare = { releases: 0.15, deployments: 0.6, discovery: 0.05, databases: 0.1, timeline: 0, consul: 0 }[
+    workload
+  ];
   const surroundings: Surroundings = {
     latencyMsMax: dice.pick([0, 10, 10, 30]),
     skewMsMax: dice.pick([0, 300_000, 1_200_000]),
@@ -109,7 +111,11 @@ export function drawPlan(workload: Workload, dice: Dice): Plan {
     actsLarge: workload === 'discovery' && dice.chance(0.25),
   };
   const draw = { releases: forReleases, deployments: forDeployments, discovery: forDiscovery, databases: forDatabases };
-  return { workload, ...surroundings, ...(workload === 'timeline' ? EMPTY : draw[workload](dice, surroundings)) };
+  return {
+    workload,
+    ...surroundings,
+    ...(workload === 'timeline' || workload === 'consul' ? EMPTY : draw[workload](dice, surroundings)),
+  };
 }
 
 export function replicaOf(application: string, name: string, transport: Transport, traits: Partial<Replica>): Replica {
