@@ -21,3 +21,6 @@ export const needsKeyClients: Requirement = () =>
   [tool('ansible/bin/ansible-playbook'), tool('nestcloud/node_modules/@nestcloud/config')].every(existsSync)
     ? undefined
     : INSTALL;
+
+export const needsOperatorTools: Requirement = () =>
+  [tool('ansible/bin/ansible-playbook'), tool('consul_exporter')].every(existsSync) ? undefined : INSTALL;

@@ -43,15 +43,15 @@ export const DIFFERENCES: Readonly<Record<string, Rule>> = {
     reply.body = 'an error';
     reply.headers = { 'content-type': reply.headers['content-type']! };
   },
-  'indexes have other values': (reply) => {
+  'indexes have other values; watches.spec.ts compares when they move': (reply) => {
     blank(reply.headers, 'x-consul-index');
     walk(reply.body, (row) => blank(row, 'CreateIndex', 'ModifyIndex'));
   },
   "headers about Consul's ACLs, backends and caches are absent": ({ headers }) =>
     drop(headers, 'x-consul-default-acl-policy', 'x-consul-effective-consistency', 'x-consul-query-backend', 'vary'),
-  'agent/service/ID cannot block on a hash': (reply) => {
-    drop(reply.headers, 'x-consul-contenthash');
-    walk(reply.body, (row) => drop(row, 'ContentHash'));
+  'hashes have other values': (reply) => {
+    blank(reply.headers, 'x-consul-contenthash');
+    walk(reply.body, (row) => blank(row, 'ContentHash'));
   },
   'there is no service "consul"': eachRow((row) => {
     drop(row, 'consul');
@@ -73,7 +73,11 @@ export const DIFFERENCES: Readonly<Record<string, Rule>> = {
       if (row[`${prefix}Address`] !== '') continue;
       const tagged = { Address: '127.0.0.1', Port: row[`${prefix}Port`] };
       row[`${prefix}Address`] = tagged.Address;
-      row[`${prefix}TaggedAddresses`] = { lan_ipv4: tagged, wan_ipv4: tagged };
+      row[`${prefix}TaggedAddresses`] = {
+        lan_ipv4: tagged,
+        wan_ipv4: tagged,
+        ...(row[`${prefix}TaggedAddresses`] as Row),
+      };
     }
   }),
   'a node has a derived id, the address of an instance, and no metadata': eachRow((row) => {

@@ -48,6 +48,8 @@ const MISTAKES: readonly ConsulRequest[] = [
     { Name: 'web', Check: { TTL: '1h', Status: 'fine' } },
     { Name: 'web', Check: { TCP: '127.0.0.1:1' } },
     { Name: 'web', Chek: { TTL: '1h' } },
+    { Name: 'web', Check: { TTL: '1h', Nots: 'note' } },
+    { Name: 'web', Check: { TTL: '1h', Interval: '1s' } },
   ].map((body) => ({ method: 'PUT' as const, path: 'agent/service/register', body })),
   { method: 'PUT', path: 'agent/service/maintenance/web' },
   { method: 'PUT', path: 'agent/check/update/service:web', body: { Status: 'fine' } },
@@ -73,6 +75,8 @@ export function* stepsOf(seed: number, count: number): Generator<Step> {
       Tags: pick([some(TAGS), null]),
       Meta: maybe({ team: pick(['blue', 'red']) }),
       Weights: maybe({ Passing: 5, Warning: 2 }),
+      TaggedAddresses: maybe({ wan: { Address: '127.0.9.9', Port: 443 } }),
+      EnableTagOverride: id === 'web-1' || undefined,
       ...pick([{}, { Check: check() }, { Check: check() }, { Checks: [check(), check()] }]),
     }).map(([name, value]) => [pick([name, name.toLowerCase()]), value]);
     return put(`service/register${pick(['', '?replace-existing-checks=true'])}`, Object.fromEntries(fields));
