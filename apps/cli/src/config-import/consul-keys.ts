@@ -16,7 +16,7 @@ import {
 import { CommandFailedError } from '../command.js';
 import type { ExportedKey } from './consul-export.js';
 import { type ConsulOptions, type ConsulPart, fromConsul } from './from-consul.js';
-import { type Preserved, preserveValues } from './preserve-values.js';
+import { NotPreservedError, type Preserved, preserveValues } from './preserve-values.js';
 
 /** These are the documents that Corral's own subscribers get from the keys. */
 export interface Conversion extends Preserved {
@@ -43,7 +43,7 @@ export function convertKeys(namespace: string, keys: readonly ExportedKey[], opt
   const leaveOut = (name: string, some: readonly ExportedKey[], error: Error): never[] => {
     // Only a document can encrypt a value, so without one the secret would be stored as plain text.
     if (some.some(({ value }) => value.includes(ENCRYPT_MARK))) throw error;
-    const reason = error.message.replace('nothing was imported, because ', '').replaceAll(/\s*\n\s*/gu, ' ');
+    const reason = error instanceof NotPreservedError ? error.differences.join('; ') : error.message;
     notes.push(`the keys of ${name} are imported for Consul's clients, but not as values for Corral's: ${reason}`);
     return [];
   };

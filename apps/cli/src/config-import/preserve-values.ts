@@ -124,12 +124,23 @@ function twiceNamed(values: Values): string[] {
   });
 }
 
+/** An import would change values. */
+export class NotPreservedError extends CommandFailedError {
+  /** Each line names a value, and how it would differ. */
+  readonly differences: readonly string[];
+
+  constructor(message: string, differences: readonly string[]) {
+    super(message);
+    this.differences = differences;
+  }
+}
+
 /** @param remedy absent: each difference has its own */
 export function notPreserved(differences: readonly string[], remedy: string | undefined): CommandFailedError {
   const more = differences.length - DIFFERENCES_MAX;
   const lines = [...differences.slice(0, DIFFERENCES_MAX), ...(more > 0 ? [`and ${more} more`] : [])];
   const text = `nothing was imported, because values would differ:${lines.map((line) => `\n  ${line}`).join('')}`;
-  return new CommandFailedError(remedy === undefined ? text : `${text}\n${remedy}`);
+  return new NotPreservedError(remedy === undefined ? text : `${text}\n${remedy}`, lines);
 }
 
 function notesOn(documents: readonly ParsedDocument[]): string[] {
