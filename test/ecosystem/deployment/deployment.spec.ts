@@ -131,7 +131,11 @@ describeWith('a shop on Kubernetes, under load', [needsCorral, needsKubernetes],
     const [platform] = platforms();
     await platform!.containers[0]!.process.kill();
     await until('it is ready again', async () => platform!.containers.length === 2 && platform!.isReady, Boolean);
-    expect(await harm()).toEqual({ ...NONE, incidents: [`${platform!.name} exited with SIGKILL`] });
+    const { wrongFirings, ...others } = await harm();
+    expect(others).toEqual({ failedCalls: [], incidents: [`${platform!.name} exited with SIGKILL`] });
+    // A platform that dies while it grants the job's lock blocks the job for about 10 s, as the manual says.
+    expect(wrongFirings.filter(({ runs }) => runs > 1)).toEqual([]);
+    expect(wrongFirings.length).toBeLessThanOrEqual(6);
   });
 
   it('rolls back a value that the configuration class rejects, before any customer sees it', async () => {
