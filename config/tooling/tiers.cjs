@@ -274,17 +274,11 @@ const suites = [
     ci: { 'test/ecosystem/consul/packaged-clients.spec.ts': ALL },
   },
   {
-    name: 'deployment',
-    tier: 'ecosystem',
-    reads: ['config/image', 'config/kubernetes', 'libs/nest/src'],
-    // It installs an application from npm.
-    place: 'online',
-    // Its one run takes several minutes.
-    ci: {},
-  },
-  {
     name: 'packages',
     tier: 'ecosystem',
+    // The deployment on Kubernetes installs an application from the tarball too. It takes minutes, so CI does not select it.
+    folders: ['test/ecosystem/packages', 'test/ecosystem/deployment'],
+    reads: ['config/image', 'config/kubernetes'],
     // The installed projects take gigabytes.
     place: 'host',
     ci: {
