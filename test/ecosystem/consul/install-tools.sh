@@ -1,6 +1,6 @@
 #!/bin/sh
 # install-tools.sh DIRECTORY [--packaged]: installs Consul and its clients, as far as they are missing. Needs Go, pip, npm and micromamba.
-# With --packaged it leaves out Consul 1.14, consul-template and consul_exporter, which take minutes to compile, and Ansible.
+# With --packaged it leaves out Consul 1.14, consul-template and consul_exporter, which take minutes to compile, and Ansible and @nestcloud/config.
 set -e
 # Debian's Prometheus lacks Consul discovery. Consul 1.7.3 is the newest on conda-forge, and only its command line is used.
 [ -x "$1/conda/bin/consul" ] ||
