@@ -77,7 +77,12 @@ export class SessionRegistration implements Registration {
   #hasSetWeight = false;
   /** What others have decided about the instance, as its znode showed it last. */
   #override: Override = {};
-  readonly #listeners = new Listeners();
+  /** What a listener throws is its own uncaught exception, and must not keep the others from being called. */
+  readonly #listeners = new Listeners((error) =>
+    queueMicrotask(() => {
+      throw error;
+    }),
+  );
   /** The process's own data that was written last. */
   #written: string | undefined;
   #writes: Promise<void> = Promise.resolve();
@@ -97,11 +102,10 @@ export class SessionRegistration implements Registration {
   }
 
   onChange(listener: () => void): () => void {
-    // What a listener throws is its own uncaught exception, and must not fail a write.
-    return this.#listeners.add(() => queueMicrotask(listener));
+    return this.#listeners.add(listener);
   }
 
-  readonly #changed = (): void => this.#listeners.emit();
+  readonly #changed = (): void => queueMicrotask(() => this.#listeners.emit());
 
   get isRegistered(): boolean {
     return this.#isRegistered;
