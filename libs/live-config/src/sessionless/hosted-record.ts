@@ -103,13 +103,15 @@ export function takesBack(known: Ack, said: Acknowledgement): boolean {
 export function acknowledged(known: Ack, said: Acknowledgement): AckData {
   const { counts, defaultsRelease, error, isHarmed, preflight, release, running, soaked } = said;
   const runs = error === undefined ? said : (running ?? known);
+  // A process names no release until it has finished its start, and must keep its place as a canary meanwhile.
+  const isStarting = known.details?.isServing === false && runs.release + runs.defaultsRelease === 0;
   return {
     ...known,
     release: runs.release,
     defaultsRelease: runs.defaultsRelease,
     unconfirmed: runs === known ? known.unconfirmed : said.unconfirmed === true || undefined,
     failed: error === undefined ? undefined : { release, defaultsRelease, error },
-    details: known.details && { soaked, preflight, isHarmed, counts },
+    details: known.details && { soaked, preflight, isHarmed, counts, ...(isStarting && { isServing: false }) },
   };
 }
 

@@ -2,12 +2,16 @@ import type { HostClock } from '@corral/client/internal';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
+import { SharedWatches } from '../ensemble/shared-watches.js';
 import { NotFoundError } from '../errors.js';
 import { decodeAck } from '../layout/ack.js';
+import type { CurrentRelease } from '../layout/current-release.js';
 import { ackName } from '../layout/paths.js';
 import type { PreflightRequest } from '../layout/preflight-request.js';
-import type { ProfiledScope } from '../names.js';
+import type { ProfiledScope, Scope } from '../names.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
+import type { Level } from '../rollout/trials.js';
+import { CanaryOffer } from '../subscription/canary-offer.js';
 import { earlierReleases } from '../subscription/earlier-releases.js';
 import { SubscriberCallbacks } from '../subscription/subscriber-callbacks.js';
 import { type Objection, Peers } from '../subscription/peers.js';
@@ -60,6 +64,38 @@ export class HostedStarts {
     const { chooser, current } = await this.#chooser(instance, { masksSecrets, signal }, peers);
     const { accepted, rejections } = await chooser.choose(current, releasesFor(current, instance), true);
     return rejections.length === 0 ? undefined : accepted?.snapshot;
+  }
+
+  /**
+   * Resolves at once, unless a rollout is looking for a canary among the processes that start. It then calls `announce`, and resolves
+   * when the rollout has selected the instance or has had time to. It never rejects, because a start must not depend on the offer.
+   */
+  awaitCanaryChoice(instance: HostedInstance, announce: () => void, signal: AbortSignal): Promise<void> {
+    const { client, clock, reader } = this.#in;
+    const { application, namespace } = instance;
+    const watches = SharedWatches.of(client, reader.root);
+    const current: Partial<Record<Level, CurrentRelease>> = {};
+    return new Promise((resolve) => {
+      const end = (): void => {
+        signal.removeEventListener('abort', end);
+        offer.close();
+        for (const stop of stops) stop();
+        resolve();
+      };
+      const offer = new CanaryOffer({ application, identity: instance, clock, announce, onOver: end });
+      const follow = (level: Level, scope: Scope): (() => void) =>
+        watches.followCurrent(scope, {
+          onValue: (value) => {
+            current[level] = value.current;
+            if (current.defaults === undefined || current.own === undefined) return;
+            offer.follow({ defaults: current.defaults, own: current.own });
+            if (!offer.isOpen) end();
+          },
+          onError: end,
+        });
+      const stops = [follow('defaults', { namespace }), follow('own', { namespace, application })];
+      signal.addEventListener('abort', end);
+    });
   }
 
   /** What was in force `steps` releases ago, for a subscriber whose own validators reject everything newer. @throws NotFoundError */

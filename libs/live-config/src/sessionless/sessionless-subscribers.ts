@@ -190,6 +190,12 @@ export class SessionlessSubscribers {
     await compareAndSet(renew, { triesMax: TRIES_MAX });
   }
 
+  /** Tells rollouts that the subscriber has no configuration yet, so it can start on a candidate. @throws NotFoundError, ForeignSubscriberError */
+  async announceStart(scope: Scope | string, subscriber: SessionlessSubscriber): Promise<void> {
+    const starting = (known: Ack): AckData => ({ ...known, details: { ...known.details, isServing: false } });
+    await this.#update(this.#path(scope, subscriber), scope, subscriber, starting);
+  }
+
   /** Writes the facts of a subscriber alone. @throws NotFoundError when it is not registered, ForeignSubscriberError */
   async describe(scope: Scope | string, subscriber: SessionlessSubscriber): Promise<void> {
     await this.#update(this.#path(scope, subscriber), scope, subscriber, (known) => known);

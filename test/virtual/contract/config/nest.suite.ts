@@ -101,17 +101,15 @@ describe.each(['with a session', 'through a platform'])('a NestJS application as
       return app;
     }
 
-    // A platform does not tell a rollout that a subscriber is starting, as docs/nestjs.md says.
-    if (isDirect)
-      it('passes the stage with the next process that starts, under whichever name, and only with that one', async () => {
-        const apps = [await replica('pod-a'), await replica('pod-b')];
-        await publish(2, SMALL);
-        await two.stage.sleep(4000);
-        apps.push(await replica('pod-c'), await replica('pod-d'));
-        expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 1]);
-        expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
-        for (const app of apps) await two.stage.wait(app.close());
-      });
+    it('passes the stage with the next process that starts, under whichever name, and only with that one', async () => {
+      const apps = [await replica('pod-a'), await replica('pod-b')];
+      await publish(2, SMALL);
+      await two.stage.sleep(4000);
+      apps.push(await replica('pod-c'), await replica('pod-d'));
+      expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 1]);
+      expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
+      for (const app of apps) await two.stage.wait(app.close());
+    });
 
     it('passes the stage after one restart under the same name, although a successor was named meanwhile', async () => {
       const apps = new Map([
@@ -128,20 +126,19 @@ describe.each(['with a session', 'through a platform'])('a NestJS application as
       for (const app of apps.values()) await two.stage.wait(app.close());
     });
 
-    if (isDirect)
-      it('gives the place of a drained canary to the next process that starts', async () => {
-        const apps = [await replica('pod-a', true), await replica('pod-b', true)];
-        await publish(2, SMALL);
-        await two.stage.sleep(4000);
-        apps.push(await replica('pod-c', true));
-        const availability = '/v1/registry/services/shop-cart/instances/pod-c/availability';
-        await two.apis[0].send('PATCH', availability, { status: 'DRAINING' });
-        await two.stage.sleep(SMALL.soakMs + LATE_MS);
-        apps.push(await replica('pod-d', true));
-        expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 2]);
-        expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
-        for (const app of apps) await two.stage.wait(app.close());
-      });
+    it('gives the place of a drained canary to the next process that starts', async () => {
+      const apps = [await replica('pod-a', true), await replica('pod-b', true)];
+      await publish(2, SMALL);
+      await two.stage.sleep(4000);
+      apps.push(await replica('pod-c', true));
+      const availability = '/v1/registry/services/shop-cart/instances/pod-c/availability';
+      await two.apis[0].send('PATCH', availability, { status: 'DRAINING' });
+      await two.stage.sleep(SMALL.soakMs + LATE_MS);
+      apps.push(await replica('pod-d', true));
+      expect(apps.map((app) => app.get<number>('kept'))).toEqual([1, 1, 2, 2]);
+      expect(await outcomeAfter(SMALL.soakMs + LATE_MS)).toBe('completed');
+      for (const app of apps) await two.stage.wait(app.close());
+    });
 
     it('is named by a wait if it keeps a release that was withdrawn', async () => {
       await publish(2, { ...STAGE, promote: 'manual' });

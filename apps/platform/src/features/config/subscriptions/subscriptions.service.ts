@@ -120,12 +120,11 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       const feed = subscribing?.confirms === true ? this.#withQuestions(configs, target, registration!) : configs;
       return follow(feed, registration && { from: resumeFrom(registration, revision), until: registration.lost });
     };
+    const isStarting = subscribing?.isResuming === false && runsNothing(registration);
     try {
+      if (isStarting && subscribing.confirms === true) await this.#offerAsCanary(call, target, subscribing);
       await this.feeds.during(asSeenBy(call, target), this.ensemble.deadline(), async (shared) => {
-        const fallback =
-          subscribing?.isResuming === false && runsNothing(registration)
-            ? await this.#fallback(target, shared)
-            : undefined;
+        const fallback = isStarting ? await this.#fallback(target, shared) : undefined;
         if (fallback === undefined) return serve(shared);
         const feed = new FallbackFeed(fallback, shared);
         const ended = new AbortController();
@@ -192,6 +191,17 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
         checkWanted: () => call.checkConnected(),
       }),
     );
+  }
+
+  /** A value that is read at start reaches only a process that starts on it, and in a Deployment that one has a new name. */
+  async #offerAsCanary({ caller }: Call, target: FeedTarget, { incarnation }: Subscribing): Promise<void> {
+    if (!this.ensemble.isConnected) return;
+    const instance = instanceOf(target);
+    const subscriber = { ...instance, incarnation, owner: ownerOf(caller) };
+    // If the announcement fails, the rollout waits for the next process.
+    const announce = (): void =>
+      void this.hosted.announceStart(applicationOf(instance), subscriber).catch(() => undefined);
+    await this.hosted.starts.awaitCanaryChoice(instance, announce, this.ensemble.deadline());
   }
 
   /** What a new subscriber starts on, if running instances have rejected what the feed shows. */
