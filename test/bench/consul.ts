@@ -29,7 +29,11 @@ export class Consul {
     }
     const [http = 0, server, serf] = await takeFreePorts(PORTS, 3);
     const settings = {
-      ...{ server: true, bootstrap: true, bind_addr: '127.0.0.1', data_dir: 'consul-data', disable_update_check: true },
+      server: true,
+      bootstrap: true,
+      bind_addr: '127.0.0.1',
+      data_dir: 'consul-data',
+      disable_update_check: true,
       ports: { http, server, serf_lan: serf, serf_wan: -1, dns: -1, grpc_tls: -1 },
       // All clients of a benchmark have one address.
       limits: { http_max_conns_per_client: 10_000 },

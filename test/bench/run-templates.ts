@@ -151,7 +151,12 @@ async function measureRest(
   const cpuOf = (pid: number): number => (threadTimeUs(pid) - before.get(pid)!) / REST_MS;
   return (['supervisor', 'sidecar'] as const).flatMap((role) => {
     const figure = (title: string, unit: string, corral: number, goal: Figure['goal'], rival?: number): Figure => ({
-      ...{ title: `run, ${role} at rest: ${title}`, unit, corral, goal, rival, apache: undefined },
+      title: `run, ${role} at rest: ${title}`,
+      unit,
+      corral,
+      goal,
+      rival,
+      apache: undefined,
     });
     const above = (read: (pid: number) => number): number => read(pids[role]) - read(idle.pid);
     return [

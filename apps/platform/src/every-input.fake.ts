@@ -160,25 +160,36 @@ const publish = { changes: [written, deleted], schemas, rollout, wait, ...note }
 const pin = { shard: '7', worker: 'w-1', role: 'online' };
 const split = { shard: '1', at: 'k' };
 const groupChange = {
-  ...{
-    without: ['w-1'],
-    with: ['w-2'],
-    shards: 8,
-    names: ['a', 'b'],
-    pin,
-    unpin: '7',
-    split,
-    merge: ['0', '1'],
-    isPaused: true,
-  },
+  without: ['w-1'],
+  with: ['w-2'],
+  shards: 8,
+  names: ['a', 'b'],
+  pin,
+  unpin: '7',
+  split,
+  merge: ['0', '1'],
+  isPaused: true,
 };
 const groupOptions = {
-  ...{ replicas: 2, stateModel: 'LeaderStandby', strategy: 'even', tags: ['ssd'], needs: { memoryMb: 512 } },
-  ...{ loadTolerance: 0.1, patienceMs: 0, lostWorkersMax: 1, handoffs: { total: 5, perWorker: 1, perZone: 5 } },
+  replicas: 2,
+  stateModel: 'LeaderStandby',
+  strategy: 'even',
+  tags: ['ssd'],
+  needs: { memoryMb: 512 },
+  loadTolerance: 0.1,
+  patienceMs: 0,
+  lostWorkersMax: 1,
+  handoffs: { total: 5, perWorker: 1, perZone: 5 },
 };
 const workerFields = {
-  ...{ incarnation: 'run-1', host: 'web-3' },
-  ...{ zone: 'eu', weight: 2, tags: ['ssd'], capacities: { memoryMb: 4096 }, shardLoads: { 7: 1.5 }, isDraining: true },
+  incarnation: 'run-1',
+  host: 'web-3',
+  zone: 'eu',
+  weight: 2,
+  tags: ['ssd'],
+  capacities: { memoryMb: 4096 },
+  shardLoads: { 7: 1.5 },
+  isDraining: true,
 };
 const shardKeys = { kind: 'range', from: 'g', to: 'n' };
 const heldShard = { shard: '7', role: 'online', epoch: 4_294_967_310, keys: shardKeys };

@@ -115,7 +115,10 @@ export class TestPlatform {
     const { network } = this.#cluster;
     const settings: PlatformConfig = {
       ...(await loadPlatformConfiguration({ file, environment })),
-      ...{ httpAddress: address, httpPort: HTTP_PORT, grpcAddress: address, grpcPort: GRPC_PORT },
+      httpAddress: address,
+      httpPort: HTTP_PORT,
+      grpcAddress: address,
+      grpcPort: GRPC_PORT,
       ...config,
     };
     const listeners = simulatedListeners(host, network, { address, port: GRPC_PORT }, (dns) => (this.#dns = dns));

@@ -5,7 +5,11 @@ import { type Authority, nextStepMs, rotated, signingAt, trustedAt } from './rot
 
 const lifetimeMs = 1000;
 const issuer = (id: string, root = id, expiresAtMs = 1e9): Issuer => ({
-  ...{ id, subject: id, isBuiltIn: true, key: '', expiresAtMs },
+  id,
+  subject: id,
+  isBuiltIn: true,
+  key: '',
+  expiresAtMs,
   chain: [id, root],
 });
 const first: readonly Authority[] = [{ ...issuer('a'), signsFromMs: 0 }];

@@ -79,7 +79,10 @@ async function sign(
 ): Promise<string> {
   const spki = key.export({ type: 'spki', format: 'der' });
   const certificate = await x509.X509CertificateGenerator.create({
-    ...{ ...issuer, ...validity, subject: nameOf(subject), publicKey: new x509.PublicKey(new Uint8Array(spki)) },
+    ...issuer,
+    ...validity,
+    subject: nameOf(subject),
+    publicKey: new x509.PublicKey(new Uint8Array(spki)),
     extensions: [
       ...extensions,
       ...(subject.altNames.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension([...subject.altNames])]),

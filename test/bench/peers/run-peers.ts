@@ -163,8 +163,14 @@ export async function measurePeers(options: BenchOptions, progress: (line: strin
         return own.length === 0 ? undefined : median(own.map(({ figures }) => figures[key]!));
       };
       return {
-        ...{ title, unit, corral: of('corral'), apache: undefined },
-        ...{ etcd: of('etcd'), consul: of('consul'), bareNode: of('node'), bareNest: of('nest') },
+        title,
+        unit,
+        corral: of('corral'),
+        apache: undefined,
+        etcd: of('etcd'),
+        consul: of('consul'),
+        bareNode: of('node'),
+        bareNest: of('nest'),
         goal: goal === undefined ? undefined : { kind: 'ratio-at-most', bound: goal },
       };
     }),

@@ -61,8 +61,11 @@ export class Programs {
 
   run(agent: string, [command, ...args]: readonly string[], token = TOKEN): TestProcess {
     const environment = {
-      ...{ CONSUL_HTTP_ADDR: agent, CONSUL_HTTP_TOKEN: token },
-      ...{ CHECKPOINT_DISABLE: '1', PYTHONPATH: tool('python'), no_proxy: '*' },
+      CONSUL_HTTP_ADDR: agent,
+      CONSUL_HTTP_TOKEN: token,
+      CHECKPOINT_DISABLE: '1',
+      PYTHONPATH: tool('python'),
+      no_proxy: '*',
     };
     const started = new TestProcess(command!, args, { cwd: this.directory, environment });
     this.#running.push(started);

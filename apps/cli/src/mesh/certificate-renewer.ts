@@ -55,8 +55,11 @@ export class CertificateRenewer {
     this.#request ??= await newRequest();
     const { csr, key } = this.#request;
     const issued = await this.#platform.request('post', '/v1/identity/services/{service}/certificates', {
-      ...{ path: { service: this.#service }, body: { csr } },
-      ...{ idempotent: true, timeoutMs: this.#tenthOfLifetime(ANSWER_MS), signal },
+      path: { service: this.#service },
+      body: { csr },
+      idempotent: true,
+      timeoutMs: this.#tenthOfLifetime(ANSWER_MS),
+      signal,
     });
     try {
       writeCertificateFiles(this.#directory, { ...issued, key });

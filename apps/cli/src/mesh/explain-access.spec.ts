@@ -5,7 +5,10 @@ describe('corral mesh check', () => {
   const lines = (unprotectedInstances: readonly string[] | undefined): string =>
     explanationLines({
       ...explainAccess({ mtls: 'strict' }, { caller: undefined, service: 'pricing' }),
-      ...{ scope: 'default/mesh', release: 1, rolloutRelease: undefined, error: undefined },
+      scope: 'default/mesh',
+      release: 1,
+      rolloutRelease: undefined,
+      error: undefined,
       unprotectedInstances,
     }).join('\n');
 

@@ -50,7 +50,11 @@ export function readAgentConfig(
   const { synchronousCount, lagMax, neverPromote, inspectIntervalMs, inspectTimeoutMs, promoteTimeoutMs, dropAfterMs } =
     settings;
   return {
-    ...{ group, logger, listen, failsafe, sessionTimeoutMs },
+    group,
+    logger,
+    listen,
+    failsafe,
+    sessionTimeoutMs,
     candidate: { id, address, priority, fence, stopTimeoutMs, failBackAfterMs, flapping: { failoversMax } },
     replication: {
       synchronousCount,

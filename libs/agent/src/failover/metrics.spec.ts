@@ -3,7 +3,10 @@ import { expect, it } from '@jest/globals';
 import { metricsOf } from './metrics.js';
 
 const statusWith = (readiness: Partial<Readiness> | undefined, stale = false): GroupStatus => ({
-  ...{ group: 'db', candidates: [], transitions: [], stale },
+  group: 'db',
+  candidates: [],
+  transitions: [],
+  stale,
   readiness: readiness && { state: 'ready', reasons: [], warnings: [], ...readiness },
 });
 

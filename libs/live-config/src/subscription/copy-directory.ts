@@ -38,7 +38,9 @@ async function readLegacy(path: string): Promise<EffectiveState> {
   if (typeof revision !== 'string' || !values || !documents) throw new IntegrityError(path, 'is damaged');
   const [release = 0, defaultsRelease = 0] = revision.split('.').map(Number);
   return {
-    ...{ release, defaultsRelease, values },
+    release,
+    defaultsRelease,
+    values,
     documents: Object.entries(documents).map(([name, value]) =>
       typeof value === 'string'
         ? { name, format: 'text', content: value, value }

@@ -13,7 +13,11 @@ export interface EffectiveState extends Omit<EffectiveConfig, 'documents'> {
 export function effectiveSnapshot(state: EffectiveState, origin: Origin): ConfigSnapshot {
   const { defaultsRelease, release, values } = state;
   return {
-    ...{ ...origin, release, defaultsRelease, isCandidate: false, values },
+    ...origin,
+    release,
+    defaultsRelease,
+    isCandidate: false,
+    values,
     documents: new Map(state.documents.map((document) => [document.name, document])),
     get: <T extends ConfigValue>(path: string) => valueAt(values, path) as T | undefined,
   };

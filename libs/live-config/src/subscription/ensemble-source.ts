@@ -351,7 +351,11 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     const { starting: signal, listeners } = this.#subscriber;
     try {
       const snapshot = await chooseStale(this.#client, {
-        ...{ root: this.#reader.root, scope, keys, listeners, signal },
+        root: this.#reader.root,
+        scope,
+        keys,
+        listeners,
+        signal,
         masksSecrets: this.#view?.masksSecrets ?? false,
         identity: this.#selectable,
         consultsPeers: this.#view === undefined,

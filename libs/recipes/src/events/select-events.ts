@@ -77,7 +77,10 @@ function summaryOf(storm: readonly TimelineEvent[]): TimelineEvent {
     (field) => first[field] !== undefined && storm.every((event) => event[field] === first[field]),
   );
   return {
-    ...{ id, atMs, kind, count: storm.length },
+    id,
+    atMs,
+    kind,
+    count: storm.length,
     subject: size === 1 ? subject : { kind: subject.kind, name: '*' },
     text: `${storm.length.toLocaleString('en-US')} ${noun} of ${whose} ${predicate}`,
     ...Object.fromEntries(common.map((field) => [field, first[field]])),

@@ -13,7 +13,11 @@ export function planHash(
   assignment: Assignment,
 ): string {
   const workers = roster.workers.map(({ id, zone, weight, tags, capacities }, number) => ({
-    ...{ id, zone, weight, tags, capacities },
+    id,
+    zone,
+    weight,
+    tags,
+    capacities,
     standing: roster.standings[number],
   }));
   let text = canonicalText({ group, workers, pins: pins.map(canonicalText).sort(compareTexts) });

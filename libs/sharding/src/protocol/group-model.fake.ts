@@ -182,8 +182,12 @@ export class GroupModel {
     this.#term = this.#zxid;
     const record = this.#faults.forgets === true ? NO_RECORD : this.#record;
     const controller: Controller = {
-      ...{ term: this.#term, group: this.#group, workers: new Map() },
-      ...{ record, plan: undefined, unwritten: [] },
+      term: this.#term,
+      group: this.#group,
+      workers: new Map(),
+      record,
+      plan: undefined,
+      unwritten: [],
     };
     this.#controllers = [controller, ...this.#controllers].slice(0, 2);
     for (const id of this.#processes.keys()) this.#see(controller, id);

@@ -36,7 +36,11 @@ export class WorkerSession {
     this.#options = options;
     this.#reporter = new ReportWriter(client, grant.fence.path, this.#report, logger);
     const context = {
-      ...{ handler, prepare, session: grant, timers, random: host.random },
+      handler,
+      prepare,
+      session: grant,
+      timers,
+      random: host.random,
       onProblem: this.#noteProblem,
       onAcquired: this.#reporter.changed,
     };

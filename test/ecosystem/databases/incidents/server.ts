@@ -55,7 +55,9 @@ export class Server {
     this.data = join(directory, dataDirectory);
     this.agentFile = join(directory, 'agent.yaml');
     const postgres = {
-      ...{ dataDirectory, passwordFile: 'password', binDirectory: BIN },
+      dataDirectory,
+      passwordFile: 'password',
+      binDirectory: BIN,
       initdbArguments: ['--wal-segsize=1', '--no-sync', ...initdbArguments],
       settings: { ...SETTINGS, ...settings },
     };

@@ -20,7 +20,10 @@ export function failoverSuite(stage: () => ConsoleStage): void {
     }));
     const agents = databases.map(({ database, id }) =>
       runFailoverAgent(client, {
-        ...{ group: GROUP, driver: database.driver, logger: silentLogger, signal: stopping.signal },
+        group: GROUP,
+        driver: database.driver,
+        logger: silentLogger,
+        signal: stopping.signal,
         candidate: { id, address: `${id}:5432` },
         replication: { synchronousCount: 1 },
         startWatchdog: () => database.watchdog,

@@ -13,9 +13,16 @@ class TurnPool implements ServicePool {
 
   set(ports: readonly number[]): void {
     this.instances = ports.map((port, i) => ({
-      ...{ service: 'greeter', id: `i${i}`, address: '127.0.0.1', port },
-      ...{ status: 'UP', health: 'unknown', serviceType: 'DYNAMIC' },
-      ...{ metadata: {}, weight: 1, registeredAtMs: 0 },
+      service: 'greeter',
+      id: `i${i}`,
+      address: '127.0.0.1',
+      port,
+      status: 'UP',
+      health: 'unknown',
+      serviceType: 'DYNAMIC',
+      metadata: {},
+      weight: 1,
+      registeredAtMs: 0,
     }));
     this.#listener?.();
   }

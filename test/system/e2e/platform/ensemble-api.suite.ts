@@ -48,7 +48,8 @@ export function describeEnsembleApi(stage: ThreeMembers): void {
     it('tells what changed last, and who did it', async () => {
       const release = {
         changes: [{ name: 'discount', format: 'yaml', content: 'percent: 10' }],
-        ...{ author: 'ada', comment: 'Autumn sale' },
+        author: 'ada',
+        comment: 'Autumn sale',
       };
       await api.send('POST', '/v1/config/namespaces/shop/applications/pricing/releases', release);
       const instance = { id: 'p1', address: '127.0.0.7', port: 80, ttlMs: 60_000 };

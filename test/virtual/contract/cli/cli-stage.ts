@@ -108,7 +108,10 @@ export class CliStage {
         if (code !== 0) throw new Error(description);
       };
     const command = new TestCommand(words, {
-      ...{ guardHost, host, startProcess, httpPost: call },
+      guardHost,
+      host,
+      startProcess,
+      httpPost: call,
       httpGet: async (url) => this.pages.get(url)!(),
       probes: { commandProbe, grpcProbe: probe, httpProbe: probe, tcpProbe: probe },
       createConnection: ({ host: address, port }) => this.cluster.network.connect(host, { address, port }),

@@ -16,11 +16,10 @@ export function platformClientSuite(stage: CliStage): void {
     service = stage.newName();
     tokens = ['secret-of-ada'];
     client = new PlatformClient({
-      ...{
-        urls: stage.platforms.map(({ url }) => url),
-        token: () => (tokens.length > 1 ? tokens.shift()! : tokens[0]!),
-      },
-      ...{ timers: host.clock, random: host.random },
+      urls: stage.platforms.map(({ url }) => url),
+      token: () => (tokens.length > 1 ? tokens.shift()! : tokens[0]!),
+      timers: host.clock,
+      random: host.random,
       createConnection: ({ host: address, port }) => stage.cluster.network.connect(host, { address, port }),
     });
   });

@@ -35,7 +35,12 @@ export class TestCommand {
     this.guardHost = guardHost;
     const { clock, random, transport } = host;
     const commandHost: CommandHost = {
-      ...{ clock, createConnection, httpPost, probes, random, transport },
+      clock,
+      createConnection,
+      httpPost,
+      probes,
+      random,
+      transport,
       httpGet: surroundings.httpGet ?? (() => Promise.reject(new Error('connect ECONNREFUSED'))),
       processes: this.#processes(),
       writeError: (text) => void (this.stderr += text),

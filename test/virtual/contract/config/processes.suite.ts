@@ -39,7 +39,9 @@ function fleetOf(two: TwoPlatforms) {
     >;
   const requireCanary = () =>
     two.as('root').send('PUT', `${NAMESPACE}/policy`, {
-      ...{ strategies: { canary: { stages: [BY_LABEL] } }, requiredStrategy: 'canary', requireApproval: false },
+      strategies: { canary: { stages: [BY_LABEL] } },
+      requiredStrategy: 'canary',
+      requireApproval: false,
     });
 
   async function start(
@@ -55,7 +57,10 @@ function fleetOf(two: TwoPlatforms) {
     const seen: unknown[] = [];
     const state = { rejects };
     const subscribing = api.config.subscribe(`shop/${application}`, {
-      ...{ instanceId, labels, host: 'web-7', logger: silentLogger },
+      instanceId,
+      labels,
+      host: 'web-7',
+      logger: silentLogger,
       validate: ({ get }) => {
         if (get('limit') === state.rejects) throw new Error('too high');
       },

@@ -142,7 +142,9 @@ export function describeRollouts(openStage: () => Promise<PlatformStage>): void 
       expect(await untilStatus('its end', ({ rollout }) => rollout === undefined)).toMatchObject({
         release: 2,
         lastRollout: {
-          ...{ release: 3, outcome: 'rolled-back', stage: 0 },
+          release: 3,
+          outcome: 'rolled-back',
+          stage: 0,
           reason: expect.stringContaining('gate canary-well failed'),
         },
       });

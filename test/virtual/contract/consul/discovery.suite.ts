@@ -12,7 +12,9 @@ describe("discovery through Consul's API", () => {
   const [first, second] = [new ConsulCaller(two), new ConsulCaller(two, { platform: 1 })];
   const add = (host: number, fields: object = {}, service = 'shop-web') =>
     two.as('root').send('PUT', `/v1/registry/services/${service}/static-instances/${host}`, {
-      ...{ address: `127.0.0.${host}`, port: 80, ...fields },
+      address: `127.0.0.${host}`,
+      port: 80,
+      ...fields,
     });
   const lookUp = async (name: string, type: 'A' | 'SRV' = 'A'): Promise<unknown> => {
     const { answers, rcode } = await askDns(two.platforms[1], `${name}.consul`, type);

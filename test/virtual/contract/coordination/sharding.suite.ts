@@ -133,7 +133,8 @@ export function describeShardingApi(openStage: () => Promise<PlatformStage>): vo
         const { fence } = workers['http']!;
         const publish = (): Promise<Answer> =>
           apis[1]!.send('POST', '/v1/config/namespaces/shop/applications/indexer/releases', {
-            ...{ changes: [{ name: 'main', format: 'yaml', content: `at: ${stage.clock.wallClockMs()}` }], fence },
+            changes: [{ name: 'main', format: 'yaml', content: `at: ${stage.clock.wallClockMs()}` }],
+            fence,
           });
         expect((await publish()).status).toBe(201);
         const assignments = await apis[1]!.events(`${GROUP}/workers/${workers['http']!.leaseId}/watch`);

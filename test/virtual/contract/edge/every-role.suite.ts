@@ -286,7 +286,11 @@ describe('who may do what', () => {
     stage = new VirtualStage();
     const tokenFile = join(mkdtempSync(join(tmpdir(), 'corral-tokens-')), 'tokens.yaml');
     const on = (name: string) => ({
-      ...{ namespace: name, services: `${name}-`, locks: `${name}-`, failover: `${name}-`, sharding: `${name}-` },
+      namespace: name,
+      services: `${name}-`,
+      locks: `${name}-`,
+      failover: `${name}-`,
+      sharding: `${name}-`,
     });
     const reader = entry('reader', { role: 'reader', ...on('shop') });
     const writer = entry('writer', { role: 'writer', ...on('shop') });

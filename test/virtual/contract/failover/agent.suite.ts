@@ -28,7 +28,10 @@ export function failoverAgentSuite(stage: CliStage): void {
     const database = new FakeDatabase(stage.clock, offset);
     const stopping = new AbortController();
     const ended = runFailoverAgent(client, {
-      ...{ group, driver: database.driver, logger: silentLogger, signal: stopping.signal },
+      group,
+      driver: database.driver,
+      logger: silentLogger,
+      signal: stopping.signal,
       candidate: { id, address: `${id}:5432` },
       replication: { synchronousCount },
       startWatchdog: () => database.watchdog,

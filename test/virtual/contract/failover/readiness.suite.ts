@@ -21,7 +21,10 @@ export function readinessSuite(stage: InterfaceStage): void {
     hosts.push(host);
     const database = new FakeDatabase(stage.clock, 100n);
     void runFailoverAgent(stage.cluster.client({}, host), {
-      ...{ group, driver: database.driver, logger: silentLogger, signal: new AbortController().signal },
+      group,
+      driver: database.driver,
+      logger: silentLogger,
+      signal: new AbortController().signal,
       candidate: { id, address: `${id}:5432` },
       replication: { synchronousCount: 1 },
       startWatchdog: () => database.watchdog,

@@ -69,21 +69,23 @@ export class InterfaceStage extends VirtualStage {
     const host = this.cluster.host();
     const printed = { stdout: '', stderr: '' };
     const commandHost: CommandHost = {
-      ...{ clock: host.clock, random: host.random, transport: host.transport },
+      clock: host.clock,
+      random: host.random,
+      transport: host.transport,
       createConnection: ({ host: address, port }) => this.cluster.network.connect(host, { address, port }),
       writeError: (text) => void (printed.stderr += text),
       processes: {
-        ...{
-          start: unavailable,
-          runToEnd: unavailable,
-          inspect: unavailable,
-          reapOrphans: unavailable,
-          isForegroundJob: () => false,
-        },
+        start: unavailable,
+        runToEnd: unavailable,
+        inspect: unavailable,
+        reapOrphans: unavailable,
+        isForegroundJob: () => false,
         onSignals: () => () => undefined,
       },
       probes: { commandProbe: unavailable, grpcProbe: unavailable, httpProbe: unavailable, tcpProbe: unavailable },
-      ...{ httpGet: unavailable, httpPost: unavailable, startGuard: unavailable },
+      httpGet: unavailable,
+      httpPost: unavailable,
+      startGuard: unavailable,
     };
     const replaced = [
       jest.spyOn(process.stdout, 'write').mockImplementation((text) => Boolean((printed.stdout += String(text)))),

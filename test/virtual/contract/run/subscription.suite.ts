@@ -44,7 +44,10 @@ export function subscriptionSuite(stage: CliStage): void {
       return directApi(stage.newClient(host), { keys: stage.keys }).config.subscribe(scope, options);
     const { clock, random } = host;
     const platform = new PlatformClient({
-      ...{ urls: stage.platforms.map(({ url }) => url), token, timers: clock, random },
+      urls: stage.platforms.map(({ url }) => url),
+      token,
+      timers: clock,
+      random,
       createConnection: ({ host: address, port }) => stage.cluster.network.connect(host, { address, port }),
     });
     return remoteApi(platform, { clock, random }).config.subscribe(scope, options);
@@ -57,7 +60,8 @@ export function subscriptionSuite(stage: CliStage): void {
       if (values['state'] === state) throw new Error(`${state} with ${JSON.stringify(values['login'] ?? null)}`);
     };
     const options: ConfigSubscribeOptions = {
-      ...{ instanceId: 'a', logger: silentLogger },
+      instanceId: 'a',
+      logger: silentLogger,
       validate: (config) => failIf('invalid', config),
       apply: async (config, superseded) => {
         const state = config.get<string>('state')!;

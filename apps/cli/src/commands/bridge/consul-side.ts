@@ -140,7 +140,11 @@ export class ConsulSide implements Side {
       .filter(([key, value]) => META.key.test(key) && Buffer.byteLength(value) <= META.valueBytesMax)
       .slice(0, META.entriesMax);
     return this.consul.put('agent/service/register', {
-      ...{ ID: id, Name: service, Address: address, Port: port, Tags: tags },
+      ID: id,
+      Name: service,
+      Address: address,
+      Port: port,
+      Tags: tags,
       Meta: { ...Object.fromEntries(entries), [BRIDGE_MARK]: name, [DIGEST]: digest },
       TaggedAddresses: extras.taggedAddresses,
       EnableTagOverride: extras.enableTagOverride,

@@ -8,7 +8,9 @@ const COUNTED: Condition = { acknowledgingCount: 1 };
 function notesOf(readiness: Partial<Readiness> | undefined, condition?: Condition): string[] {
   const replication = { role: 'primary', acknowledges: true, condition } as const;
   const status: GroupStatus = {
-    ...{ group: 'db', transitions: [], stale: false },
+    group: 'db',
+    transitions: [],
+    stale: false,
     active: { id: 'a', token: 1, sinceMs: 0 },
     candidates: [{ id: 'a', priority: 0, changedAtMs: 0, replication }],
     replication: { timeline: 2, synchronousCount: 1, members: ['a', 'b'], isFailsafe: false },

@@ -80,7 +80,11 @@ function defineBootstrap(group: Command): void {
         tokenFile: rereadablePath(tokenFile),
         instanceTls: instanceTlsOf(options),
         ...identityOf(options),
-        ...{ service, id, namespace, zone, caFile },
+        service,
+        id,
+        namespace,
+        zone,
+        caFile,
       });
       process.stdout.write(file);
       const similar = await similarService(service, options);

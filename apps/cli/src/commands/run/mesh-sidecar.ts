@@ -67,7 +67,10 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
   const token = tokenOf(flags);
   const admin = flags.meshAdmin === undefined ? undefined : ipPort('--mesh-admin', flags.meshAdmin);
   const bootstrap: BootstrapSettings = {
-    ...{ service, zone, inbound, hasIdentity: true },
+    service,
+    zone,
+    inbound,
+    hasIdentity: true,
     id: `${service.slice(0, 24)}-${instanceId}`.replaceAll(/[^\w.-]/g, '-').slice(0, ID_LENGTH_MAX),
     process: { name: instanceId, incarnation, host: place.host ?? place.hostname },
     namespace: flags.meshNamespace ?? 'default',

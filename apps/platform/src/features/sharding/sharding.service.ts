@@ -42,13 +42,11 @@ export class ShardingService extends ApiService<ShardingOperations> {
       };
     this.operations = {
       ...direct,
-      ...{
-        status: bySize('status'),
-        create: bySize('create'),
-        plan: bySize('plan'),
-        apply: bySize('apply'),
-        move: bySize('move'),
-      },
+      status: bySize('status'),
+      create: bySize('create'),
+      plan: bySize('plan'),
+      apply: bySize('apply'),
+      move: bySize('move'),
       list: async (request, served) => {
         const { groups } = await direct.list(request, served);
         return { groups: readable(served.call.caller, groups, (group) => theShardGroup({ group })) };

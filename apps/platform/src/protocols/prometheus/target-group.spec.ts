@@ -3,8 +3,15 @@ import type { ServiceInstance } from '@corral/registry';
 import { targetGroupOf } from './target-group.js';
 
 const instance: ServiceInstance = {
-  ...{ service: 'web', id: 'a', address: '::1', metadata: {}, weight: 1, registeredAtMs: 0 },
-  ...{ status: 'UP', health: 'unknown', serviceType: 'DYNAMIC' },
+  service: 'web',
+  id: 'a',
+  address: '::1',
+  metadata: {},
+  weight: 1,
+  registeredAtMs: 0,
+  status: 'UP',
+  health: 'unknown',
+  serviceType: 'DYNAMIC',
 };
 
 it('describes an instance in labels that Prometheus accepts, and that only relabeling can keep', () => {

@@ -18,7 +18,15 @@ export function targetGroupOf(instance: ServiceInstance, portName?: string): Tar
   const scraped = portName === undefined ? (port ?? sslPort) : namedPort(instance, portName);
   if (scraped === undefined) return undefined;
   const facts = {
-    ...{ service, id, address, port, ssl_port: sslPort, status, health, zone, version },
+    service,
+    id,
+    address,
+    port,
+    ssl_port: sslPort,
+    status,
+    health,
+    zone,
+    version,
     // With a comma at both ends, `.*,primary,.*` matches a tag in any position.
     tags: tags && `,${tags.join(',')},`,
     ...Object.fromEntries(Object.entries(ports).map(([name, each]) => [`port_${name.replaceAll('-', '_')}`, each])),

@@ -131,7 +131,14 @@ export class MeshService extends ApiService<XdsOperations> {
     );
     const fail = (error: Error): void => stream.abort(error);
     const proxyStream = new ProxyStream({
-      ...{ proxy, variant, call, feed, releases, services, resources, fail },
+      proxy,
+      variant,
+      call,
+      feed,
+      releases,
+      services,
+      resources,
+      fail,
       report: (report) => subscriber.report(report),
       admit,
       clock: ensemble.clock,

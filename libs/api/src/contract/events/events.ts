@@ -45,7 +45,11 @@ export class WatchEventsDto {
   @allOf(
     TextsField({
       description: 'Only these kinds, or families such as instance, separated by commas',
-      ...{ optional: true, min: 1, max: EVENT_KINDS.length, lengthMax: 64, example: ['instance.lost', 'release'] },
+      optional: true,
+      min: 1,
+      max: EVENT_KINDS.length,
+      lengthMax: 64,
+      example: ['instance.lost', 'release'],
     }),
     MustBe(
       (kinds) => Array.isArray(kinds) && kinds.every((kind) => typeof kind === 'string' && isKindPattern(kind)),

@@ -138,7 +138,12 @@ export class Evacuations {
       throw new ProblemError('conflict', `${host} is already evacuated as ${other.host}; use that name`);
     const draining = [...seen.fleet.services.values()].flat().filter(({ status }) => status === 'DRAINING');
     const base: EvacuationRecord = known ?? {
-      ...{ host, author, names, minHealthy: 1, startedAtMs: this.#clock.nowMs(), drainedWorkers: [] },
+      host,
+      author,
+      names,
+      minHealthy: 1,
+      startedAtMs: this.#clock.nowMs(),
+      drainedWorkers: [],
       phase: 'moving',
       keptInstances: draining.filter(placeOf(learned).has).map(({ id, service }) => `${service}/${id}`),
     };

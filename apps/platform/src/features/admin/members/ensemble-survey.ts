@@ -88,8 +88,14 @@ export function viewsOf(answers: readonly MemberAnswer[]): readonly MemberView[]
     const { connections, outstandingRequests, state, version, zxid, znodes } = report;
     const lag = lagBehind(newest, zxid);
     return {
-      ...{ ...member, state, lag, zxid: `0x${zxid.toString(16)}` },
-      ...{ connections, outstandingRequests, znodes, version },
+      ...member,
+      state,
+      lag,
+      zxid: `0x${zxid.toString(16)}`,
+      connections,
+      outstandingRequests,
+      znodes,
+      version,
     };
   });
 }

@@ -14,8 +14,13 @@ export function readConnections(text: string, member: string): ReadonlyMap<strin
     if (id === undefined) continue;
     const number = (name: string): number => Number(values.get(name) ?? 0);
     connections.set(id, {
-      ...{ member, address, connectedAtMs: number('est'), requestCount: number('recved') },
-      ...{ outstandingRequests: number('queued'), latencyMsAvg: number('avglat'), latencyMsMax: number('maxlat') },
+      member,
+      address,
+      connectedAtMs: number('est'),
+      requestCount: number('recved'),
+      outstandingRequests: number('queued'),
+      latencyMsAvg: number('avglat'),
+      latencyMsMax: number('maxlat'),
     });
   }
   return connections;

@@ -56,12 +56,16 @@ function stateOf(path: string, znode: Znode | undefined, acl: readonly Acl[] | u
 function statOf(stat: Stat): ZnodeStat {
   const isEphemeral = ownershipOf(stat.ephemeralOwner).kind === 'ephemeral';
   return {
-    ...{ version: stat.version, childrenVersion: stat.cversion, aclVersion: stat.aversion },
-    ...{ createdAtMs: stat.ctimeMs, changedAtMs: stat.mtimeMs },
+    version: stat.version,
+    childrenVersion: stat.cversion,
+    aclVersion: stat.aversion,
+    createdAtMs: stat.ctimeMs,
+    changedAtMs: stat.mtimeMs,
     createdZxid: formatZxid(stat.czxid),
     changedZxid: formatZxid(stat.mzxid),
     childrenZxid: formatZxid(stat.pzxid),
-    ...{ sizeBytes: stat.dataLength, childCount: stat.numChildren },
+    sizeBytes: stat.dataLength,
+    childCount: stat.numChildren,
     ...(isEphemeral ? { session: formatSessionId(stat.ephemeralOwner) } : {}),
   };
 }

@@ -49,7 +49,10 @@ export const transitionSource: Source<readonly Transition[]> = {
         kind: 'failover.activated',
         subject: { kind: 'failover-group', name: group! },
         text: `${to} is active${from === undefined || from === to ? '' : ` instead of ${from}`} (${cause})`,
-        ...{ atMs: activeAtMs, author: askedBy, process: to, reason: cause },
+        atMs: activeAtMs,
+        author: askedBy,
+        process: to,
+        reason: cause,
         ...facts.get<ProcessFact>(`/failover/${group}/candidates/${to}`),
       }));
   },

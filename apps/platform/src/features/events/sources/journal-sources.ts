@@ -13,7 +13,9 @@ export const journalSource: Source<readonly JournalEntry[]> = {
       .map(({ atMs, by, kind, name, text }) => ({
         kind: 'operator.acted',
         subject: { kind, name },
-        ...{ atMs, author: by, text: `${by} ${text}` },
+        atMs,
+        author: by,
+        text: `${by} ${text}`,
       }));
   },
 };

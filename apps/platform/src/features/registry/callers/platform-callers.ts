@@ -157,7 +157,10 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
       rows.push({ name, kind, dnsTtlMs, confirms: false, hasReleased: false });
     }
     const evidence = this.#reports.of(service).map(({ confirms = true, key, released = [], revision, sequence }) => ({
-      ...{ key, sequence, revision, confirms },
+      key,
+      sequence,
+      revision,
+      confirms,
       hasReleased: question.ids.every((id) => released.includes(id)),
     }));
     const gaps = this.#doubt.untilMs > nowMs ? [this.#doubt.reason] : [];

@@ -85,8 +85,21 @@ function checkRow({ Node }: NodeRow, service: ServiceRow | undefined, facts: Che
   const { CheckID, Name, Notes = '', Output = '', Status, Type = '' } = facts;
   const { ID: ServiceID = '', Service: ServiceName = '', Tags: ServiceTags = [] } = service ?? {};
   return {
-    ...{ Node, CheckID, Name, Status, Notes, Output, ServiceID, ServiceName, ServiceTags, Type },
-    ...{ Interval: '', Timeout: '', ExposedPort: 0, Definition: {}, ...NO_INDEXES },
+    Node,
+    CheckID,
+    Name,
+    Status,
+    Notes,
+    Output,
+    ServiceID,
+    ServiceName,
+    ServiceTags,
+    Type,
+    Interval: '',
+    Timeout: '',
+    ExposedPort: 0,
+    Definition: {},
+    ...NO_INDEXES,
   };
 }
 
@@ -178,7 +191,11 @@ export function groupInstances(group: string, status: GroupStatus): ServiceInsta
   return (['active', 'standby'] as const).flatMap((role) =>
     endpointsOf(status, role).map(({ address, port }) => ({
       ...PLAIN,
-      ...{ service: group, id: `${group}:${address}:${port ?? 0}`, address, port, registeredAtMs: 0 },
+      service: group,
+      id: `${group}:${address}:${port ?? 0}`,
+      address,
+      port,
+      registeredAtMs: 0,
       tags: [role === 'active' ? 'primary' : 'replica'],
     })),
   );
