@@ -12,6 +12,8 @@ import { type Routes, routesOf } from './routes.js';
 /** Also the timeout at each platform, so that one that hangs leaves time for the others. */
 const HEARTBEAT_MS_MAX = 3000;
 const RETRY_MS = 250;
+/** About so many renewals are sent before a lease runs out, if none of them is answered. */
+const ATTEMPTS_PER_LEASE = 10;
 /** The signal aborts this part of the lease early, because the clocks of two hosts run at different rates. */
 const MARGIN = 0.05;
 
@@ -83,12 +85,34 @@ export class LeasedHold implements Hold {
     while (!this.signal.aborted) {
       try {
         await clock.sleep(Math.max(0, this.#renewAtMs - clock.nowMs()), this.signal);
-        await this.#renew(this.signal);
+        await this.#renewByAnyAttempt();
       } catch (error) {
         if (!this.#connection.reachability.isOutage(error)) this.#end(error);
         this.#renewAtMs = clock.nowMs() + RETRY_MS;
       }
     }
+  }
+
+  /**
+   * Sends further renewals while the earlier ones have no answer. Behind a load balancer, each needs a connection of its own, and so has a
+   * new chance to reach a platform that works. Attempts that wait for each other's timeouts would get only two chances.
+   */
+  #renewByAnyAttempt(): Promise<void> {
+    const { clock, reachability } = this.#connection;
+    const gapMs = Math.max(RETRY_MS, (this.#lifetimeMs - this.#timeoutMs) / ATTEMPTS_PER_LEASE);
+    let timer: unknown;
+    let openCount = 0;
+    return new Promise<void>((resolve, reject) => {
+      const attempt = (): void => {
+        openCount += 1;
+        timer = clock.setTimeout(attempt, gapMs);
+        this.#renew(this.signal).then(resolve, (error: Error) => {
+          openCount -= 1;
+          if (openCount === 0 || !reachability.isOutage(error)) reject(error);
+        });
+      };
+      attempt();
+    }).finally(() => clock.clearTimeout(timer));
   }
 
   /** Counts from before the request: the platform may have renewed the lease at any moment since. */
@@ -97,6 +121,8 @@ export class LeasedHold implements Hold {
     const askedAtMs = clock.nowMs();
     const { ttlMs } = await this.#routes.renew(this.#lease, { timeoutMs: this.#timeoutMs, signal });
     this.signal.throwIfAborted();
+    // A later attempt may have been answered first.
+    if (askedAtMs + ttlMs < this.#heldUntilMs) return;
     this.#heldUntilMs = askedAtMs + ttlMs;
     this.#renewAtMs = this.#heldUntilMs - this.#lifetimeMs + this.#timeoutMs;
     this.#endsAtMs = this.#heldUntilMs - MARGIN * this.#lifetimeMs;

@@ -11,6 +11,7 @@ const CART = { name: 'shop-cart', address: '127.0.0.1', port: 80, drainGraceMs: 
 /** Starts a replica behind a load balancer, which sends new connections to the first platform until `hang` freezes that. */
 async function startBalanced(uses: corral.CorralUses, parts: ModuleMetadata) {
   let target = new URL(two.platforms[0].url);
+  let misrouted: URL[] = [];
   const replica = await start(
     (host) =>
       new PlatformClient({
@@ -18,13 +19,17 @@ async function startBalanced(uses: corral.CorralUses, parts: ModuleMetadata) {
         token: 'service',
         timers: host.clock,
         random: host.random,
-        createConnection: () =>
-          two.stage.cluster.network.connect(host, { address: target.hostname, port: Number(target.port) }),
+        createConnection: () => {
+          const { hostname, port } = misrouted.pop() ?? target;
+          return two.stage.cluster.network.connect(host, { address: hostname, port: Number(port) });
+        },
       }),
     uses,
     parts,
   );
-  const hang = (): void => {
+  /** So many further connections still go to the frozen platform. */
+  const hang = (misroutedCount = 0): void => {
+    misrouted = Array.from({ length: misroutedCount }, () => target);
     two.platforms[0].freeze();
     target = new URL(two.platforms[1].url);
   };
@@ -66,6 +71,17 @@ describe('a service behind one URL', () => {
     expect(terms.map(({ isHeld }) => isHeld)).toEqual([false, true]);
     two.platforms[0].resume();
     await follower.close();
+  });
+
+  it('stays the leader although five new connections in a row reach the platform that hangs', async () => {
+    const terms: corral.Leadership[] = [];
+    const leader = await startBalanced({}, { providers: [leaderClass(terms)] });
+    await two.stage.sleep(3000);
+    leader.hang(5);
+    await two.stage.sleep(30_000);
+    expect(terms.map(({ isHeld }) => isHeld)).toEqual([true]);
+    two.platforms[0].resume();
+    await leader.close();
   });
 
   it('ends its leases when it stops while its token is rejected for a moment', async () => {

@@ -21,7 +21,8 @@ export abstract class RefreshedFeed<State extends object> extends StateFeed {
       await Promise.all(this.changes(this.#abort.signal).map((changes) => this.#follow(changes)));
       this.end(new DOMException('the watch has ended', 'AbortError'));
     } catch (error) {
-      this.#abort.abort();
+      // Readings that are under way fail with the same cause, so that their callers are told of an outage and not of a bug.
+      this.#abort.abort(error);
       this.end(error);
     }
   }
