@@ -62,12 +62,14 @@ function insertions(content: string, node: Collection, steps: readonly Step[], j
   if (node.flow) {
     const names = steps.findIndex((step) => typeof step === 'number');
     const [key, rest] = names < 0 ? [steps, []] : [steps.slice(0, names), steps.slice(names)];
-    const entry = isSeq(node) ? item : `${JSON.stringify(key.join('.'))}: ${flowValue(rest, json)}`;
+    const dotted = `${JSON.stringify(key.join('.'))}: ${flowValue(rest, json)}`;
+    // The nested form comes first, because a schema for `db` does not check a key `db.host`.
+    const entries = isSeq(node) ? [item] : [`${JSON.stringify(steps[0])}: ${item}`, dotted];
     const head = content.slice(0, end - 1).trimEnd();
     const [lead = ''] = /^\s*/u.exec(content.slice(start + 1)) ?? [];
     const separator =
       node.items.length === 0 ? '' : `${head.endsWith(',') ? '' : ','}${lead.includes('\n') ? lead : ' '}`;
-    return [head + separator + entry + content.slice(head.length)];
+    return entries.map((entry) => head + separator + entry + content.slice(head.length));
   }
   const indent =
     start - (content.lastIndexOf('\n', start - 1) + 1) - (content.startsWith('\uFEFF') && start === 1 ? 1 : 0);
