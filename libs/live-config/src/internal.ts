@@ -29,12 +29,15 @@ export {
   type KeyValue,
   keyValueOf,
   PROPERTIES_DOCUMENT,
+  secretId,
 } from './consul/key-table.js';
 export type { DataFormat, KeyEntry } from './consul/native-keys.js';
 export { ScopeKeys } from './consul/scope-keys.js';
+export { hasSecrets, isInherited, secretNamesOf } from './consul/suppliers.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
 export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
+export { editProperties, textsByName } from './editing/remove-values.js';
 export { isNumeral, isRespelled, type NumberType, type SettableFormat, setValue } from './editing/set-value.js';
 export { type LevelDocument, mergeLevels } from './effective.js';
 export { ENCRYPT_MARK, hasEncryptedValues } from './encryption/encrypted-document.js';

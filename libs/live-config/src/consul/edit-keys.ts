@@ -9,8 +9,9 @@ import { describeScope, documentId } from '../names.js';
 import { propertiesText } from '../spring/properties-view.js';
 import { isTree } from '../values/tree.js';
 import { EditedDocuments, refusalOf } from './edited-documents.js';
-import { guessDataFormat, type KeyPlace, placeOfKey } from './key-place.js';
+import { guessDataFormat, isLooseScope, type KeyPlace, placeOfKey } from './key-place.js';
 import { linesOf } from './key-release.js';
+import { KeySchemas } from './key-schemas.js';
 import {
   digestOfText,
   encodeKeyTable,
@@ -22,21 +23,28 @@ import {
   type KeyTable,
   type KeyValue,
   PROPERTIES_DOCUMENT,
+  secretId,
 } from './key-table.js';
 import { NativeEdits } from './native-edits.js';
 import type { KeyOrigin } from './native-keys.js';
 import type { ScopeKeys } from './scope-keys.js';
+import { hasSecrets, isInherited, secretNamesOf, suppliersOf } from './suppliers.js';
 
 export type KeyChange =
   | { readonly key: string; readonly value: KeyValue; readonly flags: string }
   | { readonly key: string; readonly value: undefined; readonly isRecursive: boolean };
 
 /**
- * Turns changes of a scope's keys into the changes of its documents. There are none if the keys are as wanted already.
+ * Turns changes of a scope's keys into the changes of its documents. There are none if the keys are as wanted already. `schemas` are those
+ * of the scope, by their names.
  * @throws InvalidInputError if a key cannot be written without losing something, or without getting around a schema
  */
-export async function editKeys(keys: ScopeKeys, changes: readonly KeyChange[]): Promise<DocumentChange[]> {
-  const editor = new KeyEditor(keys);
+export async function editKeys(
+  keys: ScopeKeys,
+  changes: readonly KeyChange[],
+  schemas: ReadonlyMap<string, unknown> = new Map(),
+): Promise<DocumentChange[]> {
+  const editor = new KeyEditor(keys, new KeySchemas(keys, schemas));
   for (const change of changes) if (change.value === undefined) editor.remove(change.key, change.isRecursive);
   await editor.native.finishRemovals();
   for (const change of changes)
@@ -68,23 +76,31 @@ class KeyEditor {
   readonly #table: KeyTable;
   readonly #lines = new Map<string | undefined, Lines | undefined>();
 
-  constructor(private readonly keys: ScopeKeys) {
+  constructor(
+    private readonly keys: ScopeKeys,
+    private readonly schemas: KeySchemas,
+  ) {
     const { documents, table } = keys.own;
     this.#documents = new EditedDocuments(keys.own);
-    this.native = new NativeEdits(keys, this.#documents);
+    this.native = new NativeEdits(keys, this.#documents, schemas);
     // A row whose link leads nowhere is dropped, so that it cannot come back with a later value of the same name.
     const rows = new Map(
       [...table.rows].filter(
         ([key, { link }]) => keys.own.entries.has(key) || (link === 'native' && keys.listed.has(key)),
       ),
     );
-    this.#table = { rows, hidden: new Set([...table.hidden].filter((id) => documents.has(id))) };
+    this.#table = {
+      rows,
+      hidden: new Set([...table.hidden].filter((id) => documents.has(id))),
+      deletedSecrets: new Set(table.deletedSecrets),
+    };
   }
 
   remove(key: string, isRecursive: boolean): void {
     const { link } = this.#table.rows.get(key) ?? {};
     const { profile, property } = placeOfKey(key);
     const { origin } = this.keys.get(key) ?? {};
+    this.#noteSecret(key, origin);
     this.#table.rows.delete(key);
     if (origin !== undefined) this.native.remove(key, origin, isRecursive);
     else if (link === 'property') this.#editLine(profile, property!, undefined);
@@ -96,16 +112,18 @@ class KeyEditor {
     const row = this.#table.rows.get(key);
     const isNative = row === undefined || row.link === 'native';
     const entry = isNative ? this.keys.native.get(key) : this.keys.get(key);
-    const isUnchanged = entry !== undefined && isSameValue(entry.value(), value);
+    const isUnchanged = entry !== undefined && isSameValue(entry.value(), value) && !isInherited(this.keys, key);
     const origin = isNative ? entry?.origin : undefined;
-    if (origin !== undefined && (isUnchanged || origin.kind !== 'file')) {
-      if (!isUnchanged) await this.native.set(key, origin, value);
-      // The defaults show a value of their documents only if the table names it.
-      const needsRow = flags !== undefined || this.keys.own.scope.application === undefined;
-      if (needsRow) this.#table.rows.set(key, { flags, link: 'native' });
-      else this.#table.rows.delete(key);
-    } else if (isUnchanged) this.#table.rows.set(key, { ...row, flags });
-    else this.#table.rows.set(key, { ...(await this.#store(key, value, origin)), flags });
+    let stored: KeyRow = { link: 'native' };
+    if (isUnchanged) stored = origin === undefined ? { ...row } : stored;
+    else if (origin === undefined || origin.kind === 'file') stored = await this.#store(key, value, origin);
+    else await this.native.set(key, origin, value, this.#wasSecret(key));
+    // The defaults show a value of their documents only if the table names it.
+    const needsRow = stored.link !== 'native' || flags !== undefined || this.keys.own.scope.application === undefined;
+    if (needsRow) this.#table.rows.set(key, { ...stored, flags });
+    else this.#table.rows.delete(key);
+    const { profile, property } = placeOfKey(key);
+    if (property !== undefined) this.#table.deletedSecrets.delete(secretId(profile, property));
   }
 
   finish(): DocumentChange[] {
@@ -132,7 +150,7 @@ class KeyEditor {
         `cannot be stored, because the document ${KEY_TABLE} of ${describeScope(scope)} is no table of keys; rename it, or roll back the edit that damaged it`,
       );
     }
-    const isEmpty = this.#table.rows.size + this.#table.hidden.size === 0;
+    const isEmpty = this.#table.rows.size + this.#table.hidden.size + this.#table.deletedSecrets.size === 0;
     return [isEmpty ? { name: KEY_TABLE, delete: true } : { name: KEY_TABLE, format: 'text', content }];
   }
 
@@ -140,10 +158,14 @@ class KeyEditor {
   async #store(key: string, value: KeyValue, origin: KeyOrigin | undefined): Promise<KeyRow> {
     const place = placeOfKey(key);
     const { link } = this.#table.rows.get(key) ?? {};
+    if (origin !== undefined) this.native.checkFileReplaceable(key, origin);
     if (place.file !== undefined && link !== 'property') {
       const row = await this.#storeFile(key, place, value, link === 'file' || origin !== undefined);
       if (row !== undefined) return row;
     }
+    if (origin === undefined && (await this.#storeChecked(key, place, value, link === 'property')))
+      return { link: 'native' };
+    if (origin !== undefined) this.#checkNoSchema(key);
     if (place.property !== undefined && this.#storeProperty(key, place, value, link === 'property'))
       return { link: 'property' };
     if (place.property !== undefined || place.file !== undefined) this.#checkNoSchema(key);
@@ -162,6 +184,10 @@ class KeyEditor {
     const format = place.file === 'data' ? guessDataFormat(content ?? '') : place.file!;
     const count = content === undefined ? undefined : await countValues(format, content);
     if (content !== undefined && count !== undefined && (count > 0 || ownsDocument || place.file !== 'data')) {
+      // The file would override the values of another document, and that document's schema would not see it.
+      const [other] = isLinked ? [] : this.schemas.checkedDocuments().filter((name) => name !== FILE_DOCUMENT);
+      if (other !== undefined)
+        throw refusalOf(key, `is a whole file, which the schema ${other} cannot check; write single keys instead`);
       if (!isTaken) this.#table.hidden.add(documentId(target));
       this.#documents.set(target, { format, content });
       return { link: 'file' };
@@ -174,11 +200,33 @@ class KeyEditor {
     return { link: 'file', value, replaces: digestOfText(before.content) };
   }
 
+  /** Puts a single value into the document that a schema asks for. It returns false if `PROPERTIES_DOCUMENT` will do. */
+  async #storeChecked(key: string, place: KeyPlace, value: KeyValue, isLinked: boolean): Promise<boolean> {
+    const { profile, property, scope } = place;
+    if (property === undefined) return false;
+    const name = isLinked
+      ? (this.schemas.declaringDocument(property, PROPERTIES_DOCUMENT) ?? PROPERTIES_DOCUMENT)
+      : this.schemas.documentFor(property, PROPERTIES_DOCUMENT);
+    if (name === PROPERTIES_DOCUMENT) return false;
+    if (isLooseScope(scope))
+      throw refusalOf(
+        key,
+        `names no application, so only the schema ${PROPERTIES_DOCUMENT} can check it; remove the schema ${this.keys.own.schemas.join(', ')} of ${describeScope(scope)}`,
+      );
+    const isTaken = !isLinked && this.#linesOf(profile)?.present.has(property) === true;
+    if (isTaken || typeof value !== 'string' || !isPropertyName(property)) throw this.#uncheckable(key);
+    const isSecret = isLinked ? this.#isSecretLine(key) : this.#wasSecret(key);
+    if (!isSecret && !isPlainText(value)) throw this.#uncheckable(key);
+    await this.native.setValue(key, { target: { profile, name }, property, text: value, isSecret });
+    if (isLinked) this.#editLine(profile, property, undefined);
+    return true;
+  }
+
   #storeProperty(key: string, { profile, property }: KeyPlace, value: KeyValue, isLinked: boolean): boolean {
     const name = property!;
     const present = this.#linesOf(profile)?.present;
     if (present === undefined || (!isLinked && (present.has(name) || !isPropertyName(name)))) return false;
-    const isSecret = isEncrypted(present.get(name) ?? '');
+    const isSecret = isEncrypted(present.get(name) ?? '') || (!isLinked && this.#wasSecret(key));
     if (isSecret ? typeof value === 'string' : isPlainText(value)) {
       this.#editLine(profile, name, `${isSecret ? ENCRYPT_MARK : ''}${value as string}`);
       return true;
@@ -187,6 +235,30 @@ class KeyEditor {
       throw refusalOf(key, 'is encrypted, and this value could only be stored without encryption; encode it as base64');
     if (isLinked) this.#editLine(profile, name, undefined);
     return false;
+  }
+
+  /** Remembers that a deleted key was encrypted, because pipelines often delete a tree and then write it again. */
+  #noteSecret(key: string, origin: KeyOrigin | undefined): void {
+    const { profile, property } = placeOfKey(key);
+    if (property === undefined || origin?.kind === 'file') return;
+    const supplier = origin && suppliersOf(this.keys, origin).findLast((each) => this.keys.own.native.includes(each));
+    const isSecret =
+      supplier === undefined
+        ? this.#isSecretLine(key)
+        : secretNamesOf(supplier).has(property) || (supplier.format === 'text' && hasSecrets(supplier));
+    if (isSecret) this.#table.deletedSecrets.add(secretId(profile, property));
+  }
+
+  #wasSecret(key: string): boolean {
+    const { profile, property } = placeOfKey(key);
+    return property !== undefined && this.keys.own.table.deletedSecrets.has(secretId(profile, property));
+  }
+
+  #isSecretLine(key: string): boolean {
+    const { profile, property } = placeOfKey(key);
+    const document = this.keys.own.document({ profile, name: PROPERTIES_DOCUMENT });
+    const isLinked = this.keys.own.table.rows.get(key)?.link === 'property';
+    return isLinked && document !== undefined && secretNamesOf(document).has(property!);
   }
 
   #editLine(profile: string | undefined, name: string, text: string | undefined): void {
@@ -206,9 +278,12 @@ class KeyEditor {
   }
 
   #checkNoSchema(key: string): void {
+    if (this.keys.own.schemas.length > 0) throw this.#uncheckable(key);
+  }
+
+  #uncheckable(key: string): Error {
     const { schemas, scope } = this.keys.own;
-    if (schemas.length === 0) return;
-    throw refusalOf(
+    return refusalOf(
       key,
       `cannot be checked against the schema ${schemas.join(', ')} of ${describeScope(scope)}: its value must be UTF-8 text without ${ENCRYPT_MARK}, a file must be a valid map, and no other key may stand for the same property or file`,
     );

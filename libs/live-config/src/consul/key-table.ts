@@ -41,6 +41,8 @@ export interface KeyTable {
   readonly rows: Map<string, KeyRow>;
   /** These documents were made from keys, so Spring's view does not show their values as further keys. */
   readonly hidden: Set<string>;
+  /** These values were encrypted when their keys were deleted, so they are encrypted when they return. Each is a `secretId`. */
+  readonly deletedSecrets: Set<string>;
 }
 
 interface StoredRow extends Omit<KeyRow, 'value'> {
@@ -49,7 +51,9 @@ interface StoredRow extends Omit<KeyRow, 'value'> {
   readonly base64?: string | undefined;
 }
 
-export const emptyKeyTable = (): KeyTable => ({ rows: new Map(), hidden: new Set() });
+export const emptyKeyTable = (): KeyTable => ({ rows: new Map(), hidden: new Set(), deletedSecrets: new Set() });
+
+export const secretId = (profile: string | undefined, property: string): string => `${profile ?? ''}/${property}`;
 
 export const keyValueOf = (bytes: Buffer): KeyValue => (isUtf8(bytes) ? bytes.toString() : bytes);
 
@@ -63,7 +67,7 @@ export const isPlainText = (value: KeyValue): value is string =>
   typeof value === 'string' && !value.includes(ENCRYPT_MARK) && !hasEncryptedValues(value);
 
 /** Writes one row on each line, so that the difference between two releases shows the keys that have changed. */
-export function encodeKeyTable(scope: Scope, { hidden, rows }: KeyTable): string {
+export function encodeKeyTable(scope: Scope, { deletedSecrets, hidden, rows }: KeyTable): string {
   const baseLength = baseOfKeys(scope).length;
   const lines = [...rows.keys()].sort().map((name) => {
     const { flags, link, replaces, value } = rows.get(name)!;
@@ -72,20 +76,21 @@ export function encodeKeyTable(scope: Scope, { hidden, rows }: KeyTable): string
     const content = isText ? { text: value } : { base64: value.toString('base64') };
     return JSON.stringify({ key, flags, link, replaces, ...content } satisfies StoredRow);
   });
+  const secrets = deletedSecrets.size === 0 ? '' : `,"deletedSecrets":${JSON.stringify([...deletedSecrets].sort())}`;
+  const text = `{"consulKeys":${FORMAT},"hidden":${JSON.stringify([...hidden].sort())}${secrets},"keys":[\n${lines.join(',\n')}\n]}\n`;
   // The escape keeps a name or a value from being masked like a secret, or reported as a misplaced mark.
-  const keys = lines.join(',\n').replaceAll(/\{(?=encrypt\}|aes-gcm:)/gu, '\\u007b');
-  return `{"consulKeys":${FORMAT},"hidden":${JSON.stringify([...hidden].sort())},"keys":[\n${keys}\n]}\n`;
+  return text.replaceAll(/\{(?=encrypt\}|aes-gcm:)/gu, '\\u007b');
 }
 
 /** Returns `undefined` for a document that only has the table's name. @throws NewerFormatError */
 export function decodeKeyTable(scope: Scope, content: string): KeyTable | undefined {
-  let stored: { consulKeys?: unknown; hidden?: unknown; keys?: unknown } | null;
+  let stored: { consulKeys?: unknown; hidden?: unknown; deletedSecrets?: unknown; keys?: unknown } | null;
   try {
     stored = JSON.parse(content) as typeof stored;
   } catch {
     return undefined;
   }
-  const { consulKeys: format, hidden, keys } = stored ?? {};
+  const { consulKeys: format, deletedSecrets, hidden, keys } = stored ?? {};
   if (typeof format === 'number' && format > FORMAT)
     throw new NewerFormatError(`${describeScope(scope)} ${KEY_TABLE}`, format, FORMAT);
   if (format !== FORMAT || !Array.isArray(hidden) || !Array.isArray(keys) || !keys.every(isStoredRow)) return undefined;
@@ -97,7 +102,8 @@ export function decodeKeyTable(scope: Scope, content: string): KeyTable | undefi
     const value = base64 === undefined ? text : keyValueOf(Buffer.from(base64, 'base64'));
     rows.set(base + key, { flags, link, replaces, value });
   }
-  return { rows, hidden: new Set(hidden.map(String)) };
+  const secrets = Array.isArray(deletedSecrets) ? deletedSecrets.map(String) : [];
+  return { rows, hidden: new Set(hidden.map(String)), deletedSecrets: new Set(secrets) };
 }
 
 function isStoredRow(row: unknown): row is StoredRow {

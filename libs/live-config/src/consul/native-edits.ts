@@ -3,18 +3,27 @@ import { removeValues, textsByName } from '../editing/remove-values.js';
 import { type SettableFormat, setValue } from '../editing/set-value.js';
 import { ENCRYPT_MARK, hasEncryptedValues } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
-import { type DocumentKey, documentId } from '../names.js';
-import { propertiesOf } from '../spring/properties-view.js';
+import { describeScope, type DocumentKey, documentId } from '../names.js';
 import { valueAt } from '../values/look-up.js';
 import { type EditedDocuments, refusalOf } from './edited-documents.js';
 import type { KeyDocument } from './key-documents.js';
+import { type KeySchemas, literalOf } from './key-schemas.js';
 import { FILE_DOCUMENT, isPlainText, type KeyValue } from './key-table.js';
-import { isJsonNumber, type KeyOrigin } from './native-keys.js';
+import type { KeyOrigin } from './native-keys.js';
 import type { ScopeKeys } from './scope-keys.js';
+import { hasSecrets, isOwn, namesOf, secretNamesOf, suppliersOf, supplies } from './suppliers.js';
 
 /** An edit parses its document several times on the event loop, so larger documents are refused. This is 64 KiB of YAML. */
 const WORK_MAX = 8;
 const USE_EDIT = 'use "corral config edit"';
+
+/** This is a value that is to be written into a document. */
+export interface ValueWrite {
+  readonly target: DocumentKey;
+  readonly property: string;
+  readonly text: string;
+  readonly isSecret: boolean;
+}
 
 /**
  * This class writes keys of Spring's view. It edits the document that supplies the key instead of overriding it, so the value keeps its
@@ -22,27 +31,25 @@ const USE_EDIT = 'use "corral config edit"';
  */
 export class NativeEdits {
   readonly #pace = new Pace();
-  readonly #names = new Map<KeyDocument, ReadonlySet<string>>();
   /** Values are removed together, because the items of a list cannot leave one by one. Each is noted with its key. */
   readonly #removed = new Map<KeyDocument, Map<string, string>>();
 
   constructor(
     private readonly keys: ScopeKeys,
     private readonly documents: EditedDocuments,
+    private readonly schemas: KeySchemas,
   ) {}
 
-  /** @throws InvalidInputError */
-  async set(key: string, origin: KeyOrigin, value: KeyValue): Promise<void> {
-    const supplier = this.#supplierOf(origin);
+  /** `wasSecret` tells that the scope had an encrypted value here until the key was deleted. @throws InvalidInputError */
+  async set(key: string, origin: KeyOrigin, value: KeyValue, wasSecret: boolean): Promise<void> {
+    const supplier = suppliersOf(this.keys, origin).at(-1);
     if (typeof value !== 'string' || supplier === undefined)
       throw refusalOf(key, 'shows a document, which can hold only UTF-8 text; use another key');
-    const target = documentId({ profile: origin.profile, name: supplier.name });
-    if (this.keys.own.table.hidden.has(target))
-      throw refusalOf(key, `is inherited, and the document ${target} that could override it belongs to another key`);
-    if (origin.kind === 'value') return this.#setValue(key, origin, supplier, value);
+    if (origin.kind === 'value') return this.#replaceValue(key, origin, supplier, { text: value, wasSecret });
+    this.#checkNotHidden(key, origin);
     const isSecret = supplier.format === 'text' && isEncrypted(supplier.editable);
     if (!isSecret) this.checkReplaceable(key, supplier, value);
-    if (!this.#isOwn(supplier, origin) && supplier.isEncrypted)
+    if (!isOwn(this.keys, supplier, origin) && supplier.isEncrypted)
       throw refusalOf(key, `inherits an encrypted document, whose copy would not be encrypted; ${USE_EDIT}`);
     this.documents.set(origin, { format: supplier.format, content: isSecret ? ENCRYPT_MARK + value : value });
   }
@@ -55,9 +62,20 @@ export class NativeEdits {
       throw refusalOf(key, `shows a document, in which ${ENCRYPT_MARK} has a meaning; ${USE_EDIT}`);
   }
 
+  /** A file shows the secrets of all its documents decrypted, and would carry them into one document. @throws InvalidInputError */
+  checkFileReplaceable(key: string, origin: KeyOrigin): void {
+    const secret = suppliersOf(this.keys, origin).findLast(hasSecrets);
+    if (secret === undefined) return;
+    const { scope } = this.keys.own.native.includes(secret) ? this.keys.own : this.keys.defaults!;
+    throw refusalOf(
+      key,
+      `would replace the encrypted values of the document ${documentId(secret)} of ${describeScope(scope)} with plain text; write single keys, or ${USE_EDIT}`,
+    );
+  }
+
   /** A recursive delete passes over the keys that are only inherited or derived. @throws InvalidInputError */
   remove(key: string, origin: KeyOrigin, isRecursive: boolean): void {
-    const own = this.keys.own.native.filter((each) => each.profile === origin.profile && this.#supplies(each, origin));
+    const own = this.keys.own.native.filter((each) => each.profile === origin.profile && supplies(each, origin));
     if (isRecursive && (origin.kind === 'file' || own.length === 0)) return;
     if (own.length === 0) throw refusalOf(key, "is inherited from the namespace's defaults; remove it there");
     if (origin.kind === 'file' && own.some(({ name }) => name !== FILE_DOCUMENT))
@@ -75,38 +93,60 @@ export class NativeEdits {
       const { content, format } = this.documents.get(document) ?? {};
       if (content === undefined || format === undefined || format === 'text') continue;
       const names = new Set(keys.keys());
-      const all = this.#namesOf(this.keys.own.document(document)!);
+      const all = namesOf(this.keys.own.document(document)!);
       if ([...all].every((name) => names.has(name))) this.documents.remove(document);
       else await this.#edit([...keys.values()][0]!, document, format, (text) => removeValues(text, names, format));
     }
   }
 
-  async #setValue(key: string, origin: KeyOrigin, supplier: KeyDocument, text: string): Promise<void> {
-    const { name, profile } = origin;
-    const isOwn = this.#isOwn(supplier, origin);
-    if (!isOwn && /\[\d+\]/u.test(name))
-      throw refusalOf(key, `is an item of an inherited list, which can only be replaced as a whole; ${USE_EDIT}`);
-    const target = { profile, name: supplier.name };
-    const format = this.documents.get(target)?.format ?? supplier.format;
+  /** Writes a value with the type that `before` has, or else with the one that a schema asks for. @throws InvalidInputError */
+  async setValue(key: string, { isSecret, property, target, text }: ValueWrite, before?: KeyDocument): Promise<void> {
+    this.#checkNotHidden(key, target);
+    const format = this.documents.get(target)?.format ?? (before?.name === target.name ? before.format : 'yaml');
     if (format === 'text') throw refusalOf(key, `cannot be set in the text document ${documentId(target)}`);
-    const isSecret = supplier.isEncrypted ? !isOwn : this.#isSecret(supplier, name);
-    if (!isSecret && !isPlainText(text))
+    const needsMark = isSecret && this.keys.own.document(target)?.isEncrypted !== true;
+    if (!needsMark && !isPlainText(text))
       throw refusalOf(key, `is a value of a document, in which ${ENCRYPT_MARK} has a meaning; use "corral config set"`);
-    const stored = isSecret ? ENCRYPT_MARK + text : text;
-    const before = valueAt(supplier.typed, name);
-    const keepsType =
-      (typeof before === 'number' && isJsonNumber(stored)) ||
-      (typeof before === 'boolean' && (stored === 'true' || stored === 'false'));
+    const types = [typeof valueAt(before?.typed, property), ...this.schemas.typesOf(property, target.name)];
+    const literal = needsMark ? undefined : literalOf(text, types);
+    const stored = needsMark ? ENCRYPT_MARK + text : (literal ?? text);
     await this.#edit(key, target, format, (content) => {
-      const edited = setValue(content, name, keepsType ? stored : JSON.stringify(stored), format, 'number');
-      if (textsByName(format, edited).get(name) === stored) return edited;
+      // Each notation of an empty document is continued in its own style, and YAML is easier to read without braces.
+      const base = content === '' || content === '{}\n' ? (format === 'json' ? '{}\n' : '') : content;
+      const edited = setValue(base, property, literal ?? JSON.stringify(stored), format, 'number');
+      if (textsByName(format, edited).get(property) === stored) return edited;
       throw new RangeError(`it would not be read back as it was written; ${USE_EDIT}`);
     });
   }
 
+  async #replaceValue(
+    key: string,
+    origin: KeyOrigin,
+    supplier: KeyDocument,
+    { text, wasSecret }: { readonly text: string; readonly wasSecret: boolean },
+  ): Promise<void> {
+    const { name: property, profile } = origin;
+    const isInherited = !isOwn(this.keys, supplier, origin);
+    if (isInherited && /\[\d+\]/u.test(property))
+      throw refusalOf(key, `is an item of an inherited list, which can only be replaced as a whole; ${USE_EDIT}`);
+    const name = isInherited ? this.schemas.documentFor(property, supplier.name) : supplier.name;
+    const isSecret = (isInherited && wasSecret) || secretNamesOf(supplier).has(property);
+    await this.setValue(key, { target: { profile, name }, property, text, isSecret }, supplier);
+  }
+
+  #checkNotHidden(key: string, target: DocumentKey): void {
+    if (!this.keys.own.table.hidden.has(documentId(target))) return;
+    throw refusalOf(key, `belongs in ${this.#describe(target)}, but that is the value of another key; write that key`);
+  }
+
+  #describe(target: DocumentKey): string {
+    const schema = this.keys.own.schemas.includes(target.name) ? `, which has the schema ${target.name}` : '';
+    return `the document ${documentId(target)}${schema}`;
+  }
+
   async #edit(key: string, target: DocumentKey, format: SettableFormat, edit: (text: string) => string): Promise<void> {
     const { content = '' } = this.documents.get(target) ?? {};
-    const refusal = (reason: string): Error => refusalOf(key, `is in the document ${documentId(target)}: ${reason}`);
+    const refusal = (reason: string): Error => refusalOf(key, `belongs in ${this.#describe(target)}: ${reason}`);
     const work = workOf(format, content);
     if (work > WORK_MAX) throw refusal('it is too large to be edited through keys; use "corral config set"');
     await this.#pace.before(work * 4);
@@ -115,36 +155,5 @@ export class NativeEdits {
     } catch (error) {
       throw error instanceof RangeError ? refusal(error.message) : error;
     }
-  }
-
-  /** Returns the strongest document that has the key's value. */
-  #supplierOf(origin: KeyOrigin): KeyDocument | undefined {
-    const { defaults, own } = this.keys;
-    const weakestFirst = [defaults?.native ?? [], own.native].flatMap((documents) =>
-      [undefined, origin.profile].flatMap((profile) =>
-        documents.filter((each) => each.profile === profile).sort((a, b) => (a.name < b.name ? -1 : 1)),
-      ),
-    );
-    return weakestFirst.findLast((document) => this.#supplies(document, origin));
-  }
-
-  #supplies(document: KeyDocument, { kind, name }: KeyOrigin): boolean {
-    if (kind === 'document') return document.name === name;
-    return document.format !== 'text' && (kind === 'file' || this.#namesOf(document).has(name));
-  }
-
-  #isOwn(supplier: KeyDocument, { profile }: KeyOrigin): boolean {
-    return supplier.profile === profile && this.keys.own.native.includes(supplier);
-  }
-
-  #isSecret({ editable, format }: KeyDocument, name: string): boolean {
-    if (format === 'text' || !hasEncryptedValues(editable)) return false;
-    return isEncrypted(textsByName(format, editable).get(name) ?? '');
-  }
-
-  #namesOf(document: KeyDocument): ReadonlySet<string> {
-    const names = this.#names.get(document) ?? new Set([...propertiesOf(document.value)].map(([name]) => name));
-    this.#names.set(document, names);
-    return names;
   }
 }

@@ -2,6 +2,7 @@ import './callers.suite.js';
 import './discovery.suite.js';
 import './fields.suite.js';
 import './hosts.suite.js';
+import './key-guards.suite.js';
 import './key-indexes.suite.js';
 import './key-writes.suite.js';
 import './keys.suite.js';

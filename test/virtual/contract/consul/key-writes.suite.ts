@@ -122,7 +122,11 @@ describe("writes to keys of Consul's API", () => {
     await set('foo', '1', root);
     expect(await first.get('kv/foo')).toMatchObject(refusal(403, 'namespace "consul"'));
     expect(await first.put('kv/foo', '2')).toMatchObject(refusal(403, 'writer on namespace "consul"'));
-    expect(await remove('shop?recurse')).toMatchObject(refusal(403, 'namespace "shopping"'));
+    for (const prefix of ['shop', '']) {
+      const reply = await remove(`${prefix}?recurse`);
+      expect(reply).toMatchObject(refusal(403, 'writer on every namespace that has keys with this prefix'));
+      expect(reply.text).not.toContain('shopping');
+    }
     expect(await reader.put('kv/shop/till/a', '2')).toMatchObject(refusal(403, 'writer'));
     expect(await transact([['get', 'shopping/till/a']])).toMatchObject(refusal(403, 'shopping'));
     expect(JSON.parse((await transact([['get-tree', 's']], reader)).text).Results).toMatchObject([

@@ -22,6 +22,8 @@ export interface StableKeys {
   readonly state: KeysState;
   readonly release: number;
   readonly isRemoved: boolean;
+  /** This is the release that is being rolled out, if there is one. */
+  readonly candidate: number | undefined;
 }
 
 /** Viewers never get secrets. */
@@ -71,8 +73,23 @@ export class ReleaseLoader implements OnApplicationShutdown {
       const name = describeScope(scope);
       const revision = { release: releaseOf(name), defaultsRelease: releaseOf(scope.namespace) };
       const state = await this.load(scope, revision, masksSecrets(caller, scope.namespace));
-      return { scope, state, release: revision.release, isRemoved: currents.get(name)!.removal !== undefined };
+      const { removal, rollout } = currents.get(name)!;
+      return {
+        scope,
+        state,
+        release: revision.release,
+        isRemoved: removal !== undefined,
+        candidate: rollout?.state.release,
+      };
     });
+  }
+
+  /** Reads the schemas of a scope's release, by their names. Only writes need them. */
+  async loadSchemas({ scope, state }: StableKeys): Promise<Map<string, unknown>> {
+    const schemas = new Map<string, unknown>();
+    for (const [name, ref] of Object.entries(state.moment[0].record.schemas))
+      schemas.set(name, JSON.parse(await this.#reader.content(scope, ref, {}, this.ensemble.deadline())));
+    return schemas;
   }
 
   onApplicationShutdown(): void {

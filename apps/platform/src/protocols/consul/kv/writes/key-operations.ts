@@ -24,6 +24,7 @@ export const isOnTree = ({ verb }: KeyOperation): boolean => verb === 'delete-tr
 export interface KeySnapshot {
   get(key: string): KvPair | undefined;
   list(prefix: string): KvPair[];
+  isInherited(key: string): boolean;
 }
 
 export interface OperationError {
@@ -112,8 +113,10 @@ class Transaction {
 
   #set({ flags, key, value }: KeyOperation): KvPair {
     const old = this.#get(key);
-    if (old?.flags === flags && isSameValue(old.value, value)) return old;
-    const pair = { key, flags, value, create: old?.create ?? UNRELEASED, modify: UNRELEASED };
+    const isSame = old?.flags === flags && isSameValue(old.value, value);
+    // An inherited value is stored even if it is the same, because the key would otherwise change with the default.
+    if (isSame && !this.snapshot.isInherited(key)) return old;
+    const pair = isSame ? old : { key, flags, value, create: old?.create ?? UNRELEASED, modify: UNRELEASED };
     this.#written.set(key, pair);
     this.changes.set(key, { key, flags, value });
     return pair;

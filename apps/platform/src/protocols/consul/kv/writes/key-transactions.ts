@@ -1,12 +1,15 @@
+import { ProblemError } from '@corral/api';
 import { onBehalfOf } from '@corral/api/internal';
 import { ConfigStore, ConflictError, RolloutActiveError, type Scope } from '@corral/live-config';
 import {
   describeScope,
   editKeys,
+  isInherited,
   isSameScope,
   type JointPart,
   JointPublisher,
   type KeyChange,
+  mayHoldPrefix,
   namespaceOfKey,
   scopeOfKey,
   trafficTargetValidators,
@@ -123,8 +126,11 @@ export class KeyTransactions {
     signal.throwIfAborted();
     const scopes = await this.loader.loadStable(caller, await this.#scopesOf(operations, signal));
     const byName = new Map(scopes.map((each) => [describeScope(each.scope), each]));
+    checkNoRollout(transaction, scopes);
+    const stateOf = (key: string): StableKeys['state'] => byName.get(describeScope(scopeOfKey(key)))!.state;
     const outcome = runOperations(operations, {
-      get: (key) => pairOf(byName.get(describeScope(scopeOfKey(key)))!.state, key),
+      get: (key) => pairOf(stateOf(key), key),
+      isInherited: (key) => isInherited(stateOf(key).keys, key),
       list: (prefix) =>
         scopes.flatMap(({ isRemoved, state }) => (isRemoved ? [] : pairsOf(state, state.keys.list(prefix)))),
     });
@@ -161,14 +167,14 @@ export class KeyTransactions {
     const parts: JointPart[] = [];
     const byScope = new Map(scopes.map(({ scope }): [string, KeyChange[]] => [describeScope(scope), []]));
     for (const change of changes) byScope.get(describeScope(scopeOfKey(change.key)))!.push(change);
-    for (const { release, scope, state } of scopes) {
+    for (const stable of scopes) {
+      const { release, scope, state } = stable;
       const own = byScope.get(describeScope(scope))!;
-      // A prefix that ends within the name of a namespace has not been authorized yet.
-      if (own.length > 0) authorize(caller, 'writer', subjectOf(scope.namespace));
+      if (own.length > 0) authorizeFound(caller, scope.namespace);
       const isRead = operations.some((each) =>
         isOnTree(each) ? each.verb === 'get-tree' && state.keys.list(each.key).length > 0 : isIn(scope, each.key),
       );
-      const documents = own.length === 0 ? [] : await editKeys(state.keys, own);
+      const documents = own.length === 0 ? [] : await editKeys(state.keys, own, await this.loader.loadSchemas(stable));
       if (isRead || documents.length > 0) parts.push({ scope, expectedRelease: release, changes: documents });
     }
     return parts;
@@ -209,6 +215,26 @@ export class KeyTransactions {
     return Promise.all(results.map(complete)).catch((error: unknown) => {
       throw unknownIfUnanswered(error);
     });
+  }
+}
+
+/** A prefix that ends within the name of a namespace is authorized only once its keys are known. @throws ProblemError */
+function authorizeFound(caller: Caller, namespace: string): void {
+  if (mayDo(caller, 'reader', subjectOf(namespace))) return authorize(caller, 'writer', subjectOf(namespace));
+  // The caller has not named this namespace, and may not learn its name.
+  throw new ProblemError(
+    'forbidden',
+    `the token "${caller.name}" needs the role writer on every namespace that has keys with this prefix; begin the prefix with a namespace and a slash`,
+  );
+}
+
+/** A write that leaves the stable release as it is must wait too, because the rollout would undo it. @throws RolloutActiveError */
+function checkNoRollout({ caller, operations }: Transaction, scopes: readonly StableKeys[]): void {
+  const writes = operations.filter(isWrite);
+  for (const { candidate, release, scope } of scopes) {
+    if (candidate === undefined || !mayDo(caller, 'writer', subjectOf(scope.namespace))) continue;
+    if (writes.some((each) => (isOnTree(each) ? mayHoldPrefix(scope, each.key) : isIn(scope, each.key))))
+      throw new RolloutActiveError(release, candidate);
   }
 }
 

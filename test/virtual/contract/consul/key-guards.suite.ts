@@ -1,0 +1,133 @@
+import { describe, expect, it } from '@jest/globals';
+import { ConsulCaller } from './consul-caller.js';
+import { KeyStage, yaml } from './key-stage.js';
+
+describe("writes to keys of Consul's API keep", () => {
+  const { config, entries, first, publish, remove, set, transact, two, values } = new KeyStage();
+  const refusal = (status: number, words: string) => ({ status, text: expect.stringContaining(words) });
+  const effective = async (): Promise<unknown> => (await config('till/effective')).values;
+  const properties = (content: string) => ({ name: 'properties', format: 'properties', content });
+  const addViewer = async (): Promise<ConsulCaller> => {
+    two.tokens.add({ name: 'viewer', grants: [{ role: 'viewer', namespace: 'shop' }] });
+    await two.stage.sleep(1000);
+    return new ConsulCaller(two, { token: 'viewer' });
+  };
+  const SCHEMA = {
+    $defs: { count: { type: 'integer' } },
+    properties: {
+      port: { type: 'integer' },
+      debug: { type: 'boolean' },
+      name: { type: 'string' },
+      db: { type: 'object', properties: { pool: { $ref: '#/$defs/count' } } },
+      weights: { type: 'array', items: { type: 'number' } },
+    },
+  };
+
+  it.each([
+    ['the defaults', '_defaults', yaml('pin: "{encrypt}s3cret"')],
+    ['another document', 'till', yaml('pin: "{encrypt}s3cret"', 'more')],
+    ['defaults that are encrypted as a whole', '_defaults', { ...yaml('pin: s3cret'), encrypted: true }],
+    ['a document that is encrypted as a whole', 'till', { ...yaml('pin: s3cret', 'more'), encrypted: true }],
+  ])('a secret of %s out of a file that is written back', async (_name, application, secret) => {
+    const viewer = await addViewer();
+    await publish([secret], application);
+    await publish([yaml('workers: 4'), { ...yaml('workers: 5'), profile: 'eu' }]);
+    for (const key of ['kv/shop/till.yml', 'kv/shop/till.properties']) {
+      const { text } = await first.get(`${key}?raw`);
+      expect(text).toContain('s3cret');
+      expect(await first.put(key, text.replace('4', '8'))).toMatchObject(refusal(400, 'encrypted values'));
+      expect((await viewer.get(`${key}?raw`)).text).not.toContain('s3cret');
+    }
+    await set('shop/till,eu.yml', 'workers: 6');
+  });
+
+  it('the encryption of a key that is deleted and written again', async () => {
+    const viewer = await addViewer();
+    await set('shop/till/token', 'plain');
+    await publish([properties('token={encrypt}t0'), yaml('pin: "{encrypt}p0"\nname: till')]);
+    const before = await values('shop/till/');
+    await remove('shop/till/?recurse');
+    expect(await values('shop/till/')).toEqual({});
+    for (const [key, value] of Object.entries(before)) await set(key, value);
+    expect(await values('shop/till/')).toEqual(before);
+    expect(Object.values(await values('shop/till/', viewer))).toEqual(['till', '{encrypted}', '{encrypted}']);
+  });
+
+  it('away from a rollout, even if they leave the stable release as it is', async () => {
+    await set('shop/till/mode', 'old');
+    const stages = [{ select: { percent: 50 }, soakMs: 0, promote: 'manual' }];
+    await publish([properties('mode=bad\nnew.key=1')], 'till', { rollout: { stages } });
+    const running = refusal(409, 'release 2 is being rolled out');
+    expect(await first.put('kv/shop/till/mode', 'old')).toMatchObject(running);
+    expect(await remove('shop/till/new/key')).toMatchObject(running);
+    expect(await remove('shop/till/new/?recurse')).toMatchObject(running);
+    const setOther = ['set', 'shop/cart/a', '1'] as const;
+    expect(await transact([setOther, ['set', 'shop/till/mode', 'old']])).toMatchObject(running);
+    expect((await transact([setOther, ['get', 'shop/till/mode']])).status).toBe(200);
+  });
+
+  it('a value that equals the inherited one when the default changes', async () => {
+    const defaults = (n: number) => [
+      yaml(`db: {host: db-${n}}`),
+      { name: 'more', format: 'json', content: `{"pool": ${n}}` },
+      { name: 'banner', format: 'text', content: `hello ${n}` },
+    ];
+    await publish(defaults(1), '_defaults');
+    await publish([yaml('workers: 4')]);
+    const before = await entries('shop/till/?recurse');
+    const pinned = await values('shop/till/');
+    const file = (await first.get('kv/shop/cart.yml?raw')).text;
+    await set('shop/cart.yml', file);
+    for (const [key, value] of [...Object.entries(pinned), ...Object.entries(pinned)]) await set(key, value);
+    expect([await entries('shop/till/?recurse'), (await config('till/status')).lastRelease]).toEqual([before, 4]);
+    await publish(defaults(2), '_defaults');
+    expect(await values('shop/till/')).toEqual(pinned);
+    expect(await effective()).toEqual({ db: { host: 'db-1' }, pool: 1, workers: 4 });
+    expect((await first.get('kv/shop/cart.yml?raw')).text).toBe(file);
+  });
+
+  it('to the schema of a document when they add a key', async () => {
+    await set('shop/till/debug', 'true');
+    await publish([yaml('port: 80\ndb: {pool: 5}')], 'till', { schemas: { main: SCHEMA } });
+    await remove('shop/till/port');
+    expect(await first.put('kv/shop/till/port', 'http')).toMatchObject(refusal(422, 'main at /port: must be integer'));
+    expect(await first.put('kv/shop/till,eu/port', 'http')).toMatchObject(refusal(422, 'must be integer'));
+    expect(await first.put('kv/shop/till/db', 'x')).toMatchObject(refusal(400, 'the schema main'));
+    expect(await first.put('kv/shop/till/debug', 'maybe')).toMatchObject(refusal(422, 'must be boolean'));
+    await publish([yaml('port: 1', 'base')], '_defaults');
+    expect(await first.put('kv/shop/till/port', 'http')).toMatchObject(refusal(422, 'must be integer'));
+    await set('shop/till/debug', 'false');
+    await set('shop/till/other?flags=7', '1');
+    expect(await effective()).toEqual({ port: 1, debug: false, db: { pool: 5 }, other: '1' });
+    expect(await entries('shop/till/other')).toMatchObject([{ Flags: 7 }]);
+  });
+
+  it('to a schema whose document they cannot write', async () => {
+    await set('shop/till.yml', 'port: 80');
+    await publish([], 'till', { schemas: { main: SCHEMA } });
+    expect(await first.put('kv/shop/till/port', 'http')).toMatchObject(refusal(400, 'the schema main'));
+    await publish([yaml('port: 80', 'base')], 'cart', { schemas: { base: SCHEMA } });
+    expect(await first.put('kv/shop/cart.yml', 'port: http')).toMatchObject(refusal(400, 'the schema base'));
+  });
+
+  it.each(['main', '*'])('the types that the schema %s gives, when a tree is written anew', async (name) => {
+    const typed = { port: 80, debug: false, name: '7', db: { pool: 5 }, weights: [0.5, 2] };
+    await publish([yaml(JSON.stringify(typed))], 'till', { schemas: { [name]: SCHEMA } });
+    const before = await values('shop/till/');
+    await remove('shop/till/?recurse');
+    for (const [key, value] of Object.entries(before)) await set(key, value);
+    expect([await effective(), await values('shop/till/')]).toEqual([typed, before]);
+  });
+
+  it('to the schema of a nested value in JSON', async () => {
+    await publish([{ name: 'main', format: 'json', content: '{"port": 80}' }], 'till', { schemas: { main: SCHEMA } });
+    expect(await first.put('kv/shop/till/db/pool', 'many')).toMatchObject(refusal(422, '/db/pool: must be integer'));
+  });
+
+  it('the type of a value that ends with a line break', async () => {
+    await publish([yaml('port: 80\ndebug: false\nname: a')]);
+    for (const [key, value] of Object.entries({ port: '81\n', debug: 'true\r\n', name: '1\n' }))
+      await set(`shop/till/${key}`, value);
+    expect(await effective()).toEqual({ port: 81, debug: true, name: '1\n' });
+  });
+});
