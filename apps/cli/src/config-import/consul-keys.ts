@@ -6,6 +6,7 @@ import {
   documentId,
   ENCRYPT_MARK,
   FILE_DOCUMENT,
+  hasSecrets,
   type KeyRow,
   type KeyTable,
   linesOf,
@@ -15,6 +16,7 @@ import {
 } from '@corral/live-config/internal';
 import { CommandFailedError } from '../command.js';
 import type { ExportedKey } from './consul-export.js';
+import type { PresentScope } from './consul-scope.js';
 import { type ConsulOptions, type ConsulPart, fromConsul } from './from-consul.js';
 import { NotPreservedError, type Preserved, preserveValues } from './preserve-values.js';
 
@@ -69,28 +71,38 @@ export function keysByScope(keys: readonly ExportedKey[]): Map<string, ExportedK
 
 const hasMark = ({ content }: { readonly content: string }): boolean => content.includes(ENCRYPT_MARK);
 
-/** Returns a scope's key table after the import. Of the rows that it had, those stay whose documents are not replaced. */
-export function tableAfter(
-  scope: Scope,
-  before: KeyTable,
-  keys: readonly ExportedKey[],
-  conversion: Conversion,
-): KeyTable {
+/** Returns a scope's key table after the import. The keys that the export lacks stay. @throws CommandFailedError */
+export function tableAfter(present: PresentScope, keys: readonly ExportedKey[], conversion: Conversion): KeyTable {
+  const { release, scope } = present;
   const documents = conversion.documents.filter(({ application }) => application === scope.application);
-  const replaced = new Set(documents.map(documentId));
-  const rows = new Map([...before.rows].filter(([key, row]) => !replaced.has(linkedDocumentOf(key, row) ?? '')));
-  const hidden = new Set(before.hidden);
   const parts = conversion.parts.filter(({ application }) => application === scope.application);
   const linked = linkedTexts(parts, scope);
-  const secret = new Set(conversion.parts.filter(hasMark).flatMap((part) => part.keys));
+  const files = documents.filter(({ name }) => name === FILE_DOCUMENT);
+  const encryptedFiles = new Set(files.filter((file) => present.encrypts(file)).map(({ profile }) => profile));
+  const replaced = new Set([
+    ...files.map(({ profile }) => documentId({ profile, name: FILE_DOCUMENT })),
+    ...[...linked].map(([key, { link }]) => linkTargetOf(key, link)),
+  ]);
+  const rows = keptRows(present, replaced);
+  const hidden = new Set(release.table.hidden);
+  const marked = new Set(conversion.parts.filter(hasMark).flatMap((part) => part.keys));
   for (const { flags: given, key, value } of keys) {
     const flags = given === '0' ? undefined : given;
+    const { profile, property } = placeOfKey(key);
     const { link, text } = linked.get(key) ?? {};
     // A copy of the original bytes would hold the secrets as plain text, so such a key shows what the documents have.
-    const isSecret = secret.has(key) && (link !== 'property' || text!.startsWith(ENCRYPT_MARK));
-    if (text === value || (isSecret && link !== undefined)) rows.set(key, { flags, link });
-    else if (isSecret) rows.delete(key);
-    else rows.set(key, { flags, link, value, replaces: text === undefined ? undefined : digestOfText(text) });
+    const isMarked = marked.has(key) && (link !== 'property' || text!.startsWith(ENCRYPT_MARK));
+    const staysEncrypted = link === 'file' ? encryptedFiles.has(profile) : present.isSecret(profile, property ?? '');
+    if (link !== undefined && (text === value || isMarked || staysEncrypted)) rows.set(key, { flags, link });
+    else if (isMarked) rows.delete(key);
+    else if (link !== undefined) rows.set(key, { flags, link, value, replaces: digestOfText(text!) });
+    else rows.set(key, { ...unconvertedRow(present, key, rows.get(key)), flags, value });
+  }
+  for (const [key, { value }] of rows) {
+    if (value === undefined || !isEncryptedKey(present, key) || linked.has(key)) continue;
+    throw new CommandFailedError(
+      `nothing was imported, because the key ${JSON.stringify(key)} is encrypted, and no document could hold its value any more; keep its name and format in the export, or change it with "corral config edit"`,
+    );
   }
   for (const { name, profile } of documents.filter((document) => document.name !== PROPERTIES_DOCUMENT)) {
     const own = parts.filter(({ profiles }) => profiles[0] === profile);
@@ -98,12 +110,42 @@ export function tableAfter(
     if (isShown) hidden.delete(documentId({ name, profile }));
     else hidden.add(documentId({ name, profile }));
   }
-  return { rows, hidden };
+  return { rows, hidden, deletedSecrets: release.table.deletedSecrets };
 }
 
-function linkedDocumentOf(key: string, { link }: KeyRow): string | undefined {
-  if (link !== 'file' && link !== 'property') return undefined;
-  return documentId({ profile: placeOfKey(key).profile, name: link === 'file' ? FILE_DOCUMENT : PROPERTIES_DOCUMENT });
+/** Returns the rows that the scope has. A key whose line or file is `replaced` keeps its value in the table. */
+function keptRows({ release }: PresentScope, replaced: ReadonlySet<string | undefined>): Map<string, KeyRow> {
+  const rows = new Map<string, KeyRow>();
+  for (const [key, row] of release.table.rows) {
+    const target = linkTargetOf(key, row.link);
+    const entry = release.entries.get(key);
+    if (target === undefined) rows.set(key, row);
+    else if (entry !== undefined)
+      rows.set(key, replaced.has(target) ? { flags: row.flags, value: entry.value() } : row);
+  }
+  return rows;
+}
+
+/** A key that the import could not convert keeps its link, so that Corral's own subscribers keep the last value that they had. */
+function unconvertedRow(present: PresentScope, key: string, { link }: KeyRow = {}): KeyRow {
+  const text = present.linkedText(key, link);
+  return text === undefined ? {} : { link, replaces: digestOfText(text) };
+}
+
+/** Whether the key's value is encrypted before the import, or has encrypted parts. */
+function isEncryptedKey(present: PresentScope, key: string): boolean {
+  const { link, value } = present.release.table.rows.get(key) ?? {};
+  const { profile, property } = placeOfKey(key);
+  if (value !== undefined) return false;
+  const file = link === 'file' ? present.release.document({ profile, name: FILE_DOCUMENT }) : undefined;
+  return file === undefined ? property !== undefined && present.isSecret(profile, property) : hasSecrets(file);
+}
+
+/** Names the file or the line that a row links to. */
+function linkTargetOf(key: string, link: KeyRow['link']): string | undefined {
+  const { profile, property } = placeOfKey(key);
+  if (link === 'file') return documentId({ profile, name: FILE_DOCUMENT });
+  return link === 'property' ? `${documentId({ profile, name: PROPERTIES_DOCUMENT })}#${property}` : undefined;
 }
 
 /** Returns the text that each key has in a document. A file has one only if it became a single document in its own scope. */

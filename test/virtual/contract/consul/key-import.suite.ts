@@ -81,6 +81,52 @@ export function keyImportSuite(stage: CliStage): void {
     expect(await listed('loose/')).toEqual({ 'loose/a': '1', 'loose/b': '2' });
   });
 
+  it('keeps the keys that a later export lacks, also if another key takes their value in a document', async () => {
+    const kept = {
+      'again/application/a': '1',
+      'again/shop/a': '1',
+      'again/shop/x.y': 'dot',
+      'again/till/data': 'a: 1',
+    };
+    await importKeys({ ...kept, 'again/shop/b': '1' });
+    const later = { 'again/application/b': '2', 'again/shop/b': '2', 'again/shop/x/y': 'slash' };
+    expect((await importKeys(later))[0]).toBe(0);
+    expect((await importKeys({ 'again/till.yml': 'a: 2' }))[0]).toBe(0);
+    expect(await listed('again/')).toEqual({ ...kept, ...later, 'again/till.yml': 'a: 2' });
+    expect(await valuesOf('again/shop')).toEqual({ a: '1', b: '2', x: { y: 'slash' } });
+  });
+
+  it.each(VIAS)('keeps the encryption that values have got since the last import, through the %s', async (via) => {
+    const name = `safe-${via}`;
+    const ring = via === 'ensemble' ? `--key-file ${stage.keyFile}` : '';
+    const keysWith = (pin: string): Keys => ({
+      [`${name}/pin`]: pin,
+      [`${name}/till/data`]: `debug: off\npin: ${pin}\n`,
+      [`${name}/web/pin`]: pin,
+      [`${name}/whole/data`]: `debug: off\npin: ${pin}\n`,
+    });
+    const store = new ConfigStore(stage.client, { keys: stage.keys });
+    await importKeys(keysWith('s3cret'), ring, via);
+    for (const target of ['consul-keys --document properties', 'web --document properties', 'till'])
+      expect((await stage.run(via, `config set ${name}/${target} pin={encrypt}s3cret ${ring}`))[0]).toBe(0);
+    const whole = { name: 'main', format: 'yaml', content: 'pin: s3cret', encrypted: true } as const;
+    await stage.result(store.publish({ scope: `${name}/whole`, changes: [whole] }));
+    for (const pin of ['s3cret', 's3cret2']) {
+      expect(await importKeys(keysWith(pin), ring, via)).toEqual([0, expect.any(String)]);
+      expect(Object.values(await listed(`${name}/`))).toEqual(Array(4).fill(expect.stringContaining(pin)));
+      for (const application of ['consul-keys', 'till', 'web', 'whole']) {
+        const scope = `${name}/${application}`;
+        const keys = await stage.result(store.listDocuments(scope));
+        const documents = await stage.result(Promise.all(keys.map((key) => store.getDocument(scope, key))));
+        expect(JSON.stringify(documents)).toContain('{aes-gcm:');
+        expect(JSON.stringify(documents)).not.toContain('s3cret');
+      }
+    }
+    expect((await importKeys(keysWith('s3cret2'), ring, via))[1]).not.toMatch(/release \d/);
+    const binary = { [`${name}/web/pin`]: '\xff' };
+    expect(await importKeys(binary, ring, via)).toEqual([1, expect.stringContaining('is encrypted')]);
+  });
+
   it('encrypts marked values, and keeps no plain copy', async () => {
     await importKeys({ 'vault/web/pin': '{encrypt}s3cret', 'vault/till/data': 'on: off\npin: "{encrypt}s3cret"' });
     expect(Object.values(await listed('vault/'))).toEqual([expect.stringContaining('"s3cret"'), 's3cret']);

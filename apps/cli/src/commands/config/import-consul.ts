@@ -1,27 +1,26 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import type { ConfigApi } from '@corral/api';
-import type { Scope } from '@corral/live-config';
+import { type ConfigApi, isProblem } from '@corral/api';
+import type { DocumentKey, Scope } from '@corral/live-config';
 import {
   checkScope,
-  decodeKeyTable,
   describeScope,
   editKeys,
-  emptyKeyTable,
   encodeKeyTable,
+  ENCRYPT_MARK,
+  hasEncryptedValues,
   isLooseScope,
   KEY_TABLE,
-  type KeyDocument,
-  KeyRelease,
   levelsOf,
-  PROPERTIES_DOCUMENT,
   ScopeKeys,
   scopeOfKey,
+  type StoredDocument,
 } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
 import { type ExportedKey, readExports, selectKeys } from '../../config-import/consul-export.js';
 import { type Conversion, convertKeys, keysByScope, tableAfter } from '../../config-import/consul-keys.js';
+import { type PresentDocument, PresentScope } from '../../config-import/consul-scope.js';
 import { CONSUL_FORMATS, type ConsulOptions } from '../../config-import/from-consul.js';
 import type { ImportedDocument } from '../../config-import/imported-document.js';
 import { readFiles } from '../../config-import/read-files.js';
@@ -33,7 +32,7 @@ import { keyFileOption } from './document-options.js';
 import { importAll, type Imported } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { printNotes, showImport } from './import-output.js';
-import { editableDocument, withWritableStore } from './with-store.js';
+import { withWritableStore } from './with-store.js';
 
 const WHAT = 'the output of "consul kv export"';
 const DESCRIPTION = `Release ${WHAT}, one release for each application. Consul's clients read
@@ -97,55 +96,74 @@ async function planImport(
     );
     warnings.push(...conversion.notes);
     printNotes(await checkExisting(store, namespace, conversion));
-    documents.push(...conversion.documents.map((document) => ({ ...document, namespace })));
     const converted = conversion.documents.map(({ application }) => describeScope({ namespace, application }));
     for (const name of new Set([...names, ...converted])) {
       const [scope, own] = [checkScope(name), byScope.get(name) ?? []];
       // The table is rewritten as a whole, so a key that is written meanwhile must make the release fail.
       expectedReleases.set(name, (await store.status(scope)).release);
+      const present = await readScope(store, scope);
       const added = isLooseScope(scope)
-        ? looseDocuments(store, scope, own)
-        : tableDocument(store, scope, own, conversion);
-      documents.push(...(await added).map((document) => ({ ...document, ...scope })));
+        ? await looseDocuments(present, own)
+        : convertedDocuments(present, own, conversion);
+      documents.push(...added.map((document) => ({ ...document, ...scope })));
     }
   }
   return { documents, schemas: [], expectedReleases };
 }
 
-async function tableDocument(
-  store: ConfigApi,
-  scope: Scope,
-  keys: readonly ExportedKey[],
-  conversion: Conversion,
-): Promise<ImportedDocument[]> {
-  const stored = await editableDocument(store, describeScope(scope), { name: KEY_TABLE });
-  const before = stored === undefined ? emptyKeyTable() : decodeKeyTable(scope, stored.content);
-  if (before === undefined)
-    throw new CommandFailedError(`the document ${KEY_TABLE} of ${describeScope(scope)} is no table of keys; rename it`);
-  return [
-    { name: KEY_TABLE, format: 'text', content: encodeKeyTable(scope, tableAfter(scope, before, keys, conversion)) },
-  ];
+async function readScope(store: ConfigApi, scope: Scope): Promise<PresentScope> {
+  const documents: PresentDocument[] = [];
+  for (const { name, profile } of (await store.documents(scope)).documents) {
+    const key = { ...scope, name, profile };
+    const stored = await store.document(key);
+    const revealed = hasEncryptedValues(stored.content) ? await reveal(store, key, stored) : stored;
+    const clear =
+      revealed === stored || stored.encrypted ? revealed.content : revealed.content.replaceAll(ENCRYPT_MARK, '');
+    const level = levelsOf([{ ...stored, content: clear, encrypted: false }])[0]!;
+    documents.push({
+      ...level,
+      typed: level.value,
+      editable: stored.encrypted ? clear : stored.content,
+      isEncrypted: stored.encrypted,
+      stored: stored.content,
+      revealed: revealed.content,
+    });
+  }
+  return new PresentScope(scope, documents);
 }
 
-/** Unrelated keys share such a scope, so they are written one by one as `PUT` does it, and those that the export lacks stay. */
-async function looseDocuments(
-  store: ConfigApi,
-  scope: Scope,
-  keys: readonly ExportedKey[],
-): Promise<ImportedDocument[]> {
-  const present: KeyDocument[] = [];
-  for (const name of [KEY_TABLE, PROPERTIES_DOCUMENT]) {
-    const stored = await editableDocument(store, describeScope(scope), { name });
-    if (stored === undefined) continue;
-    const level = levelsOf([{ ...stored, encrypted: false }])[0]!;
-    present.push({ ...level, typed: level.value, editable: level.content, isEncrypted: stored.encrypted });
+/** Without a key ring, encrypted values keep their ciphertext, because an import that leaves them alone needs none. */
+async function reveal(store: ConfigApi, key: DocumentKey & Scope, stored: StoredDocument): Promise<StoredDocument> {
+  try {
+    return await store.revealDocument(key);
+  } catch (error) {
+    if (stored.encrypted || !isProblem(error, 'key-missing')) throw error;
+    return stored;
   }
-  const changes = await editKeys(new ScopeKeys(new KeyRelease(scope, present, []), undefined, 'none'), keys);
+}
+
+function convertedDocuments(
+  present: PresentScope,
+  keys: readonly ExportedKey[],
+  conversion: Conversion,
+): ImportedDocument[] {
+  const { release, scope } = present;
+  if (release.documents.has(KEY_TABLE))
+    throw new CommandFailedError(`the document ${KEY_TABLE} of ${describeScope(scope)} is no table of keys; rename it`);
+  const own = conversion.documents.filter(({ application }) => application === scope.application);
+  const table = encodeKeyTable(scope, tableAfter(present, keys, conversion));
+  return [...own.map((document) => present.merge(document)), { name: KEY_TABLE, format: 'text', content: table }];
+}
+
+/** Unrelated keys share such a scope, so they are written one by one as `PUT` does it. */
+async function looseDocuments(present: PresentScope, keys: readonly ExportedKey[]): Promise<ImportedDocument[]> {
+  const changes = await editKeys(new ScopeKeys(present.release, undefined, 'none'), keys);
   const changed = changes.map((change): ImportedDocument => ({
     name: change.name,
     format: change.name === KEY_TABLE ? 'text' : 'properties',
     content: change.delete === true ? '' : change.content,
   }));
   // The unchanged documents are named too, so that the scope has a row in the result.
-  return [...changed, ...present.filter(({ name }) => !changed.some((document) => document.name === name))];
+  const others = present.documents.filter(({ name }) => !changed.some((document) => document.name === name));
+  return [...changed, ...others.map((document) => ({ ...document, content: document.stored }))];
 }
