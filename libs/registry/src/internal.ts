@@ -16,7 +16,7 @@ export { CheckReports, storeReport } from './checks/check-reports.js';
 export { allChecks, hasChecks, isSignOfLife, periodMsOf, type StoredResult } from './checks/check-results.js';
 export { InstanceChecks } from './checks/instance-checks.js';
 export { writeResult } from './checks/write-result.js';
-export { CHECK_METHODS, checkHeaders } from './instance/check-request.js';
+export { CHECK_METHODS, checkHeaders, HIDDEN_HEADER } from './instance/check-request.js';
 export {
   CONSUL_EXTRAS,
   type ConsulExtras,
@@ -40,7 +40,14 @@ export {
   fromConsulLabels,
   isInMaintenance,
 } from './instance/consul-fields.js';
-export { healthRecordIn, healthWithoutCopies, storedResults, subjectOf, withRecord } from './health/health-record.js';
+export {
+  hasHostAnswered,
+  healthRecordIn,
+  healthWithoutCopies,
+  storedResults,
+  subjectOf,
+  withRecord,
+} from './health/health-record.js';
 export { availabilityIn } from './instance/availability-record.js';
 export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
 export { decodeVanishedRecord } from './self-preservation/vanished-record.js';
@@ -55,7 +62,7 @@ export { type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
 export { isLeasedInstance } from './lease/replacement.js';
 export type { RegistrationRef } from './lease/listed-leases.js';
 export { HealthChecker } from './health/health-checker.js';
-export { HostProbes } from './health/host-probes.js';
+export { hostPortOf, HostProbes, isRefusal } from './health/host-probes.js';
 export { networkProbes } from './health/network-probes.js';
 export { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from './health/probe.js';
 export { VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';

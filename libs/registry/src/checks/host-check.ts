@@ -1,4 +1,4 @@
-import { type HealthRecord, storedResults } from '../health/health-record.js';
+import { hasHostAnswered, type HealthRecord, storedResults } from '../health/health-record.js';
 import type { HostOutcome } from '../health/host-probes.js';
 import type { HostProblem, ServiceInstance } from '../instance/instance.js';
 import { allChecks, isSignOfLife, periodMsOf, resultNamed } from './check-results.js';
@@ -20,7 +20,8 @@ export interface HostVerdict {
 
 /**
  * Decides whether the host of one instance is reachable, which is what Consul learns from the agent on each host. A probe that passes and a
- * report that arrives are signs of life too. So an instance that reports its own checks may be behind a firewall that stops all probes.
+ * report that arrives are signs of life too. Only a host that has answered once can become unreachable, because the silence of any other
+ * may be due to a firewall, or to a service that has no TCP port.
  */
 export class HostCheck {
   readonly #probe: (instance: ServiceInstance) => Promise<HostOutcome>;
@@ -31,6 +32,10 @@ export class HostCheck {
     this.#probe = probe;
   }
 
+  get hasAnswered(): boolean {
+    return this.#hasAnswered;
+  }
+
   /** `read` returns the instance's health record, which may change during the probe. */
   async round(instance: ServiceInstance, read: () => HealthRecord | undefined): Promise<HostVerdict> {
     const checks = allChecks(instance);
@@ -39,16 +44,15 @@ export class HostCheck {
       return checks.length > 0 && checks.every(({ name }) => isSignOfLife(resultNamed(results, name)));
     };
     const isQuick = checks.some((check) => periodMsOf(check) <= QUICK_MS);
-    const outcome = isQuick && isVouchedFor() ? undefined : await this.#probe(instance);
+    this.#hasAnswered ||= hasHostAnswered(instance, read());
+    const outcome = this.#hasAnswered && isQuick && isVouchedFor() ? undefined : await this.#probe(instance);
     const isVouched = isVouchedFor();
     this.#hasAnswered ||= outcome === 'answered';
-    // Silence says nothing new about a host that has never answered a probe, as long as its checks show that it is alive.
-    const isSilent = outcome === 'silent' && (!isVouched || (this.#hasAnswered && !isQuick));
+    const isSilent = outcome === 'silent' && this.#hasAnswered && !(isQuick && isVouched);
     this.#silenceCount = isSilent ? this.#silenceCount + 1 : 0;
     if (outcome === 'answered') return { state: 'reachable', hasFailed: false, nextMs: HOST_INTERVAL_MS };
-    if (isVouched && (isQuick || outcome === 'forbidden')) return { state: 'reachable', nextMs: HOST_INTERVAL_MS };
-    if (outcome === 'forbidden') return { state: 'unknown', nextMs: HOST_INTERVAL_MS };
-    if (!isSilent) return { state: 'keep', nextMs: HOST_INTERVAL_MS };
+    if (outcome === 'postponed') return { state: 'keep', nextMs: HOST_INTERVAL_MS };
+    if (!isSilent) return { state: isVouched ? 'reachable' : 'unknown', nextMs: HOST_INTERVAL_MS };
     if (this.#silenceCount < SILENCES_MAX) return { state: 'keep', hasFailed: true, nextMs: RETRY_MS };
     return { state: 'unreachable', hasFailed: true, nextMs: HOST_INTERVAL_MS };
   }

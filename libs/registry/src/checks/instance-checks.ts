@@ -1,7 +1,7 @@
 import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, stepHealth } from '@corral/probes';
-import { storedResults, subjectOf } from '../health/health-record.js';
+import { hasHostAnswered, storedResults, subjectOf } from '../health/health-record.js';
 import type { HostProbes } from '../health/host-probes.js';
 import { hasWatchedHost } from '../instance/consul-fields.js';
 import type { HealthCheckSpec, NamedCheckSpec, ServiceInstance } from '../instance/instance.js';
@@ -22,7 +22,7 @@ import {
   ttlOf,
 } from './check-results.js';
 import { HOST_INTERVAL_MS, HostCheck } from './host-check.js';
-import { writeHostProblem, writeResult, writeSummary } from './write-result.js';
+import { writeHostState, writeResult, writeSummary } from './write-result.js';
 
 /** What one probe has found. */
 export interface Finding {
@@ -264,16 +264,20 @@ export class InstanceChecks {
       const { hasFailed, nextMs, state } = await check.round(this.#instance, read);
       if (run.isOver) return nextMs;
       count(run, this.#duty.isOwn ? hasFailed : undefined);
-      const stored = this.#instance.hostProblem?.state ?? 'reachable';
-      if (state === 'keep' || state === stored || !this.#mayWrite(run)) return nextMs;
-      const sinceMs = Math.round(wallClockMs());
+      const { hasAnswered } = check;
+      const isStored =
+        state === (this.#instance.hostProblem?.state ?? 'reachable') &&
+        hasAnswered === hasHostAnswered(this.#instance, read());
+      if (state === 'keep' || isStored || !this.#mayWrite(run)) return nextMs;
+      const host = state === 'reachable' ? undefined : { state, sinceMs: Math.round(wallClockMs()) };
       const expiresAtMs = timers.nowMs() + RESULT_AGE_MS_MAX;
-      // A check that has recovered since the probe began is newer evidence than the probe.
+      // A check that has recovered since the probe began is newer evidence than a probe without an answer.
       const isWanted = (results: readonly StoredResult[]): boolean =>
-        this.#mayWrite(run) && timers.nowMs() <= expiresAtMs && results.filter(isSignOfLife).length <= livingCount;
-      const problem = state === 'reachable' ? undefined : { state, sinceMs };
-      await writeHostProblem(client, registry.layout, this.#instance, problem, isWanted).catch((error: unknown) =>
-        this.#warn(error),
+        this.#mayWrite(run) &&
+        timers.nowMs() <= expiresAtMs &&
+        (host === undefined || results.filter(isSignOfLife).length <= livingCount);
+      await writeHostState(client, registry.layout, this.#instance, { host, hasAnswered }, isWanted).catch(
+        (error: unknown) => this.#warn(error),
       );
       return nextMs;
     });

@@ -1,6 +1,7 @@
 import type { Client } from '@corral/client';
 import {
   copiedChecksOf,
+  hasHostAnswered,
   type HealthRecord,
   healthRecordIn,
   hostProblemOf,
@@ -18,6 +19,7 @@ import { isSignOfLife, resultNamed, type StoredResult, worstOf } from './check-r
 interface Findings {
   readonly results: readonly StoredResult[];
   readonly host: HostProblem | undefined;
+  readonly hasAnswered: boolean;
 }
 
 /**
@@ -31,24 +33,26 @@ export function writeResult(
   name: string,
   change: (present: StoredResult | undefined) => StoredResult | undefined,
 ): Promise<void> {
-  return writeResults(client, layout, instance, ({ host, results }) => {
+  return writeResults(client, layout, instance, ({ hasAnswered, host, results }) => {
     const present = resultNamed(results, name);
     const changed = change(present);
     // A check that comes back to life proves that its host has, so the instance returns without waiting for a probe of the host.
     const isRevived = isSignOfLife(changed) && !isSignOfLife(present);
-    return changed && { results: [changed, ...results], host: isRevived ? undefined : host };
+    return changed && { results: [changed, ...results], host: isRevived ? undefined : host, hasAnswered };
   });
 }
 
-/** Stores the problem of an instance's host, or that it has none. Nothing is written unless `isWanted` accepts the present record. */
-export function writeHostProblem(
+/** Stores what is known about an instance's host. Nothing is written unless `isWanted` accepts the present record. */
+export function writeHostState(
   client: Client,
   layout: Layout,
   instance: ServiceInstance,
-  host: HostProblem | undefined,
+  state: Omit<Findings, 'results'>,
   isWanted: (results: readonly StoredResult[]) => boolean,
 ): Promise<void> {
-  return writeResults(client, layout, instance, ({ results }) => (isWanted(results) ? { results, host } : undefined));
+  return writeResults(client, layout, instance, ({ hasAnswered, results }) =>
+    isWanted(results) ? { results, host: state.host, hasAnswered: hasAnswered || state.hasAnswered } : undefined,
+  );
 }
 
 /** Brings the record's `health`, which is all that earlier releases read, up to date with the instance's checks and own reports. */
@@ -65,10 +69,18 @@ function writeResults(
   const { id, service } = instance;
   return writeRecord(client, layout, { service, kind: 'health', id }, (data) => {
     const present = data && healthRecordIn(data);
-    const findings = change({ results: storedResults(instance, present), host: hostProblemOf(instance, present) });
+    const findings = change({
+      results: storedResults(instance, present),
+      host: hostProblemOf(instance, present),
+      hasAnswered: hasHostAnswered(instance, present),
+    });
     if (findings === undefined) return undefined;
-    const { host, results: stored } = findings;
-    const ofHost = { host, ...(host?.state === 'unreachable' && UNREACHABLE) };
+    const { hasAnswered, host, results: stored } = findings;
+    const ofHost = {
+      host,
+      hasHostAnswered: hasAnswered || undefined,
+      ...(host?.state === 'unreachable' && UNREACHABLE),
+    };
     const subject = subjectOf(instance);
     if (instance.checks === undefined) {
       const { health = 'unknown', isNew, reason } = stored[0] ?? {};

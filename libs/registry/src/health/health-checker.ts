@@ -20,6 +20,7 @@ import type { Registry } from '../registry.js';
 import type { ServiceChange } from '../watch/history.js';
 import type { ServiceView } from '../watch/service-view.js';
 import { AddressClaims } from './address-claims.js';
+import { hasHostAnswered } from './health-record.js';
 import { HostProbes } from './host-probes.js';
 import { networkProbes } from './network-probes.js';
 import type { Probes } from './probe.js';
@@ -165,10 +166,11 @@ export class HealthChecker {
     const isJudge = isWanted && this.#doubt.judgeOf(key) === membership.id;
     if (isOwn || isJudge) this.#checksOf(key, view, instance).follow(instance, { isOwn, isJudge });
     else this.#forget(key);
+    const record = view.healthRecordOf(instance.id);
+    if (record === undefined || preserved === true || hasChecks(instance)) return;
+    const isAboutHost = hasHostAnswered(instance, record) && record.health === 'unknown';
     // The last result of a check that was removed would stay in force for ever.
-    const needsRecord = hasChecks(instance) || instance.hostProblem !== undefined;
-    if (!needsRecord && preserved !== true && view.healthRecordOf(instance.id) !== undefined)
-      this.#removeResult(view, instance.id);
+    if (!isAboutHost && instance.hostProblem === undefined) this.#removeResult(view, instance.id);
   }
 
   #removeResult(view: ServiceView, id: string): void {

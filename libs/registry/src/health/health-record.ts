@@ -26,8 +26,10 @@ export interface HealthRecord {
   readonly checks?: readonly StoredResult[];
   /** The checks whose results are copies from the instance's own znode. A copy can be behind the original. */
   readonly copied?: readonly string[] | undefined;
-  /** This is absent while the host answers, so a healthy host costs no write. */
+  /** This is absent while the host gives signs of life. */
   readonly host?: HostProblem | undefined;
+  /** The host has answered a probe once, so its silence is a fault and not a firewall. It is stored to outlive the platform that saw it. */
+  readonly hasHostAnswered?: true | undefined;
 }
 
 /** An instance has this health while its host is unreachable, whatever its checks have last said. */
@@ -42,7 +44,7 @@ export function subjectOf(instance: RegisteredInstance): string {
 
 /** A record; its health is `unknown` when it is damaged. */
 export function healthRecordIn(data: Buffer): HealthRecord {
-  const { checks, copied, health, host, isNew, reason, subject } = objectIn(data) ?? {};
+  const { checks, copied, hasHostAnswered: hasAnswered, health, host, isNew, reason, subject } = objectIn(data) ?? {};
   if (!isHealth(health)) return { health: 'unknown' };
   return {
     health,
@@ -52,6 +54,7 @@ export function healthRecordIn(data: Buffer): HealthRecord {
     ...(Array.isArray(checks) && { checks: resultsIn(checks) }),
     ...(Array.isArray(copied) && { copied: copied.filter((name) => typeof name === 'string') }),
     ...(isHostProblem(host) && { host: { state: host.state, sinceMs: host.sinceMs } }),
+    ...(hasAnswered === true && { hasHostAnswered: true }),
   };
 }
 
@@ -65,6 +68,11 @@ export function hostProblemOf(instance: RegisteredInstance, record: HealthRecord
   return record?.host !== undefined && record.subject === subjectOf(instance) && hasWatchedHost(instance)
     ? record.host
     : undefined;
+}
+
+/** Says whether the host of this registration has ever answered a probe. */
+export function hasHostAnswered(instance: RegisteredInstance, record: HealthRecord | undefined): boolean {
+  return record?.hasHostAnswered === true && record.subject === subjectOf(instance) && hasWatchedHost(instance);
 }
 
 /** What the record says beyond the instance's own znode. */

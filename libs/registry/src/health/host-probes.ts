@@ -37,8 +37,7 @@ export class HostProbes {
       if (untilMs > nowMs) break;
       this.#recent.delete(place);
     }
-    // The instance's own port is the one that a firewall is most likely to let through.
-    const port = instance.port ?? instance.sslPort ?? DISCARD_PORT;
+    const port = hostPortOf(instance);
     const place = `${instance.address} ${port}`;
     const known = this.#recent.get(place);
     if (known !== undefined && known.untilMs > nowMs) return known.outcome;
@@ -72,8 +71,13 @@ export class HostProbes {
   }
 }
 
-/** Node tries each address of a name, and then reports all errors together. */
-function isRefusal(error: unknown): boolean {
+/** A host is probed at the instance's own port, because a firewall is most likely to let that one through. */
+export function hostPortOf({ port, sslPort }: ServiceInstance): number {
+  return port ?? sslPort ?? DISCARD_PORT;
+}
+
+/** Says whether a host has refused a connection. Node tries each address of a name, and then reports all errors together. */
+export function isRefusal(error: unknown): boolean {
   const { code, errors } = Object(error) as { code?: unknown; errors?: unknown };
   return code === 'ECONNREFUSED' || code === 'ECONNRESET' || (Array.isArray(errors) && errors.some(isRefusal));
 }

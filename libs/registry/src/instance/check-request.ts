@@ -6,6 +6,9 @@ import { limits } from './limits.js';
 /** A service's writer chooses where platforms send checks, so the methods whose purpose is to change something are not offered. */
 export const CHECK_METHODS = ['GET', 'HEAD', 'OPTIONS', 'POST'] as const;
 
+/** A platform shows this text in place of each header's value, which may be a secret. */
+export const HIDDEN_HEADER = '{hidden}';
+
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]{1,128}$/;
 const HEADER_VALUE = /^[\t\x20-\x7e]*$/;
 /** With one of these headers, a server could read the request as more than a single one without a body. */
@@ -24,6 +27,11 @@ export function checkHeaders(field: string, value: unknown): Record<string, stri
       throw new InvalidInstanceError(
         `${field}.${name}`,
         'cannot be set, because a check is one request without a body',
+      );
+    if (text === HIDDEN_HEADER)
+      throw new InvalidInstanceError(
+        `${field}.${name}`,
+        `is ${HIDDEN_HEADER}, which reads show in place of a value; send the real value`,
       );
     if (typeof text !== 'string' || text.length > checkHeaderLengthMax || !HEADER_VALUE.test(text)) {
       const rule = `must be a string of at most ${checkHeaderLengthMax} printable ASCII characters`;

@@ -35,7 +35,7 @@ export interface HttpCheckSpec extends CheckTiming {
   readonly tlsServerName?: string;
   /** Default: GET. A request has no body. */
   readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
-  /** The check sends these headers. Every reader of the service can see them, so they should hold no valuable secret. */
+  /** The check sends these headers. In reads and watches through a platform, each value is `{hidden}`, because it may be a secret. */
   readonly headers?: Readonly<Record<string, string>>;
   /** The check follows redirects that stay on the instance's address, and fails at any other. Default: false. */
   readonly followsRedirects?: boolean;
@@ -166,7 +166,7 @@ export interface InstanceLease {
 
 /** Platforms have got no answer from the host of an instance. */
 export interface HostProblem {
-  /** An `unreachable` host makes the instance `failing`. The state is `unknown` if the rules for probes forbid the address. */
+  /** An `unreachable` host makes the instance `failing`. The state is `unknown` if the host has never answered, or if the rules for probes forbid the address. */
   readonly state: 'unreachable' | 'unknown';
   /** This is when a platform found the problem, in milliseconds since 1970. */
   readonly sinceMs: number;

@@ -1,6 +1,7 @@
 import './callers.suite.js';
 import './discovery.suite.js';
 import './fields.suite.js';
+import './headers.suite.js';
 import './hosts.suite.js';
 import './key-guards.suite.js';
 import './key-indexes.suite.js';

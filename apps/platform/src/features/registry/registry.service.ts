@@ -1,3 +1,4 @@
+import { unlessMissing } from '@corral/api';
 import {
   REGISTRY,
   type RegistryOperations,
@@ -13,6 +14,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { readable } from '../../core/security/access.js';
+import { hasHiddenHeaders, withStoredHeaders } from './hidden-headers.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
 const GRAPH_MS = 5000;
@@ -44,6 +46,11 @@ export class RegistryService extends ApiService<RegistryOperations> {
       callGraph: async (_request, { call }) => {
         const { edges, gaps } = await this.#sharedGraph();
         return { edges: readable(call.caller, edges, ({ to }) => theService({ service: to })), gaps };
+      },
+      registerStatic: async (spec, served) => {
+        if (!hasHiddenHeaders(spec)) return direct.registerStatic(spec, served);
+        const stored = await reportingInstance(ensemble.client, registry, spec, served.signal).catch(unlessMissing);
+        return direct.registerStatic(withStoredHeaders(spec, stored ?? undefined), served);
       },
       reportCheck: async ({ check, id, leaseId, service, ...report }, { call, signal }) => {
         const listed = ensemble.isConnected ? feeds.get(service).state?.instances.get(id) : undefined;

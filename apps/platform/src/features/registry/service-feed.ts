@@ -1,6 +1,7 @@
 import type { InstanceChanges, InstanceList } from '@corral/api';
 import type { ServiceInstance, ServiceUpdate } from '@corral/registry';
 import { DeltaFeed } from '../../core/feeds/delta-feed.js';
+import { withHiddenHeaders } from './hidden-headers.js';
 
 /** Instances that are gone whose leases are remembered. */
 const GONE_MAX = 1000;
@@ -13,6 +14,7 @@ export interface ServiceState {
   readonly preserved: boolean;
   /** The ensemble is away; this is what was last known. */
   readonly stale: boolean;
+  /** The values of their checks' headers are hidden, so these instances must not be stored or probed. */
   readonly instances: ReadonlyMap<string, ServiceInstance>;
 }
 
@@ -55,11 +57,13 @@ export class ServiceFeed extends DeltaFeed {
     this.#state = { revision, preserved, stale, instances: this.#instances };
     if (update.kind === 'full') {
       for (const id of this.#instances.keys()) this.#remove(id);
-      for (const instance of update.instances) this.#instances.set(instance.id, instance);
+      for (const instance of update.instances) this.#instances.set(instance.id, withHiddenHeaders(instance));
       this.put(revision);
       return;
     }
-    const { added, removed, updated } = update;
+    const { removed } = update;
+    const added = update.added.map(withHiddenHeaders);
+    const updated = update.updated.map(withHiddenHeaders);
     for (const instance of [...added, ...updated]) this.#instances.set(instance.id, instance);
     for (const id of removed) this.#remove(id);
     const changes: InstanceChanges = {

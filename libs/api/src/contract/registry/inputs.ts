@@ -67,7 +67,7 @@ export class ProbeFieldsDto {
   readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
 
   @TextMapField({
-    description: 'http: request headers. Every reader of the service can see them',
+    description: 'http: request headers. Reads and watches show each value as `{hidden}`',
     optional: true,
     entriesMax: limits.checkHeadersMax,
     valueLengthMax: limits.checkHeaderLengthMax,
