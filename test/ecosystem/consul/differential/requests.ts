@@ -48,8 +48,6 @@ const MISTAKES: readonly ConsulRequest[] = [
     { Name: 'web', Check: { TTL: '1h', Status: 'fine' } },
     { Name: 'web', Check: { TCP: '127.0.0.1:1' } },
     { Name: 'web', Chek: { TTL: '1h' } },
-    { Name: 'web', Check: { TTL: '1h', Nots: 'note' } },
-    { Name: 'web', Check: { TTL: '1h', Interval: '1s' } },
   ].map((body) => ({ method: 'PUT' as const, path: 'agent/service/register', body })),
   { method: 'PUT', path: 'agent/service/maintenance/web' },
   { method: 'PUT', path: 'agent/check/update/service:web', body: { Status: 'fine' } },

@@ -1,4 +1,4 @@
-/** Every field of Consul's definitions of a service and of a check has an effect, or is refused by its name. */
+/** Every field of Consul's definitions of a service and of a check has an effect, or is named in a refusal or a warning. */
 import { describe, expect, it } from '@jest/globals';
 import { decode, encode, type SrvAnswer } from 'dns-packet';
 import { createServer, type IncomingMessage } from 'node:http';
@@ -29,10 +29,7 @@ const SHOWN = {
 const REFUSED_OF_SERVICE = {
   Kind: 'connect-proxy',
   Connect: { Native: true },
-  Proxy: { DestinationServiceName: 'shop-db' },
   SocketPath: '/run/web.sock',
-  Namespace: 'team',
-  Partition: 'team',
 };
 const REFUSED_OF_CHECK = {
   Args: ['true'],
@@ -44,9 +41,25 @@ const REFUSED_OF_CHECK = {
   OSService: 'web',
   AliasNode: 'other',
   AliasService: 'other',
+};
+/** Release 263d0b71 accepted these, although Corral cannot honour them. */
+const IGNORED_OF_SERVICE = {
+  Proxy: { Expose: { Checks: true } },
+  Namespace: 'team',
+  Partition: 7,
+  TaggedAddresses: { wan: { Address: 'x'.repeat(5000) } },
+  Locality: 'eu',
+};
+const IGNORED_OF_CHECK = {
   TCPUseTLS: true,
   ProxyHTTP: 'http://localhost/',
   ProxyGRPC: 'localhost:80',
+  Token: 'secret-of-check',
+  FailuresBeforeWarning: 3,
+  OutputMaxSize: -1,
+  TLSServerName: 'a\nb',
+  ID: 7,
+  Intervall: '1s',
 };
 /** Consul ignores these too: the first two without a check of a refused kind, and the others within a service's registration. */
 const WITHOUT_EFFECT = {
@@ -100,6 +113,18 @@ describe("a field of Consul's definitions", () => {
       await two.stage.sleep(5500);
       expect(await checks()).toMatchObject([{ Status: 'critical' }]);
     },
+    'ID OutputMaxSize': async () => {
+      await caller.register({ Check: { ...TTL, ID: 'own', OutputMaxSize: 131_072 } });
+      await caller.put('agent/check/warn/own?note=overloaded');
+      expect(await checks()).toMatchObject([{ CheckID: 'own', Status: 'warning', Output: 'overloaded' }]);
+      // A program that was written against release 263d0b71 reports to the default id, and may give several checks the same ID.
+      expect(await caller.register({ ID: 'web-2', Check: { ...TTL, ID: 'own' } })).toBe(200);
+      await caller.put('agent/service/deregister/web-2');
+      await caller.put('agent/check/pass/service:web');
+      expect(await checks()).toMatchObject([{ CheckID: 'own', Status: 'passing' }]);
+      await caller.put('agent/check/deregister/own');
+      expect(await checks()).toEqual([]);
+    },
     HTTP: async () => {
       const isLocal = passesIf(({ headers, url }) => `${headers.host}${url}` === 'localhost/up?a');
       expect(await statuses({ HTTP: 'http://localhost/up?a' }, isLocal)).toBe('passing');
@@ -152,8 +177,14 @@ describe("a field of Consul's definitions", () => {
 
   it('has a test here', () => {
     const honoured = Object.keys(HONOURED).flatMap((names) => names.split(' '));
-    const ofService = [...honoured, ...Object.keys({ ...SHOWN, ...REFUSED_OF_SERVICE, ...WITHOUT_EFFECT.service })];
-    const ofCheck = [...honoured, ...Object.keys({ ...REFUSED_OF_CHECK, ...WITHOUT_EFFECT.check })];
+    const ofService = [
+      ...honoured,
+      ...Object.keys({ ...SHOWN, ...REFUSED_OF_SERVICE, ...IGNORED_OF_SERVICE, ...WITHOUT_EFFECT.service }),
+    ];
+    const ofCheck = [
+      ...honoured,
+      ...Object.keys({ ...REFUSED_OF_CHECK, ...IGNORED_OF_CHECK, ...WITHOUT_EFFECT.check }),
+    ];
     expect(SERVICE_FIELDS.filter((name) => !ofService.includes(name))).toEqual([]);
     expect(CHECK_FIELDS.filter((name) => !ofCheck.includes(name))).toEqual([]);
   });
@@ -176,8 +207,6 @@ describe("a field of Consul's definitions", () => {
     const misuses = {
       Method: 'DELETE',
       Header: { 'Content-Length': ['5'] },
-      FailuresBeforeWarning: 2,
-      Intervall: '1s',
     };
     const refusals = [
       ...Object.entries(REFUSED_OF_SERVICE).map(([name, value]) => [name, { [name]: value }] as const),
@@ -190,6 +219,23 @@ describe("a field of Consul's definitions", () => {
       expect([name, [400, 501].includes(status), text]).toEqual([name, true, expect.stringContaining(name)]);
     }
     expect(await caller.json('catalog/services')).toEqual({});
+  });
+
+  it('is named in one warning if release 263d0b71 accepted it, and Corral cannot honour it', async () => {
+    const Checks = [
+      { ...HTTP, ...IGNORED_OF_CHECK },
+      { ...TTL, Interval: 'often' },
+    ];
+    for (let count = 0; count < 3; count++) expect(await caller.register({ ...IGNORED_OF_SERVICE, Checks })).toBe(200);
+    const single = { Name: 'single', ServiceID: 'web', ...TTL, Nots: 'note' };
+    expect((await caller.put('agent/check/register', single)).status).toBe(200);
+    expect(await checks()).toHaveLength(3);
+    const { output } = two.platforms[0];
+    const warnings = output.split('\n').filter((line) => line.includes('ignored field'));
+    const names = [...Object.keys({ ...IGNORED_OF_SERVICE, ...IGNORED_OF_CHECK }), 'Interval', 'Nots'];
+    expect(warnings.map((line) => /field\W+(\w+)\W+reason/.exec(line)?.[1]).sort()).toEqual(names.sort());
+    for (const line of warnings) expect(line).toContain('shop-web');
+    expect(output).not.toContain('secret-of-check');
   });
 
   it("counts in Consul's DNS: the warning weight, and the address of the other family", async () => {

@@ -81,13 +81,82 @@ describe("the hosts of Consul's clients", () => {
     });
   });
 
-  it('cost no write while they answer, even with a refusal', async () => {
+  it('cost one write for as long as they answer, even with a refusal', async () => {
     (await start(2)).endService();
     await start(3, { Port: undefined });
     await two.stage.sleep(60_000);
     expect(await reader.passing()).toEqual(['127.0.0.2', '127.0.0.3']);
-    const records = two.stage.client.getOrUndefined('/corral/registry/records/shop-web/health');
-    expect(await two.stage.wait(records)).toBeUndefined();
+    for (const id of ['web@127.0.0.2', 'web@127.0.0.3']) {
+      const record = two.stage.client.getOrUndefined(`/corral/registry/records/shop-web/health/${id}`);
+      expect(await two.stage.wait(record)).toMatchObject({ stat: { version: 0 } });
+    }
+  });
+
+  it('stay in service if they have never answered, and remember an answer across a restart of the platforms', async () => {
+    const [hidden, dying] = [new ServiceHost(two, '127.0.0.2'), await start(3)];
+    hidden.cutOff();
+    await hidden.caller.register();
+    await hidden.caller.register({ ID: 'portless', Port: undefined });
+    await two.stage.sleep(3000);
+    dying.cutOff();
+    for (const platform of two.platforms) await platform.restart();
+    await two.stage.sleep(40_000);
+    expect(await reader.passing()).toEqual(['127.0.0.2', '127.0.0.2']);
+    await two.stage.sleep(420_000);
+    const unknown = {
+      Node: { Node: '127.0.0.2' },
+      Checks: [{ Status: 'passing', Output: expect.stringMatching(/^Unknown/) }],
+    };
+    expect(await reader.json('health/service/shop-web')).toMatchObject([unknown, unknown]);
+  });
+
+  it('put an instance back into service when its failing check is removed', async () => {
+    const host = await start(2, { Check: { TTL: '5s' } });
+    await two.stage.sleep(10_000);
+    await host.caller.put('agent/check/deregister/service:web');
+    await two.stage.sleep(15_000);
+    expect((await two.apis[0].get(`${SERVICE}/instances/web@127.0.0.2`)).body.health).toBe('unknown');
+    host.cutOff();
+    await two.stage.sleep(20_000);
+    expect(await reader.passing()).toEqual([]);
+  });
+
+  describe('behind a firewall', () => {
+    /** Registers `web` with the check, and `other` with the TTL, on a host that no probe reaches. */
+    const startHidden = async (Check: object, ttl = '30s'): Promise<ServiceHost> => {
+      const host = new ServiceHost(two, '127.0.0.2');
+      host.cutOff();
+      await host.caller.register({ Check });
+      await host.caller.register({ ID: 'other', Port: 81, Check: { TTL: ttl, Status: 'passing' } });
+      return host;
+    };
+    const reportFor = async ({ caller }: ServiceHost, durationMs: number): Promise<void> => {
+      for (let ms = 0; ms < durationMs; ms += 10_000) {
+        await caller.put('agent/check/pass/service:other');
+        await two.stage.sleep(10_000);
+      }
+    };
+
+    it('lose an instance whose TTL has run out while another one reports', async () => {
+      const host = await startHidden(TTL);
+      await reportFor(host, 60_000);
+      expect(await reader.health()).toHaveLength(2);
+      await reportFor(host, 40_000);
+      expect(await reader.health()).toEqual(['127.0.0.2 passing']);
+    });
+
+    it.each(['30s', '1h'])('lose nothing when all reports stop, of which one has a TTL of %s', async (ttl) => {
+      const host = await startHidden(TTL, ttl);
+      await reportFor(host, 10_000);
+      await two.stage.sleep(150_000);
+      await reportFor(host, 30_000);
+      expect((await host.caller.put(PASS)).status).toBe(200);
+    });
+
+    it('keep an instance whose check cannot get through', async () => {
+      await reportFor(await startHidden(HTTP), 120_000);
+      expect(await reader.health()).toHaveLength(2);
+    });
   });
 
   it.each(['10s', '2m'])('may be behind a firewall if they report a TTL of %s', async (ttl) => {
@@ -104,8 +173,9 @@ describe("the hosts of Consul's clients", () => {
   });
 
   it('lose their instances if they never return, even if platforms restart meanwhile', async () => {
-    (await start(2)).cutOff();
-    (await start(3, { Check: HTTP })).cutOff();
+    const hosts = [await start(2), await start(3, { Check: HTTP })];
+    await two.stage.sleep(2000);
+    for (const host of hosts) host.cutOff();
     await two.stage.sleep(250_000);
     for (const platform of two.platforms) await platform.restart();
     await two.stage.sleep(140_000);
@@ -130,6 +200,7 @@ describe("the hosts of Consul's clients", () => {
     const stored = { address: host.address, port: 80, weight: 5, metadata: { 'consul-agent': JSON.stringify(record) } };
     await two.apis[0].send('PUT', `${SERVICE}/static-instances/web@127.0.0.2`, stored);
     expect(await host.caller.json('agent/service/web')).toMatchObject({ Weights: { Passing: 5, Warning: 2 } });
+    await two.stage.sleep(2000);
     host.cutOff();
     await two.stage.sleep(20_000);
     expect(await reader.passing()).toEqual([]);

@@ -70,6 +70,72 @@ describe("an instance from Consul's API", () => {
     expect(await reader.health()).toHaveLength(6);
   });
 
+  it.each(['shop-prod-80', 'shop-web'])(
+    'survives other hosts that deregister the id %s before they register it',
+    async (ID) => {
+      const hosts = [2, 3, 4, 5, 6, 7].map((number) => new ServiceHost(two, `127.0.0.${number}`));
+      const [healthy, ill, starting, cutOff, checkless, last] = hosts;
+      const Check = { HTTP: 'http://localhost/', Interval: '1s' };
+      ill!.status = 503;
+      starting!.endService();
+      checkless!.endService();
+      for (const host of [healthy, ill, starting, cutOff, checkless]) {
+        await host!.caller.register({ ID, Check: host === checkless ? undefined : Check });
+        await two.stage.sleep(3000);
+        if (host === cutOff) host!.cutOff();
+        await two.stage.sleep(host === cutOff ? 35_000 : 0);
+        expect((await last!.caller.put(`agent/service/deregister/${ID}`)).status).toBe(404);
+        expect((await last!.caller.put(`agent/service/maintenance/${ID}?enable=true`)).status).toBe(404);
+        await last!.caller.register({ ID, Check });
+        expect(await reader.health()).toHaveLength(2);
+        for (const each of [host, last])
+          expect((await each!.caller.put(`agent/service/deregister/${ID}`)).status).toBe(200);
+      }
+    },
+  );
+
+  it('survives a container on another host that deregisters the default id', async () => {
+    await from(2).register({ ID: undefined, Address: '127.0.3.2', Check });
+    expect((await from(3).put('agent/service/deregister/shop-web')).status).toBe(404);
+  });
+
+  it.each([
+    ['another host', 2, from(3)],
+    ['the host of another container', 8, from(9)],
+    ['a caller with another token', 8, from(8, 'colleague')],
+  ])('returns after a network fault during which %s has registered its id', async (_who, number, other) => {
+    const host = new ServiceHost(two, '127.0.0.2');
+    await from(number).register({ Address: host.address });
+    await two.stage.sleep(3000);
+    host.cutOff();
+    await two.stage.sleep(25_000);
+    expect(await other.register({ Address: '127.0.0.3' })).toBe(200);
+    expect(await reader.passing()).toEqual(['127.0.0.3']);
+    host.heal();
+    await two.stage.sleep(15_000);
+    expect(await reader.passing()).toEqual(['127.0.0.2', '127.0.0.3']);
+  });
+
+  it('is not replaced by another host while it is behind a firewall, or while its process is stopped', async () => {
+    new ServiceHost(two, '127.0.0.2').cutOff();
+    await from(2).register({ ID: 'hidden' });
+    await from(3).register({ ID: 'stopped', Check });
+    await two.stage.sleep(40_000);
+    for (const ID of ['hidden', 'stopped']) await from(4).register({ ID });
+    expect(await reader.health()).toHaveLength(4);
+  });
+
+  it("is not revived by its successor's heartbeats through a load balancer with two addresses", async () => {
+    const vanished = new ServiceHost(two, '127.0.0.2');
+    await from(8).register({ Address: vanished.address, Check });
+    await two.stage.sleep(3000);
+    vanished.cutOff();
+    await two.stage.sleep(40_000);
+    await from(9).register({ Address: '127.0.0.3', Check: { TTL: '10s' } });
+    expect((await from(8).put(PASS)).status).toBe(200);
+    expect(await reader.passing()).toEqual(['127.0.0.3']);
+  });
+
   it('gets no heartbeat of another host that has had the same id', async () => {
     for (const number of [2, 3]) await from(number).register({ Check });
     await from(2).put(DEREGISTER);
@@ -90,12 +156,14 @@ describe("an instance from Consul's API", () => {
     expect(await reader.health()).toEqual([]);
   });
 
-  it('is found from another host by a filter, and removed by its unique id', async () => {
-    await from(2).register();
+  it('is found from another host by a filter, and removed from there by its id once it is dead', async () => {
+    await from(2).register({ Check });
     const search = 'agent/services?filter=Service == "shop-web"';
     expect(await from(3).json('agent/services')).toEqual({});
     expect(await from(3, 'team@other').json(search)).toEqual({});
     expect(await from(3).json(search)).toHaveProperty('web');
+    expect((await from(3).put(DEREGISTER)).status).toBe(404);
+    await two.stage.sleep(LAPSE_MS);
     expect((await from(3).put(DEREGISTER)).status).toBe(200);
     expect(await reader.health()).toEqual([]);
   });

@@ -10,6 +10,8 @@ import type { Truth } from '../world/truth.js';
 import { Violation } from '../world/violation.js';
 
 const NOTICE_MS = 40_000;
+/** Corral probes a new host within this time. A host that vanishes earlier looks like one behind a firewall. */
+const FIRST_PROBE_MS = 2000;
 const DEREGISTER_MS = 100_000;
 
 export interface ConsulSighting {
@@ -35,7 +37,12 @@ export function checkConsulSighting(truth: Truth, services: readonly ConsulServi
     if (isRunning && isFreeOf(cuts, NOTICE_MS) && passes.get(address) !== true)
       fail('LiveInstance', 'is running and reachable, but does not pass');
     const isCutOff = cuts.some(({ fromMs, toMs }) => fromMs < atMs - NOTICE_MS && toMs > atMs);
-    if (passes.get(address) === true && (isCutOff || (check !== 'none' && endedAtMs < atMs - NOTICE_MS)))
+    const start = { fromMs: registeredAtMs, toMs: registeredAtMs + FIRST_PROBE_MS };
+    const mayBeUnknown = check === 'none' && [...cuts, ...faults].some((each) => overlaps(each, start));
+    if (
+      passes.get(address) === true &&
+      ((isCutOff && !mayBeUnknown) || (check !== 'none' && endedAtMs < atMs - NOTICE_MS))
+    )
       fail('DeadInstance', 'cannot answer, but passes');
     // After a host has returned, each check first gets the time to pass again.
     const isDue =

@@ -9,8 +9,16 @@ export const consulMutants: readonly Mutant[] = [
     apply: replacing(HostProbes.prototype, 'probe', () => () => Promise.resolve('answered')),
   },
   {
-    name: 'no host counts as reachable',
+    name: 'no host answers more than once',
     violates: ['Deregistration', 'LiveInstance'],
-    apply: replacing(HostProbes.prototype, 'probe', () => () => Promise.resolve('silent')),
+    apply: replacing(HostProbes.prototype, 'probe', () => {
+      const answered = new WeakMap<HostProbes, Set<string>>();
+      return function (this: HostProbes, { address }) {
+        const addresses = answered.get(this) ?? new Set<string>();
+        const outcome = addresses.has(address) ? 'silent' : 'answered';
+        answered.set(this, addresses.add(address));
+        return Promise.resolve(outcome);
+      };
+    }),
   },
 ];

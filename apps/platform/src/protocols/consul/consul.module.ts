@@ -7,6 +7,8 @@ import { HttpModule } from '../../transport/http/http.module.js';
 import { AgentReads } from './agent/agent-reads.js';
 import { AgentWrites } from './agent/agent-writes.js';
 import { CriticalReaper } from './agent/critical-reaper.js';
+import { HostEvidence } from './agent/host-evidence.js';
+import { IgnoredFieldsLog } from './agent/legacy/ignored-fields-log.js';
 import { OwnServices } from './agent/own-services.js';
 import { Predecessors } from './agent/predecessors.js';
 import { Catalog } from './catalog/catalog.js';
@@ -29,7 +31,7 @@ export { ConsulServer };
   imports: [HttpModule, RegistryModule, ConfigModule, FailoverModule, WorkersModule],
   providers: [
     ...[ConsulServer, ConsulEdge, BlockingQueries, Catalog, CatalogService],
-    ...[AgentReads, AgentWrites, OwnServices, Predecessors, CriticalReaper],
+    ...[AgentReads, AgentWrites, OwnServices, Predecessors, HostEvidence, CriticalReaper, IgnoredFieldsLog],
     ...[KvRoutes, KvService, KeyTransactions, PollingSubscribers, ReleaseLoader, ScopeTree],
     { provide: CONSUL_ROUTES, inject: [CatalogService, KvRoutes, AgentReads, AgentWrites], useFactory: consulRoutes },
   ],

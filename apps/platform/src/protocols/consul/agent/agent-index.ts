@@ -1,5 +1,5 @@
 import type { ServiceInstance } from '@corral/registry';
-import { type AgentRecord, agentRecordOf } from './agent-record.js';
+import { type AgentRecord, agentRecordOf, checkIdsOf } from './agent-record.js';
 import { isSameHost } from './host-identity.js';
 
 /** An instance that was registered through Consul's API. */
@@ -20,12 +20,13 @@ const instanceKeyOf = ({ id, service }: Pick<ServiceInstance, 'id' | 'service'>)
 
 const idsOf = ({ checks, id }: AgentRecord): [IdKind, string][] => [
   ['service', id],
-  ...checks.map((check): [IdKind, string] => ['check', check.id]),
+  ...checks.flatMap(checkIdsOf).map((checkId): [IdKind, string] => ['check', checkId]),
 ];
 
 /** No node has a slash or a blank in its name, so these keys cannot collide. */
 const keysOf = ({ instance, record }: AgentService): string[] => [
   record.node,
+  `${record.node} ${instance.address}`,
   ...idsOf(record).flatMap(([kind, id]) => [
     `${record.node}/${kind}/${id}`,
     ` ${instance.address}/${kind}/${id}`,
@@ -58,6 +59,11 @@ export class AgentIndex {
 
   onNode(node: string): AgentService[] {
     return [...(this.#byKey.get(node) ?? [])];
+  }
+
+  /** Returns the instances with the same node and address, including this one. Either alone could stand for several hosts. */
+  onHostOf({ instance, record }: AgentService): AgentService[] {
+    return [...(this.#byKey.get(`${record.node} ${instance.address}`) ?? [])];
   }
 
   /** Several, if callers with other tokens or behind one address use the id. */

@@ -5,6 +5,11 @@ import { onceForEach } from '../../../core/feeds/once-for-each.js';
 /** What a check has in Consul and not in Corral. Its check in the instance is named by the escaped id. */
 export interface AgentCheck {
   readonly id: string;
+  /**
+   * This is the `ID` of a check within a service's registration, under which the check is shown. Release 263d0b71 ignored that field, so
+   * programs that were written against it report to the default `id`. Both ids therefore mean the check.
+   */
+  readonly alias?: string | undefined;
   readonly name?: string | undefined;
   readonly notes?: string | undefined;
   readonly deregisterAfterMs?: number | undefined;
@@ -20,6 +25,13 @@ export interface AgentRecord {
   readonly warningWeight?: number | undefined;
   readonly maintenanceReason?: string | undefined;
   readonly checks: readonly AgentCheck[];
+}
+
+export const checkIdsOf = ({ alias, id }: AgentCheck): string[] => (alias === undefined ? [id] : [id, alias]);
+
+/** Returns the `id` of the check that a caller means by one of its ids. */
+export function storedCheckId({ checks }: Pick<AgentRecord, 'checks'>, given: string): string {
+  return checks.some(({ id }) => id === given) ? given : (checks.find(({ alias }) => alias === given)?.id ?? given);
 }
 
 const fieldsOf = (value: unknown): Record<string, unknown> => Object(value) as Record<string, unknown>;
@@ -39,8 +51,9 @@ export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInst
       owner: text(owner),
       warningWeight: number(warningWeight),
       maintenanceReason: text(maintenanceReason),
-      checks: checks.map(fieldsOf).map(({ deregisterAfterMs, id: checkId, name, notes, outputBytesMax }) => ({
+      checks: checks.map(fieldsOf).map(({ alias, deregisterAfterMs, id: checkId, name, notes, outputBytesMax }) => ({
         id: text(checkId) ?? '',
+        alias: text(alias),
         name: text(name),
         notes: text(notes),
         deregisterAfterMs: number(deregisterAfterMs),

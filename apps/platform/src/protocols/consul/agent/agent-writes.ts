@@ -9,8 +9,11 @@ import { RegistryService } from '../../../features/registry/registry.service.js'
 import { Catalog } from '../catalog/catalog.js';
 import { NotServedError } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
-import { CHECK_REQUEST_FIELDS, healthOf, readCheck, refuseScripts } from './check-definition.js';
+import { storedCheckId } from './agent-record.js';
+import { healthOf, readCheck, refuseScripts } from './check-definition.js';
 import { Fields } from './fields.js';
+import { IgnoredFieldsLog } from './legacy/ignored-fields-log.js';
+import { IgnoredFields } from './legacy/ignored-fields.js';
 import { mayUse, OwnServices } from './own-services.js';
 import { Predecessors } from './predecessors.js';
 import { definitionOf, instanceOf, readService, type ServiceDefinition, withChecks } from './service-definition.js';
@@ -25,12 +28,14 @@ export class AgentWrites {
   @Inject(Catalog) private readonly catalog!: Catalog;
   @Inject(OwnServices) private readonly own!: OwnServices;
   @Inject(Predecessors) private readonly predecessors!: Predecessors;
+  @Inject(IgnoredFieldsLog) private readonly ignoredLog!: IgnoredFieldsLog;
   /** The last change under way of each instance: changes read the instance and write it whole. */
   readonly #turns = new Map<string, Promise<unknown>>();
 
   async register(call: ConsulCall): Promise<void> {
     const { address, caller, nodeName } = call;
-    const wanted = readService(call.json(), { address, nodeName, owner: ownerOf(caller) });
+    const ignored = new IgnoredFields();
+    const wanted = readService(call.json(), { address, nodeName, owner: ownerOf(caller) }, ignored);
     const { record, spec } = wanted;
     call.subject = theService(spec);
     call.authorize(call.subject);
@@ -47,6 +52,7 @@ export class AgentWrites {
       };
       await this.#store(call, next, previous?.instance);
     });
+    this.ignoredLog.warn(spec.service, ignored);
   }
 
   deregister(call: ConsulCall): Promise<void> {
@@ -73,12 +79,13 @@ export class AgentWrites {
     if (name === undefined) throw invalidField('Name', 'is required');
     if (serviceId === undefined) throw new NotServedError('Corral checks instances, not nodes; add a ServiceID');
     const id = fields.text('ID') ?? fields.text('CheckID') ?? name;
-    const withCheck = (present: ServiceDefinition): ServiceDefinition => ({
-      ...present,
-      checks: withChecks(present.checks, [
-        readCheck(fields, id, [present.spec.address, call.address], CHECK_REQUEST_FIELDS),
-      ]),
-    });
+    const withCheck = (present: ServiceDefinition): ServiceDefinition => {
+      const { checks, spec } = present;
+      const ignored = new IgnoredFields();
+      const added = readCheck(fields, id, [spec.address, call.address], ignored);
+      this.ignoredLog.warn(spec.service, ignored);
+      return { ...present, checks: withChecks(checks, [added]) };
+    };
     await this.#change(call, serviceId, withCheck);
   }
 
@@ -87,7 +94,7 @@ export class AgentWrites {
     await this.#inTurn(call, (await find()).record.id, async () => {
       const entry = await find();
       const present = definitionOf(entry);
-      const checks = present.checks.filter(({ extras }) => extras.id !== call.name);
+      const checks = present.checks.filter(({ extras }) => extras.id !== storedCheckId(entry.record, call.name));
       await this.#store(call, { ...present, checks }, entry.instance);
     });
   }
@@ -95,8 +102,9 @@ export class AgentWrites {
   /** A report that changes nothing is answered from memory. */
   async report(call: ConsulCall, report: CheckReport): Promise<void> {
     const known = this.ensemble.isConnected ? this.own.find(call, 'report', 'check', call.name) : undefined;
-    const { instance } = known ?? (await this.own.require(call, 'report', 'check', call.name));
-    const writing = this.reports.report(instance, escapeConsulId(call.name), report, () => call.checkConnected());
+    const { instance, record } = known ?? (await this.own.require(call, 'report', 'check', call.name));
+    const name = escapeConsulId(storedCheckId(record, call.name));
+    const writing = this.reports.report(instance, name, report, () => call.checkConnected());
     if (writing === undefined) return;
     await this.ensemble.within(writing);
     await this.#shown();
@@ -117,7 +125,9 @@ export class AgentWrites {
   async #store(call: ConsulCall, definition: ServiceDefinition, previous: ServiceInstance | undefined): Promise<void> {
     for (const { extras } of definition.checks) {
       const { id, node } = definition.record;
-      const others = this.catalog.agents.find(node, 'check', extras.id).filter(({ record }) => record.id !== id);
+      const others = this.catalog.agents
+        .find(node, 'check', extras.id)
+        .filter(({ record }) => record.id !== id && storedCheckId(record, extras.id) === extras.id);
       const holder = others.find((each) => mayUse(call.caller, 'change', each))?.record.id;
       if (holder !== undefined)
         throw new ProblemError('conflict', `service ${holder} has a check with the ID ${extras.id}; use another`);

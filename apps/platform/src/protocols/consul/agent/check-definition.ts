@@ -5,6 +5,7 @@ import type { CheckReport, HealthCheckSpec, NamedCheckSpec } from '@corral/regis
 import { CHECK_METHODS, checkHeaders, escapeConsulId, limits } from '@corral/registry/internal';
 import type { AgentCheck } from './agent-record.js';
 import type { Fields } from './fields.js';
+import type { IgnoredFields } from './legacy/ignored-fields.js';
 
 const TIMEOUT_MS_DEFAULT = 10_000;
 const SCRIPT_FIELDS = ['Args', 'ScriptArgs', 'Script', 'DockerContainerID'];
@@ -16,19 +17,22 @@ const REFUSED_FIELDS: Readonly<Record<string, string>> = {
   OSService: OTHER_KIND,
   UDP: OTHER_KIND,
   Body: 'is refused, because platforms send no content to an address that a caller chooses; use a TTL check instead',
-  TCPUseTLS: 'is not supported; use a plain TCP check, or an HTTP check with https',
-  ProxyGRPC: 'is a part of Connect, which Corral does not serve',
-  ProxyHTTP: 'is a part of Connect, which Corral does not serve',
+};
+const IGNORED_FIELDS: Readonly<Record<string, string>> = {
+  TCPUseTLS: 'the check opens a plain TCP connection',
+  ProxyGRPC: 'Corral does not serve Connect',
+  ProxyHTTP: 'Corral does not serve Connect',
+  Token: "only the request's own token counts",
 };
 const HONOURED_FIELDS = [
-  ...['CheckID', 'Name', 'Notes', 'Status', 'DeregisterCriticalServiceAfter', 'OutputMaxSize', 'TTL'],
+  ...['CheckID', 'ID', 'Name', 'Notes', 'Status', 'DeregisterCriticalServiceAfter', 'OutputMaxSize', 'TTL'],
   ...['HTTP', 'Method', 'Header', 'DisableRedirects', 'TCP', 'GRPC', 'GRPCUseTLS', 'TLSServerName', 'TLSSkipVerify'],
   ...['Interval', 'Timeout', 'SuccessBeforePassing', 'FailuresBeforeWarning', 'FailuresBeforeCritical'],
 ];
 /** In Consul too, these fields have no effect unless the check is of a kind that Corral refuses, or is registered on its own. */
 const IDLE_FIELDS = ['H2PingUseTLS', 'Shell', 'ServiceID'];
-/** A check that is registered on its own may have these fields as well. As in Consul, only the request's own token counts. */
-export const CHECK_REQUEST_FIELDS = ['ID', 'Token', 'Namespace', 'Partition'];
+const KNOWN_FIELDS = [...HONOURED_FIELDS, ...IDLE_FIELDS, ...Object.keys(IGNORED_FIELDS), 'Namespace', 'Partition'];
+const SERVER_NAME = /^[\w.*:-]{1,255}$/;
 
 export interface CheckDefinition {
   readonly spec: NamedCheckSpec;
@@ -56,30 +60,32 @@ export function readCheck(
   fields: Fields,
   id: string,
   hosts: readonly string[],
-  moreFields: readonly string[] = [],
+  ignored: IgnoredFields,
 ): CheckDefinition {
   refuseScripts(fields);
   fields.refuse(REFUSED_FIELDS);
-  fields.allowOnly([...HONOURED_FIELDS, ...IDLE_FIELDS, ...moreFields]);
-  fields.refuseTenancy();
+  ignored.addPresent(fields, IGNORED_FIELDS);
+  ignored.addTenancy(fields);
+  for (const unknown of fields.unknownNames(KNOWN_FIELDS)) ignored.add(unknown, 'a check has no such field');
   const ttlMs = fields.durationMs('TTL');
   if (['HTTP', 'TCP', 'GRPC'].filter((name) => fields.has(name)).length !== (ttlMs === undefined ? 1 : 0))
     throw invalidField('a check', 'must have exactly one of HTTP, TCP, GRPC and TTL');
-  if (ttlMs !== undefined && fields.durationMs('Interval') !== undefined)
-    throw invalidField('Interval', 'cannot be combined with TTL');
+  if (ttlMs !== undefined) ignored.addPresent(fields, { Interval: 'a TTL check has no interval' });
   const name = escapeConsulId(id);
   const deregisterAfterMs = fields.durationMs('DeregisterCriticalServiceAfter');
   return {
     spec:
       ttlMs === undefined
-        ? { name, ...probeOf(fields, hosts) }
+        ? { name, ...probeOf(fields, hosts, ignored) }
         : { name, kind: 'ttl', ttlMs: Math.max(ttlMs, limits.checkTtlMsMin) },
     extras: {
       id,
       name: fields.text('Name'),
       notes: fields.text('Notes'),
       deregisterAfterMs,
-      outputBytesMax: fields.whole('OutputMaxSize'),
+      outputBytesMax: ignored.unlessInvalid('OutputMaxSize', () =>
+        fields.size('OutputMaxSize', limits.reasonLengthMax),
+      ),
     },
     initial: fields.has('Status') ? healthOf(fields.text('Status')) : undefined,
   };
@@ -87,20 +93,19 @@ export function readCheck(
 
 const clamp = (value: number, min: number, max: number): number => Math.min(max, Math.max(min, value));
 
-function probeOf(fields: Fields, hosts: readonly string[]): HealthCheckSpec {
+function probeOf(fields: Fields, hosts: readonly string[], ignored: IgnoredFields): HealthCheckSpec {
   const intervalMs = fields.durationMs('Interval');
   if (intervalMs === undefined) throw invalidField('Interval', 'is required for HTTP, TCP and gRPC checks');
   const timeoutMs = fields.durationMs('Timeout') ?? TIMEOUT_MS_DEFAULT;
+  const fall = fields.whole('FailuresBeforeCritical') ?? 1;
   const timing = {
     intervalMs: clamp(intervalMs, limits.checkIntervalMsMin, limits.checkIntervalMsMax),
     timeoutMs: clamp(timeoutMs, limits.checkTimeoutMsMin, limits.checkTimeoutMsMax),
     rise: fields.whole('SuccessBeforePassing') ?? 1,
-    fall: fields.whole('FailuresBeforeCritical') ?? 1,
-    warnAfter: fields.whole('FailuresBeforeWarning'),
+    fall,
+    warnAfter: ignored.unlessInvalid('FailuresBeforeWarning', () => warnAfterOf(fields, fall)),
   };
-  if ((timing.warnAfter ?? 0) > timing.fall)
-    throw invalidField('FailuresBeforeWarning', 'cannot be higher than FailuresBeforeCritical');
-  const tlsServerName = fields.text('TLSServerName');
+  const tlsServerName = ignored.unlessInvalid('TLSServerName', () => serverNameOf(fields));
   if (fields.has('TCP'))
     return { kind: 'tcp', ...timing, port: Number(targetOf('TCP', `tcp://${fields.text('TCP')}`, hosts).port) };
   if (fields.has('GRPC')) {
@@ -126,6 +131,20 @@ function probeOf(fields: Fields, hosts: readonly string[]): HealthCheckSpec {
     followsRedirects: !fields.has('DisableRedirects'),
     warningStatuses: [429],
   };
+}
+
+/** @throws ProblemError */
+function warnAfterOf(fields: Fields, fall: number): number | undefined {
+  const warnAfter = fields.whole('FailuresBeforeWarning');
+  if ((warnAfter ?? 0) <= fall) return warnAfter;
+  throw invalidField('FailuresBeforeWarning', 'cannot be higher than FailuresBeforeCritical');
+}
+
+/** @throws ProblemError */
+function serverNameOf(fields: Fields): string | undefined {
+  const name = fields.text('TLSServerName');
+  if (name === undefined || SERVER_NAME.test(name)) return name;
+  throw invalidField('TLSServerName', 'must be a host name');
 }
 
 /** A server may answer only to the name in the check's URL, so `Host` keeps that name although the probe goes to the instance's address. */

@@ -1,5 +1,5 @@
 import { Registry, type ServiceInstance } from '@corral/registry';
-import { allChecks, consulStatus, escapeConsulId, periodMsOf } from '@corral/registry/internal';
+import { allChecks, consulStatus, escapeConsulId, isSignOfLife, periodMsOf } from '@corral/registry/internal';
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
@@ -12,29 +12,35 @@ const SWEEP_MS = 5_000;
 /** As in Consul. */
 const AFTER_MS_MIN = 60_000;
 
-/** The shortest `DeregisterCriticalServiceAfter` of the critical checks; infinite without one. */
-function allowanceMsOf({ instance, record }: AgentService): number {
+/** Returns the shortest `DeregisterCriticalServiceAfter` of the critical ones among `checks`, which is infinite without one. */
+function allowanceMsOf({ instance, record }: AgentService, checks = allChecks(instance)): number {
   const critical = record.checks.filter(({ id }) => {
     const result = instance.checkResults?.find(({ name }) => name === escapeConsulId(id));
-    return result !== undefined && consulStatus(result.health) === 'critical';
+    return (
+      result !== undefined &&
+      consulStatus(result.health) === 'critical' &&
+      checks.some(({ name }) => name === result.name)
+    );
   });
   return Math.max(AFTER_MS_MIN, Math.min(...critical.map(({ deregisterAfterMs }) => deregisterAfterMs ?? Infinity)));
 }
 
-/** An instance is removed either because a check is critical on a host that answers, or because its host gives no answer for days. */
+const mayBeRemoved = (entry: AgentService): boolean =>
+  entry.instance.hostProblem?.state === 'unreachable' || allowanceMsOf(entry) < Infinity;
+
+const longestPeriodMsOf = ({ instance }: AgentService): number => Math.max(0, ...allChecks(instance).map(periodMsOf));
+
+/** An instance is removed either because a check is critical on a living host, or because its host gives no answer for days. */
 type Cause = 'critical' | 'silent';
 
-function causeOf(entry: AgentService): Cause | undefined {
-  const { hostProblem } = entry.instance;
-  if (hostProblem?.state === 'unreachable') return 'silent';
-  if (allowanceMsOf(entry) === Infinity) return undefined;
-  return hostProblem === undefined ? 'critical' : 'silent';
-}
-
+/** These times count only what this platform has seen. */
 interface Countdown {
-  readonly cause: Cause;
-  /** The cause has lasted for this long, as far as this platform has seen it. */
-  seenMs: number;
+  /** A check has been critical on a living host for this long. */
+  criticalMs: number;
+  /** The host has given no answer for this long. */
+  silentMs: number;
+  /** The checks get this much more time to pass again on a living host, because a network fault may have held up their last results. */
+  graceMs: number;
 }
 
 /**
@@ -45,8 +51,6 @@ interface Countdown {
 export class CriticalReaper implements OnModuleDestroy {
   /** These are keyed by service and id. */
   readonly #countdowns = new Map<string, Countdown>();
-  /** After a host has returned, its checks get this much more time to pass again, because its process could not report during the fault. */
-  readonly #graceMs = new Map<string, number>();
   readonly #stop: () => void;
 
   constructor(
@@ -57,42 +61,70 @@ export class CriticalReaper implements OnModuleDestroy {
     @Inject(LOG) private readonly log: Logger,
   ) {
     this.#stop = ensemble.clock.background.every(SWEEP_MS, () => this.#sweep());
-    // A recovery between two sweeps must start the time again, too.
-    catalog.agents.onChange((key, entry) => {
-      const [before, cause] = [this.#countdowns.get(key)?.cause, entry && causeOf(entry)];
-      if (entry === undefined) this.#graceMs.delete(key);
-      else if (before === 'silent' && cause !== 'silent')
-        this.#graceMs.set(key, Math.max(0, ...allChecks(entry.instance).map(periodMsOf)));
-      if (cause === undefined) this.#countdowns.delete(key);
-      else if (cause !== before) this.#countdowns.set(key, { cause, seenMs: -SWEEP_MS });
-    });
+    catalog.agents.onChange((key, entry) => this.#changed(key, entry));
   }
 
   onModuleDestroy(): void {
     this.#stop();
   }
 
+  #changed(key: string, entry: AgentService | undefined): void {
+    if (entry === undefined) return void this.#countdowns.delete(key);
+    if (!this.#countdowns.has(key) && !mayBeRemoved(entry)) return;
+    const countdown = this.#countdowns.get(key) ?? { criticalMs: -SWEEP_MS, silentMs: -SWEEP_MS, graceMs: 0 };
+    this.#countdowns.set(key, countdown);
+    // A recovery or a fault between two sweeps must start the time again, too.
+    if (allowanceMsOf(entry) === Infinity) countdown.criticalMs = -SWEEP_MS;
+    if (entry.instance.hostProblem === undefined) countdown.silentMs = -SWEEP_MS;
+    else countdown.graceMs = longestPeriodMsOf(entry);
+  }
+
   #sweep(): void {
-    const { isConnected } = this.ensemble;
-    for (const [key, graceMs] of isConnected ? this.#graceMs : []) {
-      if (graceMs > 0) this.#graceMs.set(key, graceMs - SWEEP_MS);
-      else this.#graceMs.delete(key);
-    }
     for (const [key, countdown] of this.#countdowns) {
-      const isCounted = isConnected && (countdown.cause === 'silent' || !this.#graceMs.has(key));
-      countdown.seenMs = isCounted ? countdown.seenMs + SWEEP_MS : -SWEEP_MS;
       const entry = this.catalog.agents.get(key)!;
-      if (this.#isDue(entry, countdown)) void this.#remove(entry.instance, countdown.cause);
+      if (!this.ensemble.isConnected) countdown.criticalMs = countdown.silentMs = -SWEEP_MS;
+      else if (!mayBeRemoved(entry) && countdown.graceMs <= 0) this.#countdowns.delete(key);
+      else if (this.#countCritical(entry, countdown)) void this.#remove(entry.instance, 'critical');
+      else if (this.#countSilent(entry, countdown)) void this.#remove(entry.instance, 'silent');
     }
   }
 
-  #isDue(entry: AgentService, { cause, seenMs }: Countdown): boolean {
-    if (cause === 'critical') return seenMs >= allowanceMsOf(entry);
+  /** Advances the time of `DeregisterCriticalServiceAfter` by one sweep, and returns whether it is over. */
+  #countCritical(entry: AgentService, countdown: Countdown): boolean {
+    const { instance } = entry;
+    const isReached = instance.hostProblem === undefined;
+    // A probe that cannot get through says nothing about a process. A missing report does, as long as its host is in touch.
+    const allowanceMs = allowanceMsOf(
+      entry,
+      allChecks(instance).filter(({ kind }) => isReached || kind === 'ttl'),
+    );
+    const isHostAlive = isReached || (allowanceMs < Infinity && this.#hasSignOfLife(entry, allowanceMs / 2));
+    const isCounted = isHostAlive && countdown.graceMs <= 0 && allowanceMs < Infinity;
+    countdown.graceMs = isHostAlive ? Math.max(0, countdown.graceMs - SWEEP_MS) : longestPeriodMsOf(entry);
+    countdown.criticalMs = isCounted ? countdown.criticalMs + SWEEP_MS : -SWEEP_MS;
+    return countdown.criticalMs >= allowanceMs;
+  }
+
+  /** Says whether any instance shows that this one's host is alive. A check slower than `periodMsMax` would outlast a fault, so it is no proof. */
+  #hasSignOfLife(entry: AgentService, periodMsMax: number): boolean {
+    return this.catalog.agents.onHostOf(entry).some(({ instance }) => {
+      if (this.catalog.isHostAnswering(instance)) return true;
+      const living = this.catalog.resultsOf(instance).filter(isSignOfLife);
+      return allChecks(instance).some(
+        (check) => periodMsOf(check) <= periodMsMax && living.some(({ name }) => name === check.name),
+      );
+    });
+  }
+
+  /** Advances the time of a host's silence by one sweep, and returns whether the host is given up. */
+  #countSilent(entry: AgentService, countdown: Countdown): boolean {
     const { checkResults = [], hostProblem } = entry.instance;
+    if (hostProblem === undefined || !mayBeRemoved(entry)) return false;
+    countdown.silentMs += SWEEP_MS;
     // The stored time lets the days count across restarts of platforms. The last minute must be seen, in which probes could correct it.
-    const silentMs = this.ensemble.clock.wallClockMs() - hostProblem!.sinceMs;
+    const isLongAgo = this.ensemble.clock.wallClockMs() - hostProblem.sinceMs >= this.config.consulReconnectTimeoutMs;
     const isReporting = checkResults.some(({ health }) => consulStatus(health) !== 'critical');
-    return silentMs >= this.config.consulReconnectTimeoutMs && seenMs >= AFTER_MS_MIN && !isReporting;
+    return isLongAgo && countdown.silentMs >= AFTER_MS_MIN && !isReporting;
   }
 
   async #remove(instance: ServiceInstance, cause: Cause): Promise<void> {

@@ -39,25 +39,28 @@ export class Fields {
     return this.#values.has(name.toLowerCase());
   }
 
+  /** Unlike `has`, this method takes a structure of zero values for an absent one. */
+  isSet(name: string): boolean {
+    return !isBlank(this.#get(name));
+  }
+
+  /** Returns the names of the fields that are set and not among `known`, as the caller has spelled them. */
+  unknownNames(known: readonly string[]): string[] {
+    return [...this.#values.keys()]
+      .filter((key) => this.has(key) && !known.some((name) => name.toLowerCase() === key))
+      .map((key) => this.#spellings.get(key)!.slice(0, 64));
+  }
+
   /** A misspelled `Check` would otherwise register an instance that always passes. */
   allowOnly(names: readonly string[]): void {
-    const unknown = [...this.#values.keys()].find(
-      (key) => this.has(key) && !names.some((name) => name.toLowerCase() === key),
-    );
-    if (unknown !== undefined)
-      throw invalidField(JSON.stringify(this.#spellings.get(unknown)!.slice(0, 64)), 'is an unknown field');
+    const [unknown] = this.unknownNames(names);
+    if (unknown !== undefined) throw invalidField(JSON.stringify(unknown), 'is an unknown field');
   }
 
   /** Refuses the first of these fields that is set. `reasons` has the rest of the message for each name. */
   refuse(reasons: Readonly<Record<string, string>>): void {
-    const name = Object.keys(reasons).find((each) => !isBlank(this.#get(each)));
+    const name = Object.keys(reasons).find((each) => this.isSet(each));
     if (name !== undefined) throw invalidField(name, reasons[name]!);
-  }
-
-  /** Corral has none of the namespaces and partitions of Consul Enterprise, so everything is in their defaults. */
-  refuseTenancy(): void {
-    const name = ['Namespace', 'Partition'].find((each) => (this.text(each) ?? 'default') !== 'default');
-    if (name !== undefined) throw invalidField(name, 'must be default, because Corral has no others');
   }
 
   /** Returns the entries of a map, whose keys keep their case. */
@@ -78,6 +81,14 @@ export class Fields {
     const value = this.#get(name) as number | undefined;
     if (value === undefined || (Number.isInteger(value) && value > 0 && value <= 65_535)) return value;
     throw invalidField(name, 'must be a whole number from 0 to 65535');
+  }
+
+  /** Returns a size in bytes, or `max` if it is larger. */
+  size(name: string, max: number): number | undefined {
+    const value = this.#get(name) as number | undefined;
+    if (value === undefined) return undefined;
+    if (Number.isInteger(value) && value > 0) return Math.min(value, max);
+    throw invalidField(name, 'must be a whole number that is not negative');
   }
 
   durationMs(name: string): number | undefined {

@@ -1,6 +1,7 @@
-/** These functions say what a registration reveals about its host. They are pure. */
+/** These functions say what a registration reveals about its host. They do no I/O of their own. */
 import type { InstanceSpec } from '@corral/registry';
 import { LOCAL_NAMES } from '@corral/registry/internal';
+import { isIP, isIPv6 } from 'node:net';
 import type { AgentRecord } from './agent-record.js';
 
 /** A stored registration and one that is being made both have this shape. */
@@ -24,7 +25,23 @@ export function isSameHost(one: Registration, other: Registration): boolean {
   return address === other.instance.address && (!LOCAL_NAMES.has(address) || port === other.instance.port);
 }
 
-/** Consul and Spring make up the same id on every host: the service's name, with or without the port. Such an id is never unique. */
-export function hasDefaultId({ instance: { port, service }, record: { id } }: Registration): boolean {
+/** Consul and Spring make up the same id on every host: the service's name, with or without the port. */
+function hasDefaultId({ instance: { port, service }, record: { id } }: Registration): boolean {
   return id === service || (id.startsWith(service) && id.slice(service.length + 1) === String(port));
+}
+
+/**
+ * Says whether the node of a registration may be a load balancer, so that its own process may call from another address next time. If it is
+ * not, a call from another address comes from another host. `resolve` returns the addresses of a host name.
+ */
+export async function mayBeBalanced(
+  registration: Registration,
+  resolve: (host: string, type: 'A' | 'AAAA') => Promise<readonly string[]>,
+): Promise<boolean> {
+  // A container's host looks just like a load balancer. Only the id tells them apart, because a load balancer requires unique ones.
+  if (isNodeCertain(registration) || hasDefaultId(registration)) return false;
+  const { instance, record } = registration;
+  if (isIP(instance.address) !== 0) return true;
+  const addresses = await resolve(instance.address, isIPv6(record.node) ? 'AAAA' : 'A');
+  return addresses.length > 0 && !addresses.includes(record.node);
 }

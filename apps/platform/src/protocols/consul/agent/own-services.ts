@@ -1,12 +1,12 @@
 import { ProblemError } from '@corral/api';
 import { anyGrant, invalidField } from '@corral/api/internal';
-import { isSignOfLife } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
 import { type Caller, mayDo, ownerOf } from '../../../core/security/access.js';
 import { Catalog } from '../catalog/catalog.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import type { AgentService, IdKind } from './agent-index.js';
-import { hasDefaultId, isNamed, isNodeCertain } from './host-identity.js';
+import { HostEvidence } from './host-evidence.js';
+import { isNamed, isNodeCertain } from './host-identity.js';
 
 export const NAME_YOUR_HOST = 'use a unique ID, or name each host: send the token as TOKEN@NAME';
 
@@ -24,14 +24,20 @@ export function mayUse(caller: Caller, purpose: Purpose, { instance: { service }
  */
 @Injectable()
 export class OwnServices {
-  constructor(private readonly catalog: Catalog) {}
+  constructor(
+    private readonly catalog: Catalog,
+    private readonly evidence: HostEvidence,
+  ) {}
 
   /** Returns the instance that the caller means, as far as this platform knows. @throws ProblemError if the id is ambiguous */
   find(call: ConsulCall, purpose: Purpose, kind: IdKind, id: string): AgentService | undefined {
     const { agents } = this.catalog;
     const isAllowed = (entry: AgentService): boolean => mayUse(call.caller, purpose, entry);
     const onNode = agents.find(call.node, kind, id).filter(isAllowed);
-    if (onNode.length > 0) return this.#chooseOnNode(call, kind, onNode);
+    if (onNode.length > 0) {
+      const chosen = this.#chooseOnNode(call, purpose, kind, onNode);
+      return purpose === 'report' && chosen !== undefined ? (this.#successorOf(call, chosen, id) ?? chosen) : chosen;
+    }
     const atAddress = call.nodeName === undefined ? agents.findAt(call.address, kind, id).filter(isAllowed) : [];
     if (atAddress.length === 1) return atAddress[0];
     const [only, ...others] = agents.findAnywhere(kind, id).filter(isAllowed);
@@ -43,7 +49,9 @@ export class OwnServices {
     if (id === '') throw invalidField(`the ${kind} ID`, 'is required');
     call.authorize(anyGrant());
     await this.catalog.catchUp();
-    const found = this.find(call, purpose, kind, id);
+    const found =
+      this.find(call, purpose, kind, id) ??
+      (purpose === 'change' ? await this.#findChangeable(call, kind, id) : undefined);
     if (found !== undefined) return found;
     const { agents } = this.catalog;
     const [onNode] = agents.find(call.node, kind, id);
@@ -62,23 +70,54 @@ export class OwnServices {
     return this.catalog.agents.onNode(call.node).filter((each) => mayUse(call.caller, 'read', each));
   }
 
-  /** An instance counts as dead if its host is unreachable, or if it fails and none of its checks gives a sign of life. */
-  isDead({ instance }: AgentService): boolean {
-    if (instance.hostProblem?.state === 'unreachable') return true;
-    return instance.health === 'failing' && !this.catalog.resultsOf(instance).some(isSignOfLife);
-  }
-
   /** Callers behind one address can share an id if their tokens differ. Only then does the name of a token matter. */
-  #chooseOnNode({ caller, node }: ConsulCall, kind: IdKind, holders: AgentService[]): AgentService | undefined {
+  #chooseOnNode(
+    { caller, node }: ConsulCall,
+    purpose: Purpose,
+    kind: IdKind,
+    holders: AgentService[],
+  ): AgentService | undefined {
     const own = holders.filter(({ record }) => record.owner === ownerOf(caller));
     if (own.length === 1) return own[0];
     if (holders.length > 1)
       throw new ProblemError('conflict', `several instances on node ${node} have this ${kind} ID; ${NAME_YOUR_HOST}`);
     const only = holders[0]!;
-    const mayMeanAnother = this.catalog.agents.isShared(only, 'node') && !this.isDead(only);
+    const mayMeanAnother =
+      this.catalog.agents.isShared(only, 'node') && (purpose === 'change' || !this.evidence.isDown(only));
     return mayMeanAnother && !mayDo(caller, 'admin', { kind: 'service', service: only.instance.service })
       ? undefined
       : only;
+  }
+
+  /**
+   * A container that has moved may register through one address of a load balancer, and report through the one that its predecessor used.
+   * Those reports must not bring the predecessor back into service. If that one is only cut off, the next answer to a probe ends this.
+   */
+  #successorOf({ caller }: ConsulCall, holder: AgentService, checkId: string): AgentService | undefined {
+    if (holder.instance.hostProblem?.state !== 'unreachable' || isNodeCertain(holder)) return undefined;
+    const { agents } = this.catalog;
+    const [only, ...others] = agents
+      .findAnywhere('check', checkId)
+      .filter(
+        ({ instance }) => instance.service === holder.instance.service && instance.hostProblem?.state !== 'unreachable',
+      );
+    if (only === undefined || others.length > 0 || isNodeCertain(only)) return undefined;
+    return only.record.owner === ownerOf(caller) && !agents.isShared(only, 'check') ? only : undefined;
+  }
+
+  /**
+   * Many programs deregister their id before they register it, which must not remove the instance of another host. So a change reaches an
+   * instance that is not plainly the caller's only if that instance is dead, or if a load balancer may have hidden that it is the caller's.
+   */
+  async #findChangeable(call: ConsulCall, kind: IdKind, id: string): Promise<AgentService | undefined> {
+    const { agents } = this.catalog;
+    const isAllowed = (entry: AgentService): boolean => mayUse(call.caller, 'change', entry);
+    const onNode = agents.find(call.node, kind, id).filter(isAllowed);
+    const [only, ...others] = onNode.length > 0 ? onNode : agents.findAnywhere(kind, id).filter(isAllowed);
+    if (only === undefined || others.length > 0) return undefined;
+    const mayBeOwn = onNode.length === 0 && call.nodeName === undefined && !agents.isShared(only, kind);
+    const isChangeable = (mayBeOwn && (await this.evidence.mayBeBalanced(only))) || (await this.evidence.isDead(only));
+    return isChangeable ? only : undefined;
   }
 
   /** Decides whether an id reaches its only holder, which is on another node. */
@@ -89,10 +128,10 @@ export class OwnServices {
         // Tools such as Ansible register a service only if they cannot read it, so they must not find that of another host.
         return !isShared && nodeName === undefined && !isNodeCertain(holder);
       case 'report':
-        return !isShared && !(hasDefaultId(holder) && nodeName !== undefined && isNamed(holder));
+        return !isShared && !(nodeName !== undefined && isNamed(holder));
       case 'change':
-        // Many programs deregister their id before they register it, which must not remove the instance of another host.
-        return this.isDead(holder) || (!isShared && !(hasDefaultId(holder) && isNodeCertain(holder)));
+        // A change needs evidence that takes time to gather, so `require` decides.
+        return false;
     }
   }
 }

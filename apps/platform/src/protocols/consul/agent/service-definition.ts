@@ -18,17 +18,19 @@ import type { AgentService } from './agent-index.js';
 import type { AgentRecord } from './agent-record.js';
 import { type CheckDefinition, readCheck } from './check-definition.js';
 import { Fields } from './fields.js';
+import type { IgnoredFields } from './legacy/ignored-fields.js';
 
 const HONOURED_FIELDS = [
   ...['ID', 'Name', 'Tags', 'Address', 'TaggedAddresses', 'Port', 'Meta', 'Weights', 'EnableTagOverride', 'Locality'],
   ...['Check', 'Checks'],
 ];
-/** These fields may be present with their defaults. As in Consul, only the request's own token counts, and not a `Token` in its body. */
+/** These fields have no effect. As in Consul, only the request's own token counts, and not a `Token` in its body. */
 const IDLE_FIELDS = ['Connect', 'Proxy', 'Namespace', 'Partition', 'Token'];
 const REFUSED_FIELDS = {
-  Proxy: 'is a part of Connect, which Corral does not serve; use "corral run --mesh"',
   SocketPath: 'is not supported, because other hosts cannot reach a Unix socket; give an Address and a Port',
 };
+/** The agent's record, the tags and the extras may each take one entry of an instance's metadata. */
+const OWN_ENTRIES_MAX = 3;
 
 export interface ServiceDefinition {
   readonly spec: InstanceSpec & { readonly id: string };
@@ -44,7 +46,11 @@ export interface Registrant {
 }
 
 /** @throws ProblemError, NotServedError */
-export function readService(body: unknown, { address: source, nodeName, owner }: Registrant): ServiceDefinition {
+export function readService(
+  body: unknown,
+  { address: source, nodeName, owner }: Registrant,
+  ignored: IgnoredFields,
+): ServiceDefinition {
   const fields = new Fields('the body', body);
   if (fields.has('Kind') || fields.object('Connect').has('Native') || fields.object('Connect').names('SidecarService'))
     throw new NotServedError(
@@ -52,7 +58,8 @@ export function readService(body: unknown, { address: source, nodeName, owner }:
     );
   fields.refuse(REFUSED_FIELDS);
   fields.allowOnly([...HONOURED_FIELDS, ...IDLE_FIELDS]);
-  fields.refuseTenancy();
+  ignored.addPresent(fields, { Proxy: 'Corral does not serve Connect; use "corral run --mesh"' });
+  ignored.addTenancy(fields);
   const service = fields.text('Name');
   if (service === undefined) throw invalidField('Name', 'is required');
   const id = fields.text('ID') ?? service;
@@ -62,9 +69,7 @@ export function readService(body: unknown, { address: source, nodeName, owner }:
   if (Object.keys(meta).some((key) => key.startsWith(CONSUL_PREFIX)))
     throw invalidField('Meta', `cannot have keys that begin with ${CONSUL_PREFIX}`);
   const weights = fields.object('Weights');
-  const extras = extrasMetadata(extrasOf(fields, address));
-  if ((extras[CONSUL_EXTRAS]?.length ?? 0) > limits.metadataValueLengthMax)
-    throw invalidField('TaggedAddresses', `must have at most ${limits.metadataValueLengthMax} characters as JSON`);
+  const extras = extrasOf(fields, address, ignored);
   const checks = [fields.object('Check'), ...fields.objects('Checks')].filter(({ isEmpty }) => !isEmpty);
   return {
     spec: {
@@ -84,24 +89,51 @@ export function readService(body: unknown, { address: source, nodeName, owner }:
     },
     checks: checks.map((check, index) => {
       const defaultId = checks.length === 1 ? `service:${id}` : `service:${id}:${index + 1}`;
-      return readCheck(check, check.text('CheckID') ?? defaultId, [address, source]);
+      const checkId = check.text('CheckID') ?? defaultId;
+      const definition = readCheck(check, checkId, [address, source], ignored);
+      const alias = ignored.unlessInvalid('ID', () => aliasOf(check, checkId));
+      return { ...definition, extras: { ...definition.extras, alias } };
     }),
   };
 }
 
-function extrasOf(fields: Fields, address: string): ConsulExtras {
+/** @throws ProblemError */
+function aliasOf(check: Fields, checkId: string): string | undefined {
+  const alias = check.text('ID');
+  if (alias === undefined || alias === checkId) return undefined;
+  if (check.has('CheckID')) throw invalidField('ID', 'differs from CheckID');
+  if (alias.length <= limits.textLengthMax) return alias;
+  throw invalidField('ID', `must have at most ${limits.textLengthMax} characters`);
+}
+
+/** Returns the metadata for the fields that an instance has no place for. A field that is invalid or does not fit is left out. */
+function extrasOf(fields: Fields, address: string, ignored: IgnoredFields): Record<string, string> {
+  const hasRoom = fields.entries('Meta').length + OWN_ENTRIES_MAX <= limits.metadataEntriesMax;
+  let extras: ConsulExtras = {};
+  const keep = (name: string, read: () => ConsulExtras): void =>
+    ignored.unlessInvalid(name, () => {
+      const more = { ...extras, ...read() };
+      const length = extrasMetadata(more)[CONSUL_EXTRAS]?.length ?? 0;
+      if (length > (hasRoom ? limits.metadataValueLengthMax : 0))
+        throw invalidField(name, "does not fit into the instance's metadata");
+      extras = more;
+    });
+  keep('TaggedAddresses', () => ({ taggedAddresses: taggedAddressesOf(fields, address) }));
+  keep('EnableTagOverride', () => ({ enableTagOverride: fields.has('EnableTagOverride') || undefined }));
+  keep('Locality', () => ({ locality: localityOf(fields.object('Locality')) }));
+  return extrasMetadata(extras);
+}
+
+function taggedAddressesOf(fields: Fields, address: string): ConsulExtras['taggedAddresses'] {
   const tagged = fields.entries('TaggedAddresses').map(([tag, value]) => {
     const each = new Fields('each of TaggedAddresses', value);
     return [tag, { Address: each.text('Address') ?? '', Port: each.whole('Port') ?? 0 }] as const;
   });
-  const locality = fields.object('Locality');
-  return {
-    taggedAddresses: ownTaggedAddresses(Object.fromEntries(tagged), address, fields.whole('Port') ?? 0),
-    enableTagOverride: fields.has('EnableTagOverride') || undefined,
-    locality: locality.isEmpty
-      ? undefined
-      : { Region: locality.text('Region') ?? '', Zone: locality.text('Zone') ?? '' },
-  };
+  return ownTaggedAddresses(Object.fromEntries(tagged), address, fields.whole('Port') ?? 0);
+}
+
+function localityOf(locality: Fields): ConsulExtras['locality'] {
+  return locality.isEmpty ? undefined : { Region: locality.text('Region') ?? '', Zone: locality.text('Zone') ?? '' };
 }
 
 /** What `instanceOf` has stored. */

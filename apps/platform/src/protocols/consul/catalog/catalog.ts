@@ -1,7 +1,7 @@
 import type { Subject } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
-import { AllServices, type StoredResult, storedResults } from '@corral/registry/internal';
+import { AllServices, hasHostAnswered, type StoredResult, storedResults } from '@corral/registry/internal';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
@@ -79,6 +79,12 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
   /** Returns the stored results of an instance's checks. Unlike `checkResults`, they say whether reports are arriving. */
   resultsOf(instance: ServiceInstance): readonly StoredResult[] {
     return storedResults(instance, this.#services.get(instance.service)?.healthRecordOf(instance.id));
+  }
+
+  /** Says whether probes get through to the host of an instance at present. */
+  isHostAnswering(instance: ServiceInstance): boolean {
+    const record = this.#services.get(instance.service)?.healthRecordOf(instance.id);
+    return instance.hostProblem === undefined && hasHostAnswered(instance, record);
   }
 
   /** What the caller may read of one service or of `EVERYTHING`, in the same order on every platform. */

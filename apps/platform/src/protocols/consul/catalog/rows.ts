@@ -113,7 +113,7 @@ function nodeCheckOf(instance: ServiceInstance): CheckFacts {
   // Consul has no status for "unknown", and any other than passing would take the instance out of service. So the output says it.
   const isUnobserved =
     hostProblem !== undefined || (serviceType === 'PERMANENT' && agentRecordOf(instance) === undefined);
-  const Output = isUnobserved ? 'Unknown: Corral does not probe this host' : 'The host gives signs of life';
+  const Output = isUnobserved ? 'Unknown: no probe of Corral reaches this host' : 'The host gives signs of life';
   return { ...check, Status: 'passing', Output };
 }
 
@@ -123,7 +123,7 @@ function checksOf(instance: ServiceInstance, id: string): CheckFacts[] {
     const own = record?.checks.find((check) => escapeConsulId(check.id) === name);
     const result = instance.checkResults?.find((each) => each.name === name);
     return {
-      CheckID: own?.id ?? `service:${id}:${name}`,
+      CheckID: own?.alias ?? own?.id ?? `service:${id}:${name}`,
       Name: own?.name ?? `Service '${instance.service}' check`,
       Status: consulStatus((result ?? instance).health),
       Notes: own?.notes,

@@ -1,0 +1,63 @@
+import { withDeadline } from '@corral/client/internal';
+import { hostPortOf, isRefusal, isSignOfLife, type Probe } from '@corral/registry/internal';
+import { Injectable } from '@nestjs/common';
+import { Host } from '../../../core/host/host.js';
+import { ProbeGuard } from '../../../features/workers/probe-guard.js';
+import { HostAddresses } from '../../dns/host-addresses.js';
+import { Catalog } from '../catalog/catalog.js';
+import type { AgentService } from './agent-index.js';
+import { mayBeBalanced } from './host-identity.js';
+
+/** A request waits for this probe, so it is short. */
+const PROBE_MS = 1000;
+const NAME_TTL_S = 10;
+
+/** Gathers what a platform can find out about the holder of an id, before another caller removes or replaces it. */
+@Injectable()
+export class HostEvidence {
+  readonly #tcp: Probe;
+  readonly #names: HostAddresses;
+
+  constructor(
+    private readonly catalog: Catalog,
+    private readonly host: Host,
+    guard: ProbeGuard,
+  ) {
+    this.#tcp = guard.guard(host.probes).tcp;
+    this.#names = new HostAddresses([], NAME_TTL_S, host.clock);
+  }
+
+  /** An instance is down if its host is unreachable, or if it fails without a sign of life. It may still be ill, starting or cut off. */
+  isDown({ instance }: AgentService): boolean {
+    if (instance.hostProblem?.state === 'unreachable') return true;
+    return instance.health === 'failing' && !this.catalog.resultsOf(instance).some(isSignOfLife);
+  }
+
+  /** An instance is gone if it is down and accepts no connection. That includes one that is only cut off. */
+  async isGone(entry: AgentService): Promise<boolean> {
+    return this.isDown(entry) && (await this.#connect(entry)) !== 'accepted';
+  }
+
+  /** An instance is dead only if its own host says so: its checks fail, and the host refuses a connection to its port. */
+  async isDead(entry: AgentService): Promise<boolean> {
+    const { instance } = entry;
+    // An instance that has never passed its probe may still be starting.
+    const isStarting = this.catalog.resultsOf(instance).some(({ isNew }) => isNew === true);
+    if (isStarting || instance.hostProblem?.state === 'unreachable' || !this.isDown(entry)) return false;
+    return (await this.#connect(entry)) === 'refused';
+  }
+
+  /** Says whether a call for the instance's id from another source address may come from the instance's own host. */
+  mayBeBalanced(entry: AgentService): Promise<boolean> {
+    return mayBeBalanced(entry, (name, type) => this.#names.find(name, type));
+  }
+
+  #connect({ instance }: AgentService): Promise<'accepted' | 'refused' | 'silent'> {
+    return withDeadline({ timeoutMs: PROBE_MS, timers: this.host.clock }, (signal) =>
+      this.#tcp({ instance, check: { kind: 'tcp', port: hostPortOf(instance) }, signal }),
+    ).then(
+      () => 'accepted',
+      (error: unknown) => (isRefusal(error) ? 'refused' : 'silent'),
+    );
+  }
+}

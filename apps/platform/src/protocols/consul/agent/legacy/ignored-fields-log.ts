@@ -1,0 +1,29 @@
+import { HostClock } from '@corral/client/internal';
+import { Inject, Injectable } from '@nestjs/common';
+import type { Logger } from 'pino';
+import { LOG } from '../../../../core/core.tokens.js';
+import { RateLimiter } from '../../../../core/limits/rate-limiter.js';
+import type { IgnoredFields } from './ignored-fields.js';
+
+const REPEAT_AFTER_S = 3600;
+const WARNINGS_AT_ONCE_MAX = 100;
+
+/** Warns of the fields that are accepted without an effect, as in release 263d0b71. Some clients register every few seconds, so it limits repeats. */
+@Injectable()
+export class IgnoredFieldsLog {
+  readonly #repeats = new RateLimiter(1 / REPEAT_AFTER_S, 1);
+  /** Callers choose the names of services and fields, so the total needs a limit as well. */
+  readonly #total = new RateLimiter(1, WARNINGS_AT_ONCE_MAX);
+
+  constructor(
+    private readonly clock: HostClock,
+    @Inject(LOG) private readonly log: Logger,
+  ) {}
+
+  warn(service: string, { reasons }: IgnoredFields): void {
+    const nowMs = this.clock.nowMs();
+    for (const [field, reason] of reasons)
+      if (this.#repeats.take(`${service}/${field}`, nowMs) === 0 && this.#total.take('all', nowMs) === 0)
+        this.log.warn({ service, field, reason }, 'ignored field of Consul registration');
+  }
+}

@@ -1,0 +1,41 @@
+import { isProblem } from '@corral/api';
+import type { Fields } from '../fields.js';
+
+/** A caller chooses the names of unknown fields, so only this many of one request are kept. */
+const FIELDS_MAX = 16;
+
+/**
+ * Release 263d0b71 accepted many fields without reading them, and programs that send those must keep working. This class collects the ones
+ * of a request that Corral cannot honour, so that the platform can warn of them instead of refusing the request.
+ */
+export class IgnoredFields {
+  /** This holds the reason for each field's name. It never holds a value, which may be a secret. */
+  readonly reasons = new Map<string, string>();
+
+  add(name: string, reason: string): void {
+    if (this.reasons.size < FIELDS_MAX) this.reasons.set(name, reason);
+  }
+
+  /** Notes each of the fields in `reasons` that is set. */
+  addPresent(fields: Fields, reasons: Readonly<Record<string, string>>): void {
+    for (const [name, reason] of Object.entries(reasons)) if (fields.isSet(name)) this.add(name, reason);
+  }
+
+  /** Corral has none of the namespaces and partitions of Consul Enterprise, so everything is in their defaults. */
+  addTenancy(fields: Fields): void {
+    for (const name of ['Namespace', 'Partition'])
+      if ((this.unlessInvalid(name, () => fields.text(name)) ?? 'default') !== 'default')
+        this.add(name, 'Corral has only the default one');
+  }
+
+  /** Returns what `read` makes of a field. If that finds the field invalid, the field is noted and counts as absent. */
+  unlessInvalid<T>(name: string, read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      if (!isProblem(error, 'invalid-input')) throw error;
+      this.add(name, error.detail);
+      return undefined;
+    }
+  }
+}
