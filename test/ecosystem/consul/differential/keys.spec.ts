@@ -87,6 +87,24 @@ class Side {
   }
 }
 
+/**
+ * Whether a transaction deletes a key that it has set. Its answer then has an index that no reader can ever see. Consul takes a new one for
+ * that, while Corral makes no release, and so has no new index, if nothing has changed in the end.
+ */
+function setsAndDeletes([path, , body]: ReturnType<Write>): boolean {
+  const operations = path === 'txn' ? (JSON.parse(String(body)) as { KV: { Verb: string; Key: string } }[]) : [];
+  return operations.some(
+    ({ KV: set }, at) =>
+      ['set', 'cas'].includes(set.Verb) &&
+      operations
+        .slice(at + 1)
+        .some(
+          ({ KV: { Key, Verb } }) =>
+            Verb.startsWith('delete') && (Verb === 'delete-tree' ? set.Key.startsWith(Key) : set.Key === Key),
+        ),
+  );
+}
+
 type Write = (side: Side) => [path: string, method: string, body?: Buffer | string];
 
 function* stepsOf(seed: number): Generator<{ write: Write; reads: string[] }> {
@@ -134,7 +152,12 @@ describeWith('the keys of Consul and Corral', [needsConsulTools, needsCorral], (
       const alike = await begin();
       for (const { reads, write } of stepsOf(seed)) {
         const what = write(new Side('')).join(' ');
-        await alike(what, async (side) => side.comparable(await side.send(...write(side))));
+        await alike(what, async (side) => {
+          const request = write(side);
+          const reply = await side.send(...request);
+          const text = setsAndDeletes(request) ? reply.text.replaceAll(/(?<=Index":)\d+/g, '0') : reply.text;
+          return side.comparable({ ...reply, text });
+        });
         await alike(`after ${what}`, (side) => side.everything());
         for (const path of reads) await alike(`${path} after ${what}`, (side) => side.read(path));
       }

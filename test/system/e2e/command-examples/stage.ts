@@ -12,6 +12,7 @@ import { until } from '../../../harness/until.js';
 
 const FILES = {
   'web.yaml': 'port: 80\n',
+  'keys.json': '[{ "key": "config/till/currency", "flags": 0, "value": "RVVS" }]',
   'web.schema.json': '{ "type": "object" }',
   'keys.txt': `key-1:${Buffer.alloc(32, 7).toString('base64')}\n`,
   'acl.yaml': 'admins: [digest:operator:hash]\nservices: { pricing: [digest:pricing:hash] }\n',
