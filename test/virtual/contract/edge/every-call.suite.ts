@@ -263,6 +263,8 @@ const texts: Samples['texts'] = {
   error: 'text',
   revision: 'text',
   content: 'content',
+  method: 'name',
+  tlsServerName: 'text',
   portName: 'name',
   check: 'name',
   health: 'ignored',
