@@ -94,7 +94,7 @@ describe("the hosts of Consul's clients", () => {
 
   it('stay in service if they have never answered, and remember an answer across a restart of the platforms', async () => {
     const [hidden, dying] = [new ServiceHost(two, '127.0.0.2'), await start(3)];
-    hidden.cutOff();
+    hidden.hide();
     await hidden.caller.register();
     await hidden.caller.register({ ID: 'portless', Port: undefined });
     await two.stage.sleep(3000);
@@ -125,7 +125,7 @@ describe("the hosts of Consul's clients", () => {
     /** Registers `web` with the check, and `other` with the TTL, on a host that no probe reaches. */
     const startHidden = async (Check: object, ttl = '30s'): Promise<ServiceHost> => {
       const host = new ServiceHost(two, '127.0.0.2');
-      host.cutOff();
+      host.hide();
       await host.caller.register({ Check });
       await host.caller.register({ ID: 'other', Port: 81, Check: { TTL: ttl, Status: 'passing' } });
       return host;

@@ -78,7 +78,6 @@ describe("an instance from Consul's API", () => {
       const Check = { HTTP: 'http://localhost/', Interval: '1s' };
       ill!.status = 503;
       starting!.endService();
-      checkless!.endService();
       for (const host of [healthy, ill, starting, cutOff, checkless]) {
         await host!.caller.register({ ID, Check: host === checkless ? undefined : Check });
         await two.stage.sleep(3000);
@@ -93,6 +92,14 @@ describe("an instance from Consul's API", () => {
       }
     },
   );
+
+  it('can be removed from another host if it has no check and its port refuses connections', async () => {
+    const host = new ServiceHost(two, '127.0.0.2');
+    await host.caller.register({ ID: 'users-7d1e5f0c' });
+    host.endService();
+    expect((await from(3).put('agent/service/deregister/users-7d1e5f0c')).status).toBe(200);
+    expect(await reader.health()).toEqual([]);
+  });
 
   it('survives a container on another host that deregisters the default id', async () => {
     await from(2).register({ ID: undefined, Address: '127.0.3.2', Check });

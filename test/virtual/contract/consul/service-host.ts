@@ -28,6 +28,13 @@ export class ServiceHost {
     this.two.stage.cluster.cutOff(this.#host);
   }
 
+  /** A firewall drops every connection. The simulated network refuses a port without a listener, so the ports that tests probe get one. */
+  hide(): void {
+    const { address } = this;
+    for (const port of [9, 81]) this.two.stage.cluster.serve(createServer(), { address, port }, this.#host);
+    this.cutOff();
+  }
+
   heal(): void {
     this.two.stage.cluster.heal(this.#host);
   }

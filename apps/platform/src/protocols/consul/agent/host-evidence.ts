@@ -1,5 +1,5 @@
 import { withDeadline } from '@corral/client/internal';
-import { hostPortOf, isRefusal, isSignOfLife, type Probe } from '@corral/registry/internal';
+import { hasChecks, hostPortOf, isRefusal, isSignOfLife, type Probe } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
 import { Host } from '../../../core/host/host.js';
 import { ProbeGuard } from '../../../features/workers/probe-guard.js';
@@ -38,12 +38,13 @@ export class HostEvidence {
     return this.isDown(entry) && (await this.#connect(entry)) !== 'accepted';
   }
 
-  /** An instance is dead only if its own host says so: its checks fail, and the host refuses a connection to its port. */
+  /** An instance is dead only if its own host says so: its checks fail or it has none, and the host refuses a connection to its port. */
   async isDead(entry: AgentService): Promise<boolean> {
     const { instance } = entry;
     // An instance that has never passed its probe may still be starting.
     const isStarting = this.catalog.resultsOf(instance).some(({ isNew }) => isNew === true);
-    if (isStarting || instance.hostProblem?.state === 'unreachable' || !this.isDown(entry)) return false;
+    const mayBeDead = hasChecks(instance) ? this.isDown(entry) : instance.port !== undefined;
+    if (isStarting || instance.hostProblem?.state === 'unreachable' || !mayBeDead) return false;
     return (await this.#connect(entry)) === 'refused';
   }
 
