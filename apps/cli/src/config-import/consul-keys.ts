@@ -26,8 +26,8 @@ export interface Conversion extends Preserved {
 }
 
 /**
- * Converts the keys that Spring could read. Every key is imported for Consul's clients whatever happens here, so keys that cannot be
- * converted only get a note, and do not hold up those of other applications.
+ * Converts the keys that Spring could read. Every key is imported for Consul's clients whatever happens here, so keys that Corral
+ * cannot convert only get a note, and do not hold up those of other applications.
  */
 export function convertKeys(namespace: string, keys: readonly ExportedKey[], options: ConsulOptions): Conversion {
   const attempt = (some: readonly ExportedKey[]): Conversion | CommandFailedError => {

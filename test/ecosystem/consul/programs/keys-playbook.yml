@@ -13,7 +13,8 @@
     - community.general.consul_kv: { key: config/deploy/replicas, value: '3', cas: '0' }
     - community.general.consul_kv: { key: config/deploy/image.tag, value: '1.11', cas: '{{ created.index }}' }
       register: fresh
-    - community.general.consul_kv: { key: config/deploy/image.tag, value: '1.12', cas: '{{ created.data.ModifyIndex }}' }
+    - community.general.consul_kv:
+        { key: config/deploy/image.tag, value: '1.12', cas: '{{ created.data.ModifyIndex }}' }
       register: stale
     - ansible.builtin.assert:
         that:

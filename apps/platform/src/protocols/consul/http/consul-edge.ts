@@ -91,8 +91,7 @@ export class ConsulEdge {
     }
     const { detail, extras, kind, status } = problemOf(error);
     if (kind === 'internal-error') this.log.error({ path: call.path, err: error }, 'failed to answer a Consul request');
-    if (kind === 'unauthenticated' && isListWithoutToken(call))
-      return call.send(NO_SERVICES, [...NO_SERVICES_HEADERS]);
+    if (kind === 'unauthenticated' && isListWithoutToken(call)) return call.send(NO_SERVICES, [...NO_SERVICES_HEADERS]);
     call.problem = kind;
     // Consul's clients recognize a refusal by this status and these words.
     if (status === 401 || status === 403) return call.send(textAnswer(`Permission denied: ${detail}`, 403));
