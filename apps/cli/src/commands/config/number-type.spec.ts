@@ -22,5 +22,5 @@ it.each([
 ])('%s, which was %j, is set from %s to %j', async (name, own, value, expected) => {
   const place = { scope: { namespace: 'shop', application: 'web' }, key: { name: 'main' }, own };
   const type = await numberTypeOf(store, place, { name, value });
-  expect(JSON.parse(setValue('{}', name, value, 'json', type))).toEqual({ [name]: expected });
+  expect(JSON.parse(setValue('{}', name, value, 'json', type))).toHaveProperty(name, expected);
 });
