@@ -209,11 +209,13 @@ function objectionToLive(truth: Truth, process: Process, seenFor: SeenFor): Obje
   if (isOpen(fitness.at(-1)) || checkOf(process) === undefined) return undefined;
   const sinceMs = Math.max(registeredAtMs, fitness.at(-1)?.toMs ?? 0, ...cutOffs.map(({ toMs }) => toMs + RETURN_MS));
   let dueAtMs = verdictAtMs(truth, process, sinceMs, ({ fall }) => fall);
-  // Each platform whose probes mostly fail passes the verdicts on. When the last one has, they return, and the count starts again.
-  const isIll = ({ illnesses }: Process): boolean =>
-    illnesses.some((each) => overlaps(each, { fromMs: sinceMs, toMs: dueAtMs }));
-  if (!isSupervised(process) && truth.processes.filter(isIll).length >= SELF_DOUBT_FAILURES)
-    dueAtMs = verdictAtMs(truth, process, dueAtMs, ({ fall }) => fall);
+  // Each platform whose probes mostly fail passes the verdicts on. When the last one has, they return, and the count starts again. After
+  // an outage the platforms return in turn, so that takes one more round of probes for each of them.
+  const meanwhile = { fromMs: sinceMs, toMs: dueAtMs };
+  const isMeanwhile = (interval: Interval): boolean => overlaps(interval, meanwhile);
+  const illCount = truth.processes.filter(({ illnesses }) => illnesses.some(isMeanwhile)).length;
+  if (!isSupervised(process) && illCount >= SELF_DOUBT_FAILURES && outagesOf(truth).some(isMeanwhile))
+    dueAtMs = verdictAtMs(truth, process, sinceMs, ({ fall }) => fall + truth.platformFaults.length);
   if (seenFor(dueAtMs) <= LATENCY_MS) return undefined;
   const circumstances = circumstancesOf({
     'enabled by an operator': drains.some((each) => each.liftedAtMs > sinceMs && each.liftAskedAtMs < Infinity),
