@@ -221,7 +221,7 @@ export class ReleaseWriter {
     });
     const byPath = new Map<string, Precondition>();
     for (const each of [...releases.flatMap(({ preconditions }) => preconditions), ...others]) {
-      // Of two versions that were read, only the older one makes the multi fail.
+      // A znode may have been read at two versions, and only the check of the older one makes the multi fail.
       const isOlder =
         (each.version ?? -1) < (byPath.has(each.path) ? (byPath.get(each.path)!.version ?? -1) : Infinity);
       if (isOlder && !written.has(each.path)) byPath.set(each.path, each);

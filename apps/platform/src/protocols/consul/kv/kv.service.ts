@@ -47,7 +47,7 @@ const render = ({ value }: Indexed<KvResult>): KvResult['answer'] => value.answe
 
 interface Waiting {
   readonly waitMsMax?: number | undefined;
-  /** It is called whenever the caller turns out to hold the present result. */
+  /** A read calls this whenever the caller turns out to hold the present result. */
   readonly onHeld?: (() => void) | undefined;
 }
 

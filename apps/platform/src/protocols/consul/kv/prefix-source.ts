@@ -15,7 +15,7 @@ export class PrefixSource implements KvSource {
     private readonly load: (scopes: ScopeList) => Promise<KvResult>,
   ) {}
 
-  /** It may be called once `refresh` has resolved. */
+  /** The result exists only after `refresh` has resolved. */
   result(): KvResult {
     return this.#loaded!.result;
   }
