@@ -1,16 +1,17 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 
 /** An HTTP request whose response has not closed yet. Its observers keep their notes in it, so that they need no map of their own. */
 export interface OpenRequest {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  /** This is its place in `OpenRequests.all`. */
+  /** The request's position in `OpenRequests.all`. */
   index: number;
-  /** This says how a drain treats it. */
+  /** The kind decides how a drain treats the request. */
   kind: 'call' | 'check' | 'event-source' | 'foreign-probe';
-  /** This is the period of the gate `requests` in which it began. It is absent if the gate has counted it already, or ignores it. */
+  /** The period of the gate `requests` in which the request began. It is absent if the gate has counted the request, or ignores it. */
   period: number | undefined;
-  /** This tells a shutdown that waits for the request of its end. */
+  /** A shutdown that waits for the request sets this callback, to learn of its end. */
   onEnd: (() => void) | undefined;
 }
 
@@ -44,11 +45,22 @@ export class OpenRequests {
       for (const observer of observers) observer.ended?.(this);
       this.onEnd?.();
     }
+    // Node.js emits no `close` for a pipelined response that is still queued behind another when its client leaves.
+    const pipelining = new WeakSet<Socket>();
+    function closeQueuedWith(socket: Socket): void {
+      if (pipelining.has(socket)) return;
+      pipelining.add(socket);
+      socket.once('close', () => {
+        const queued = all.filter(({ request, response }) => request.socket === socket && response.socket === null);
+        for (const open of queued) onClose.call(open);
+      });
+    }
     server.prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
       const index = all.length;
       const open: OpenRequest = { request, response, index, kind: 'call', period: undefined, onEnd: undefined };
       all.push(open);
       response.on('close', onClose.bind(open));
+      if (response.socket === null) closeQueuedWith(request.socket);
       for (const observer of observers) observer.began(open);
     });
   }
