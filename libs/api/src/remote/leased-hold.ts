@@ -7,9 +7,10 @@ import { type HoldingOperations, HOLDINGS, type HoldRef } from '../contract/coor
 import type { HeldLease } from '../contract/coordination/responses.js';
 import { ProblemError } from '../contract/problem.js';
 import type { Connection } from './connection.js';
+import { firstAnswer } from './first-answer.js';
 import { type Routes, routesOf } from './routes.js';
 
-/** Also the timeout at each platform, so that one that hangs leaves time for the others. */
+/** The longest time between renewals. It is also the timeout at each platform, so that one that hangs leaves time for the others. */
 const HEARTBEAT_MS_MAX = 3000;
 const RETRY_MS = 250;
 /** About so many renewals are sent before a lease runs out, if none of them is answered. */
@@ -82,10 +83,11 @@ export class LeasedHold implements Hold {
 
   async #keep(): Promise<void> {
     const { clock } = this.#connection;
+    const gapMs = Math.max(RETRY_MS, (this.#lifetimeMs - this.#timeoutMs) / ATTEMPTS_PER_LEASE);
     while (!this.signal.aborted) {
       try {
         await clock.sleep(Math.max(0, this.#renewAtMs - clock.nowMs()), this.signal);
-        await this.#renewByAnyAttempt();
+        await firstAnswer(this.#connection, { gapMs }, () => this.#renew(this.signal));
       } catch (error) {
         if (!this.#connection.reachability.isOutage(error)) this.#end(error);
         this.#renewAtMs = clock.nowMs() + RETRY_MS;
@@ -93,29 +95,7 @@ export class LeasedHold implements Hold {
     }
   }
 
-  /**
-   * Sends further renewals while the earlier ones have no answer. Behind a load balancer, each needs a connection of its own, and so has a
-   * new chance to reach a platform that works. Attempts that wait for each other's timeouts would get only two chances.
-   */
-  #renewByAnyAttempt(): Promise<void> {
-    const { clock, reachability } = this.#connection;
-    const gapMs = Math.max(RETRY_MS, (this.#lifetimeMs - this.#timeoutMs) / ATTEMPTS_PER_LEASE);
-    let timer: unknown;
-    let openCount = 0;
-    return new Promise<void>((resolve, reject) => {
-      const attempt = (): void => {
-        openCount += 1;
-        timer = clock.setTimeout(attempt, gapMs);
-        this.#renew(this.signal).then(resolve, (error: Error) => {
-          openCount -= 1;
-          if (openCount === 0 || !reachability.isOutage(error)) reject(error);
-        });
-      };
-      attempt();
-    }).finally(() => clock.clearTimeout(timer));
-  }
-
-  /** Counts from before the request: the platform may have renewed the lease at any moment since. */
+  /** The lease's time counts from before the request, because the platform may have renewed it at any moment since. */
   async #renew(signal: AbortSignal | undefined): Promise<void> {
     const { clock } = this.#connection;
     const askedAtMs = clock.nowMs();

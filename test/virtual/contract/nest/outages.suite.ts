@@ -4,6 +4,7 @@ import * as corral from '@corral/nest';
 import { PlatformClient } from '@corral/platform-client';
 import { describe, expect, it } from '@jest/globals';
 import { Injectable, type ModuleMetadata } from '@nestjs/common';
+import { once } from 'node:events';
 import { GRANT, start, two } from './replicas.js';
 
 const CART = { name: 'shop-cart', address: '127.0.0.1', port: 80, drainGraceMs: 0 };
@@ -82,6 +83,25 @@ describe('a service behind one URL', () => {
     expect(terms.map(({ isHeld }) => isHeld)).toEqual([true]);
     two.platforms[0].resume();
     await leader.close();
+  });
+
+  it('keeps its shards although five new connections in a row reach the platform that hangs', async () => {
+    const served: corral.OwnedShard[] = [];
+    @Injectable()
+    class Indexer {
+      @corral.ServeShards('shop-cart', { shards: 2 })
+      async index(owned: corral.OwnedShard) {
+        served.push(owned);
+        await once(owned.signal, 'abort');
+      }
+    }
+    const worker = await startBalanced({}, { providers: [Indexer] });
+    await two.stage.sleep(10_000);
+    worker.hang(5);
+    await two.stage.sleep(30_000);
+    expect(served.map(({ signal }) => signal.aborted)).toEqual([false, false]);
+    two.platforms[0].resume();
+    await worker.close();
   });
 
   it('ends its leases when it stops while its token is rejected for a moment', async () => {

@@ -4,13 +4,16 @@ import { clockedSignal } from '@corral/recipes/internal';
 import type { ServeOptions, ShardHandler, Worker } from '@corral/sharding';
 import { type Leftovers, ShardRuns } from '@corral/sharding/internal';
 import type { WorkerLease } from '../../contract/sharding/responses.js';
+import { firstAnswer } from '../first-answer.js';
 import { endLease, type RoleContext } from './retries.js';
 
-/** The lease outlasts one report that waits for a change, another at a platform that hangs, and a third that succeeds. */
+/** The lease outlasts two reports that wait for a change, and leaves time for about eight repetitions of the second one. */
 export const WORKER_TTL_MS = 15_000;
 const WAIT_MS = 3000;
 const ANSWER_MS = 3000;
 const RETRY_MS = 250;
+/** A report is sent again when its answer is this late. */
+const REPEAT_MS = 1000;
 /** The shards end this part of the lease early, because the clocks of two hosts run at different rates. */
 const MARGIN = 0.05;
 /** A platform takes no more problems than this, and none that is longer. */
@@ -23,7 +26,7 @@ const fitForReport = (text: string): string => text.replaceAll('\0', ' ').slice(
 export interface LeasedShardsParts extends ServeOptions {
   readonly group: string;
   readonly handler: ShardHandler;
-  /** This returns what the worker says of itself now. */
+  /** Returns the worker's current description, such as its zone and weight. */
   readonly fields: () => Omit<Worker, 'awaySinceMs' | 'id'>;
   readonly leftovers: Leftovers;
 }
@@ -43,7 +46,7 @@ export class LeasedShards {
   #expiry: unknown;
   #hasNews = true;
   #isStopping = false;
-  /** This cuts short a report that waits for another assignment. */
+  /** Aborting this controller cuts short a report that waits for another assignment. */
   #waiting: AbortController | undefined;
 
   constructor(context: RoleContext, parts: LeasedShardsParts, { fence, leaseId, revision }: WorkerLease) {
@@ -67,13 +70,16 @@ export class LeasedShards {
     onAbort(this.signal, () => this.runs.end('session-ended'));
   }
 
-  /** Has the next report sent at once. */
+  /** Makes the worker send its next report at once. */
   readonly changed = (): void => {
     this.#hasNews = true;
     this.#waiting?.abort();
   };
 
-  /** Reports until the lease has ended. It never rejects. After a wait for the id, the age of the lease is unknown, so no shard starts before the first answer. */
+  /**
+   * Sends reports until the lease has ended, and never rejects. No shard starts before the first answer, because the age of the lease is
+   * unknown after a wait for the worker's id.
+   */
   async keep(): Promise<void> {
     while (!this.signal.aborted) {
       const waiting = (this.#waiting = this.#hasNews ? undefined : new AbortController());
@@ -110,15 +116,20 @@ export class LeasedShards {
   }
 
   async #report(waitMs: number, signal: AbortSignal): Promise<void> {
-    const { clock, request } = this.#context.connection;
+    const { connection } = this.#context;
+    const { clock, request } = connection;
     const shards = [...this.runs.holdings].map(([shard, { epoch, keys, role }]) => ({ shard, role, epoch, keys }));
     const problems = Object.fromEntries([...this.#problems].slice(0, PROBLEMS_MAX));
-    const body = { ...this.#parts.fields(), revision: this.#revision, shards, problems, waitMs };
-    // The platform may have renewed the lease at any moment after this one.
-    const askedAtMs = clock.nowMs();
+    const report = { ...this.#parts.fields(), revision: this.#revision, shards, problems };
     // A report may be repeated, because its revision keeps it from overtaking a later one.
-    const input = { path: this.#path, body, idempotent: true, signal, timeoutMs: waitMs + ANSWER_MS };
-    const answer: WorkerLease = await request('put', '/v1/sharding/{group}/workers/{leaseId}/report', input);
+    const { answer, askedAtMs } = await firstAnswer(connection, { gapMs: REPEAT_MS, waitMs }, async (attemptWaitMs) => {
+      // The platform may have renewed the lease at any moment after this one.
+      const askedAtMs = clock.nowMs();
+      const body = { ...report, waitMs: attemptWaitMs };
+      const input = { path: this.#path, body, idempotent: true, signal, timeoutMs: attemptWaitMs + ANSWER_MS };
+      const answer: WorkerLease = await request('put', '/v1/sharding/{group}/workers/{leaseId}/report', input);
+      return { answer, askedAtMs };
+    });
     if (this.signal.aborted) return;
     this.#revision = answer.revision;
     this.#endsAtMs = askedAtMs + WORKER_TTL_MS * (1 - MARGIN);
