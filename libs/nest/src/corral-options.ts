@@ -34,7 +34,7 @@ export interface SharedApi {
   readonly api: RemoteApi;
 }
 
-/** A client that the caller creates and closes. For several applications in one process, and for tests. */
+/** A client that the caller creates and closes. Use it for several applications in one process, and in tests. */
 export interface SharedClient {
   readonly client: Client;
 }
@@ -67,7 +67,10 @@ export interface ConfigOptions extends Omit<
 > {
   readonly namespace: string;
   readonly application: string;
-  /** A file for the last configuration on which the service has started and listened, or which it has applied since. With it, the service starts while the ensemble is unreachable. */
+  /**
+   * A file in which the service saves its last working configuration: the one on which it started and listened, or one that it has applied
+   * since. With this file, the service can start while the ensemble is unreachable.
+   */
   readonly localCopy?: string;
   /** How long a start waits for the ensemble before it uses the local copy. Default: 3 s. */
   readonly localCopyAfterMs?: number;
@@ -76,8 +79,8 @@ export interface ConfigOptions extends Omit<
   /** Which HTTP statuses the gate `requests` counts as failures. Default: 500 and above. */
   readonly isFailedStatus?: (status: number) => boolean;
   /**
-   * A release that changes a value which was read during the start waits for a restart. List the paths that nothing keeps, such as
-   * one that is only logged, or give `true` for all. A path includes those below it.
+   * A release that changes a value which was read during the start waits for a restart. List the paths whose values the application does
+   * not keep, such as one that is only logged, or give `true` for all paths. A path includes those below it.
    */
   readonly ignoreStartReads?: boolean | readonly string[];
 }
@@ -141,7 +144,10 @@ export function requireOptions<Options extends object>(options: Options): Option
   );
 }
 
-/** @throws InvalidOptionError for an unknown option; the values are checked by those who use them */
+/**
+ * Checks the options of the module. Most values are checked later, by the code that uses them.
+ * @throws InvalidOptionError for an unknown option
+ */
 export function checkCorralOptions(options: CorralOptions): CorralOptions {
   checkOptionNames(requireOptions(options), { ...FOREIGN_CLIENT_OPTIONS, service: 'registerService', ...OPTIONS });
   if (options.config !== undefined) checkOptionNames(options.config, CONFIG_OPTIONS, 'config');
@@ -155,7 +161,7 @@ export function checkCorralOptions(options: CorralOptions): CorralOptions {
   return options;
 }
 
-/** The token of a function from the given options to those in force. Tests override it. */
+/** The token of a function that turns the given options into the effective ones. Tests override it. */
 export const ADJUST_OPTIONS = 'corral:adjust-options';
 /** The token of the checked and adjusted options. */
 export const OPTIONS_IN_FORCE = 'corral:options';

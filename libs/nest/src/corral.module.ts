@@ -127,7 +127,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  * ```
  */
 export class CorralModule extends ConfigurableModuleClass implements OnApplicationShutdown {
-  /** It is absent in a module that was not created by Nest. */
+  /** The connection is absent if Nest did not create this module. */
   @Inject(Connection) private readonly connection?: Connection;
 
   constructor(
@@ -140,7 +140,10 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
     super();
   }
 
-  /** The connection, and what the application uses. With `{}`, the environment names the connection. @throws InvalidOptionError without options */
+  /**
+   * Sets up the connection and the features that the application uses. With `{}`, the environment names the connection.
+   * @throws InvalidOptionError without options
+   */
   static override forRoot(options: typeof OPTIONS_TYPE): DynamicModule {
     return super.forRoot(requireOptions(options));
   }
@@ -164,7 +167,7 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
     };
   }
 
-  /** Provides clients that follow the active of a failover group, injected by their tokens. */
+  /** Provides clients that follow the active candidate of a failover group, injected by their tokens. */
   static forActive(clients: readonly ActiveClientOptions[]): DynamicModule {
     return {
       module: CorralFeatureModule,
@@ -186,7 +189,7 @@ class CorralFeatureModule {}
 function typedConfigProviders(declared: TypedConfig): { token: InjectionToken; providers: Provider[] } {
   const token = typedConfigToken(declared);
   const providers: Provider[] = [
-    // `declaredConfigs` finds it before any provider is created, so that the first release is validated too.
+    // `declaredConfigs` finds this value before any provider is created, so that the first release is validated too.
     { provide: Symbol(`corral:declared ${declared.path}`), useValue: declared },
     {
       provide: token,

@@ -4,7 +4,7 @@ import { ConfigUsageError } from './config/config-errors.js';
 
 /** A marked method of an instance that NestJS created. */
 export interface MarkedMethod<Mark> {
-  /** For logs and errors: `PricingService.onDiscount`. */
+  /** The name for logs and errors, such as `PricingService.onDiscount`. */
   readonly name: string;
   readonly mark: Mark;
   readonly call: (...args: unknown[]) => unknown;
@@ -15,7 +15,7 @@ interface MethodMark<Mark> {
   readonly mark: Mark;
 }
 
-/** A decorator's mark: what it is called, and where the marks of a class are kept. */
+/** Records which methods one decorator has marked, in the metadata of their classes. */
 export class MethodMarks<Mark> {
   readonly #decorator: string;
   readonly #key: symbol;
@@ -34,7 +34,10 @@ export class MethodMarks<Mark> {
     Reflect.defineMetadata(this.#key, marks, prototype.constructor);
   }
 
-  /** The marked methods of all providers and controllers. @throws ConfigUsageError for one that is no singleton: which instance to call is undefined */
+  /**
+   * Returns the marked methods of all providers and controllers.
+   * @throws ConfigUsageError for a class that is not a singleton, because it has no single instance to call
+   */
   in(discovery: DiscoveryService): MarkedMethod<Mark>[] {
     const wrappers = [...discovery.getProviders(), ...discovery.getControllers()];
     const seen = new Set<object>();
@@ -50,7 +53,7 @@ export class MethodMarks<Mark> {
           `${this.#decorator} in ${type.name}: a request-scoped or transient class has no single instance; move the method to a singleton`,
         );
       }
-      // NestJS then passes no arguments, and the method fails when it uses one.
+      // Without `@Injectable()`, NestJS passes no arguments to the constructor, and the method fails when it uses a dependency.
       const isInjectable = ['design:paramtypes', 'self:paramtypes'].some((key) => Reflect.hasMetadata(key, type));
       if (wrapper.metatype === type && type.length > 0 && !isInjectable) {
         throw new ConfigUsageError(
@@ -75,7 +78,7 @@ export class MethodMarks<Mark> {
     });
   }
 
-  /** As `in`, for marks that name a group. @throws ConfigUsageError if two methods are for the same group */
+  /** Works like `in`, for marks that name a group. @throws ConfigUsageError if two methods are for the same group */
   onePerGroup<Grouped extends { readonly group: string }>(
     this: MethodMarks<Grouped>,
     discovery: DiscoveryService,

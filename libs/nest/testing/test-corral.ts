@@ -58,26 +58,29 @@ export class TestCorral {
     return result;
   }
 
-  /** Registers an instance, until `leave()` of the result. */
+  /** Registers an instance. It stays registered until `leave()` is called on the result. */
   async addInstance(instance: TestInstance): Promise<Registration> {
     const registration = await this.#registry.register({ address: '127.0.0.1', ...instance });
     await this.#server.settle();
     return registration;
   }
 
-  /** Another instance leads the election of `@Leader(name)`, until `grantLeadership`. It may be called before the application starts. */
+  /**
+   * Makes another instance lead the election of `@Leader(name)`, until `grantLeadership`. This method may be called before the application
+   * starts.
+   */
   async revokeLeadership(name: string): Promise<void> {
     if (this.#leaderships.has(name)) return;
     await this.#server.settle();
     const election = new Election(this.client, `${ELECTIONS_PATH}/${name}`);
     await this.client.ensurePath(election.path);
     const candidates = await this.client.children(election.path);
-    // In line first, so that the application stands again behind it.
+    // The test joins the line first, so that the application campaigns again behind it.
     const campaign = election.campaign();
     await this.#server.settle();
     await Promise.all(candidates.map((candidate) => this.client.delete(`${election.path}/${candidate}`)));
     this.#leaderships.set(name, await campaign);
-    // A leader notices the loss with a delay, and stands again when its method has ended.
+    // A leader notices the loss with a delay, and campaigns again when its method has ended.
     await this.#server.until(
       `election ${name}: the application did not resign; does the method end when its signal aborts?`,
       WAIT_MS_MAX,
@@ -85,7 +88,7 @@ export class TestCorral {
     );
   }
 
-  /** The application leads, as it does by default. */
+  /** Lets the application lead again, as it does by default. */
   async grantLeadership(name: string): Promise<void> {
     await this.#leaderships.get(name)?.release();
     this.#leaderships.delete(name);
@@ -119,7 +122,10 @@ export class TestCorral {
     return rival;
   }
 
-  /** Without the delays that spare a real ensemble, and without the local copy, which belongs to the real one. */
+  /**
+   * Points the options at this member. It removes the delays that protect a real ensemble, and the local copy, which belongs to the real
+   * ensemble.
+   */
   #adjust(uses: CorralUses): CorralOptions {
     const { config, http, processName, registerService, registry, shutdownStreamTimeoutMs, shutdownTimeoutMs } = uses;
     return {

@@ -65,11 +65,11 @@ export class BalancedChannel implements GrpcChannel {
   close(): void {}
 }
 
-/** A call must exist at once, but its instance is known only later. This one keeps what is done to it until then. */
+/** gRPC needs a call at once, but the instance is known only later. This call queues its operations until it has an instance. */
 class WaitingCall implements GrpcCall {
   readonly #waiting: ((call: GrpcCall) => void)[] = [];
   #call: GrpcCall | undefined;
-  /** It is set from the start of the call until the call has failed or has found its instance. */
+  /** This function fails the call. It is set from the start of the call until the call has failed or has found its instance. */
   #fail: ((code: number, details: string) => void) | undefined;
 
   constructor(
@@ -84,7 +84,7 @@ class WaitingCall implements GrpcCall {
       process.nextTick(() => listener.onReceiveStatus({ code, details, metadata: trailers }));
     };
     let finish: Reached['finish'] | undefined;
-    this.#do((call) =>
+    this.#runOrQueue((call) =>
       call.start(metadata, {
         onReceiveMetadata: (headers) => listener.onReceiveMetadata(headers),
         onReceiveMessage: (message) => listener.onReceiveMessage(message),
@@ -109,19 +109,19 @@ class WaitingCall implements GrpcCall {
   }
 
   setCredentials(credentials: unknown): void {
-    this.#do((call) => call.setCredentials(credentials));
+    this.#runOrQueue((call) => call.setCredentials(credentials));
   }
 
   sendMessageWithContext(context: unknown, message: unknown): void {
-    this.#do((call) => call.sendMessageWithContext(context, message));
+    this.#runOrQueue((call) => call.sendMessageWithContext(context, message));
   }
 
   startRead(): void {
-    this.#do((call) => call.startRead());
+    this.#runOrQueue((call) => call.startRead());
   }
 
   halfClose(): void {
-    this.#do((call) => call.halfClose());
+    this.#runOrQueue((call) => call.halfClose());
   }
 
   cancelWithStatus(code: number, details: string): void {
@@ -137,7 +137,7 @@ class WaitingCall implements GrpcCall {
     return this.#call?.getAuthContext() ?? null;
   }
 
-  #do(action: (call: GrpcCall) => void): void {
+  #runOrQueue(action: (call: GrpcCall) => void): void {
     if (this.#call === undefined) this.#waiting.push(action);
     else action(this.#call);
   }

@@ -19,19 +19,22 @@ export interface ServiceClientSettings {
   readonly timeoutMs?: number;
   /** How long a connection may take before another instance is tried. Default: 1 s. */
   readonly connectTimeoutMs?: number;
-  /** How many instances are tried when there is no connection. Default: 3. */
+  /** How many instances the client tries for one message when it cannot connect. Default: 3. */
   readonly attemptsMax?: number;
   /** The key of a message for the strategies `sticky` and `consistent-hash`: messages with the same key go to the same instance. */
   readonly keyOf?: (pattern: unknown, data: unknown) => Key;
-  /** Calls only instances with a port of this name. By default, the port named `tcp` or `grpc`, and the main port of an instance without it. */
+  /**
+   * Restricts calls to the instances that have a port of this name. By default, the client uses the port named `tcp` or `grpc`, or the main
+   * port of an instance that has no such port.
+   */
   readonly portName?: string;
-  /** Finds the port in another way: `(instance) => Number(instance.metadata?.tcpPort)`. */
+  /** Chooses the port of an instance, in place of `portName`. Example: `(instance) => Number(instance.metadata?.tcpPort)`. */
   readonly portOf?: (instance: ServiceInstance) => number | undefined;
   /** TLS and limits of the connections. */
   readonly tcp?: TcpOptions;
 }
 
-/** Some are options of the pool, which has checked them by then: they are here for the hint. */
+/** The pool has already checked its own options. They are listed here so that the error for an unknown option can suggest them. */
 const SETTINGS: OptionNames<ServiceClientSettings & PoolOptions> = {
   strategy: true,
   timeoutMs: true,
@@ -48,10 +51,10 @@ const SETTINGS: OptionNames<ServiceClientSettings & PoolOptions> = {
 };
 
 /** The settings before validation. */
-type Checked = Readonly<Partial<Record<(typeof NUMBERS | typeof FUNCTIONS)[number], unknown>>>;
+type UncheckedSettings = Readonly<Partial<Record<(typeof NUMBERS | typeof FUNCTIONS)[number], unknown>>>;
 
 /** @throws InvalidOptionError with the setting and what is allowed */
-export function checkClientSettings<T extends Checked>(service: string, settings: T): T {
+export function checkClientSettings<T extends UncheckedSettings>(service: string, settings: T): T {
   const above = `the client of ${service}: `;
   checkOptionNames(settings, SETTINGS, above);
   for (const name of NUMBERS) if (settings[name] !== undefined) checkPositive(above + name, settings[name]);
@@ -59,7 +62,7 @@ export function checkClientSettings<T extends Checked>(service: string, settings
   return settings;
 }
 
-/** Where a client of the protocol calls the instance. */
+/** Returns the port on which a client of this protocol calls the instance. */
 export function portFor(
   instance: ServiceInstance,
   { portName, portOf }: ServiceClientSettings,

@@ -6,7 +6,7 @@ export type Status = 'connected' | 'disconnected';
 
 /**
  * Tells whether a client can reach its service. Connections to single instances come and go with each deployment, so the status does not
- * follow them: it is `connected` while an instance is serving, unless the last message has reached none.
+ * follow them. The status is `connected` while an instance is serving, unless the last message could reach no instance.
  */
 export class ClientStatus {
   readonly #pool: Pick<InstancePool, 'instances'>;
@@ -29,7 +29,7 @@ export class ClientStatus {
     this.poolChanged();
   }
 
-  /** A change may have brought an instance that can be reached. */
+  /** Clears the last failure to connect, because the change may have added a reachable instance. */
   poolChanged(): void {
     this.#isUnreachable = false;
     this.#publish();

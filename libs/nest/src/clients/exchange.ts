@@ -6,22 +6,24 @@ import type { Reached } from './reach.js';
 
 const SILENCE_MS_MAX = 5000;
 
-/** Judges a call that its caller has given up before any answer. Without this rule, a pool would never eject an instance that hangs. */
+/**
+ * Returns the outcome of a call that its caller abandoned before any answer. A long wait counts as a failure, because a pool would
+ * otherwise never eject an instance that hangs.
+ */
 export function outcomeOfUnanswered(waitedMs: number): CallOutcome {
   return waitedMs >= SILENCE_MS_MAX ? 'failure' : 'ignored';
 }
 
-/** The options of an exchange. */
 export interface ExchangeOptions {
   readonly service: string;
-  /** How long to wait for the first answer, and for each next one. Without it, there is no limit. */
+  /** How long to wait for the first answer, and for each later one. `undefined` means no limit. */
   readonly timeoutMs: number | undefined;
   readonly timers: Timers;
 }
 
 /**
- * One request to one instance, until its last answer. It reports the outcome to the pool: any answer is a success, even an error that the service
- * returns. A timeout and a lost connection are failures.
+ * An exchange follows one request to one instance until its last answer, and reports the outcome to the pool. Any answer is a success, even
+ * an error that the service returns. A timeout and a lost connection are failures.
  */
 export class Exchange {
   readonly #reached: Reached;
@@ -29,7 +31,7 @@ export class Exchange {
   readonly #onAnswer: (packet: WritePacket) => void;
   #stopListening: (() => void) | undefined;
   #timer: unknown;
-  /** When the request was sent, until its first answer arrives. */
+  /** The time at which the request was sent. The first answer clears it. */
   #unansweredSinceMs: number | undefined;
   #isOver = false;
 
@@ -43,17 +45,17 @@ export class Exchange {
   begin(packet: ReadPacket): void {
     this.#unansweredSinceMs = this.#options.timers.nowMs();
     this.#restartTimer();
-    this.#stopListening = this.#reached.link.request(packet, (answer) => this.#take(answer));
+    this.#stopListening = this.#reached.link.request(packet, (answer) => this.#receiveAnswer(answer));
   }
 
-  /** The caller unsubscribed. */
+  /** Ends the exchange because the caller has unsubscribed. */
   abandon(): void {
     if (this.#isOver) return;
     const sinceMs = this.#unansweredSinceMs;
     this.#end(sinceMs === undefined ? 'ignored' : outcomeOfUnanswered(this.#options.timers.nowMs() - sinceMs));
   }
 
-  #take(answer: WritePacket): void {
+  #receiveAnswer(answer: WritePacket): void {
     if (this.#isOver) return;
     this.#unansweredSinceMs = undefined;
     // A service's error arrives as JSON. An `Error` object was created here, because the connection was lost.

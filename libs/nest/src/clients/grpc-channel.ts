@@ -37,7 +37,7 @@ export interface GrpcChannel {
   createCall(path: string, deadline: Deadline, ...rest: unknown[]): GrpcCall;
 }
 
-/** Any status but these two is the answer of a working instance. */
+/** Only a missed deadline and `UNAVAILABLE` count as failures, because any other status is the answer of a working instance. */
 export function outcomeOfStatus(code: unknown): CallOutcome {
   return code === DEADLINE_EXCEEDED || code === UNAVAILABLE ? 'failure' : 'success';
 }

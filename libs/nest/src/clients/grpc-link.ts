@@ -32,7 +32,7 @@ export class GrpcLink implements Connection {
     this.channel = this.#proxy.getClientByServiceName<{ getChannel(): GrpcChannel }>(name).getChannel();
   }
 
-  /** Unlike `waitForReady`, it fails at once when the connection is refused. */
+  /** Opens the connection. Unlike gRPC's `waitForReady`, this method fails at once when the connection is refused. */
   async open(timeoutMs: number): Promise<void> {
     const deadlineMs = Date.now() + timeoutMs;
     for (;;) {

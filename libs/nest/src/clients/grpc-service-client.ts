@@ -64,7 +64,7 @@ export function createGrpcClient(
 }
 
 class GrpcCalls {
-  /** It has no connection of its own, because its channel hands each call to a link. */
+  /** The proxy has no connection of its own, because its channel hands each call to a link. */
   readonly proxy: ClientGrpcProxy;
   /** The connections of each gRPC service, by its name. */
   readonly #links = new Map<string, InstanceLinks<GrpcLink>>();
@@ -184,7 +184,7 @@ class GrpcCalls {
 
 type KeyOfCall = () => ReturnType<NonNullable<ServiceClientSettings['keyOf']>> | undefined;
 
-/** The options of a call follow its metadata, or stand in their place. */
+/** Finds the deadline in the options of a call, which come after the metadata or take its place. */
 function deadlineIn(afterRequest: readonly unknown[]): Deadline | undefined {
   return afterRequest
     .map((argument) => (Object(argument) as { readonly deadline?: Deadline }).deadline)

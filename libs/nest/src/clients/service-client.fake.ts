@@ -9,7 +9,7 @@ import type { ReadPacket, WritePacket } from '@nestjs/microservices';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
 import type { ServicePool } from './service-client.js';
 
-/** A pool whose instances the test sets, taken in turn. */
+/** A pool that picks its instances in turn. The test sets the instances. */
 export class FakePool implements ServicePool {
   readonly outcomes: string[] = [];
   isClosed = false;

@@ -19,7 +19,7 @@ interface OfService {
 }
 
 interface Balanced extends ServiceClientSettings, Omit<PoolOptions, 'portName' | 'strategy'> {
-  /** How an instance is chosen for each message; `round-robin`. */
+  /** How an instance is chosen for each message. Default: `round-robin`. */
   readonly strategy?: Strategy;
   readonly route?: undefined;
   /** The options of Nest's gRPC transport. With them the client is a `ClientGrpc`, and `timeoutMs` applies to unary calls that have no deadline. */
@@ -27,9 +27,9 @@ interface Balanced extends ServiceClientSettings, Omit<PoolOptions, 'portName' |
 }
 
 interface Routed extends Omit<ServiceClientSettings, 'keyOf' | 'attemptsMax'> {
-  /** The key of a message. The instance that owns the key's shard gets it, see `@ServeShards`. */
+  /** Returns the key of a message. The message goes to the instance that owns the key's shard; see `@ServeShards`. */
   readonly route: (message: ReadPacket['data'], pattern: unknown) => Key;
-  /** The group of shards; it has the name of the service by default. */
+  /** The name of the shard group. Default: the name of the service. */
   readonly group?: string;
 }
 
@@ -64,7 +64,7 @@ export function serviceClientProvider(options: ServiceClientOptions): Provider {
     inject: [Discovery, Coordination],
     useFactory: async (discovery: Discovery, coordination: Coordination) => {
       await loadClientProxy();
-      // It calls the owner of a shard whether or not that is draining.
+      // This client calls the owner of a shard even while the owner is draining, so it must not confirm drains.
       const instances = discovery.pool(service, { portName: settings.portName, confirmsDrains: false });
       return new ServiceClient(
         service,

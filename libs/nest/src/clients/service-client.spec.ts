@@ -28,7 +28,7 @@ function build(settings: ServiceClientSettings = {}) {
   return { pool, timers, links, refusing, client };
 }
 
-/** Everything that is answered, or what went wrong. */
+/** Resolves with all answers, or with the error. */
 function outcomeOf(answers: Observable<unknown>): Promise<unknown> {
   const outcome = lastValueFrom(answers.pipe(toArray())).catch((error: unknown) => error);
   return outcome;

@@ -22,7 +22,10 @@ import { createTcpLink } from './tcp-link.js';
 
 /** The part of a registry's pool that a service client uses. */
 export interface ServicePool extends Pick<InstancePool, 'instances' | 'ready' | 'pick' | 'onChange' | 'close'> {
-  /** For a pool in which one instance alone takes a key: resolves when `pick` finds it. Nothing to wait for is `undefined`. */
+  /**
+   * A pool in which each key has a single owner implements this method. The promise resolves when `pick` can find the owner. The method
+   * returns `undefined` if there is nothing to wait for.
+   */
   ownerReady?(key: string, call: { readonly signal: AbortSignal }): Promise<void> | undefined;
 }
 
@@ -74,7 +77,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
   readonly #lookupMs: number;
   readonly #status: ClientStatus;
   readonly #keepsPool: boolean;
-  readonly #forget: () => void;
+  readonly #stopWatchingPool: () => void;
   #events = new EventEmitter();
 
   /** @throws InvalidOptionError */
@@ -95,7 +98,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     this.#links = new InstanceLinks(
       parts.makeLink ?? ((where) => createTcpLink(where, settings.tcp ?? {}, this.#events)),
     );
-    this.#forget = pool.onChange(() => {
+    this.#stopWatchingPool = pool.onChange(() => {
       this.#links.keep(pool.instances.flatMap((one) => this.#addressOf(one) ?? []));
       this.#status.poolChanged();
     });
@@ -125,7 +128,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     if (!this.#keepsPool) this.#closePool();
     this.#links.closeAll();
     this.#status.close();
-    // The sockets that are closing keep the old listeners, which therefore still hear of that.
+    // The closing sockets keep the old emitter, so the existing listeners still receive their last events.
     this.#events = new EventEmitter();
   }
 
@@ -193,11 +196,14 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
   }
 
   #closePool(): void {
-    this.#forget();
+    this.#stopWatchingPool();
     this.#pool.close();
   }
 
-  /** Waits out a hand-off. The message was not sent yet, so it can go to the next owner. @throws NoShardOwnerError */
+  /**
+   * Waits until the key has an owner, as during a hand-off. The message has not been sent yet, so it can go to the next owner.
+   * @throws NoShardOwnerError
+   */
   async #ownerReady(key: string): Promise<void> {
     await this.#inTime(
       () => new NoShardOwnerError(this.#service, key, this.#lookupMs),
@@ -205,7 +211,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     );
   }
 
-  /** Aborts a wait that takes longer than a request may. @throws the error */
+  /** Aborts a wait that takes longer than the look-up timeout. @throws the error that `tooLate` returns */
   async #inTime(tooLate: () => Error, wait: (signal: AbortSignal) => Promise<void> | undefined): Promise<void> {
     const controller = new AbortController();
     const timer = this.#timers.setTimeout(() => controller.abort(tooLate()), this.#lookupMs);

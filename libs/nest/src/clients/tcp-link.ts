@@ -26,7 +26,7 @@ export function createTcpLink(where: InstanceAddress, options: TcpOptions, event
 function defineTcpLink(): TcpLinkClass {
   return class extends microservices().ClientTCP implements InstanceLink {
     readonly #events: EventEmitter;
-    /** The successful attempt, until the connection closes: then NestJS drops it. */
+    /** The connection attempt that succeeded. NestJS drops its own reference to the attempt when the connection closes. */
     #opened: Promise<unknown> | null = null;
 
     constructor({ address, port }: InstanceAddress, options: TcpOptions, events: EventEmitter) {
@@ -39,7 +39,7 @@ function defineTcpLink(): TcpLinkClass {
       socket.netSocket.setKeepAlive(true, KEEPALIVE_MS);
       for (const event of SOCKET_EVENTS) {
         socket.netSocket.on(event, (...args: unknown[]) => {
-          // An emitter throws an error that has no listener.
+          // An `EventEmitter` throws if it emits `error` without a listener.
           if (this.#events.listenerCount(event) > 0) this.#events.emit(event, ...args);
         });
       }

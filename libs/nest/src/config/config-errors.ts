@@ -29,7 +29,7 @@ export class ConfigValueMissingError extends Error {
   }
 }
 
-/** Methods with `@OnConfigChange` that failed. Their errors are part of the acknowledgement. */
+/** One or more methods with `@OnConfigChange` failed. Their errors are part of the acknowledgement. */
 export class ConfigHandlersFailedError extends AggregateError {
   override readonly name = 'ConfigHandlersFailedError';
 

@@ -31,7 +31,7 @@ export class ConfigExplorer implements OnApplicationBootstrap, OnModuleInit {
     }
   }
 
-  /** Background work begins from here on, and reads its values each time. */
+  /** Stops recording the reads of the start. Background work begins at this hook, and it reads its values anew each time. */
   onApplicationBootstrap(): void {
     fillInjectedNamespaces(this.discovery, this.modules, this.config);
     this.config.startReads.end();
@@ -56,7 +56,7 @@ export class ConfigExplorer implements OnApplicationBootstrap, OnModuleInit {
   }
 }
 
-/** The classes that any module of the application declares: known before the first instance is made. */
+/** Returns the configuration classes that the application's modules declare. They are known before NestJS creates any provider. */
 export function declaredConfigs(discovery: DiscoveryService): TypedConfig[] {
   return discovery
     .getProviders()
@@ -64,14 +64,14 @@ export function declaredConfigs(discovery: DiscoveryService): TypedConfig[] {
     .filter((instance): instance is TypedConfig => instance instanceof TypedConfig);
 }
 
-/** The values that providers and controllers read with `@ConfigValue`: known before the first instance is made, too. */
+/** Returns the values that providers and controllers read with `@ConfigValue`. They are known before NestJS creates any provider. */
 export function declaredValues(discovery: DiscoveryService): DeclaredValue[] {
   return [...discovery.getProviders(), ...discovery.getControllers()].flatMap(({ metatype }) =>
     declaredValuesOf((metatype?.prototype ?? {}) as object),
   );
 }
 
-/** What `withLiveValues` requires of a release. */
+/** Returns the validators that `withLiveValues` applies to each release. */
 export function liveValueValidators(discovery: DiscoveryService): SnapshotValidator[] {
   const providers = discovery.getProviders();
   const namespaces = new Namespaces(providers);
@@ -80,7 +80,10 @@ export function liveValueValidators(discovery: DiscoveryService): SnapshotValida
   );
 }
 
-/** Call it as soon as there is a release, and again when all providers and middleware exist. */
+/**
+ * Writes the release into the injected objects of `registerAs`. Call this function as soon as there is a release, and again when all
+ * providers and middleware exist.
+ */
 export function fillInjectedNamespaces(
   discovery: DiscoveryService,
   modules: ModulesContainer,

@@ -15,20 +15,23 @@ const metadataOf = <T>(key: string, target: object): T[] => (Reflect.getMetadata
 const isConfigService = (provider: Provider): provider is ClassProvider<Readable> =>
   'useClass' in provider && provider.useClass.name === 'ConfigService';
 
-/** It is idempotent, and changes nothing for another application in this process. */
+/**
+ * Makes the host's `ConfigService` wait for live values. The function is idempotent, and does not affect other applications in this
+ * process.
+ */
 export function overlayInHost(configModule: object): void {
   for (const host of metadataOf<object>('imports', configModule)) {
     const providers = metadataOf<Provider>('providers', host);
     if (!providers.some(isConfigService)) continue;
     Reflect.defineMetadata(
       'providers',
-      providers.map((each) => (isConfigService(each) ? waiting(each) : each)),
+      providers.map((each) => (isConfigService(each) ? withOverlay(each) : each)),
       host,
     );
   }
 }
 
-function waiting({ provide, useClass }: ClassProvider<Readable>): FactoryProvider {
+function withOverlay({ provide, useClass }: ClassProvider<Readable>): FactoryProvider {
   const parameters = metadataOf<{ readonly index: number; readonly param: symbol }>('self:paramtypes', useClass);
   const tokens = parameters.toSorted((a, b) => a.index - b.index).map(({ param }) => param);
   return {

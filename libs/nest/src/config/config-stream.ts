@@ -4,8 +4,8 @@ import { Observable, type Subscriber, Subscription, type TeardownLogic } from 'r
 /**
  * The values of a path over time, as an rxjs Observable and as an async iterable.
  *
- * The first one is the current value, then each value that differs from the previous one. A slow iteration skips to the newest. Both end when
- * the application shuts down or the signal of `observe` aborts.
+ * The stream emits the current value first, and then each value that differs from the previous one. A slow iteration skips to the newest
+ * value. Subscriptions and iterations end when the application shuts down or the signal of `observe` aborts.
  */
 export class ConfigStream<T> extends Observable<T> implements AsyncIterable<T> {
   constructor(subscribe: (this: Observable<T>, subscriber: Subscriber<T>) => TeardownLogic) {

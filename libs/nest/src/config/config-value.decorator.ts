@@ -8,16 +8,19 @@ import { isReadByFrameworkScan } from './framework-scan.js';
 import { LiveConfigService } from './live-config.service.js';
 import type { DeclaredValue } from './typed-configs.js';
 
-/** The value of the property while the release has none at the path. */
+/** The options of `@ConfigValue`. `default` is the value of the property while the release has no value at the path. */
 export interface ConfigValueOptions {
   readonly default?: Value;
 }
 
-/** Where Nest puts the `LiveConfigService` of an instance. */
+/** NestJS injects the `LiveConfigService` into this hidden property of an instance. */
 const SERVICE = Symbol('corral:live-config-service');
-/** Where Nest puts a provider that every application has. Its setter runs after that of `SERVICE`, and also without `CorralModule`. */
+/**
+ * NestJS injects a provider that every application has into this hidden property. Its setter therefore runs even without `CorralModule`,
+ * and it runs after the setter of `SERVICE`.
+ */
 const CREATED = Symbol('corral:created');
-/** The instances that have got the service. */
+/** The instances into which NestJS has injected the `LiveConfigService`. */
 const bound = new WeakSet<object>();
 
 /**
@@ -61,7 +64,7 @@ export function declaredValuesOf(prototype: Decorated): DeclaredValue[] {
   }));
 }
 
-/** JavaScript has no annotations; there the default tells. */
+/** Returns the declared type of a property. Plain JavaScript has no type annotations, so there the type of the default is used. */
 function typeOf(target: object, property: string | symbol, options: ConfigValueOptions): ScalarType | undefined {
   const designType: unknown = Reflect.getMetadata('design:type', target, property);
   return designType === undefined ? typeOfValue(options.default) : scalarTypeOf(designType);

@@ -2,8 +2,9 @@
 const SCANS = /\bscanFor(?:Client|Server)Hooks\b/u;
 
 /**
- * Whether NestJS itself is the caller of a getter. Such a read keeps no value, so it must not count as a read at the start. Only the stack
- * can tell it from a spread by the application, which does keep the value. It is slow, so ask only while the application starts.
+ * Tells whether NestJS itself is the caller of a getter. Such a read keeps no value, so it must not count as a read at the start. Only the
+ * stack distinguishes that read from a spread by the application, which does keep the value. Capturing the stack is slow, so call this
+ * function only while the application starts.
  */
 export function isReadByFrameworkScan(getter: () => unknown): boolean {
   const trace: { stack?: string } = {};

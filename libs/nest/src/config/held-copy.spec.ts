@@ -48,7 +48,7 @@ it.each(['HTTP', 'TCP'])('the local copy takes a release only once the %s server
   await corral.publish('shop/web', { port: 'taken' });
 
   const failed = await listenOn((other.address() as AddressInfo).port);
-  // A write that had begun would be over by then.
+  // A write of the local copy, if one had begun, would be over after this delay.
   await delay(300);
   await failed.app.close();
   other.close();

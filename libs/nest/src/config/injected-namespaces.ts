@@ -50,7 +50,7 @@ export function dependenciesOf(container: ModulesContainer, token: unknown): Rea
   return found;
 }
 
-/** Lists those that NestJS has created by now. */
+/** Lists the injected namespaces that NestJS has created so far. */
 export function injectedNamespaces(container: ModulesContainer): InjectedNamespace[] {
   return providersIn(container).flatMap((provider) => {
     const { metatype, token } = provider;

@@ -4,7 +4,7 @@ import { log } from '../nest-logging.js';
 import type { InjectedNamespace } from './injected-namespaces.js';
 import type { LiveConfigService } from './live-config.service.js';
 
-const DOUBT =
+const EARLY_INJECTION_WARNING =
   'a namespace was injected by its key before its release arrived, so a constructor may have its old values';
 const REMEDY = 'read it through ConfigService, or list it in config.ignoreStartReads if no constructor copies from it';
 
@@ -34,5 +34,5 @@ export function keepInjectedObject(
   write(wanted);
   if (!isInUse || config.startReads.isFollowed(name)) return;
   config.markUnconfirmed();
-  log('warn', DOUBT, { namespace: name, consumer, remedy: REMEDY });
+  log('warn', EARLY_INJECTION_WARNING, { namespace: name, consumer, remedy: REMEDY });
 }

@@ -59,7 +59,7 @@ export class LiveConfigService {
   readonly #given: ConfigSource | undefined;
   readonly #typed: TypedConfigs;
   readonly #changes = new Subject<ConfigSnapshot>();
-  readonly #forget: (() => void) | undefined;
+  readonly #stopWatchingSource: (() => void) | undefined;
 
   /** Without a source, every read throws a `ConfigUsageError`. */
   constructor(source: ConfigSource | undefined, typed: TypedConfigs, startReads = new StartReads()) {
@@ -67,10 +67,10 @@ export class LiveConfigService {
     if (source !== undefined) startReads.begin(() => source.current);
     this.#given = source;
     this.#typed = typed;
-    this.#forget = source?.onChange(async (snapshot, previous) => {
+    this.#stopWatchingSource = source?.onChange(async (snapshot, previous) => {
       // The first snapshot is no change.
       if (previous !== undefined) await this.handlers.run(snapshot, previous);
-      // Streams get no value of a release that a handler has rejected, also if that took too long and has now finished.
+      // Streams must not emit a value of a rejected release. A handler that timed out can finish here after its release was rejected.
       if (source.current === snapshot) this.#changes.next(snapshot);
     });
   }
@@ -154,7 +154,7 @@ export class LiveConfigService {
 
   /** Ends the subscription and all streams. The last values can still be read. */
   async close(options?: CloseOptions): Promise<void> {
-    this.#forget?.();
+    this.#stopWatchingSource?.();
     this.#changes.complete();
     await this.#given?.close?.(options);
   }

@@ -18,16 +18,16 @@ const READS_MAX = 10_000;
 
 /** Puts the current release in front of a `ConfigService`, and rejects a release that its callers could not use. */
 export class LiveValues {
-  /** What `ConfigService` itself answered for each path that was read. The caller was written for that type. */
+  /** The value that `ConfigService` itself returned for each path that was read. The caller expects a live value to have the same type. */
   readonly #reads = new Map<string, unknown>();
   readonly #validated = new WeakMap<ConfigTree, ConfigTree>();
-  /** What the factories of `registerAs` have made of each release. */
+  /** The results of the `registerAs` factories for each release. */
   readonly #derived = new WeakMap<ConfigTree, ConfigTree>();
   readonly #overlaid = new WeakSet<Readable>();
   readonly #injected = new WeakSet<object>();
   #config: LiveConfigService | undefined;
 
-  /** `validation` is the application's own. It converts the values of a release, or throws. */
+  /** `validation` is the application's own validation. It converts the values of a release, or throws. */
   constructor(private readonly validation: ((values: ConfigTree) => Promise<ConfigTree>) | undefined) {}
 
   overlay(service: Readable, config: LiveConfigService): Readable {
@@ -74,7 +74,10 @@ export class LiveValues {
   }
 }
 
-/** Namespaces such as `db.main` and `db.replica` share an object, and only those that read a live variable are derived. */
+/**
+ * Merges derived values into the application's own, because namespaces such as `db.main` and `db.replica` share an object, and only those
+ * that read a live variable are derived.
+ */
 function withDerived(derived: unknown, own: unknown): unknown {
   return isRecord(derived) && isRecord(own) ? { ...own, ...derived } : (derived ?? own);
 }
@@ -90,7 +93,10 @@ function merged(live: unknown, own: unknown): unknown {
   return (type && convert(live, type)) ?? live;
 }
 
-/** A value that already runs is exempt: it must not make every later release fail. */
+/**
+ * Lists the live values that cannot be converted. A value that is already in force is exempt, because it would make every later release
+ * fail.
+ */
 function typeIssues(path: string, live: unknown, own: unknown, running: unknown): ConfigIssue[] {
   if (isDeepStrictEqual(live, running)) return [];
   if (isRecord(live) && isRecord(own)) {

@@ -5,7 +5,7 @@ import type { LiveConfigService } from './live-config.service.js';
 import type { LiveValues } from './live-values.js';
 import type { NamespaceGate } from './waiting-namespaces.js';
 
-/** The first release of one application. Unlike `LiveConfigService`, it can be injected without waiting for it. */
+/** A promise of the application's first release. Unlike `LiveConfigService`, this class can be injected before the release has arrived. */
 export class FirstRelease {
   arrive: (config: LiveConfigService) => void = () => undefined;
   readonly arrived = new Promise<LiveConfigService>((resolve) => (this.arrive = resolve));

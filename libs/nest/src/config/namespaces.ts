@@ -19,9 +19,12 @@ const FACTORY_TOKEN = /^CONFIGURATION\(/u;
 /** Runs the factories of `load` and `registerAs` on a release, because they hold the validation and the conversions of their variables. */
 export class Namespaces {
   readonly #factories: readonly Factory[];
-  /** A factory may ask other systems, so it runs again only when a variable that it has read changes. */
+  /** The last run of each factory. A factory may call other systems, so it runs again only when a variable that it has read changes. */
   readonly #lastRuns = new Map<Factory, Run>();
-  /** The runs behind each release. Another run would return new functions and class instances, which would look like a change. */
+  /**
+   * The factory runs of each release. They are reused, because another run would return new functions and class instances, which would look
+   * like a change.
+   */
   readonly #runsOf = new WeakMap<ConfigTree, ReadonlyMap<Factory, Run>>();
 
   constructor(providers: readonly { readonly metatype: unknown; readonly token: unknown }[]) {
@@ -33,7 +36,7 @@ export class Namespaces {
     this.#factories = [...new Set(factories)];
   }
 
-  /** What the factories that depend on a variable of the release make of it. @throws what a factory throws */
+  /** Returns the results of the factories that read a variable which the release sets. @throws what a factory throws */
   async derive(values: ConfigTree, running: ConfigTree | undefined): Promise<ConfigTree> {
     const given = Object.entries(values).filter(([key, value]) => VARIABLE.test(key) && typeof value !== 'object');
     const live: Variables = Object.fromEntries(given.map(([key, value]) => [key, `${value as string}`]));
@@ -47,7 +50,7 @@ export class Namespaces {
       for (const each of [runs, this.#lastRuns]) each.set(factory, run);
       const isLive = Object.values(run.inputs).some((value) => value !== undefined);
       const name = factory[NAME];
-      // As in `ConfigModule`, a later factory replaces the top-level keys of an earlier one, also if it reads nothing of the release.
+      // As in `ConfigModule`, a later factory replaces the top-level keys of an earlier one, even if it reads no variable of the release.
       for (const [key, value] of Object.entries(name === undefined ? (run.result ?? {}) : { [name]: run.result })) {
         if (isLive) derived.set(key, value);
         else derived.delete(key);
@@ -58,13 +61,19 @@ export class Namespaces {
   }
 }
 
-/** A factory that lists the environment depends on which variables there are. No variable can have this name. */
+/**
+ * This key stands for the list of all variable names, on which a factory depends if it enumerates the environment. No real variable can be
+ * named `=`.
+ */
 const ALL_NAMES = '=';
 
 const inputOf = (live: Variables, key: string): string | undefined =>
   key === ALL_NAMES ? Object.keys(live).join() : live[key];
 
-/** Only the factory sees the live variables, and an asynchronous one only until its first `await`. */
+/**
+ * Runs a factory with the live variables in `process.env`. No other code sees them, and an asynchronous factory sees them only until its
+ * first `await`.
+ */
 async function runWith(factory: Factory, live: Variables): Promise<Run> {
   const { env } = process;
   const inputs: Record<string, string | undefined> = {};

@@ -12,9 +12,9 @@ export const changeMethods = new MethodMarks<{
 /**
  * Calls a method with `(value, previous)` after a valid release changed the path or the class. It is not called for the values at start.
  *
- * The service acknowledges the release when the method has finished. An error rejects the release: the previous values are in
- * force again, and every method that was called is called with them.
- * It works in singletons. On a request-scoped or transient class the application does not start.
+ * The service acknowledges the release when the method has finished. An error rejects the release: the previous values are in force again,
+ * and every method that was called is called again with those values. The decorator works only in singletons. On a request-scoped or
+ * transient class, the application does not start.
  */
 export function OnConfigChange(what: string | Type<object> | TypedConfig): MethodDecorator {
   return (prototype, method) => {

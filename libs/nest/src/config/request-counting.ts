@@ -3,15 +3,20 @@ import type { ConfigSubscription } from '@corral/live-config';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
 import { OpenRequests } from '../lifecycle/open-requests.js';
 
-/** Checks would give a canary without users the traffic that it needs to pass. */
+/**
+ * Requests from these health checkers are not counted, because they would give a canary without users the traffic that it needs to pass.
+ */
 const CHECKERS = /^(?:kube-probe\/|ELB-HealthChecker\/|GoogleHC\/|Envoy\/HC|Consul Health Check|Prometheus\/)/u;
-/** A request that has no answer after one to two such periods has failed. Its caller may wait for minutes, and the stage would be over by then. */
-const PATIENCE_MS = 5000;
+/**
+ * A request that has no answer after one to two such periods counts as failed. Its caller may wait for minutes, and the stage of the
+ * rollout would be over by then.
+ */
+const ANSWER_PERIOD_MS = 5000;
 
 export interface CountingOptions {
-  /** Default: 500 and above. */
+  /** Tells whether an HTTP status counts as a failure. Default: 500 and above. */
   readonly isFailedStatus?: ((status: number) => boolean) | undefined;
-  /** Monotonic. */
+  /** Reads a monotonic clock. */
   readonly nowMs: () => number;
 }
 
@@ -29,7 +34,7 @@ export function countRequests(
   { isFailedStatus = (status) => status >= 500, nowMs }: CountingOptions,
 ): void {
   const requests = OpenRequests.of(server);
-  // New requests end a period, so there is no timer for any of them.
+  // The first request after a period ends that period, so no request needs a timer.
   let period = 0;
   let periodEndMs = -Infinity;
   function endPeriod(): void {
@@ -39,7 +44,7 @@ export function countRequests(
       subscription.countRequest(true);
     }
     period += 1;
-    periodEndMs = nowMs() + PATIENCE_MS;
+    periodEndMs = nowMs() + ANSWER_PERIOD_MS;
   }
   requests.observe({
     began: (open) => {

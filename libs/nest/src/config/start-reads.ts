@@ -16,7 +16,7 @@ const covers = (outer: string, path: string): boolean => outer === '' || `${path
  */
 export class StartReads {
   readonly #reads = new Map<string, Read>();
-  /** The paths whose changes the application handles, with all that is below them. */
+  /** The application handles changes of these paths, and of all paths below them, so they need no restart. */
   readonly #followed: Set<string>;
   #running: (() => ConfigSnapshot) | undefined;
   #isOver = false;
@@ -39,7 +39,7 @@ export class StartReads {
     if (!this.#isOver && this.#reads.size < READS_MAX) this.#reads.set(path, read);
   }
 
-  /** Runs reads whose results are not kept. */
+  /** Runs reads without recording them. Use it for reads whose results the application does not keep. */
   unnoted<T>(read: () => T): T {
     const wasOver = this.#isOver;
     this.#isOver = true;
@@ -62,7 +62,10 @@ export class StartReads {
     this.#isOver = true;
   }
 
-  /** It must be the last validator, because a restart does not help against the objections of the others. */
+  /**
+   * Rejects a release that needs a restart. This validator must run last, because a restart does not help if another validator rejects the
+   * release.
+   */
   readonly validate = (snapshot: ConfigSnapshot): ConfigIssue[] => {
     const running = this.#running?.();
     const changed = [...this.#reads]

@@ -18,7 +18,7 @@ export function typedConfigView<T extends object>(
   };
   return new Proxy<T>(Object.create(type.prototype as object) as T, {
     get(target, property) {
-      // Nest asks every provider for hooks, and a promise for `then`, possibly before there is a configuration.
+      // Nest looks for hooks on every provider, and a promise looks for `then`, possibly before there is a configuration.
       if (property === 'then' || property in Object.prototype) return Reflect.get(target, property);
       const instance = present();
       if (typeof property === 'string' && Object.hasOwn(instance, property)) onRead?.(property);
@@ -28,7 +28,7 @@ export function typedConfigView<T extends object>(
     ownKeys: () => Reflect.ownKeys(present()),
     getOwnPropertyDescriptor(_target, property) {
       const descriptor = Reflect.getOwnPropertyDescriptor(present(), property);
-      // The instance is frozen, and what the target of a proxy does not have may not be reported as fixed.
+      // The instance is frozen, but a proxy may not report a property as non-configurable unless its target has that property.
       return descriptor && { ...descriptor, configurable: true };
     },
     set: refuse,

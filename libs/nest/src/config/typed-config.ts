@@ -27,7 +27,7 @@ export function ConfigClass(path: string): ClassDecorator {
   return (target) => Reflect.defineMetadata(PATH, path, target);
 }
 
-/** The injection token of a configuration class: the class itself if it has `@ConfigClass`, otherwise a text. */
+/** Returns the injection token of a configuration class: the class itself if it has `@ConfigClass`, and otherwise a string. */
 export function typedConfigToken(declared: Type | TypedConfig): InjectionToken {
   const { path, type } = declarationOf(declared);
   return Reflect.getOwnMetadata(PATH, type) === path ? type : `corral:typed-config ${type.name} ${path}`;

@@ -11,7 +11,7 @@ export interface DeclaredValue {
   readonly type: ScalarType | undefined;
 }
 
-interface Made {
+interface ConfigInstance {
   readonly declared: TypedConfig;
   readonly instance: object;
 }
@@ -23,16 +23,16 @@ interface Made {
 export class TypedConfigs {
   readonly #declared: readonly TypedConfig[];
   readonly #values: readonly DeclaredValue[];
-  readonly #made = new WeakMap<ConfigSnapshot, readonly Made[]>();
+  readonly #instances = new WeakMap<ConfigSnapshot, readonly ConfigInstance[]>();
 
   constructor(declared: readonly TypedConfig[], values: readonly DeclaredValue[] = []) {
     this.#values = values;
     this.#declared = declared;
   }
 
-  /** The validator of the subscription: every invalid field. */
+  /** Validates a snapshot for the subscription, and returns an issue for every invalid field. */
   readonly validate = async (snapshot: ConfigSnapshot): Promise<readonly ConfigIssue[]> => {
-    const made: Made[] = [];
+    const made: ConfigInstance[] = [];
     const issues: ConfigIssue[] = [];
     for (const declared of this.#declared) {
       const { validateTyped } = await loadValidators();
@@ -44,14 +44,14 @@ export class TypedConfigs {
       const message = typeFault(snapshot.get(path), type);
       if (message !== undefined && !issues.some((issue) => issue.path === path)) issues.push({ path, message });
     }
-    if (issues.length === 0) this.#made.set(snapshot, made);
+    if (issues.length === 0) this.#instances.set(snapshot, made);
     return issues;
   };
 
   /** The immutable instance of one release. @throws ConfigUsageError if no module declares the class */
   of<T extends object>(snapshot: ConfigSnapshot, wanted: Type<T> | TypedConfig<T>): T {
     const { path, type } = declarationOf(wanted);
-    const made = this.#made.get(snapshot)?.find(({ declared }) => declared.path === path && declared.type === type);
+    const made = this.#instances.get(snapshot)?.find(({ declared }) => declared.path === path && declared.type === type);
     if (made !== undefined) return made.instance as T;
     throw new ConfigUsageError(`${type.name} is in no CorralModule.forFeature([${type.name}])`);
   }

@@ -16,18 +16,18 @@ export type NamespaceGate = (token: unknown, name: string, own: unknown) => Prom
 
 type Factory = (() => unknown) & { readonly [NAME]: string };
 
-/** A factory keeps its wrapper, so that one which several modules load still runs once for each release. */
+/** Each factory has a single wrapper, so that a factory which several modules load still runs only once for each release. */
 const wrappers = new WeakMap<Factory, FactoryProvider['useFactory']>();
 let isInstalled = false;
 
-/** It is idempotent. */
+/** Patches `NestContainer` so that it wraps the factories of `registerAs`. The function is idempotent. */
 export function makeNamespacesWait(): void {
   if (isInstalled) return;
   isInstalled = true;
   const { prototype } = NestContainer;
   const addProvider = Reflect.get(prototype, 'addProvider');
   prototype.addProvider = function (provider, ...rest) {
-    return addProvider.call(this, isNamespace(provider) ? waiting(provider) : provider, ...rest);
+    return addProvider.call(this, isNamespace(provider) ? withGate(provider) : provider, ...rest);
   };
 }
 
@@ -36,7 +36,7 @@ function isNamespace(provider: Provider | undefined): provider is FactoryProvide
   return typeof useFactory === 'function' && NAME in useFactory && inject.length === 0;
 }
 
-function waiting(provider: FactoryProvider): FactoryProvider {
+function withGate(provider: FactoryProvider): FactoryProvider {
   const factory = provider.useFactory as Factory;
   const name = factory[NAME];
   const wrapper = (gate?: NamespaceGate): unknown => gate?.(provider.provide, name, factory()) ?? factory();

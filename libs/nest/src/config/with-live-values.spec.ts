@@ -19,7 +19,7 @@ import { withLiveValues } from './with-live-values.js';
 
 type Env = Record<string, unknown>;
 
-/** The form of @nestjs/config. `test/ecosystem/packages` runs the real one. */
+/** This class imitates the `ConfigService` of @nestjs/config. `test/ecosystem/packages` runs the real one. */
 class ConfigService {
   constructor(private readonly values: Env) {}
   get(path: string, fallback?: unknown): unknown {

@@ -60,7 +60,7 @@ export async function withLiveValues(
     inject: [OVERLAY, ...(original.inject ?? [])],
     useFactory: (overlay: Overlay, ...rest: unknown[]) => {
       const service = original.useFactory(...rest) as Readable | Promise<Readable>;
-      // Not awaited without need: the original factory releases other consumers of the same instance.
+      // A synchronous result is not awaited, because the original factory has already unblocked other consumers of the same instance.
       return 'then' in service ? service.then(overlay) : overlay(service);
     },
   };
@@ -84,7 +84,7 @@ export async function withLiveValues(
     inject: [ModulesContainer],
     useFactory: (modules: ModulesContainer) => checkNoCycle(modules, original.provide),
   };
-  // A value, so that the subscription finds it before it chooses the first release.
+  // The validator is a value provider, so that the subscription finds it before choosing the first release.
   const validator = { provide: LiveValues, useValue: values };
   return {
     ...definition,
@@ -109,7 +109,7 @@ function isConfigService(provider: Provider): provider is FactoryProvider {
   );
 }
 
-/** NestJS would wait forever, without a message. */
+/** Throws if the options of `CorralModule` inject `ConfigService`, because NestJS would otherwise wait forever without a message. */
 function checkNoCycle(modules: ModulesContainer, service: FactoryProvider['provide']): true {
   for (const { providers } of modules.values()) {
     if (providers.get(MODULE_OPTIONS_TOKEN)?.inject?.includes(service) !== true) continue;

@@ -25,7 +25,10 @@ const PORTS = Symbol('corral:ports');
 
 type PortDependencies = [ResolvedOptions, StartGuard, CorralProcess, Client, Registry, Failover];
 
-/** Provides the ports in the way that the options name. With a session, applications may also inject the libraries behind them. */
+/**
+ * Provides the ports for the kind of connection that the options choose. With a direct session, applications may also inject `Client`,
+ * `Registry` and `Failover`.
+ */
 export const connectionProviders: Provider[] = [
   {
     provide: Client,
@@ -103,8 +106,9 @@ function registryOptionsOf(
 }
 
 /**
- * Stands for a class that requires a session. The module must export its token in any case, because `forRootAsync` learns the way of
- * connecting only at run time. Only the members of the class throw, because NestJS looks for its hooks in every provider.
+ * Returns a placeholder for a class that requires a session. The module must always export the token of that class, because `forRootAsync`
+ * learns the kind of connection only at run time. Only the members of the class throw, because NestJS looks for its hooks in every
+ * provider.
  */
 function unavailable(type: Type): object {
   const get = (target: object, name: string | symbol): unknown => {

@@ -32,15 +32,17 @@ export function isThroughPlatforms(options: ResolvedOptions): options is Through
 }
 
 /**
- * An option wins over a variable. Options of the other way of connecting are an error if the code chooses the way, and are ignored if the
- * environment does, because the same code must then run in both ways. @throws InvalidOptionError
+ * Chooses between a direct session and platforms. An option takes precedence over an environment variable. If the code chooses the kind of
+ * connection, options of the other kind are an error. If the environment chooses, they are ignored, because the same code must then run
+ * with both kinds.
+ * @throws InvalidOptionError
  */
 export function resolveConnection(options: CorralOptions, environment: Environment): ResolvedOptions {
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Given;
-  if (given.client !== undefined) return rejecting(given, 'client', [...PLATFORM_NAMES, 'api']);
-  if (given.api !== undefined) return rejecting(given, 'api', [...PLATFORM_NAMES, ...SESSION_NAMES]);
-  if (given.connect !== undefined) return rejecting(given, 'connect', PLATFORM_NAMES);
-  if (given.url !== undefined) rejecting(given, 'url', SESSION_NAMES);
+  if (given.client !== undefined) return rejectConflicts(given, 'client', [...PLATFORM_NAMES, 'api']);
+  if (given.api !== undefined) return rejectConflicts(given, 'api', [...PLATFORM_NAMES, ...SESSION_NAMES]);
+  if (given.connect !== undefined) return rejectConflicts(given, 'connect', PLATFORM_NAMES);
+  if (given.url !== undefined) rejectConflicts(given, 'url', SESSION_NAMES);
   const variable = (name: string): string | undefined => environment[name]?.trim() || undefined;
   const {
     caFile = variable('CORRAL_CA_FILE'),
@@ -52,13 +54,16 @@ export function resolveConnection(options: CorralOptions, environment: Environme
     const variables = { ...environment, CORRAL_CA_FILE: caFile, CORRAL_CERT_FILE: certFile };
     return { ...connectOptionsFromEnvironment(variables), ...without(given, PLATFORM_NAMES) };
   }
-  if (given.token !== undefined) rejecting(given, 'token', ['tokenFile']);
+  if (given.token !== undefined) rejectConflicts(given, 'token', ['tokenFile']);
   const token = given.tokenFile === undefined ? (given.token ?? variable('CORRAL_TOKEN')) : undefined;
   const tokenFile = token === undefined ? (given.tokenFile ?? variable('CORRAL_TOKEN_FILE')) : undefined;
   return { ...without(given, SESSION_NAMES), url: urlsIn(url), token, tokenFile, caFile, certFile };
 }
 
-/** A deployment that lacks a variable must fail. With the default of a laptop, its pods would be ready without being registered. */
+/**
+ * Throws if the settings suggest a deployment that lacks a variable. If such a deployment fell back to the local default, its pods would be
+ * ready without being registered.
+ */
 function checkLocalIsMeant(options: CorralOptions, environment: Environment): void {
   const unset = ['connect', 'url'].find((name) => name in options);
   if (unset !== undefined)
@@ -79,7 +84,7 @@ function urlsIn(url: string | readonly string[]): readonly string[] {
   throw new InvalidOptionError('url', 'must be a string such as https://corral:8181, or a list of them');
 }
 
-function rejecting(given: Given, chosen: string, names: readonly string[]): ResolvedOptions {
+function rejectConflicts(given: Given, chosen: string, names: readonly string[]): ResolvedOptions {
   const other = names.find((name) => name in given);
   if (other === undefined) return given as ResolvedOptions;
   throw new InvalidOptionError(other, `cannot be combined with ${chosen}; remove one of the two`);

@@ -27,7 +27,7 @@ export class DirectConnection implements Connection {
     this.#options = options;
     const readRefusal = (): void => {
       if (client.state !== 'closed') return;
-      // A closed client rejects with the cause of its end.
+      // A closed client rejects `connected()` with the error that closed it.
       client.connected().catch((error: unknown) => {
         if (error instanceof AuthFailedError || error instanceof TlsError) this.#refusal = error.message;
       });

@@ -12,7 +12,7 @@ import {
 } from '@corral/sharding';
 import { type ActiveFinder, Coordination, type ShardOwners } from '../ports/coordination.js';
 
-/** The znode below which the elections of `@Leader` are, by name: where `corral elect` and platforms look for them. */
+/** The parent znode of the elections of `@Leader`. `corral elect` and platforms look for elections under the same path. */
 export const ELECTIONS_PATH = '/elections';
 
 interface Call {

@@ -14,8 +14,9 @@ interface OfGroup {
 }
 
 /**
- * A client of the active of a failover group, for `forActive`. With `connect` it is an `ActiveConnection`, otherwise a `ClientProxy` over the TCP
- * transport of NestJS to the address of the active, `HOST:PORT`.
+ * The options of a client that follows the active candidate of a failover group, for `forActive`. With `connect`, the client is an
+ * `ActiveConnection`. Otherwise it is a `ClientProxy` that calls the active candidate's address, `HOST:PORT`, over the TCP transport of
+ * NestJS.
  */
 export type ActiveClientOptions =
   | (OfGroup & ConnectionOptions<unknown>)

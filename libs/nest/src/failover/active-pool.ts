@@ -5,7 +5,7 @@ import { NoInstanceError, type PickedInstance, type PickOptions, type ServiceIns
 import type { ServicePool } from '../clients/service-client.js';
 import type { ActiveFinder } from '../ports/coordination.js';
 
-/** The active of a failover group as the only instance of a service, for a `ServiceClient`. */
+/** Presents the active candidate of a failover group to a `ServiceClient` as the only instance of a service. */
 export class ActivePool implements ServicePool {
   readonly #group: string;
   readonly #failover: ActiveFinder;
@@ -22,10 +22,10 @@ export class ActivePool implements ServicePool {
 
   async #follow(): Promise<void> {
     for await (const { active } of this.#failover.watch(this.#group, { signal: this.#ending.signal }))
-      this.#see(active);
+      this.#setActive(active);
   }
 
-  #see(active: Active | undefined): void {
+  #setActive(active: Active | undefined): void {
     const instances = active === undefined ? [] : [instanceOf(this.#group, active)];
     if (isDeepStrictEqual(instances, this.#instances)) return;
     this.#instances = instances;
@@ -37,7 +37,7 @@ export class ActivePool implements ServicePool {
   }
 
   async ready(call?: CallOptions): Promise<void> {
-    this.#see(await this.#failover.activeOf(this.#group, call));
+    this.#setActive(await this.#failover.activeOf(this.#group, call));
   }
 
   onChange(listener: () => void): () => void {
@@ -57,7 +57,7 @@ export class ActivePool implements ServicePool {
   }
 }
 
-/** `10.0.0.1:4000` or `[::1]:4000` as address and port. */
+/** Describes the active candidate as an instance. Its address has the form `10.0.0.1:4000` or `[::1]:4000`. */
 function instanceOf(service: string, { address = '', id, sinceMs }: Active): ServiceInstance {
   const [, bracketed, plain = '', port] = /^(?:\[([^\]]+)\]|([^:]*)):(\d+)$/.exec(address) ?? [];
   return {

@@ -17,7 +17,7 @@ export function candidates(
 ): Duty[] {
   return activeMethods.onePerGroup(discovery).map(({ call, mark: { group, options } }) => {
     const candidate = { logger: log, ...role, ...options, id: options.id ?? role.id };
-    // Checks the options, while a mistake still fails the start.
+    // This call only checks the options, at a time when a mistake still fails the start.
     coordination.candidate(group, candidate);
     const act = async (term: ActiveTerm): Promise<void> => {
       await call(term);
@@ -38,7 +38,7 @@ export function candidates(
   });
 }
 
-/** Where clients reach this instance; `undefined` if it registers no service. */
+/** Returns the `HOST:PORT` at which clients reach this instance, or `undefined` if the instance registers no service. */
 async function registeredAddress(registrar: ServiceRegistrar, signal: AbortSignal): Promise<string | undefined> {
   if (registrar.state === 'none') return undefined;
   const { instance } = await unlessAborted(registrar.whenRegistered, signal);

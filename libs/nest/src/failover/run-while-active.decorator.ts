@@ -20,9 +20,10 @@ export const activeMethods = new MethodMarks<ActiveMethod>('@RunWhileActive');
  * Makes this instance a candidate of a failover group, and calls the method with an `ActiveTerm` while it is the active one:
  * `(term: ActiveTerm) => Promise<void>`.
  *
- * The method has to end when `term.signal` aborts. When it returns earlier, the instance stays active. When it throws, another candidate takes over, and the
- * instance is a candidate again after 5 s. With `registerService`, it takes part once it is registered, and `address` is that of the registration.
- * It works in singletons. The options `lifecycle`, `replication` and `root` require a direct connection.
+ * The method must end when `term.signal` aborts. If it returns earlier, the instance stays active. If it throws, another candidate takes
+ * over, and the instance becomes a candidate again after 5 s. With `registerService`, the instance joins the group once it is registered,
+ * and `address` defaults to the registered address. The decorator works only in singletons. The options `lifecycle`, `replication` and
+ * `root` require a direct connection.
  * @throws TypeError
  *
  * @example

@@ -10,13 +10,13 @@ import { ServiceRegistrar } from '../registration/service-registrar.js';
 export interface CorralHealth {
   /** The client's state: `connected`, `suspended`, … */
   readonly connection: string;
-  /** Why the ensemble has refused this process for good, as with wrong credentials. */
+  /** Why the ensemble has permanently refused this process, for example because of wrong credentials. */
   readonly refusal?: string;
-  /** Absent when no service is registered by this process. */
+  /** The state of the registration. It is absent if this process registers no service. */
   readonly registration?: string;
-  /** What the checks of this instance have found. Absent until there is a result. */
+  /** The result of this instance's health checks. It is absent until there is a result. */
   readonly check?: { readonly health: InstanceHealth; readonly reason?: string };
-  /** Absent when no configuration is used. */
+  /** The state of the configuration. It is absent if the application uses no configuration. */
   readonly config?: {
     readonly release: number;
     readonly isStale: boolean;
@@ -25,17 +25,18 @@ export interface CorralHealth {
   };
 }
 
-/** A result as `@nestjs/terminus` 11 and 12 take it. */
+/** A health result in the form that `@nestjs/terminus` 11 and 12 accept. */
 export type CorralHealthResult<Key extends string> = Record<
   Key,
   CorralHealth & { readonly status: 'up' | 'down'; readonly isDegraded: boolean }
 >;
 
 /**
- * A health indicator for `@nestjs/terminus`: connection, registration, own checks, age of the configuration.
+ * A health indicator for `@nestjs/terminus`. It reports the connection, the registration, the instance's own checks, and whether the
+ * configuration is stale.
  *
- * A service without its ensemble works on with its last known state, so it is `up` with `isDegraded: true`. An orchestrator that
- * restarted it would turn a lost ensemble into a second outage. With `{ strict: true }` a degraded service is `down`. A service whose
+ * A service that cannot reach its ensemble keeps working with its last known state, so it is `up` with `isDegraded: true`. An orchestrator
+ * that restarted it would turn a lost ensemble into a second outage. With `{ strict: true }`, such a service is `down`. A service whose
  * credentials the ensemble has refused is always `down`, because it will never connect. For readiness, see `CorralReadinessIndicator`.
  *
  * A failing check only sets `isDegraded`: the check may probe this very indicator, and could then never pass again.
@@ -67,7 +68,7 @@ export class CorralHealthIndicator {
     private readonly registrar: ServiceRegistrar,
   ) {}
 
-  /** For `HealthCheckService.check([() => corral.check()])`. */
+  /** Returns the result for Terminus, as in `HealthCheckService.check([() => corral.check()])`. */
   check<const Key extends string = 'corral'>(
     key: Key = 'corral' as Key,
     { strict = false }: { readonly strict?: boolean } = {},
@@ -83,7 +84,7 @@ export class CorralHealthIndicator {
     return { [key]: result } as CorralHealthResult<Key>;
   }
 
-  /** The same facts without a verdict. */
+  /** Returns the details that `check` reports, without `status` and `isDegraded`. */
   health(): CorralHealth {
     const registration = this.registrar.state;
     const { health = 'unknown', healthReason: reason } = this.registrar.registration?.instance ?? {};

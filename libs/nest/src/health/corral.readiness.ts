@@ -3,7 +3,7 @@ import { ServerActivity } from '../lifecycle/server-activity.js';
 import { Connection } from '../ports/connection.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 
-/** A result as `@nestjs/terminus` 11 and 12 take it. `reason` says why the instance gets no calls. */
+/** A readiness result in the form that `@nestjs/terminus` 11 and 12 accept. `reason` says why the instance gets no calls. */
 export type CorralReadinessResult<Key extends string> = Record<
   Key,
   { readonly status: 'up' | 'down'; readonly reason?: string }
@@ -45,7 +45,7 @@ export class CorralReadinessIndicator {
     private readonly activity: ServerActivity,
   ) {}
 
-  /** For `HealthCheckService.check([() => corral.check()])`. */
+  /** Returns the result for Terminus, as in `HealthCheckService.check([() => corral.check()])`. */
   check<const Key extends string = 'corral'>(key: Key = 'corral' as Key): CorralReadinessResult<Key> {
     // Corral's own check may probe this indicator, and could never pass if it had to have passed before.
     const reason =

@@ -6,7 +6,8 @@ import { type AxiosLike, routeAxios } from './route-axios.js';
 import { ServiceRoutes } from './service-routes.js';
 
 /**
- * Calls the services of the option `http` by name. Every `HttpService` of @nestjs/axios does so too, from `onModuleInit` on.
+ * Sends HTTP requests by service name, to the services that the option `http` lists. From `onModuleInit` on, every `HttpService` of
+ * @nestjs/axios resolves these names too.
  *
  * @example
  * ```ts
@@ -36,7 +37,10 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
     this.#routes = options.http && new ServiceRoutes(registry, options.http);
   }
 
-  /** The global `fetch`, which also accepts `http://SERVICE/…`. It can be passed on without its object. @throws NoInstanceError */
+  /**
+   * Works like the global `fetch`, and also accepts `http://SERVICE/…`. The function is bound, so it can be passed as a callback.
+   * @throws NoInstanceError
+   */
   readonly fetch = async (input: string | URL | Request, init: RequestInit = {}): Promise<Response> => {
     const url = input instanceof Request ? input.url : String(input);
     if (this.#routes?.has(url) !== true) return fetch(input, init);
@@ -48,7 +52,7 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
     });
   };
 
-  /** Routes the requests of an axios instance that no `HttpService` holds. Idempotent. */
+  /** Routes the requests of an axios instance that no `HttpService` holds. The method is idempotent. */
   attach(axios: AxiosLike): void {
     if (this.#routes !== undefined && !this.#attached.has(axios)) {
       this.#attached.set(axios, routeAxios(axios, this.#routes));
@@ -59,7 +63,7 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
     for (const wrapper of this.discovery.getProviders()) {
       if (wrapper.name !== 'HttpService') continue;
       const { axiosRef } = Object(wrapper.instance) as { readonly axiosRef?: Partial<AxiosLike> };
-      // A test may have replaced it.
+      // A test may have replaced the axios instance with a mock.
       if (typeof axiosRef?.defaults === 'object' && 'create' in axiosRef) this.attach(axiosRef as AxiosLike);
     }
   }

@@ -2,10 +2,10 @@ import { CallFailedError, type InstancePool } from '@corral/registry';
 import type { Discovery } from '../ports/discovery.js';
 import { checkHttpOptions, type HttpOptions } from './http-options.js';
 
-/** One HTTP request, in any client. */
+/** An HTTP request, described independently of the client that sends it. */
 export interface RoutedRequest<T> {
   readonly signal: AbortSignal | undefined;
-  /** A stream can be read once, so it is not retried. */
+  /** A request whose body is a stream is not retried, because a stream can be read only once. */
   readonly body: unknown;
   send(url: string, signal: AbortSignal): Promise<T>;
 }
@@ -32,7 +32,10 @@ export class ServiceRoutes {
     return URL.canParse(url) && this.#pools.has(new URL(url).origin);
   }
 
-  /** For a URL that `has` accepts. @throws what the client threw in the last attempt; NoInstanceError */
+  /**
+   * Sends the request to an instance. The URL must be one that `has` accepts.
+   * @throws what the client threw in the last attempt; NoInstanceError
+   */
   async call<T>(url: string, request: RoutedRequest<T>): Promise<T> {
     const { origin, password, pathname, search, username } = new URL(url);
     const { attemptsMax, timeoutMs } = this.#options;
@@ -48,7 +51,7 @@ export class ServiceRoutes {
         { signal, timeoutMs, attemptsMax: isStream ? 1 : attemptsMax },
       );
     } catch (error) {
-      // Existing callers expect the errors of their client.
+      // Callers expect the errors of their own HTTP client, so the pool's wrapper is removed.
       throw error instanceof CallFailedError ? error.cause : error;
     }
   }

@@ -8,11 +8,11 @@ import { log } from '../nest-logging.js';
 import { Coordination } from '../ports/coordination.js';
 
 /**
- * Two firings that are closer are the same one. Each instance takes the time from the clock by which it fires, so clocks may differ by more. A
- * timer that is later than 250 ms does not fire in @nestjs/schedule.
+ * Two firings that are closer together than this count as one. Each instance takes the time from the clock by which it fires, so the clocks
+ * may differ by more. @nestjs/schedule skips a firing whose timer is more than 250 ms late.
  */
 const SAME_FIRING_MS = 500;
-/** A last run that lies further in the future was recorded by a wrong clock. */
+/** A last run that lies further than this in the future was recorded by a wrong clock. */
 const CLOCK_SKEW_MS_MAX = 60_000;
 
 /** Runs the methods with `@Exclusive`: all instances wait in line, the first one runs the job, the others find that it was done. */
@@ -27,7 +27,7 @@ export class ExclusiveJobs {
     @Inject(OPTIONS_IN_FORCE) private readonly uses: CorralUses,
   ) {}
 
-  /** The name to pass to `run`. @throws ConfigUsageError */
+  /** Returns the full name of a job, which `run` expects. @throws ConfigUsageError */
   nameOf(job: JobName): string {
     return fullNameOf(job, this.uses);
   }
@@ -93,7 +93,10 @@ export class ExclusiveJobs {
   }
 }
 
-/** The least time between two runs. Intervals start with each instance, so their firings never coincide. The margin is for timer jitter. */
+/**
+ * Returns the minimum time between two runs. Each instance starts its interval at its own start, so their firings never coincide. The
+ * margin allows for timer jitter.
+ */
 function gapMsOf(intervalMs: number | undefined): number {
   return intervalMs === undefined ? SAME_FIRING_MS : intervalMs - Math.min(SAME_FIRING_MS, intervalMs / 10);
 }

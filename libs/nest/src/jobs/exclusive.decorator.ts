@@ -7,7 +7,7 @@ import { ExclusiveJobs } from './exclusive-jobs.js';
 import { jobArguments } from './job-arguments.js';
 import { checkJobName } from './leader.decorator.js';
 
-/** Where NestJS injects the jobs into an instance. */
+/** NestJS injects `ExclusiveJobs` into this hidden property of an instance. */
 const JOBS = Symbol('corral:exclusive-jobs');
 /** The metadata of `@Interval` in @nestjs/schedule. */
 const INTERVAL = 'SCHEDULE_INTERVAL_OPTIONS';
@@ -19,9 +19,9 @@ export const exclusiveMethods = new MethodMarks<JobName>('@Exclusive');
  * All instances call this method, and one of them runs it: once for each firing of `@Cron`, or once in each period of `@Interval`, in any order
  * of the decorators.
  *
- * The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another one runs
- * it. If the method throws, it counts as run. It returns `undefined` where it does not run. Without `CorralModule`, as in a unit test,
- * every call runs it.
+ * The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another
+ * instance runs it. A run that throws still counts as a run. On the instances that do not run the method, the call returns `undefined`.
+ * Without `CorralModule`, as in a unit test, every call runs the method.
  *
  * The method gets the arguments of its caller. If there are none, as with a schedule, it gets a `Grant` instead, with `signal` and `fence`.
  * To get both, use `@JobGrant()`. The name alone identifies the job, so two calls within half a second are one firing, whatever their arguments.
@@ -61,7 +61,7 @@ export function Exclusive(name: string, options: JobOptions = {}): MethodDecorat
     };
     // NestJS names a handler in its logs and in the OpenAPI document by the name of its function.
     Object.defineProperty(exclusive, 'name', { value: method.name });
-    // What decorators below this one have noted, such as the schedule of `@Cron`.
+    // The wrapper takes over the metadata of the decorators below this one, such as the schedule of `@Cron`.
     for (const key of Reflect.getMetadataKeys(method)) {
       Reflect.defineMetadata(key, Reflect.getMetadata(key, method), exclusive);
     }
@@ -73,7 +73,10 @@ export function Exclusive(name: string, options: JobOptions = {}): MethodDecorat
   };
 }
 
-/** Never lost. Its fence names no znode, so a server rejects writes that carry it. */
+/**
+ * Returns a grant for a run without `CorralModule`. The grant is never lost. Its fence names no znode, so a server rejects writes that
+ * carry it.
+ */
 function standInGrant(name: string): Grant {
   const release = (): Promise<void> => Promise.resolve();
   return {

@@ -24,7 +24,10 @@ export function JobGrant(): ParameterDecorator {
   return (prototype, property, index) => Reflect.defineMetadata(GRANT_INDEX, index, prototype, property ?? '');
 }
 
-/** The arguments of a method with `@Exclusive`. The grant never fills an unmarked parameter of a call with arguments, because that may have a default. */
+/**
+ * Returns the arguments for a method with `@Exclusive`. If the caller gave arguments, the grant goes only to a parameter with
+ * `@JobGrant()`, because any other parameter may have a default.
+ */
 export function jobArguments(
   prototype: object,
   property: string | symbol,

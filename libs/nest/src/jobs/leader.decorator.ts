@@ -2,18 +2,20 @@ import type { Grant } from '@corral/recipes';
 import { MethodMarks } from '../method-marks.js';
 import { checkJobOptions, type JobName, type JobOptions } from '../names/job-scope.js';
 
-/** What a method with `@Leader` gets: `signal` aborts before another instance can lead, `fence` is the fencing token for writes. */
+/**
+ * The argument of a method with `@Leader`. `signal` aborts before another instance can lead, and `fence` is the fencing token for writes.
+ */
 export type Leadership = Grant;
 
 /** The methods with `@Leader`, each with the name of its election. */
 export const leaderMethods = new MethodMarks<JobName>('@Leader');
 
 /**
- * Of all instances, one runs this method. Another takes over when that one dies, stops or loses its session.
+ * Runs this method on one instance only. Another instance takes over when the leader dies, stops or loses its session.
  *
- * The method is called with its `Leadership` after the application has started, and has to end when `leadership.signal` aborts. When it returns
- * earlier, the instance still leads, so no other instance runs it as well. When it throws, the instance logs the error, resigns, and
- * campaigns again after 5 s. Methods with the same name are led by the same instance. It works in singletons.
+ * The method is called with its `Leadership` after the application has started, and must end when `leadership.signal` aborts. If it returns
+ * earlier, the instance still leads, so no other instance runs the method as well. If it throws, the instance logs the error, resigns, and
+ * campaigns again after 5 s. Methods with the same name run on the same instance. The decorator works only in singletons.
  *
  * @example
  * ```ts

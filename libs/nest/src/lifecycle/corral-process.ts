@@ -12,7 +12,10 @@ import type { CorralUses } from '../corral-options.js';
  * ```
  */
 export abstract class CorralProcess implements ProcessIdentity {
-  /** `processName`, else `registerService.id`, else a name such as `web-3-4711-k2x9fq` that no restart reuses. */
+  /**
+   * The name of the process: `processName`, or else `registerService.id`, or else a name such as `web-3-4711-k2x9fq` that no restart
+   * reuses.
+   */
   abstract readonly name: string;
   abstract readonly incarnation: string;
   abstract readonly host: string;

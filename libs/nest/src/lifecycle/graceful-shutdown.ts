@@ -20,15 +20,18 @@ import { endsWithin } from './background-work.js';
 import { ProcessHealth } from './process-health.js';
 import { ServerActivity } from './server-activity.js';
 
-/** Leaves time for the application's hooks within the 30 s that Kubernetes grants by default. */
+/** This default leaves time for the application's hooks within the 30 s that Kubernetes grants by default. */
 const TIMEOUT_MS_DEFAULT = 20_000;
-/** A transport writes the reply after its handler has ended, and discards what is unwritten when it closes. */
+/**
+ * A shutdown waits this long for replies, because a transport writes a reply after its handler has ended, and discards unwritten replies
+ * when it closes.
+ */
 const REPLY_MS = 100;
 /** Only a shutdown hook ends an endless stream, so the hooks must not wait long for one. */
 const STREAM_TIMEOUT_MS_DEFAULT = 5000;
 const STREAM_POLL_MS = 100;
 
-/** Its hooks are the last of a start, and the first of a shutdown. */
+/** NestJS calls the hooks of this module last during a start, and first during a shutdown. */
 @Module({})
 export class FirstToStopModule implements OnApplicationBootstrap, OnModuleDestroy {
   readonly starts: (() => void)[] = [];
@@ -81,7 +84,7 @@ export class GracefulShutdown {
     if (typeof server?.prependListener === 'function') this.activity.attachHttp(server);
   }
 
-  /** Idempotent. */
+  /** Runs the graceful shutdown once. Later calls return the same promise. */
   drain(): Promise<void> {
     return (this.#drained ??= this.#drain());
   }
@@ -90,7 +93,8 @@ export class GracefulShutdown {
     this.#hasTransport = true;
     this.activity.attachTransport(server);
     const close = server.close.bind(server) as () => unknown;
-    // `close()` of a microservice closes its server before it calls any hook. In a hybrid application it does not end the application.
+    // A microservice closes its server before it calls any hook, so the drain must begin here. In a hybrid application, closing the server
+    // does not end the application, so no drain begins.
     server.close = async () => {
       if (this.http.httpAdapter == null) await this.drain();
       return close();

@@ -5,14 +5,14 @@ import type { HostClock } from '@corral/client/internal';
 import { type OpenRequest, OpenRequests } from './open-requests.js';
 
 /**
- * A request that crosses the close of its connection fails. Node.js closes idle connections after this time by default, so most clients
- * stop using them earlier.
+ * A draining server closes a connection that has been idle for this long. A request that is sent while its connection closes fails, but
+ * Node.js closes idle connections after the same time by default, so most clients stop using them earlier.
  */
 const IDLE_MS = 6000;
 const SWEEP_MS = 250;
 
 interface Connection {
-  /** What the socket had received when it was first found idle in this drain, and when that was. */
+  /** How many bytes the socket had received when this drain first found it idle, and when that was. */
   idle: { readonly bytesRead: number; readonly sinceMs: number } | undefined;
 }
 
@@ -82,7 +82,10 @@ function endConnectionWith(response: ServerResponse): void {
   if (!response.headersSent) response.setHeader('connection', 'close');
 }
 
-/** Node.js detaches its HTTP parser at an upgrade. A listener for `upgrade` would tell too, but would change how the server treats one. */
+/**
+ * Node.js detaches its HTTP parser from an upgraded socket. A listener for `upgrade` would detect that too, but adding one changes how the
+ * server treats upgrade requests.
+ */
 function isUpgraded(socket: Socket): boolean {
   return (socket as { parser?: unknown }).parser === null && !socket.destroyed;
 }

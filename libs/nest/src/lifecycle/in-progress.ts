@@ -1,11 +1,11 @@
 /** Work that has begun and not ended. */
 export class InProgress {
-  /** The function that ends each piece of work, with the one that says whether it is a stream. */
+  /** Each key is the function that ends a piece of work. Its value is the function that tells whether the work is a stream. */
   readonly #open = new Map<() => void, (() => boolean) | undefined>();
   readonly #waiting = new Set<(ended: object) => void>();
   #begunCount = 0;
 
-  /** How much work has begun in all. */
+  /** The total number of pieces of work that have begun. */
   get begunCount(): number {
     return this.#begunCount;
   }
@@ -14,7 +14,10 @@ export class InProgress {
     return this.#open.size;
   }
 
-  /** Returns the function that ends it, which is idempotent. `isStream` says whether the work has turned out to be a stream. */
+  /**
+   * Begins a piece of work, and returns an idempotent function that ends it. `isStream` tells whether the work has turned out to be a
+   * stream.
+   */
   begin(isStream?: () => boolean): () => void {
     const end = (): void => {
       if (this.#open.delete(end)) for (const tell of this.#waiting) tell(end);
@@ -31,7 +34,7 @@ export class InProgress {
     return streams.length;
   }
 
-  /** Resolves when all that is in progress now has ended. Later work does not count: under steady load there is always some. */
+  /** Resolves when all current work has ended. Later work does not count, because under steady load some work is always in progress. */
   ended(): Promise<void> {
     const left = new Set<object>(this.#open.keys());
     if (left.size === 0) return Promise.resolve();

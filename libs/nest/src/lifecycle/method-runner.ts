@@ -17,7 +17,7 @@ import { StartGuard } from './start-guard.js';
 export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationShutdown {
   protected served: readonly ServedGroup[] = [];
   readonly #work = new BackgroundWork();
-  /** Absent in a runner that was not created by Nest. */
+  /** The identity is absent if Nest did not create this runner. */
   @Inject(CorralProcess) private readonly identity?: CorralProcess;
 
   constructor(
@@ -34,7 +34,7 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
     // Programs of release 263d0b71 that create the runner themselves pass a client.
     const coordination = 'inTurn' in connection ? connection : new DirectCoordination(connection);
     const { host, incarnation, name } = this.identity ?? processOf(this.options);
-    // Clients find the owner of a shard among the instances, by its id.
+    // The worker takes the id of the instance, because clients look up the owner of a shard among the instances by id.
     const role = { id: registrar.instanceId ?? name, incarnation, host };
     try {
       this.served = servedGroups(discovery, coordination, this.options, role);
@@ -50,7 +50,7 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
     }
   }
 
-  /** Hands all work over, so that other instances continue it at once. Idempotent. */
+  /** Hands all work over, so that other instances continue it at once. The method is idempotent. */
   beforeApplicationShutdown(): Promise<void> {
     return this.#work.stop();
   }

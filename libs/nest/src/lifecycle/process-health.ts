@@ -34,7 +34,7 @@ export class ProcessHealth implements OnModuleInit {
     this.#servers = new ServersListening(modules, () => this.#checkStart(this.#servers.isComplete));
   }
 
-  /** Calls the listener once the hooks have ended and every server listens. It may be called again later. */
+  /** Calls the listener once the bootstrap hooks have ended and every server listens. The listener may be called more than once. */
   onStartComplete(listener: () => void): void {
     this.#onStartComplete = listener;
   }
@@ -53,7 +53,7 @@ export class ProcessHealth implements OnModuleInit {
     }
   }
 
-  /** The server starts to listen after the last hook, and a release can name a port that is taken. */
+  /** Watches the HTTP server, because it starts to listen only after the last hook, and a release can name a port that is taken. */
   onModuleInit(): void {
     const server = this.http.httpAdapter?.getHttpServer() as Server | undefined;
     if (typeof server?.on !== 'function') return;
@@ -61,14 +61,14 @@ export class ProcessHealth implements OnModuleInit {
     (server as EventEmitter).on(errorMonitor, () => {
       if (!server.listening && this.#state === 'running') this.#become('failed');
     });
-    // The application has tried another port.
+    // An application recovers from a failed `listen()` if it succeeds on another port.
     server.on('listening', () => {
       if (this.#state === 'failed') this.#become('running');
     });
     this.#servers.addHttp(server);
   }
 
-  /** The bootstrap hooks of all modules have ended. */
+  /** Records that the bootstrap hooks of all modules have ended. */
   started(): void {
     if (this.#state !== 'starting') return;
     this.#become('running');
@@ -77,7 +77,7 @@ export class ProcessHealth implements OnModuleInit {
     setTimeout(() => this.#checkStart(true), LISTEN_MS_MAX).unref();
   }
 
-  /** A shutdown begins. Handlers of uncaught exceptions often close the application, which must not hide the crash. */
+  /** Records that a shutdown begins. Handlers of uncaught exceptions often close the application, which must not hide the crash. */
   stopping(): void {
     const hasCrashed = lastUncaughtAtMs > Math.max(this.#createdAtMs, performance.now() - CRASH_MS);
     this.#become(this.#state === 'running' && !hasCrashed && !Number(process.exitCode) ? 'stopping' : 'failed');

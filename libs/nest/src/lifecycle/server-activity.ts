@@ -19,7 +19,10 @@ const CHECKED_PATHS_MAX = 16;
  */
 @Injectable()
 export class ServerActivity {
-  /** The messages that a shutdown waits for. HTTP requests join them only when it begins, because that costs time for each. */
+  /**
+   * The work that a shutdown waits for. HTTP requests are added only once the shutdown begins, because adding them costs time for each
+   * request.
+   */
   readonly #awaited = new InProgress();
   #isShuttingDown = false;
   #requests: readonly OpenRequest[] = [];
@@ -40,7 +43,7 @@ export class ServerActivity {
   }
 
   attachHttp(server: HttpServer): void {
-    // An HTTP/2 server has sessions instead, which only its clients end.
+    // An HTTP/2 server has sessions instead of plain connections, and only its clients end them.
     if ('updateSettings' in server) this.#hasUncountedConnections = true;
     else this.#connections.attach(server);
     const requests = OpenRequests.of(server);
@@ -55,7 +58,7 @@ export class ServerActivity {
     return this.#awaited;
   }
 
-  /** Must be called before the handlers are added. */
+  /** Counts the messages of a microservice. This method must be called before the handlers are added. */
   attachTransport(server: Server): void {
     // The callers of the other transports connect to a broker, not to the instance.
     if (protocolOf(server) !== undefined) this.#hasUncountedConnections = true;
@@ -101,7 +104,10 @@ export class ServerActivity {
   }
 }
 
-/** The requests of an `EventSource` do not end by themselves, and their clients reconnect, so only a drain counts them. */
+/**
+ * A shutdown does not wait for the requests of an `EventSource`, because they never end by themselves and their clients reconnect. Only a
+ * drain counts them.
+ */
 function isAwaited({ kind }: OpenRequest): boolean {
   return kind === 'call' || kind === 'foreign-probe';
 }

@@ -2,11 +2,11 @@ import type { MessageHandler, Server } from '../microservices/types.js';
 import { defer, finalize, isObservable, tap } from 'rxjs';
 import type { InProgress } from './in-progress.js';
 
-/** Counts the handlers of a microservice until they have answered. Must be called before the handlers are added. */
+/** Counts the handlers of a microservice until they have answered. This function must be called before the handlers are added. */
 export function trackMessages(server: Server, messages: InProgress): void {
   const addHandler = server.addHandler.bind(server);
   server.addHandler = (pattern: unknown, handler, ...rest) => {
-    // A proxy, because NestJS chains the handlers of an event through their properties.
+    // The wrapper is a proxy, because NestJS chains the handlers of an event through their properties.
     const tracked = new Proxy<MessageHandler>(handler, {
       apply: (target, self, args: unknown[]) => {
         let hasEmitted = false;
@@ -22,7 +22,7 @@ export function trackMessages(server: Server, messages: InProgress): void {
   };
 }
 
-/** A handler gets the call among its arguments, and only that of a streaming method is a stream of Node.js. */
+/** A gRPC handler gets its call as an argument, and only the call of a streaming method is a Node.js stream. */
 function isGrpcStream(argument: unknown): boolean {
   const { pipe, sendMetadata } = Object(argument) as Record<string, unknown>;
   return typeof pipe === 'function' && typeof sendMetadata === 'function';

@@ -12,7 +12,7 @@ class StandIn {
 
   emit(this: ClientProxy, pattern: unknown, data: unknown): Observable<unknown> {
     const sent = loadClientProxy().then((proxy) => lastValueFrom(proxy.emit.call(this, pattern, data)));
-    // As in NestJS, an event is sent without a subscriber, and only a subscriber hears of a failure.
+    // As in NestJS, an event is sent even if nothing subscribes, and only a subscriber learns of a failure.
     sent.catch(() => undefined);
     return from(sent);
   }
@@ -23,8 +23,8 @@ class StandIn {
 }
 
 /**
- * The base class of `ServiceClient`. A class cannot extend one that is loaded later, so this one inherits the methods of Nest's
- * `ClientProxy` from the moment that is loaded, and its instances then pass `instanceof ClientProxy`.
+ * The base class of `ServiceClient`. A class cannot extend a class that is loaded later, so this one gets Nest's `ClientProxy` as its
+ * parent once the package is loaded. From then on, its instances pass `instanceof ClientProxy`.
  */
 export const ClientProxyBase = class extends StandIn {} as unknown as typeof ClientProxy;
 

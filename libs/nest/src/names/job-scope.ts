@@ -4,8 +4,8 @@ import type { CorralUses } from '../corral-options.js';
 /** The options of `@Exclusive` and `@Leader`. */
 export interface JobOptions {
   /**
-   * Who shares the name. With `service`, only the replicas of this service do, and the full name is `SERVICE.NAME`. With `cluster`, all
-   * services do on purpose. By default all services do too, but Corral warns if two of them use the name.
+   * Which processes share the name. With `service`, only the replicas of this service share it, and the full name is `SERVICE.NAME`. With
+   * `cluster`, all services share it on purpose. By default, all services share it too, but Corral warns if two of them use the name.
    *
    * The service is `registerService.name`, or else `config.application`. Replicas with different scopes do not exclude each other, so
    * the job can run twice during the deployment that changes its scope.
@@ -26,7 +26,7 @@ export function checkJobOptions(decorator: string, name: string, options: JobOpt
   throw new TypeError(`${decorator}('${name}'): the options must be { scope: 'service' } or { scope: 'cluster' }`);
 }
 
-/** The name of the service that an application belongs to, if its options tell. */
+/** Returns the name of the application's service, if the options contain one. */
 export function serviceOf({ config, registerService }: CorralUses): string | undefined {
   return registerService?.name ?? config?.application;
 }

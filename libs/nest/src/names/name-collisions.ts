@@ -63,7 +63,7 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
     const { discovery, options } = this;
     const jobs = (kind: UsedName['kind'], marks: readonly JobName[]): OwnName[] =>
       marks.map((job) => ({ kind, name: fullNameOf(job, options), isShared: job.scope === 'cluster' }));
-    // Groups are made for processes of several kinds, and their status lists the members.
+    // A group always counts as shared, because groups are made for processes of several kinds, and their status lists the members.
     const groups = (kind: UsedName['kind'], marks: readonly { readonly group: string }[]): OwnName[] =>
       marks.map(({ group }) => ({ kind, name: group, isShared: true }));
     const service = options.config && options.registerService?.name;

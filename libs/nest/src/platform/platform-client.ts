@@ -32,7 +32,7 @@ export function platformClientOf({ caFile, certFile, token, tokenFile, url }: Pl
   }
 }
 
-/** Returns a function that has the current text of the file, or the last one while the file is being replaced. */
+/** Returns a function that gives the current text of the file, or the previous text while the file is being replaced. */
 function followFile(option: string, file: string | undefined): () => string | undefined {
   if (file === undefined) return () => undefined;
   let text: string;

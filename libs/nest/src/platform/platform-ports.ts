@@ -14,13 +14,13 @@ import { platformClientOf } from './platform-client.js';
 
 type Roles = Awaited<ReturnType<RemoteApi['openRoles']>>;
 
-/** The platforms' own settings decide these. */
+/** These options have no effect through a platform, because the platform's own settings take their place. */
 const IGNORED = {
   registry: ['root', 'stateRoot', 'notesRoot', 'payload', 'selfPreservation', 'guard', 'onBadInstance'],
   config: ['root'],
 } as const;
 
-/** Provides the ports on the `Api` of platforms. None need be reachable yet. @throws InvalidOptionError, ConfigUsageError */
+/** Provides the ports through the `Api` of platforms. No platform has to be reachable yet. @throws InvalidOptionError, ConfigUsageError */
 export async function openPlatformPorts(
   options: ThroughPlatforms,
   processName: string,
@@ -84,7 +84,7 @@ function configurationOf(roles: Roles): Configuration {
   return {
     subscribe: async (scope, options) => {
       const { instanceId, registeredAs } = options;
-      // A rollout would not find the instance of this subscriber, so it could pass a stage with a canary that is drained.
+      // With different names, a rollout would not find the instance of this subscriber, so it could pass a stage with a drained canary.
       if (registeredAs !== undefined && registeredAs !== instanceId) {
         throw new ConfigUsageError(
           `through a platform, the instance (${registeredAs}) and the subscriber (${instanceId}) must have the same name; set only processName`,

@@ -4,13 +4,13 @@ import type { HostClock } from '@corral/client/internal';
 /** What the health indicator reads of a connection. */
 export interface ConnectionStatus {
   readonly state: ConnectionState;
-  /** Why the servers have refused this process for good, as with wrong credentials. No outage explains that. */
+  /** Why the servers have permanently refused this process, for example because of wrong credentials. An outage never sets this field. */
   readonly refusal?: string | undefined;
 }
 
 /**
- * The connection of the application to Corral. This class and the others in this folder are all that the module's features require of
- * it. They name no session and no znode, so that they can also be provided through a platform.
+ * The connection of the application to Corral. The module's features use Corral only through this class and the others in this folder.
+ * These classes mention no session and no znode, so that a platform can provide them too.
  */
 export abstract class Connection implements ConnectionStatus {
   abstract readonly state: ConnectionState;
@@ -18,6 +18,6 @@ export abstract class Connection implements ConnectionStatus {
   abstract readonly clock: HostClock;
   /** The route to these servers decides which address of this machine is registered. */
   abstract readonly servers: readonly HostAddress[];
-  /** Ends the registrations and pools, and then the connection, unless the application has provided that itself. */
+  /** Ends the registrations and pools. Then it closes the connection, unless the application provided the connection itself. */
   abstract close(): Promise<void>;
 }

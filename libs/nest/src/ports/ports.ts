@@ -4,7 +4,7 @@ import type { Connection } from './connection.js';
 import type { Coordination } from './coordination.js';
 import type { Discovery } from './discovery.js';
 
-/** All that one way of connecting provides. */
+/** The services that each kind of connection, direct or through a platform, provides to the module. */
 export interface Ports {
   readonly api: Api;
   readonly connection: Connection;

@@ -16,8 +16,8 @@ interface DrainDependencies {
 }
 
 /**
- * Drains the instance and removes its registration. Never rejects. Without the ensemble, that must not delay the shutdown, so it has a time
- * limit, after which the registration ends with the session. Only the default limit grows with the wait for DNS clients.
+ * Drains the instance and removes its registration. The promise never rejects. An unreachable ensemble must not delay the shutdown, so
+ * there is a time limit, after which the registration ends with the session. Only the default limit grows with the wait for DNS clients.
  */
 export function drainAndLeave(
   registration: Registration,
@@ -25,7 +25,7 @@ export function drainAndLeave(
   { activity, log, timers }: DrainDependencies,
 ): Promise<void> {
   const { drainGraceMs: graceMs = 1000, leaveTimeoutMs = graceMs + 4000 } = options;
-  // The last fifth is for the deregistration.
+  // The last fifth of the time limit is reserved for the deregistration.
   const confirmWithinMs = Math.min(Math.ceil(leaveTimeoutMs * 0.8), limits.drainGraceMsMax);
   const startedMs = timers.nowMs();
   const overdue = new AbortController();

@@ -25,10 +25,13 @@ export interface ServiceOptions extends Omit<
   /** The port for clients. Default: the port on which the server listens, also after `listen(0)`. */
   readonly port?: number;
   /**
-   * A fixed time between marking the instance as draining and removing its registration. By default, the drain ends when its callers
-   * have confirmed it and the instance is idle. It takes 1 s if some cannot confirm, and outlasts the TTL if some use DNS.
+   * A fixed time between marking the instance as draining and removing its registration. By default, the drain ends when the callers have
+   * confirmed it and the instance is idle. The drain takes 1 s if some callers cannot confirm, and outlasts the TTL if some use DNS.
    */
   readonly drainGraceMs?: number;
-  /** The longest that a shutdown waits for the registration to be removed, including the drain; `drainGraceMs` plus 4 s, or 5 s plus the wait for DNS clients. */
+  /**
+   * The longest time that a shutdown waits for the registration to be removed, including the drain. Default: `drainGraceMs` plus 4 s, or,
+   * without `drainGraceMs`, 5 s plus the wait for DNS clients.
+   */
   readonly leaveTimeoutMs?: number;
 }

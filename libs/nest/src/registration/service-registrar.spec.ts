@@ -8,7 +8,7 @@ import type { ServiceOptions } from './service-options.js';
 import { ServiceRegistrar } from './service-registrar.js';
 import { FakeRegistry } from './service-registrar.fake.js';
 
-/** A server that is not there yet; the test makes it listen. */
+/** A server that does not listen until the test tells it to. */
 class FakeServer {
   listening = { address: '::', family: 'IPv6', port: 41_234 };
   listen(): void {}

@@ -30,8 +30,8 @@ export interface Listening {
   readonly port?: number;
 }
 
-/** A registration that takes longer is logged. */
-const AWAY_AFTER_MS = 3000;
+/** A registration that takes longer than this is logged, and Corral then counts as unreachable. */
+const UNREACHABLE_AFTER_MS = 3000;
 /** An application that is still waiting for a server after this time is warned. */
 const LISTEN_MS_MAX = 10_000;
 /** A rejected registration is retried, because an operator may correct the ACL. */
@@ -75,7 +75,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
   /** Whether the first registration has waited so long that the ensemble counts as unreachable. */
   #isOverdue = false;
   #tellRegistered: (registration: Registration) => void = () => undefined;
-  /** Resolves with the first registration; never, if this application registers no service. */
+  /** Resolves with the first registration. It never resolves if this application registers no service. */
   readonly whenRegistered = new Promise<Registration>((resolve) => (this.#tellRegistered = resolve));
   #state: RegistrarState;
 
@@ -92,7 +92,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     return this.#state === 'registered' && this.#registration?.isRegistered !== true ? 'registering' : this.#state;
   }
 
-  /** The id under which this instance is registered, or will be; `undefined` if it is not to be. */
+  /** The id under which this instance is or will be registered. It is `undefined` if the application registers no service. */
   get instanceId(): string | undefined {
     return this.#options?.id;
   }
@@ -102,7 +102,9 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     return this.#registration;
   }
 
-  /** Why Corral sends this instance no calls; `undefined` if it does, or if only an outage of Corral is in the way. */
+  /**
+   * Why Corral sends this instance no calls. It is `undefined` if the instance gets calls, or if only an outage of Corral prevents them.
+   */
   get notServingReason(): string | undefined {
     if (this.#options === undefined) return undefined;
     if (this.#stop.signal.aborted) return 'the application is shutting down';
@@ -160,7 +162,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     const timer = this.#parts.timers.setTimeout(() => {
       this.#isOverdue = true;
       this.#parts.log('warn', 'Corral is not reachable; the service will be registered later', { service: name });
-    }, AWAY_AFTER_MS);
+    }, UNREACHABLE_AFTER_MS);
     try {
       const hasPort = (this.#options.port ?? this.#options.sslPort) !== undefined;
       const where = server ?? (hasPort ? undefined : this.#parts.transportAddress?.());
@@ -203,7 +205,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
       signal,
     });
     const registration = isStarting ? withStatusListener(made, () => (this.#hasOwnStatus = true)) : made;
-    if (isStarting) void check.passed.then(() => this.#offer(made));
+    if (isStarting) void check.passed.then(() => this.#markReady(made));
     if (activity !== undefined) {
       const follow = (): void =>
         // The server keeps ending connections after the deregistration, because calls on them would meet the shutdown hooks.
@@ -233,8 +235,8 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     );
   }
 
-  /** The checks have passed. A status that the application has set meanwhile stays. */
-  #offer(registration: Registration): void {
+  /** Sets the status to `UP` after the checks have passed, unless the application has set a status of its own meanwhile. */
+  #markReady(registration: Registration): void {
     const { log, timers } = this.#parts;
     const { signal } = this.#stop;
     const { service } = registration.instance;
@@ -285,7 +287,7 @@ export class ServiceRegistrar implements OnApplicationBootstrap, BeforeApplicati
     if (this.#state === 'registered') this.#updatePorts(this.#registration!);
   }
 
-  /** A server has begun to listen after the registration. */
+  /** Adds the port of a server that began to listen after the registration. */
   #updatePorts(registration: Registration): void {
     const { instance } = registration;
     const ports = portsOf(this.#listeners, instance);
@@ -315,16 +317,16 @@ export interface RegistrarParts {
   readonly registry: {
     register(spec: InstanceSpec, call: { readonly signal: AbortSignal }): Promise<Registration>;
   };
-  /** Absent in an application without HTTP. */
+  /** The HTTP adapter is absent in an application without HTTP. */
   readonly http: Pick<HttpAdapterHost, 'httpAdapter' | 'listening' | 'listen$'> | undefined;
   addressTowardsEnsemble(): Promise<string | undefined>;
   /** Where the application's TCP or gRPC microservice listens. */
   transportAddress?(): Server | Listening | undefined;
-  /** Tells of each TCP or gRPC microservice that begins to listen. */
+  /** Calls `tell` for each TCP or gRPC microservice that begins to listen. */
   onListening?(tell: (listener: Listener) => void): void;
-  /** Without it, the registrar cannot tell when the instance is idle. */
+  /** Without the server's activity, the registrar cannot tell when the instance is idle. */
   readonly activity?: Pick<ServerActivity, 'read' | 'setDraining'>;
-  /** Without them, the instance is offered as soon as it listens. */
+  /** Without probes, the instance is registered as `UP` as soon as it listens. */
   readonly probes?: Probes;
   readonly timers: Timers;
   readonly log: Logger;
@@ -333,6 +335,6 @@ export interface RegistrarParts {
 function listeningAt(server: Server | Listening | undefined): Listening {
   if (server === undefined) return {};
   const where = 'listen' in server ? server.address() : server;
-  // A pipe or a Unix socket has a name; other machines cannot reach it.
+  // The address of a pipe or a Unix socket is a string. It is ignored, because other machines cannot reach it.
   return where === null || typeof where === 'string' ? {} : where;
 }

@@ -15,17 +15,21 @@ export interface StartupCheckDependencies {
   readonly timers: Timers;
   readonly log: Logger;
   /**
-   * Whether the platforms' probes pass. That is enough too, because a check may name a port that only exists outside of the container.
+   * Tells whether the platforms' probes pass. Their success also ends the startup check, because a check may name a port that exists only
+   * outside the container.
    */
   readonly isPassingElsewhere: () => boolean;
   readonly signal: AbortSignal;
 }
 
-/** Runs the declared checks of this instance until they have passed once, so that it gets no call before it is ready, and does not wait for a platform. */
+/**
+ * Runs the declared checks of this instance until they have passed once. The instance therefore gets no call before it is ready, and does
+ * not have to wait for a platform's probe.
+ */
 export class StartupCheck {
   /** Resolves when the first round has ended. */
   readonly firstResult: Promise<void>;
-  /** Resolves when the checks have passed; never, if the application stops first. */
+  /** Resolves when the checks have passed. It never resolves if the application stops first. */
   readonly passed: Promise<void>;
   readonly #instance: ServiceInstance;
   readonly #dependencies: StartupCheckDependencies;
@@ -81,7 +85,7 @@ export class StartupCheck {
   }
 }
 
-/** Where this process reaches a server that is bound to this address. */
+/** Returns the address at which this process reaches a server that is bound to `bound`. */
 export function localAddressOf(bound: string): string {
   // A server on `::` also accepts IPv4, which works where loopback has no IPv6 address.
   return bound === '::' || bound === '0.0.0.0' ? '127.0.0.1' : bound;

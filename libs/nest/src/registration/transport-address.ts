@@ -3,7 +3,7 @@ import { afterListen, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
 import type { Listener } from './listening-ports.js';
 
-/** NestJS keeps the address of its gRPC server to itself, and gRPC the port that it got for port 0. */
+/** These private fields are the only source of a gRPC server's address, and of the port that it got when it asked for port 0. */
 interface GrpcInternals {
   readonly url: string;
   readonly grpcClient?: { readonly boundPorts?: ReadonlyMap<string, { readonly portNumber: number }> } | null;
@@ -26,7 +26,7 @@ export function transportAddress(
   return undefined;
 }
 
-/** Calls `onListening` whenever the server, if it is one for TCP or gRPC, has begun to listen. */
+/** Calls `onListening` whenever a TCP or gRPC server has begun to listen. Other servers are ignored. */
 export function watchListening(server: Server, onListening: (listener: Listener) => void): void {
   const protocol = protocolOf(server);
   if (protocol === undefined) return;

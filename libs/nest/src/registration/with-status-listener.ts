@@ -1,8 +1,8 @@
 import type { Registration } from '@corral/registry';
 
 /**
- * The same registration, which calls the listener when its user sets a status. `onChange` cannot tell that, because setting `DOWN` on an
- * instance that is `DOWN` changes nothing.
+ * Wraps a registration so that it calls the listener when its user sets a status. `onChange` cannot detect that, because setting `DOWN` on
+ * an instance that is `DOWN` changes nothing.
  */
 export function withStatusListener(registration: Registration, listener: () => void): Registration {
   return {

@@ -4,7 +4,7 @@ import { NoInstanceError, type PickedInstance, type PickOptions, type ServiceIns
 import type { ServicePool } from '../clients/service-client.js';
 import type { ShardOwners } from '../ports/coordination.js';
 
-/** The instances of a service, of which the owner of a key's shard is picked. The owner is registered under the id of its worker. */
+/** A pool that picks the instance which owns the shard of a key. The owner is registered under the id of its worker. */
 export class OwnerPool implements ServicePool {
   readonly #pool: ServicePool;
   readonly #shards: ShardOwners;
@@ -22,7 +22,7 @@ export class OwnerPool implements ServicePool {
     for (const look of [...this.#waiting]) look();
   };
 
-  /** Ends with the map. */
+  /** Wakes the waiting messages after each change of an owner, until the shard map is closed. */
   async #follow(): Promise<void> {
     for await (const _change of this.#shards.watch()) this.#wake();
   }

@@ -13,8 +13,9 @@ export const shardMethods = new MethodMarks<ServedGroup>('@ServeShards');
 /**
  * Calls this method with an `OwnedShard` for each shard that this instance owns: `(owned: OwnedShard) => Promise<void>`.
  *
- * The method serves the shard until `owned.signal` aborts, and ends then. When it returns earlier, the instance keeps the shard. When it throws, it is called
- * again after 0.1 to 30 s. With `options`, the group is created, or gets the shards that it lacks, and other differences are logged; without them, the instance waits for it. It works in singletons.
+ * The method must serve the shard until `owned.signal` aborts, and then end. If it returns earlier, the instance keeps the shard. If it
+ * throws, it is called again after 0.1 to 30 s. With `options`, Corral creates the group or adds the shards that it lacks, and logs other
+ * differences. Without `options`, the instance waits until the group exists. The decorator works only in singletons.
  * @throws TypeError, InvalidOptionError
  *
  * @example

@@ -8,7 +8,7 @@ import { log } from '../nest-logging.js';
 import type { Coordination } from '../ports/coordination.js';
 import { shardMethods } from './serve-shards.decorator.js';
 
-/** How long a shutdown waits until other workers have the shards. Then it gives them up. */
+/** How long a shutdown waits for other workers to take the shards. After that, the worker gives them up. */
 const DRAIN_MS_MAX = 5000;
 
 export interface ServedGroup extends Duty {
@@ -31,7 +31,7 @@ export function servedGroups(
       worker,
       run: async (signal) => {
         try {
-          // First, so that the method is not called for the shards of a count that it does not expect.
+          // The group is declared first, so that the method is not called for shards of a group with an unexpected shard count.
           if (options !== undefined) await declare(coordination, group, options, signal);
         } finally {
           if (!signal.aborted) void worker.serve(call);
@@ -39,7 +39,7 @@ export function servedGroups(
       },
       failure: 'failed to declare group of shards',
       facts: { group },
-      // An instance with an id of its own may come back, and have its shards again. A random id never returns: its shards move first.
+      // An instance with a chosen name may restart and get its shards back. A random name never returns, so its shards move first.
       leave: () => (chosenName(uses) === undefined ? worker.drain({ moveTimeoutMs: DRAIN_MS_MAX }) : worker.stop()),
       stopMsMax: 10_000,
       stopFailure: 'failed to give up shards; they move when this worker times out',
