@@ -53,7 +53,7 @@ export class CallFailedError extends RegistryError {
 
   constructor(
     readonly service: string,
-    /** In the order in which they were made. */
+    /** The failed attempts, in the order in which they were made. */
     readonly attempts: readonly FailedAttempt[],
   ) {
     const failures = attempts.map(({ error, instanceId }) => `${instanceId}: ${reasonOf(error)}`).join('; ');

@@ -1,4 +1,4 @@
-/** For Corral's own packages: it may change in any release. */
+/** These exports are for Corral's own packages, and may change in any release. */
 
 export { readServices } from './watch/watch-services.js';
 export { preferRegion, regionOf } from './instance/region.js';

@@ -1,4 +1,4 @@
-/** Rejects names that no option has: in plain JavaScript they would have no effect. */
+/** Rejects unknown option names, which plain JavaScript would otherwise ignore silently. */
 import { type KnownNames, optionChecker, type OptionNames } from '@corral/primitives';
 import { InvalidInstanceError } from './errors.js';
 import type { GrpcCheckSpec, HttpCheckSpec, InstanceSpec, ServiceInstance } from './instance/instance.js';
@@ -103,10 +103,16 @@ const CHECK_FIELDS: OptionNames<HttpCheckSpec & Omit<GrpcCheckSpec, 'kind'>> = {
 
 const NAMED_CHECK_FIELDS: KnownNames = { ...CHECK_FIELDS, name: true, ttlMs: true };
 
-/** @throws InvalidInstanceError that names the nearest option that exists; `above` is what the options are part of */
+/**
+ * Checks the names of options. `above` is the path of the option that contains them.
+ * @throws InvalidInstanceError that names the nearest option that exists
+ */
 export const checkOptionNames = optionChecker((option, problem) => new InvalidInstanceError(option, problem));
 
-/** The fields of an instance that a program registers. It may have read the instance before: what the registry adds is ignored. */
+/**
+ * Checks the field names of an instance that a program registers. The fields that the registry adds are ignored, because the program may
+ * pass an instance that it has read before.
+ */
 export function checkInstanceFields(spec: Partial<InstanceSpec>): void {
   const {
     health: _,

@@ -64,7 +64,7 @@ import { SessionRenewals } from './watch/session-renewals.js';
 export class Registry {
   /** The paths of everything that the registry keeps. */
   readonly layout: Layout;
-  /** The platforms that are alive; not followed before leases, checks or probes are started. */
+  /** The platforms that are alive. The registry follows them only once leases, checks or probes have been started. */
   readonly membership: PlatformMembership;
   /** The payload of instances. */
   readonly payload: PayloadStyle;
@@ -193,7 +193,7 @@ export class Registry {
     return this.#static.remove(checkServiceName(service), checkInstanceId(id), call);
   }
 
-  /** The names of all services, sorted; also of those whose last instance has just gone. */
+  /** Returns the sorted names of all services, including those whose last instance has just gone. */
   services(call?: CallOptions): Promise<string[]> {
     return readServices(this.#client, this.layout.root, call);
   }
@@ -212,16 +212,17 @@ export class Registry {
   }
 
   /**
-   * Resolves with an instance when the views and watches of its service are as new as the last reply that the client got: they show its own
-   * writes, and after a `sync` those of others. `undefined`: there is no such instance, or no view of the service.
+   * Resolves with an instance once the views and watches of its service are as new as the last reply that the client got. They then show
+   * the client's own writes and, after a `sync`, those of others. The result is `undefined` if there is no such instance, or no view of the
+   * service.
    */
   async caughtUp(service: string, id: string): Promise<ServiceInstance | undefined> {
     return this.#caches.get(service)?.cache.caughtUp(id);
   }
 
   /**
-   * The client is about to create an instance: its views need not read it. The returned function takes the new znode, and has to be
-   * called in any case. `undefined`: there is no view that could do without reading.
+   * Announces that the client is about to create an instance, so that its views need not read the znode. Pass the new znode to the returned
+   * function, which must be called even if the create fails. The result is `undefined` if no view can skip the read.
    */
   expect(service: string, id: string): ((created?: Znode) => void) | undefined {
     return this.#caches.get(service)?.cache.expect(id);
@@ -232,7 +233,7 @@ export class Registry {
     return this.observe(service, PLAIN_WATCH);
   }
 
-  /** @internal A view for `caller`. Without one, drains do not wait for it. */
+  /** @internal Opens a view on behalf of `caller`. Drains do not wait for a view that has no caller. */
   observe(service: string, caller?: LocalCaller): ServiceView {
     this.#checkOpen();
     checkServiceName(service);
@@ -255,8 +256,9 @@ export class Registry {
   }
 
   /**
-   * The state of a service, and then what changes. The first update comes as soon as the state is known, in any case: a full one, or with
-   * `since` what was missed. Ends when the signal aborts, or the registry or the client is closed. @throws InvalidInstanceError
+   * Yields the state of a service, and then each change. The first update always comes as soon as the state is known. It is a full update,
+   * or, with `since`, the changes that were missed. The watch ends when the signal aborts, or when the registry or the client is closed.
+   * @throws InvalidInstanceError
    */
   watch(service: string, options: WatchOptions = {}): AsyncIterable<ServiceUpdate> {
     return this.watchFor(PLAIN_WATCH, service, options);
@@ -296,7 +298,10 @@ export class Registry {
     });
   }
 
-  /** Who follows a service, with the revision that each has. It asks them, and waits about a second for one that is silent. */
+  /**
+   * Lists the processes that follow a service, with the revision that each has. The call asks them, and waits about a second for any that
+   * do not answer.
+   */
   async callers(service: string, call: CallOptions = {}): Promise<ServiceCallers> {
     const view = this.observe(service);
     return withinTimeout(this.#client.lifetime, `callers of ${service}`, call, async ({ signal }) => {

@@ -18,15 +18,15 @@ export interface RegistryOptions {
   /** @deprecated Use `stateRoot`. */
   readonly notesRoot?: string;
   readonly payload?: PayloadStyle;
-  /** When instances that vanish at once are kept. */
+  /** When self-preservation keeps instances that vanish at the same time. */
   readonly selfPreservation?: SelfPreservationOptions;
   /** @deprecated Use `selfPreservation`. */
   readonly guard?: SelfPreservationOptions;
   /** Keeps the instances of the services that this process follows on disk, for a start during an outage. */
   readonly localCopy?: LocalCopyOptions | undefined;
   /**
-   * The region of this process. Its registrations get it as the metadata `region`, its pools prefer instances of it, and after a long outage
-   * these stay listed while they register again.
+   * The region of this process. Its registrations get the region as the metadata entry `region`, and its pools prefer instances in the
+   * region. After a long outage, the instances of the region stay listed while they register again.
    */
   readonly region?: string | undefined;
   /** How this process appears among the callers of the services that it follows. Default: its host name and process id. */
@@ -35,9 +35,9 @@ export interface RegistryOptions {
   readonly onBadInstance?: (bad: BadInstance) => void;
   /** Gets log lines; by default, warnings go to standard error. */
   readonly logger?: Logger;
-  /** For tests; the process's own clock otherwise. */
+  /** The timers to use in tests. Default: the process's own clock. */
   readonly timers?: Timers;
-  /** From 0 to 1 (exclusive). */
+  /** Returns a random number from 0 to 1 (exclusive). */
   readonly random?: () => number;
   /** The wall clock, for `registeredAtMs`: milliseconds since 1970. */
   readonly wallClockMs?: () => number;
@@ -55,36 +55,44 @@ export interface RegistryOptions {
  * reassigned. Give each process its own directory.
  */
 export interface LocalCopyOptions {
-  /** Gets one file for each service. It is created if it is missing. */
+  /** The directory that holds one file for each service. It is created if it is missing. */
   readonly directory: string;
   /** How long a start waits for the ensemble before it uses the copy. Default: 3,000. */
   readonly afterMs?: number | undefined;
 }
 
 export interface WatchOptions extends Omit<CallOptions, 'timeoutMs'> {
-  /** The revision to resume from: the first update is a delta when it is known what was missed, and a full one otherwise. It always comes. */
+  /** The revision to resume from. There is always a first update: a delta if the missed changes are known, and a full update otherwise. */
   readonly since?: Revision;
-  /** Only instances that match. With a filter, the first update is always a full one. */
+  /** Restricts the watch to the instances that match. With a filter, the first update is always a full one. */
   readonly filter?: InstanceFilter | undefined;
 }
 
 /** Options of `Registry.instances`. */
 export interface InstancesOptions extends CallOptions {
-  /** Only instances that match. */
+  /** Restricts the result to the instances that match. */
   readonly filter?: InstanceFilter | undefined;
 }
 
 /** An instance that this process registered. It is registered again by itself after reconnects and new sessions. */
 export interface Registration {
-  /** As it is registered now, or will be, with overrides and what its checks have found. `servingOf` tells whether it gets calls. */
+  /**
+   * The instance as it is or will be registered, with its overrides and the results of its checks. `servingOf` tells whether it gets calls.
+   */
   readonly instance: ServiceInstance;
-  /** Whether the ensemble has it, as far as this process knows. */
+  /** Whether the instance is registered in the ensemble, as far as this process knows. */
   readonly isRegistered: boolean;
   /** Calls the listener when `instance` may have changed; the returned function removes it. */
   onChange(listener: () => void): () => void;
-  /** Changes it in place. A status does not end an operator's override. Resolves when the ensemble has the change. @throws InvalidInstanceError, RegistryClosedError */
+  /**
+   * Changes the instance in place, and resolves when the ensemble has the change. A new status does not end an operator's override.
+   * @throws InvalidInstanceError, RegistryClosedError
+   */
   update(patch: InstancePatch, call?: CallOptions): Promise<void>;
-  /** Reports one of its TTL checks. Only a changed report is written. @throws InvalidInstanceError, RegistryClosedError */
+  /**
+   * Reports the result of one of the instance's TTL checks. Only a changed report is written.
+   * @throws InvalidInstanceError, RegistryClosedError
+   */
   report(check: string, report: CheckReport, call?: CallOptions): Promise<void>;
   /** Sets the status `DRAINING`, waits, and deregisters. An abort ends the wait, but still deregisters. */
   drain(options: DrainOptions): Promise<void>;
@@ -93,7 +101,7 @@ export interface Registration {
 }
 
 export interface DrainOptions extends Omit<CallOptions, 'timeoutMs'> {
-  /** How long to wait. With `confirmWithinMs`, it applies only if there may be callers that cannot confirm. */
+  /** How long to wait before deregistering. With `confirmWithinMs`, this time applies only if there may be callers that cannot confirm. */
   readonly graceMs: number;
   /** Waits until every caller has applied the change and finished its calls, for at most this long. */
   readonly confirmWithinMs?: number | undefined;
@@ -102,7 +110,9 @@ export interface DrainOptions extends Omit<CallOptions, 'timeoutMs'> {
    * proxies and DNS get `graceMs`, and a pool's call counts until its callback returns.
    */
   readonly activity?: (() => InstanceActivity | undefined) | undefined;
-  /** Is told how long the wait can take in all. That exceeds `confirmWithinMs` if clients may have cached a DNS answer. */
+  /**
+   * Receives the longest time that the whole wait can take. That time exceeds `confirmWithinMs` if clients may have cached a DNS answer.
+   */
   readonly onDeadline?: ((totalMs: number) => void) | undefined;
 }
 
@@ -111,9 +121,12 @@ export interface DrainOptions extends Omit<CallOptions, 'timeoutMs'> {
  * report the outcome with `done()`.
  */
 export interface PoolOptions {
-  /** Set it to `false` if calls bypass `call` and `pick`, or outlast them. Instances then drain for a fixed time. Default: `true`. */
+  /**
+   * Whether the pool confirms drains. Set it to `false` if calls bypass `call` and `pick`, or outlast them. Instances then drain for a
+   * fixed time. Default: `true`.
+   */
   readonly confirmsDrains?: boolean | undefined;
-  /** `round-robin` by default. */
+  /** How the pool chooses an instance. Default: `round-robin`. */
   readonly strategy?: Strategy | undefined;
   /** The zone of the consumer, for `zone-first`. */
   readonly zone?: string | undefined;
@@ -145,7 +158,10 @@ export interface PickedInstance {
 /** Where `InstancePool.call` sends one attempt. */
 export interface CallTarget {
   readonly instance: ServiceInstance;
-  /** `http://10.0.0.7:8080`, without a slash at the end; `https` when the instance has only an `sslPort`, or the pool's port is that one or is named `https`. */
+  /**
+   * The base URL of the instance, such as `http://10.0.0.7:8080`, without a trailing slash. The scheme is `https` if the instance has only
+   * an `sslPort`, or if the pool's port is the `sslPort` or is named `https`.
+   */
   readonly url: string;
   /** Aborted when the caller gives up or the time is over. */
   readonly signal: AbortSignal;
@@ -165,9 +181,9 @@ export interface PoolCallOptions extends CallOptions, PickOptions {
    * share of the time. Otherwise only an attempt that could not connect is retried, because nothing was sent. `false` by default.
    */
   readonly idempotent?: boolean;
-  /** Attempts in all, each on another instance. Default: 3. */
+  /** The total number of attempts, each on a different instance. Default: 3. */
   readonly attemptsMax?: number;
-  /** For the whole call, including the wait for the registry and all attempts. Default: 30,000. */
+  /** The time limit for the whole call, including the wait for the registry and all attempts. Default: 30,000. */
   readonly timeoutMs?: number | undefined;
 }
 

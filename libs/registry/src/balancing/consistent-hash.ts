@@ -5,22 +5,22 @@ import type { ConsistentHashStrategy } from './strategy.js';
 
 const REPLICAS_DEFAULT = 100;
 
-interface Place {
+interface RingPoint {
   readonly position: number;
   readonly candidate: Candidate;
 }
 
 /**
- * A ring with several places for each candidate; a key belongs to the next place after its own. A place depends on nothing but the id of
- * its candidate, so all consumers have the same ring, and one that comes or goes moves only keys of its own. With a load factor it is
- * consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam 2016): full instances are skipped.
+ * A hash ring with several points for each candidate. A key belongs to the first point at or after its own hash. A point depends only on
+ * the id of its candidate, so all consumers have the same ring, and an instance that comes or goes moves only its own keys. With a load
+ * factor, full instances are skipped, which is consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam 2016).
  */
 export class ConsistentHash implements Balancer {
   readonly #replicas: number;
   readonly #loadFactor: number | undefined;
   readonly #random: () => number;
   #candidates: readonly Candidate[] = [];
-  #ring: readonly Place[] = [];
+  #ring: readonly RingPoint[] = [];
 
   constructor(strategy: ConsistentHashStrategy, random: () => number) {
     this.#replicas = strategy.replicas ?? REPLICAS_DEFAULT;
@@ -28,7 +28,7 @@ export class ConsistentHash implements Balancer {
     this.#random = random;
   }
 
-  /** Without a key, a random one. */
+  /** A request without a key starts at a random position of the ring. */
   pick(candidates: readonly Candidate[], request: PickRequest): Candidate | undefined {
     if (candidates !== this.#candidates) {
       this.#candidates = candidates;
@@ -62,19 +62,19 @@ export class ConsistentHash implements Balancer {
   }
 }
 
-function ringOf(candidates: readonly Candidate[], replicas: number): Place[] {
-  const ring: Place[] = [];
+function ringOf(candidates: readonly Candidate[], replicas: number): RingPoint[] {
+  const ring: RingPoint[] = [];
   for (const candidate of candidates) {
     const { id, weight } = candidate.instance;
     const places = Math.min(limits.replicasMax, Math.max(1, Math.round(replicas * weight)));
     const hash = hash32(id);
     for (let i = 0; i < places; i += 1) ring.push({ position: derived32(hash, i), candidate });
   }
-  // Two places that coincide lie in the order of their ids, so all consumers have the same ring.
+  // Points that coincide are ordered by id, so that all consumers have the same ring.
   return ring.sort((a, b) => a.position - b.position || (a.candidate.instance.id < b.candidate.instance.id ? -1 : 1));
 }
 
-function firstAtOrAfter(ring: readonly Place[], position: number): number {
+function firstAtOrAfter(ring: readonly RingPoint[], position: number): number {
   let low = 0;
   let high = ring.length;
   while (low < high) {

@@ -8,22 +8,28 @@ export interface StickyStrategy {
   readonly keysMax?: number;
 }
 
-/** The key's place on a hash ring decides; when instances come or go, only the keys of those move. */
+/** The position of a key on a hash ring decides its instance. When an instance comes or goes, only the keys of that instance move. */
 export interface ConsistentHashStrategy {
   readonly kind: 'consistent-hash';
   /** Places on the ring for each unit of weight. Default: 100. */
   readonly replicas?: number;
-  /** No instance gets more than this many times the average of the outstanding requests; the next on the ring does. No bound by default. */
+  /**
+   * No instance gets more than this many times the average of the outstanding requests. Further requests go to the next instance on the
+   * ring. By default, there is no bound.
+   */
   readonly loadFactor?: number;
 }
 
-/** Instances of the consumer's own zone, by another strategy; the others too, as far as the own zone is too small. */
+/**
+ * Prefers the instances in the consumer's own zone, and chooses among them with the strategy `within`. Other zones get the calls for which
+ * the own zone is too small.
+ */
 export interface ZoneFirstStrategy {
   readonly kind: 'zone-first';
   readonly within?: PlainStrategy | StickyStrategy | ConsistentHashStrategy;
   /**
-   * The weight of the own zone, compared with the average of all zones, at which it takes all of its consumers' load. Default: 0.7. A zone with
-   * half of that takes half of it, and the other half spills over.
+   * The weight, relative to the average of all zones, that the own zone needs to take all of its consumers' load. A zone with half of that
+   * weight takes half of the load, and the other half goes to other zones. Default: 0.7.
    */
   readonly enough?: number;
 }
@@ -44,11 +50,11 @@ export type Strategy = PlainStrategy | StickyStrategy | ConsistentHashStrategy |
 
 /** When an instance that keeps failing is ejected from the pool. */
 export interface EjectionOptions {
-  /** Failures in a row that eject. Default: 5. */
+  /** The number of consecutive failures that ejects an instance. Default: 5. */
   readonly consecutiveFailures?: number;
-  /** Share of failures among the calls of a window that ejects, from 0 to 1. Default: 0.5. */
+  /** The share of failed calls within a window that ejects an instance, from 0 to 1. Default: 0.5. */
   readonly errorRate?: number;
-  /** Calls that the window must have seen for the rate to count. Default: 20. */
+  /** The number of calls that a window must have before `errorRate` applies. Default: 20. */
   readonly callsMin?: number;
   /** The window of the failure rate. Default: 10,000. */
   readonly windowMs?: number;

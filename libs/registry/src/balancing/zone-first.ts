@@ -1,7 +1,7 @@
 import { unitOf } from '@corral/recipes/internal';
 import type { Balancer, Candidate, PickRequest } from './balancer.js';
 
-/** How the candidates lie in zones, seen from one of them. */
+/** The candidates, divided into those of the consumer's zone and all others. */
 interface Zones {
   readonly own: readonly Candidate[];
   readonly others: readonly Candidate[];
@@ -9,9 +9,8 @@ interface Zones {
   readonly ownShare: number;
 }
 
-/** What a zone-first balancer is made of. */
 export interface ZoneFirstParts {
-  /** The zone of the consumer; without one, every instance is as near as any other. */
+  /** The zone of the consumer. Without a zone, no instance is preferred. */
   readonly zone: string | undefined;
   /** See `ZoneFirstStrategy.enough`. */
   readonly enough: number;
@@ -20,7 +19,10 @@ export interface ZoneFirstParts {
   readonly random: () => number;
 }
 
-/** The own zone first; what it is too small for spills over. With a key, the key decides which side it is on, not chance. */
+/**
+ * Prefers the consumer's own zone, and sends the calls for which that zone is too small to other zones. If a call has a key, the key
+ * decides whether the call stays in the zone. Otherwise chance decides.
+ */
 export class ZoneFirst implements Balancer {
   readonly #parts: ZoneFirstParts;
   #candidates: readonly Candidate[] = [];
@@ -37,7 +39,7 @@ export class ZoneFirst implements Balancer {
       this.#zones = zonesOf(candidates, zone, enough);
     }
     const zones = this.#zones;
-    // The seed keeps the side of a key apart from its place on a ring, which is made of the same hash.
+    // The prefix makes this choice independent of the key's position on a hash ring, which uses the same hash function.
     const chance = request.key === undefined ? random() : unitOf(`side:${request.key}`);
     if (chance < zones.ownShare) return own.pick(zones.own, request) ?? others.pick(zones.others, request);
     return others.pick(zones.others, request) ?? own.pick(zones.own, request);

@@ -1,4 +1,4 @@
-/** What processes tell each other in a survey of callers. Pure. */
+/** The answers that processes send in a survey of callers. This file does no I/O. */
 import { SURVEY_ANSWER_BYTES_MAX } from '@corral/client/internal';
 import type { CallEdge, ServiceCaller } from './caller.js';
 import { type CallerUsage, distinctUsages, isUsage } from './usage.js';
@@ -7,11 +7,17 @@ export const CALLERS_MAX = 1000;
 
 /** One caller, as its own process or its platform sees it. */
 export interface CallerRow extends Omit<ServiceCaller, 'state'> {
-  /** Whether it has stopped using the instances in question. */
+  /** Whether the caller has stopped using the instances that the survey asks about. */
   readonly hasReleased: boolean;
-  /** Set if the caller sends `CallerEvidence`, which any platform may hold. */
+  /**
+   * The key that links this row to the caller's `CallerEvidence`, which any platform may hold. It is absent if the caller sends no
+   * evidence.
+   */
   readonly key?: string | undefined;
-  /** For DNS clients, and for a platform that does not answer for them: the TTL of its answers, or 0 if it serves no DNS. */
+  /**
+   * The TTL of the platform's DNS answers, or 0 if it serves no DNS. It is set for DNS clients, and for a platform that does not answer for
+   * them.
+   */
   readonly dnsTtlMs?: number | undefined;
   /** Set for a proxy that forwards TCP connections to the service. */
   readonly forwardsTcp?: true | undefined;
@@ -19,7 +25,7 @@ export interface CallerRow extends Omit<ServiceCaller, 'state'> {
 
 export interface CallerEvidence extends Pick<CallerRow, 'confirms' | 'hasReleased' | 'revision'> {
   readonly key: string;
-  /** The highest one counts. */
+  /** Among the evidence with the same key, the one with the highest sequence number counts. */
   readonly sequence: number;
 }
 
@@ -28,7 +34,7 @@ export interface CallerAnswer {
   readonly evidence: readonly CallerEvidence[];
   readonly edges: readonly CallEdge[];
   readonly gaps: readonly string[];
-  /** Rows that did not fit. None of them is more urgent than the last one that did. */
+  /** The number of rows that did not fit into the answer. No omitted row is more urgent than an included one. */
   readonly omitted: number;
   /** The TTL of DNS answers that a platform which has just stopped may have given. */
   readonly cacheMs?: number | undefined;
@@ -52,7 +58,7 @@ export function joinAnswers(answers: readonly CallerAnswer[]): CallerAnswer {
   };
 }
 
-/** The rows with the newest evidence of each. */
+/** Returns the rows, each updated with the newest evidence from its caller. */
 export function withEvidence({ evidence, rows }: CallerAnswer): CallerRow[] {
   const newest = new Map(evidence.toSorted((a, b) => a.sequence - b.sequence).map((each) => [each.key, each]));
   return rows.map((row) => {
@@ -103,7 +109,7 @@ export function decodeAnswer(text: string): CallerAnswer {
     const hasTexts = texts.every((each) => typeof each === 'string');
     if (hasTexts && numbers.every(Number.isInteger) && (answer.usages ?? []).every(isUsage)) return answer;
   } catch {
-    // Reported below: any client that may read the service can answer.
+    // Any client that may read the service can answer, so a malformed answer is expected. It is reported as a gap below.
   }
   return { ...NO_ANSWER, gaps: ['a caller gave an unreadable answer'] };
 }

@@ -5,7 +5,7 @@ import type { DrainReport, InstanceActivity } from './caller.js';
 import { blindStopMs, describeActivity, type DrainEvidence, earliestIdleStopMs } from './drain-timing.js';
 import { namesOf } from './tally.js';
 
-/** Servers that do not answer for so long are taken for unreachable. */
+/** Servers that do not answer within this time count as unreachable. */
 const ASK_MS_MAX = 4000;
 const ASK_AGAIN_MS = 20;
 const ACTIVITY_POLL_MS = 100;
@@ -22,7 +22,7 @@ export interface DrainWait {
   readonly graceMs: number;
   /** The longest wait for confirmations and for calls in flight. Cached DNS answers extend it. */
   readonly confirmWithinMs: number;
-  /** Is told how long the whole wait can take, once that is known. */
+  /** Receives the longest time that the whole wait can take, once that is known. */
   readonly onDeadline?: ((totalMs: number) => void) | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -30,7 +30,7 @@ export interface DrainWait {
   readonly signal: AbortSignal;
 }
 
-/** Waits until an instance that has just become DRAINING can stop, and logs what that rests on. Never rejects. */
+/** Waits until an instance that has just become DRAINING can stop, and logs the evidence for that decision. The promise never rejects. */
 export async function awaitDrain(drain: DrainWait): Promise<void> {
   const { activity, confirmWithinMs, graceMs, logger, signal, timers } = drain;
   const startedMs = timers.nowMs();

@@ -21,7 +21,7 @@ export class CallerSurveys {
     private readonly client: Client,
     private readonly layout: Layout,
     private readonly local: LocalCallers,
-    /** Why there may always be callers that no survey finds. */
+    /** The standing reasons why there may be callers that no survey finds. */
     private readonly gaps: readonly string[],
   ) {}
 
@@ -44,7 +44,7 @@ export class CallerSurveys {
     return (await this.#ask(service, [], call)).usages ?? [];
   }
 
-  /** One list of children for each called service, and one answer of each platform. */
+  /** Builds the call graph from one list of children for each called service, and one answer from each platform. */
   async graph(call: Call): Promise<CallGraph> {
     const { client, layout } = this;
     const relayed = await this.#ask(undefined, [], call);

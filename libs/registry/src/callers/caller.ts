@@ -1,4 +1,7 @@
-/** `dns` and `poll` have read the instances lately. `foreign` is a ZooKeeper client of another project or an earlier release. */
+/**
+ * How a caller follows a service. `dns` and `poll` callers have read the instances recently. A `foreign` caller is a ZooKeeper client of
+ * another project or of an earlier release.
+ */
 export type CallerKind = 'pool' | 'stream' | 'proxy' | 'template' | 'dns' | 'poll' | 'foreign' | 'platform';
 
 /** How a process is named among the callers of a service. */
@@ -14,13 +17,16 @@ export interface CallerIdentity {
 /** A process that follows the instances of a service. A `platform` is listed only if it does not answer for its own callers. */
 export interface ServiceCaller extends CallerIdentity {
   readonly kind: CallerKind;
-  /** The revision that it has applied; for a stream that does not confirm, the one that it was sent. */
+  /** The revision that the caller has applied. For a stream that does not confirm, this is the revision that was sent to it. */
   readonly revision?: string | undefined;
-  /** `silent`: it is present, and does not answer. `unknown`: it has no way to answer. */
+  /**
+   * Whether the caller has the current revision. A `silent` caller is present but does not answer, and an `unknown` caller has no way to
+   * answer.
+   */
   readonly state: 'current' | 'behind' | 'silent' | 'unknown';
-  /** Whether it confirms drains. */
+  /** Whether the caller confirms drains. */
   readonly confirms: boolean;
-  /** For a pool: its unfinished calls to the service, or in a drain to the drained instances. */
+  /** The number of unfinished calls that a pool has to the service. In a drain report, only calls to the draining instances count. */
   readonly callsInFlight?: number | undefined;
 }
 
@@ -29,7 +35,7 @@ export interface ServiceCallers {
   readonly service: string;
   /** The current revision of the service. Revisions with the same text after the hyphen have the same instances. */
   readonly revision: string;
-  /** At most 1000, those that are not current first. */
+  /** The callers, with those that are not current first. The list has at most 1000 entries. */
   readonly callers: readonly ServiceCaller[];
   readonly total: number;
   /** Why there may be further callers. */
@@ -37,7 +43,7 @@ export interface ServiceCallers {
 }
 
 export interface CallEdge {
-  /** Absent for callers that name no service of their own. */
+  /** The calling service. It is absent for callers that name no service of their own. */
   readonly from?: string | undefined;
   readonly to: string;
   readonly callers: number;
@@ -54,15 +60,18 @@ export interface CallGraph {
 export interface DrainReport {
   /** How many callers have confirmed. */
   readonly confirmed: number;
-  /** How many of those are proxies or templates, whose calls in flight Corral cannot see. */
+  /** How many of the confirmed callers are proxies or templates, whose calls in flight Corral cannot see. */
   readonly proxies: number;
-  /** Callers that can confirm, and have not; at most 100. */
+  /** The callers that can confirm but have not done so yet. The list has at most 100 entries. */
   readonly waitingFor: readonly ServiceCaller[];
   /** Why there may be callers that cannot confirm. Those get a fixed wait. */
   readonly unconfirmable: readonly string[];
   /** How long clients may keep a DNS answer that names the instances. Absent if no platform can have given one. */
   readonly cacheMs?: number | undefined;
-  /** Names of proxies that forward TCP to the service, and so keep using their open connections; at most 100. Absent if there are none. */
+  /**
+   * The names of the proxies that forward TCP to the service, and so keep using their open connections. The list has at most 100 entries,
+   * and is absent if there are none.
+   */
   readonly tcpProxies?: readonly string[] | undefined;
 }
 
@@ -72,10 +81,10 @@ export interface InstanceActivity {
   readonly calls?: number | undefined;
   /** The open connections of its callers. */
   readonly connections: number;
-  /** Set if `connections` lacks those of some server. An evacuation then cannot rule out that a caller still holds one. */
+  /** Whether `connections` leaves out the connections of some server. An evacuation then cannot rule out that a caller still holds one. */
   readonly hasUncountedConnections?: boolean | undefined;
-  /** With uncounted connections: how many calls have begun in all, which shows whether calls still arrive. */
+  /** The total number of calls that have begun. If some connections are uncounted, this number shows whether calls still arrive. */
   readonly startedCalls?: number | undefined;
-  /** The addresses of those callers, so that a drain can name who keeps it from finishing. */
+  /** The addresses of the connected callers, so that a drain can report which callers keep it from finishing. */
   readonly peers?: readonly string[] | undefined;
 }

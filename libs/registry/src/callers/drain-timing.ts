@@ -1,4 +1,4 @@
-/** When a draining instance may stop. A process that shuts down and an evacuation apply the same rules. Pure. */
+/** These pure functions decide when a draining instance may stop. A process that shuts down and an evacuation apply the same rules. */
 import type { DrainReport, InstanceActivity } from './caller.js';
 
 /** A proxy that has confirmed, or a client whose DNS answer has just expired, may still have a call on its way for this long. */
@@ -28,7 +28,10 @@ export function earliestIdleStopMs(evidence: DrainEvidence): number {
   return Math.max(lastCallMs(evidence), hasDoubt ? evidence.graceMs : 0);
 }
 
-/** When an instance may stop whose calls in flight cannot be counted: the last call that it can get has had the fixed wait. */
+/**
+ * Returns when an instance may stop if its calls in flight cannot be counted. By then, the last call that can reach it has had the fixed
+ * wait to finish.
+ */
 export function blindStopMs(evidence: DrainEvidence): number {
   const lastMs = lastCallMs(evidence);
   return Math.max(lastMs, Math.max(0, lastMs - LATE_CALL_MS) + evidence.graceMs);

@@ -8,24 +8,24 @@ import { announce, type PresentCaller } from './presence.js';
 import { type Answerer, respond } from './responder.js';
 import { type InstanceSelector, usageOf } from './usage.js';
 
-/** A pool that is opened for one request writes nothing. */
+/** A caller announces itself only after this time, so that a pool that is opened for one request writes nothing. */
 const ANNOUNCE_AFTER_MS = 1000;
 
-/** The state of a service in this process, as far as a question is about it. */
+/** The question of a survey, together with what this process knows about the service. */
 export interface CallerQuestion {
-  /** The draining instances; none if the question is only who calls. */
+  /** The ids of the draining instances. The list is empty if the survey only asks for the callers. */
   readonly ids: readonly string[];
   readonly revision: string | undefined;
-  /** Whether this process's view is current, and shows none of them as UP. */
+  /** Whether this process's view is current, and shows none of these instances as UP. */
   readonly isDrained: boolean;
 }
 
 /** Something in this process that follows a service. */
 export interface LocalCaller {
   readonly kind: CallerKind;
-  /** Default: that of the registry. */
+  /** The caller's identity. Default: the identity of the registry. */
   readonly identity?: CallerIdentity;
-  /** The instances that it may use; all of them by default. */
+  /** The instances that the caller may use. Default: all instances. */
   readonly selector?: InstanceSelector | undefined;
   describe(question: CallerQuestion): Pick<CallerRow, 'callsInFlight' | 'confirms' | 'hasReleased' | 'revision'>;
 }
@@ -36,7 +36,7 @@ export interface CallerRelay {
   edges(): CallEdge[];
 }
 
-/** Corral cannot see what a program does with a watch or a view. */
+/** A watch or a view never confirms a drain, because Corral cannot see what a program does with it. */
 export const PLAIN_WATCH: LocalCaller = {
   kind: 'stream',
   describe: ({ revision }) => ({ revision, confirms: false, hasReleased: false }),
@@ -56,7 +56,7 @@ export class LocalCallers {
     private readonly cacheOf: (service: string) => ServiceCache | undefined,
   ) {}
 
-  /** From now on, this process's own views are not callers. Call it before the first one is opened. */
+  /** Makes this process answer as a platform, whose own views do not count as callers. Call this method before the first view is opened. */
   relayFor(relay: CallerRelay, platform: Pick<PresentCaller, 'address' | 'dnsTtlMs' | 'hostAddresses'> = {}): void {
     const { client, identity, layout } = this;
     this.close();
@@ -68,7 +68,10 @@ export class LocalCallers {
     this.#stop = () => stops.forEach((stop) => stop());
   }
 
-  /** Call it before a view sets its watches, or a survey could take this process for a foreign client. Returns what ends it. */
+  /**
+   * Adds a caller, and returns the function that removes it. Call this method before a view sets its watches, or a survey could mistake
+   * this process for a foreign client.
+   */
   add(service: string, caller: LocalCaller | undefined): () => void {
     if (this.#relay !== undefined) return () => undefined;
     this.#viewCount += 1;
@@ -85,7 +88,8 @@ export class LocalCallers {
     if (subject === this.layout.root) return { ...NO_ANSWER, edges: this.#relay?.edges() ?? [] };
     const service = nodeName(subject);
     if (subject !== this.layout.service(service)) return NO_ANSWER;
-    // The events before the question have arrived. In the next turn, the cache has begun to read what they are about.
+    // All events that preceded the question have arrived. After one more turn of the event loop, the cache has begun to read the znodes
+    // that they name.
     await new Promise<void>((resolve) => this.client.lifetime.timers.defer(resolve));
     const cache = this.cacheOf(service);
     const instances = await Promise.all(ids.map(async (id) => cache?.caughtUp(id)));

@@ -1,10 +1,13 @@
 import type { CallerQuestion, LocalCaller } from './local-callers.js';
 import type { InstanceSelector } from './usage.js';
 
-/** A pool as a caller. It counts calls by instance, also after the instance has stopped being a candidate. */
+/**
+ * Represents a pool among the callers of a service. It counts the calls to each instance, even after the instance has stopped being a
+ * candidate.
+ */
 export class PoolCaller implements LocalCaller {
   readonly kind = 'pool';
-  /** It is called when the last call to an instance has ended. */
+  /** This callback runs when the last call to an instance has ended. */
   onIdle: ((id: string) => void) | undefined;
   readonly #inFlight = new Map<string, number>();
 

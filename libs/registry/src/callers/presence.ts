@@ -13,15 +13,15 @@ const KINDS: readonly CallerKind[] = ['pool', 'template', 'platform'];
 
 export interface PresentCaller extends CallerIdentity {
   readonly kind: CallerKind;
-  /** For a platform: the TTL of its DNS answers, which a drain must know also while the platform does not answer. */
+  /** The TTL of a platform's DNS answers. It is stored here, because a drain needs it even while the platform does not answer. */
   readonly dnsTtlMs?: number | undefined;
-  /** For a platform: the address that it listens at, unless that is every address. */
+  /** The address on which a platform listens. It is absent if the platform listens on all addresses. */
   readonly address?: string | undefined;
-  /** For a platform: the addresses of its machine's network interfaces. */
+  /** The addresses of the network interfaces of a platform's machine. */
   readonly hostAddresses?: readonly string[] | undefined;
 }
 
-/** Keeps the ephemeral from `delayMs` on, until the returned function is called. */
+/** Creates the caller's ephemeral after `delayMs`, and keeps it until the returned function is called. */
 export function announce(client: Client, folder: string, caller: PresentCaller, delayMs: number): () => void {
   const { clock, newId } = client.lifetime.host;
   let node: PersistentNode | undefined;
@@ -32,18 +32,18 @@ export function announce(client: Client, folder: string, caller: PresentCaller, 
   const timer = clock.background.setTimeout(() => {
     // With the caller's own service in the name, the call graph needs only lists of children.
     node = new PersistentNode(client, `${folder}/${newId()}@${caller.service ?? ''}`, encodeRecord({ ...caller }));
-    // An ACL may forbid it. The caller still answers surveys.
+    // An ACL may forbid the ephemeral. The caller still answers surveys in that case.
     node.start().catch(withdraw);
   }, delayMs);
   return withdraw;
 }
 
-/** The service in the name of an ephemeral. */
+/** Returns the caller's own service, which is part of the name of its ephemeral. */
 export function ownServiceIn(name: string): string | undefined {
   return name.slice(name.indexOf('@') + 1) || undefined;
 }
 
-/** By session. */
+/** Returns the callers that have an ephemeral in the folder, keyed by session id. */
 export async function readPresent(
   client: Client,
   folder: string,

@@ -6,11 +6,14 @@ import type { InstanceActivity } from './caller.js';
 import { describeActivity } from './drain-timing.js';
 
 const SAMPLE_MS = 250;
-/** Every consumer reads each report, so an instance between two calls must not report that it is idle. */
+/**
+ * An instance counts as idle only after this many samples. Every consumer reads each report, so a pause between two calls must not cause
+ * one.
+ */
 const IDLE_SAMPLES_MIN = 4;
 /** Where connections cannot be counted, a pause in the calls is the only sign that the callers have left, so it must be longer. */
 const QUIET_SAMPLES_MIN = 20;
-/** For the same reason, the description of a busy instance is renewed only after so many samples. */
+/** Every consumer reads each report, so the description of a busy instance is renewed only after this many samples. */
 const DETAIL_SAMPLES_MIN = 20;
 const RETRY_MS = 1000;
 
@@ -33,13 +36,13 @@ export interface ActivitySource {
  */
 export function reportActivity(source: ActivitySource): void {
   const { registration, signal } = source;
-  // A platform of an earlier release has dropped the field, and would reject every report.
+  // If the field is missing, a platform of an earlier release has dropped it, and would reject every report.
   if (registration.instance.drain?.activity === undefined || signal.aborted) return;
   let isReporting = false;
   const begin = (): void => {
     if (isReporting || signal.aborted || registration.instance.status === 'UP') return;
     isReporting = true;
-    // It rejects only when the signal aborts.
+    // `reportUntilUp` rejects only when the signal aborts.
     reportUntilUp(source).then(
       () => {
         isReporting = false;
@@ -54,7 +57,7 @@ export function reportActivity(source: ActivitySource): void {
 
 async function reportUntilUp({ activity, registration, signal, timers }: ActivitySource): Promise<void> {
   const { minMs } = registration.instance.drain ?? {};
-  /** `undefined` after a failed write, whose outcome is unknown. */
+  /** The last report that was written. It is `undefined` after a failed write, whose outcome is unknown. */
   let reported: InstanceDrain | undefined = { activity: 'unknown' };
   let [idleCount, reportAge] = [0, 0];
   let startedCalls = activity()?.startedCalls;

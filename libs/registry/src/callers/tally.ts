@@ -1,4 +1,4 @@
-/** Joins the answers of a survey with the callers that are known to be present. Pure. */
+/** These pure functions join the answers of a survey with the callers that are known to be present. */
 import type { SurveyState } from '@corral/client/internal';
 import { type CallerAnswer, type CallerRow, decodeAnswer, isAwaited, joinAnswers, withEvidence } from './answers.js';
 import type { DrainReport, ServiceCaller } from './caller.js';
@@ -48,7 +48,7 @@ export function tally({ asked, gap, others }: SurveyState, present: ReadonlyMap<
   };
 }
 
-/** `revision`: the current one, if it is known. */
+/** Converts a row to its public form. `revision` is the current revision of the service, if that is known. */
 export function callerIn(row: Tally['rows'][number], revision?: string): ServiceCaller {
   const { hasReleased: _hasReleased, isSilent, key: _key, dnsTtlMs: _ttl, forwardsTcp: _tcp, ...caller } = row;
   if (isSilent === true) return { ...caller, state: 'silent' };
@@ -74,14 +74,14 @@ export function drainReportOf({ cacheMs: leftBehindMs = 0, gaps, omitted, rows }
       .filter(isAwaited)
       .slice(0, WAITING_MAX)
       .map((row) => callerIn(row)),
-    // Its calls may come through a load balancer that does not use the registry.
+    // An instance without known callers may still get calls through a load balancer that does not use the registry.
     unconfirmable: rows.length + unconfirmable.length === 0 ? ['no caller is known'] : unconfirmable,
     ...(cacheMs > 0 && { cacheMs: Math.min(cacheMs, CACHE_MS_MAX) }),
     ...(tcpProxies.length > 0 && { tcpProxies: tcpProxies.slice(0, WAITING_MAX) }),
   };
 }
 
-/** For people: `web-1 (pool on web-7, does not answer), …`. */
+/** Formats callers for a log or a message, as in `web-1 (pool on web-7, does not answer), …`. */
 export function namesOf(callers: readonly ServiceCaller[]): string {
   const names = callers.slice(0, NAMES_MAX).map(({ callsInFlight = 0, host, kind, name, state }) => {
     const facts = [host === undefined ? kind : `${kind} on ${host}`];

@@ -1,9 +1,9 @@
-/** Which instances of a service its callers may use, after their filters and traffic policies. Pure. */
+/** These pure functions tell which instances of a service its callers may use, given their filters and traffic policies. */
 import type { ServiceInstance } from '../instance/instance.js';
 import { type InstanceFilter, matchesFilter } from '../instance/instance-filter.js';
 import { namedPort } from '../instance/named-ports.js';
 
-/** More different usages than this are not passed on, so that the answer to a survey stays small. */
+/** An answer to a survey carries at most this many different usages, so that it stays small. */
 const USAGES_MAX = 100;
 
 /** The conditions in a DNS name, in lower case. They ignore case, and `version` may be the beginning of a version. */
@@ -27,17 +27,17 @@ export interface CallerUsage {
   readonly selectors: readonly InstanceSelector[];
 }
 
-/** The usage of a caller with one selector; none if that admits every instance. */
+/** Returns the usage of a caller with one selector, or an empty list if the selector admits every instance. */
 export function usageOf(caller: string, selector: InstanceSelector | undefined): CallerUsage[] {
   return selector === undefined || describeSelector(selector) === '' ? [] : [{ caller, selectors: [selector] }];
 }
 
-/** Of the callers that use the same instances, one stands for all. */
+/** Keeps one usage for each distinct list of selectors, so that one caller stands for all that use the same instances. */
 export function distinctUsages(usages: readonly CallerUsage[]): CallerUsage[] {
   return [...new Map(usages.map((usage) => [JSON.stringify(usage.selectors), usage])).values()].slice(0, USAGES_MAX);
 }
 
-/** Whether the caller may use the instance while that is serving. */
+/** Whether the selector admits the instance, regardless of the instance's health. */
 export function isSelected(instance: ServiceInstance, { dns, filter, portName }: InstanceSelector): boolean {
   return (
     matchesFilter(instance, { ...filter, healthy: undefined }) &&
@@ -59,7 +59,7 @@ export function matchesDnsFilter(
   );
 }
 
-/** For people: `version v2, tag primary`. Empty if the selector admits every instance. */
+/** Describes a selector, as in `version v2, tag primary`. The text is empty if the selector admits every instance. */
 export function describeSelector({ dns = {}, filter = {}, portName }: InstanceSelector): string {
   const named = (label: string, values: readonly (string | undefined)[]): string[] =>
     values.flatMap((value) => (value === undefined ? [] : `${label} ${value}`));
@@ -83,7 +83,7 @@ function isVersion(version: string | undefined, wanted: string): boolean {
   return has !== undefined && (has === wants || has.startsWith(`${wants}.`));
 }
 
-/** Whether what a client has answered can be evaluated without an error. */
+/** Tells whether a value from a client's answer is a well-formed usage, which can be evaluated without an error. */
 export function isUsage(value: unknown): value is CallerUsage {
   const isText = (each: unknown): boolean => typeof each === 'string';
   const isList = (list: unknown, isItem: (each: unknown) => boolean): boolean =>

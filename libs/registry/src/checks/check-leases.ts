@@ -2,8 +2,8 @@ import { type Client, isConnected, type Timers } from '@corral/client';
 import { StoredLeases } from '@corral/presence/internal';
 
 /**
- * Times the TTL checks of instances without a session. Each report is a renewal, so the time stands still while this platform could not
- * have received one, as it does for every other lease.
+ * Times the TTL checks of instances without a session. Each report renews a lease. As with every other lease, the time stands still while
+ * this platform could not have received a renewal.
  */
 export class CheckLeases {
   readonly #leases: StoredLeases;

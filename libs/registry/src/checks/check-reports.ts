@@ -22,19 +22,22 @@ import { writeResult } from './write-result.js';
 const RETRY_MS = 1000;
 
 /** A TTL check whose reports this platform has received. */
-interface Heard {
+interface ReceivedCheck {
   readonly key: string;
   readonly view: ServiceView;
   instance: ServiceInstance;
   check: TtlCheck;
-  /** Absent while a write is under way, and after one has failed: the view may then be behind the ensemble. */
+  /**
+   * The result that this platform wrote last. It is absent during a write and after a failed one, because the view may then be behind the
+   * ensemble.
+   */
   written: CheckState | undefined;
-  /** One after the other, so that the last report wins. */
+  /** The writes of a check run one after another, so that the last report wins. */
   writes: Promise<unknown>;
 }
 
 /**
- * Stores one report about an instance without a session. Its time is kept by the platform that checks the instance.
+ * Stores one report about an instance without a session. The platform that checks the instance times the report's TTL.
  * @throws InvalidInstanceError, InstanceExistsError
  */
 export async function storeReport(
@@ -62,15 +65,16 @@ function reportableCheck(instance: ServiceInstance, name: string): TtlCheck {
 }
 
 /**
- * Takes reports of TTL checks at a platform. Each platform enters itself once in `heardBy` of the result, and takes itself out when it has had
- * no report for a TTL; the last one to do so makes the check fail. So an unchanged report costs no write, however a load balancer spreads them.
+ * Receives the reports of TTL checks at a platform. Each platform adds itself once to `heardBy` of the result, and removes itself when it
+ * has had no report for a TTL. The last platform to remove itself makes the check fail. An unchanged report therefore costs no write,
+ * however a load balancer spreads the reports.
  */
 export class CheckReports {
   readonly #client: Client;
   readonly #registry: Registry;
   readonly #logger: Logger;
   readonly #leases: CheckLeases;
-  readonly #heard = new Map<string, Heard>();
+  readonly #heard = new Map<string, ReceivedCheck>();
 
   /** `isBehind` says whether requests are waiting for this process, unread. Reports may be among them. */
   constructor(client: Client, registry: Registry, logger: Logger, isBehind?: () => boolean) {
@@ -93,20 +97,20 @@ export class CheckReports {
   ): Promise<void> | undefined {
     const { membership } = this.#registry;
     const checkFresh = this.#freshnessCheck(name, checkWanted);
-    // The others would not take this platform for a living one.
+    // Without a current membership, the other platforms would not count this one as alive, so it cannot put its id into `heardBy`.
     if (!membership.isCurrent)
       return storeReport(this.#client, this.#registry, instance, name, { ...report, checkFresh });
     const check = reportableCheck(instance, name);
     const result = reportedResult(name, report);
-    const heard = this.#hear(instance, check);
+    const heard = this.#trackCheck(instance, check);
     const stored = resultNamed(heard.view.healthRecordOf(instance.id)?.checks, name);
     const isStored = isSameResult(heard.written, result) && isSameResult(stored, result);
     const heardBy = stored?.heardBy ?? [];
-    // A platform that has gone would keep the check passing for a second TTL after the last report.
+    // A dead platform in `heardBy` requires a write, because it would keep the check passing for a second TTL after the last report.
     if (isStored && heardBy.includes(membership.id) && heardBy.every((id) => membership.living.includes(id)))
       return undefined;
     heard.written = undefined;
-    const writing: Promise<void> = this.#inTurn(heard, async () => {
+    const writing: Promise<void> = this.#enqueueWrite(heard, async () => {
       await writeResult(this.#client, this.#registry.layout, instance, name, (present) => {
         checkFresh();
         const others = isSameResult(present, result) ? (present?.heardBy ?? []) : [];
@@ -133,7 +137,7 @@ export class CheckReports {
     };
   }
 
-  #hear(instance: ServiceInstance, check: TtlCheck): Heard {
+  #trackCheck(instance: ServiceInstance, check: TtlCheck): ReceivedCheck {
     const key = `${instance.service}/${instance.id}/${check.name}`;
     let heard = this.#heard.get(key);
     if (heard === undefined) {
@@ -147,20 +151,20 @@ export class CheckReports {
     return heard;
   }
 
-  #inTurn(heard: Heard, write: () => Promise<void>): Promise<void> {
+  #enqueueWrite(heard: ReceivedCheck, write: () => Promise<void>): Promise<void> {
     const writing = heard.writes.then(write, write);
     heard.writes = writing;
     return writing;
   }
 
-  #wait(heard: Heard, delayMs: number): void {
+  #wait(heard: ReceivedCheck, delayMs: number): void {
     if (this.#heard.get(heard.key) === heard) this.#leases.renew(heard.key, delayMs, () => void this.#expire(heard));
   }
 
-  async #expire(heard: Heard): Promise<void> {
+  async #expire(heard: ReceivedCheck): Promise<void> {
     try {
       heard.written = undefined;
-      await this.#inTurn(heard, () => this.#withdraw(heard));
+      await this.#enqueueWrite(heard, () => this.#withdraw(heard));
       // A report that has arrived during the write has renewed the check.
       if (this.#leases.hasLapsed(heard.key)) this.#forget(heard);
     } catch (error) {
@@ -169,7 +173,7 @@ export class CheckReports {
     }
   }
 
-  async #withdraw({ check, instance, view }: Heard): Promise<void> {
+  async #withdraw({ check, instance, view }: ReceivedCheck): Promise<void> {
     const { layout, membership } = this.#registry;
     const current = view.instance(instance.id);
     if (current === undefined || subjectOf(current) !== subjectOf(instance)) return;
@@ -180,7 +184,7 @@ export class CheckReports {
     });
   }
 
-  #forget(heard: Heard): void {
+  #forget(heard: ReceivedCheck): void {
     this.#leases.forget(heard.key);
     this.#heard.delete(heard.key);
     heard.view.close();

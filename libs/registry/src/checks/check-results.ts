@@ -1,4 +1,4 @@
-/** The results of an instance's checks, and what they amount to. Pure. */
+/** These pure functions handle the results of an instance's checks, and derive its health from them. */
 import { oneOf, record } from '../check-value.js';
 import { InvalidInstanceError } from '../errors.js';
 import type {
@@ -24,7 +24,7 @@ type Checks = Pick<InstanceSpec, 'check' | 'checks'>;
 
 /** A result in a health record. */
 export interface StoredResult extends CheckState {
-  /** Of a TTL check: who has received this report within its TTL. A living platform removes itself when that is over. */
+  /** The platforms that have received this report of a TTL check within its TTL. A living platform removes itself when the TTL is over. */
   readonly heardBy?: readonly string[];
   /** Set while an active check fails and has never passed. It is stored, because another platform may take the check over. */
   readonly isNew?: true | undefined;
@@ -75,7 +75,7 @@ export function reportedResult(name: string, report: CheckReport): CheckState {
   return resultOf(name, oneOf('health', health, ['passing', 'warning', 'failing']), reason);
 }
 
-/** Only a problem has a reason. It is one line, since it ends up in logs and terminals. */
+/** Builds a result. Only a warning or a failure has a reason, which is cut to one line because it appears in logs and terminals. */
 export function resultOf(name: string, health: InstanceHealth, reason?: string): CheckState {
   if (reason === undefined || reason === '' || health === 'passing' || health === 'unknown') return { name, health };
   return { name, health, reason: reason.slice(0, limits.reasonLengthMax).replaceAll(/[\p{Cc}\p{Cs}]+/gu, ' ') };

@@ -9,11 +9,11 @@ const SILENCES_MAX = 3;
 /** A check that fails within this time of its host's death makes a probe of the host unnecessary for as long as it passes. */
 const QUICK_MS = 30_000;
 
-/** One round of a `HostCheck` ends with this. */
+/** The outcome of one round of a `HostCheck`. */
 export interface HostVerdict {
   /** `keep` leaves the stored state as it is. */
   readonly state: HostProblem['state'] | 'reachable' | 'keep';
-  /** This says whether the probe has failed, and is absent if the round tells nothing about the platform's own network. */
+  /** Whether the probe has failed. The field is absent if the round tells nothing about the platform's own network. */
   readonly hasFailed?: boolean;
   readonly nextMs: number;
 }

@@ -39,31 +39,34 @@ export interface InstanceChecksParts {
   readonly hosts: HostProbes;
   readonly random: () => number;
   readonly intervalMs: number;
-  /** `undefined`: there is no probe of that kind, or another process may have answered. */
+  /** Runs one probe. The result is `undefined` if there is no probe of that kind, or if another process may have answered. */
   readonly probe: (
     instance: ServiceInstance,
     check: HealthCheckSpec,
     signal: AbortSignal,
   ) => Promise<Finding | undefined> | undefined;
-  /** Counts the last result of a check; `undefined` when it no longer counts. */
+  /** Counts the last result of a check towards the platform's trust in its own probes. `undefined` removes the check from the count. */
   readonly count: (check: object, hasFailed: boolean | undefined) => void;
 }
 
-/** What a platform does for an instance. It probes in either case. */
+/** The roles that a platform has for an instance. The platform probes the instance in either role. */
 export interface Duty {
-  /** The instance falls to this platform while all trust their probes, so its results say whether this one can. */
+  /**
+   * Whether the instance is assigned to this platform when all platforms trust their probes. The results of such instances show whether
+   * this platform can trust its own.
+   */
   readonly isOwn: boolean;
   /** This platform writes the verdicts. */
   readonly isJudge: boolean;
 }
 
-/** One check of one registration, which `what` names. */
+/** The state of one check of one registration. `what` identifies the two. */
 interface Run {
   readonly what: string;
   isOver: boolean;
   timer: unknown;
   underWay: AbortController | undefined;
-  /** Absent until a probe has added to the stored result. */
+  /** The verdict so far. It is absent until the first probe, which starts from the stored result. */
   verdict: Verdict | undefined;
   /** Whether the check is known to have passed once. Until then, one success is enough. */
   hasPassed: boolean;
@@ -73,12 +76,12 @@ interface Run {
 export const RESULT_AGE_MS_MAX = 5000;
 /** The watch of an instance's host runs under this name, which no check can have. */
 const HOST_RUN = '/host';
-/** A TTL that no platform keeps runs over by at most one such part of it. */
+/** A check is inspected this many times in each TTL. A TTL that no platform times is therefore exceeded by at most that fraction of it. */
 const LOOKS_PER_TTL = 4;
 const RETRY_MS = 1000;
 /** An instance that has never passed is probed this often, so that it gets calls soon after it is ready. */
 const STARTING_INTERVAL_MS = 1000;
-/** After this time it is taken for broken, and probed at its own interval. */
+/** An instance that has not passed within this time counts as broken, and is probed at its normal interval. */
 const STARTING_MS_MAX = 300_000;
 
 /** A verdict, and how many probes in a row speak against it. */
@@ -87,7 +90,7 @@ export interface Verdict {
   readonly against: number;
 }
 
-/** The verdict after one more probe. A warning is a success for `rise` and `fall`, and shows at once. */
+/** Returns the verdict after one more probe. A warning counts as a success for `rise` and `fall`, and takes effect at once. */
 export function stepVerdict(verdict: Verdict, { health: found }: Finding, check: HealthCheckSpec): Verdict {
   const { fall = PROBE_DEFAULTS.fall, rise = PROBE_DEFAULTS.rise, warnAfter = Infinity } = check;
   const before: HealthState = { ...verdict, health: verdict.health === 'warning' ? 'passing' : verdict.health };
@@ -101,7 +104,7 @@ export function stepVerdict(verdict: Verdict, { health: found }: Finding, check:
 export class InstanceChecks {
   readonly #view: ServiceView;
   readonly #parts: InstanceChecksParts;
-  /** By the name of the check. */
+  /** The running checks, keyed by name. */
   readonly #runs = new Map<string, Run>();
   #instance: ServiceInstance;
   #duty: Duty = { isOwn: false, isJudge: false };
@@ -113,7 +116,7 @@ export class InstanceChecks {
     this.#parts = parts;
   }
 
-  /** Starts and ends checks, so that those of the instance run. */
+  /** Starts and stops checks, so that the running ones match those that the instance declares. */
   follow(instance: ServiceInstance, duty: Duty): void {
     if (duty.isJudge && !this.#duty.isJudge) this.discardResults();
     const wasOwn = this.#duty.isOwn;
@@ -132,7 +135,7 @@ export class InstanceChecks {
     this.#summarize(0);
   }
 
-  /** The next verdict needs as many probes as if there had been none. */
+  /** Forgets the recent probes, so that the next verdict needs the full number of probes again. */
   discardResults(): void {
     for (const run of this.#runs.values()) run.verdict = undefined;
   }
@@ -192,7 +195,7 @@ export class InstanceChecks {
     const { probe, random, timers } = this.#parts;
     const { name, intervalMs = this.#parts.intervalMs } = check;
     const stored = (): Verdict['health'] => this.#stored(name)?.health ?? 'unknown';
-    // A new instance is checked soon, the others spread over the interval.
+    // A new instance is checked soon. The first checks of the others are spread over the interval.
     const isUnproven = stored() === 'unknown' || this.#stored(name)?.isNew === true;
     const firstMs = random() * (isUnproven ? Math.min(intervalMs, 1000) : intervalMs);
     const startedMs = timers.nowMs();
@@ -206,7 +209,7 @@ export class InstanceChecks {
       const result = this.#stored(name);
       const isNew = !run.hasPassed && ((result?.health ?? 'unknown') === 'unknown' || result?.isNew === true);
       const isStarting = isNew && finding.health === 'failing';
-      // The duty to write the first verdict may pass to this platform before the other one has done it.
+      // This platform may become responsible for the first verdict before the other platform has written it.
       const isUnwritten = isNew && !this.#mayWrite(run);
       const isEager = (isStarting || isUnwritten) && timers.nowMs() - startedMs < STARTING_MS_MAX;
       const nextMs = isEager ? Math.min(intervalMs, STARTING_INTERVAL_MS) : intervalMs;
@@ -225,11 +228,14 @@ export class InstanceChecks {
     });
   }
 
-  /** Keeps the time of a check that no living platform has heard: it was never reported, reported directly, or its platform has gone. */
+  /**
+   * Times a TTL check whose report no living platform has received. Such a check was never reported, was reported directly, or was reported
+   * to a platform that has gone.
+   */
   #watchTtl(check: TtlCheck, run: Run): void {
     const { leases, registry } = this.#parts;
     const key = this.#keyOf(check.name);
-    // The next look finds that the check has lapsed.
+    // The lease needs no callback, because the next inspection finds that the check has lapsed.
     const renew = (): void => leases.renew(key, ttlOf(check), () => undefined);
     const lookMs = Math.ceil(ttlOf(check) / LOOKS_PER_TTL);
     const hearersOf = (result: StoredResult | undefined): string => result?.heardBy?.join() ?? '';
@@ -239,7 +245,7 @@ export class InstanceChecks {
     this.#repeat(lookMs, run, async () => {
       const stored = this.#stored(check.name);
       const isKept = stored?.heardBy?.some((id) => registry.membership.living.includes(id)) === true;
-      // A platform that has gone since the last look may have had a report just before.
+      // A platform that has gone since the last inspection may have received a report just before it went.
       if (isKept || wasKept || hearersOf(stored) !== hearers) renew();
       [hearers, wasKept] = [hearersOf(stored), isKept];
       const hasLapsed = stored?.health === 'failing' && hearers === '';

@@ -19,7 +19,10 @@ interface Reported {
   timer: unknown;
 }
 
-/** The checks of an instance with a session: times its reports, follows what platforms find, and logs every change of its health. */
+/**
+ * Manages the checks of an instance with a session. It times the instance's reports, follows the results of platforms, and logs every
+ * change of health.
+ */
 export class OwnChecks {
   readonly #parts: OwnChecksParts;
   readonly #onLapse: () => void;
@@ -30,7 +33,9 @@ export class OwnChecks {
   #record: HealthRecord | undefined;
   #logged: InstanceHealth = 'unknown';
 
-  /** `onLapse`: `reports` has changed without a report. `onChange`: the health has changed. */
+  /**
+   * `onLapse` is called when a TTL runs out, which changes `reports` without a new report. `onChange` is called when the health changes.
+   */
   constructor(instance: RegisteredInstance, parts: OwnChecksParts, onLapse: () => void, onChange: () => void) {
     this.#instance = instance;
     this.#parts = parts;
@@ -46,13 +51,13 @@ export class OwnChecks {
     return withRecord(checkResults === undefined ? this.#instance : { ...this.#instance, checkResults }, this.#record);
   }
 
-  /** What belongs in the instance's znode. */
+  /** The results of the TTL checks, which are stored in the instance's znode. */
   get reports(): readonly CheckState[] | undefined {
     const results = [...this.#reported.values()].flatMap(({ result }) => result ?? []);
     return results.length === 0 ? undefined : results;
   }
 
-  /** The instance has changed. A check that stays keeps its report; with another TTL, its time starts again. */
+  /** Adopts a changed instance. A check that remains keeps its report, and its time starts again if its TTL has changed. */
   follow(instance: RegisteredInstance): void {
     this.#instance = instance;
     const checks = (instance.checks ?? []).filter((check) => check.kind === 'ttl');
@@ -74,7 +79,7 @@ export class OwnChecks {
   report(name: string, report: CheckReport): void {
     ttlCheckOf(this.#instance, name);
     const reported = this.#reported.get(name)!;
-    this.#take(reported, reportedResult(name, report));
+    this.#setResult(reported, reportedResult(name, report));
     this.#restart(reported);
   }
 
@@ -87,12 +92,12 @@ export class OwnChecks {
     const { timers } = this.#parts;
     timers.clearTimeout(reported.timer);
     reported.timer = timers.setTimeout(() => {
-      this.#take(reported, lapsedResult(reported.check));
+      this.#setResult(reported, lapsedResult(reported.check));
       this.#onLapse();
     }, ttlOf(reported.check));
   }
 
-  #take(reported: Reported, result: CheckState): void {
+  #setResult(reported: Reported, result: CheckState): void {
     if (isSameResult(reported.result, result)) return;
     reported.result = result;
     this.#log();

@@ -12,7 +12,7 @@ class World {
   readonly silent = new Set<string>();
   /** Platforms that reach the ensemble, and no instance. */
   readonly blind = new Set<string>();
-  /** Who checked whom. */
+  /** A log of which platform has checked which instance. */
   readonly checks: string[] = [];
 
   async platform(name: string, options: HealthCheckerOptions = {}) {
@@ -56,7 +56,7 @@ describe('active checks', () => {
     world.silent.add('a');
     await world.stage.result(registry.register({ ...spec('a'), check: { kind: 'tcp', fall: 1 } }));
     await world.stage.ensemble.pass(3000);
-    // One every 700 ms, and 100 ms without an answer.
+    // A check runs every 700 ms, and each waits 100 ms for an answer that does not come.
     expect(world.checks).toHaveLength(4);
     expect(registry.view('web').instances.map(({ health }) => health)).toEqual(['failing']);
     await expect(world.platform('p2', { intervalMs: 1 })).rejects.toThrow(

@@ -27,21 +27,21 @@ import type { Probes } from './probe.js';
 import { SelfDoubt } from './self-doubt.js';
 
 export interface HealthCheckerOptions {
-  /** HTTP, TCP and gRPC over the network by default. */
+  /** The probes to use. Default: HTTP, TCP and gRPC over the network. */
   readonly probes?: Partial<Probes>;
   readonly logger?: Logger;
   readonly timers?: Timers;
-  /** From 0 to 1 (exclusive): spreads the first checks. */
+  /** Returns a number from 0 to 1 (exclusive), which spreads the first checks over time. */
   readonly random?: () => number;
-  /** From one check to the next of an instance that does not say; 10,000. */
+  /** The time between two checks of an instance that sets no interval. Default: 10,000. */
   readonly intervalMs?: number;
-  /** How long a check may take of an instance that does not say; 2,000. */
+  /** The time limit for a check of an instance that sets no timeout. Default: 2,000. */
   readonly timeoutMs?: number;
 }
 
 /**
- * Checks instances that ask for it. Each is checked by one of the living platforms; when that dies, another takes over. A changed result is
- * written, and consumers see it as the instance's `health`. A failing instance is marked, not removed.
+ * Runs the health checks that instances declare. One living platform checks each instance, and another takes over when that platform dies.
+ * A changed result is written, and consumers see it as the instance's `health`. A failing instance is marked, not removed.
  */
 export class HealthChecker {
   readonly #client: Client;
@@ -55,7 +55,7 @@ export class HealthChecker {
   readonly #checked = new Map<string, InstanceChecks>();
   readonly #doubt: SelfDoubt;
   readonly #claims = new AddressClaims(() => this.#workingMs());
-  /** A claim lasts as long as a lease might, so it runs by the same time. That starts with the first claim. */
+  /** A claim lasts as long as a lease might, so it uses the same kind of clock as leases. The clock starts with the first claim. */
   readonly #time: WorkingTime;
   #checkParts: InstanceChecksParts | undefined;
   #services: AllServices | undefined;
@@ -88,7 +88,7 @@ export class HealthChecker {
     if (this.#services !== undefined) return;
     const services = new AllServices(this.#registry, this.#logger, (view, change) => {
       this.#noteClaims(view, change);
-      if (change === undefined) this.#divide(view);
+      if (change === undefined) this.#reassignChecks(view);
       else this.#changed(view, change);
     });
     this.#services = services;
@@ -130,20 +130,21 @@ export class HealthChecker {
   #platformsChanged(): void {
     const nowMs = this.#timers.nowMs();
     if (!this.#registry.membership.isCurrent) return void (this.#cutOffAtMs ??= nowMs);
-    // Probes may have failed for the reason that kept the ensemble away. An election is too short for that.
+    // After a long disconnection, probes may have failed for the same reason that made the ensemble unreachable. An election is too short
+    // to discard results.
     if (nowMs - (this.#cutOffAtMs ?? nowMs) > RESULT_AGE_MS_MAX)
       for (const checks of this.#checked.values()) checks.discardResults();
     this.#cutOffAtMs = undefined;
     this.#doubt.update();
-    for (const view of this.#services?.views ?? []) this.#divide(view);
+    for (const view of this.#services?.views ?? []) this.#reassignChecks(view);
   }
 
   #doubtChanged(): void {
-    if (this.#doubt.update()) for (const view of this.#services?.views ?? []) this.#divide(view);
+    if (this.#doubt.update()) for (const view of this.#services?.views ?? []) this.#reassignChecks(view);
   }
 
-  /** Begins and ends checks as platforms come and go. Those of removed instances have ended with the change that removed them. */
-  #divide(view: ServiceView): void {
+  /** Reassigns the checks of a service as platforms come and go. The checks of removed instances have already ended with their removal. */
+  #reassignChecks(view: ServiceView): void {
     this.#changed(view, { added: view.instances, updated: [], removed: [] });
   }
 
@@ -155,7 +156,7 @@ export class HealthChecker {
     for (const id of view.orphanedHealth) this.#removeResult(view, id);
   }
 
-  /** Checks the instance if it asks for that and falls to this platform. */
+  /** Checks the instance if it needs a check and is assigned to this platform. */
   #consider(view: ServiceView, instance: ServiceInstance): void {
     const { membership } = this.#registry;
     const { check, checks, preserved } = instance;
@@ -191,7 +192,7 @@ export class HealthChecker {
       intervalMs: this.#intervalMs,
       probe: (target, check, signal) => this.#probes[check.kind] && this.#probe(target, check, signal),
       count: (check, hasFailed) => {
-        // Deferred, because it may be called while the checks are being divided.
+        // The reaction is deferred, because this callback may run while the checks are being reassigned.
         if (this.#doubt.probed(check, hasFailed)) this.#timers.defer(() => this.#doubtChanged());
       },
     };

@@ -16,33 +16,39 @@ import type { CheckState, HostProblem, InstanceHealth, ServiceInstance } from '.
 /** The result of an instance's checks, as platforms write it. Earlier releases read only `health`, and take a `warning` for `unknown`. */
 export interface HealthRecord {
   readonly health: InstanceHealth;
-  /** What went wrong, for people. */
+  /** A readable description of what went wrong. */
   readonly reason?: string;
   /** The registration that the results are about. Earlier releases name none, so their records apply to any. */
   readonly subject?: string;
-  /** For an instance without `checks`: see `StoredResult.isNew`. */
+  /** This field is `StoredResult.isNew` for an instance without `checks`. */
   readonly isNew?: true | undefined;
-  /** Of an instance with `checks`: the results of which `health` is the worst. */
+  /** The result of each check, if the instance has `checks`. `health` is the worst of them. */
   readonly checks?: readonly StoredResult[];
   /** The checks whose results are copies from the instance's own znode. A copy can be behind the original. */
   readonly copied?: readonly string[] | undefined;
-  /** This is absent while the host gives signs of life. */
+  /** The problem of the instance's host. It is absent while the host shows signs of life. */
   readonly host?: HostProblem | undefined;
-  /** The host has answered a probe once, so its silence is a fault and not a firewall. It is stored to outlive the platform that saw it. */
+  /**
+   * Whether the host has ever answered a probe. If so, its silence is a fault and not a firewall. The flag is stored so that it outlives
+   * the platform that saw the answer.
+   */
   readonly hasHostAnswered?: true | undefined;
 }
 
 /** An instance has this health while its host is unreachable, whatever its checks have last said. */
 export const UNREACHABLE = { health: 'failing', reason: 'its host is unreachable' } as const;
 
-/** Tells a registration from an earlier one under the same id. A static instance stands for its address, however often it is declared. */
+/**
+ * Returns a key that distinguishes a registration from an earlier one with the same id. The key of a static instance depends only on its
+ * address, however often it is declared.
+ */
 export function subjectOf(instance: RegisteredInstance): string {
   const { address, incarnation = '', lease, port, registeredAtMs, serviceType, sslPort } = instance;
   const process = serviceType === 'PERMANENT' ? '' : `${registeredAtMs}/${incarnation}/${lease?.leaseId ?? ''}`;
   return `${process}@${address}:${port ?? sslPort ?? ''}`;
 }
 
-/** A record; its health is `unknown` when it is damaged. */
+/** Parses a health record. A damaged record has the health `unknown`. */
 export function healthRecordIn(data: Buffer): HealthRecord {
   const { checks, copied, hasHostAnswered: hasAnswered, health, host, isNew, reason, subject } = objectIn(data) ?? {};
   if (!isHealth(health)) return { health: 'unknown' };
@@ -75,7 +81,7 @@ export function hasHostAnswered(instance: RegisteredInstance, record: HealthReco
   return record?.hasHostAnswered === true && record.subject === subjectOf(instance) && hasWatchedHost(instance);
 }
 
-/** What the record says beyond the instance's own znode. */
+/** Returns the health of the record without the results that were copied from the instance's own znode. */
 export function healthWithoutCopies(record: HealthRecord): Pick<HealthRecord, 'health' | 'reason'> {
   const { checks, copied } = record;
   if (checks === undefined || copied === undefined) return record;

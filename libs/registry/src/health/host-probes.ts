@@ -4,9 +4,9 @@ import type { ServiceInstance } from '../instance/instance.js';
 import { CheckDeniedError, type Probe } from './probe.js';
 
 const TIMEOUT_MS = 2000;
-/** Instances with the same address and port share an outcome for this long. Silence is asked about again sooner. */
+/** Instances with the same address and port share an outcome for this long. A silent host is probed again sooner. */
 const SHARED_MS = { answer: 5000, silence: 1000 };
-/** An instance without a port is probed at that of the discard service, which a living host refuses. */
+/** An instance without a port is probed on the port of the discard service, where a living host refuses the connection. */
 const DISCARD_PORT = 9;
 
 /** `forbidden` means that the rules for probes exclude the address, and `postponed` that a rate limit has held the probe back. */
@@ -30,7 +30,7 @@ export class HostProbes {
     this.#timers = timers;
   }
 
-  /** This method never rejects. */
+  /** Probes the host of an instance, or reuses a recent outcome. The promise never rejects. */
   probe(instance: ServiceInstance): Promise<HostOutcome> {
     const nowMs = this.#timers.nowMs();
     for (const [place, { untilMs }] of this.#recent) {

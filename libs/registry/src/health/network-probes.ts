@@ -14,10 +14,12 @@ async function run(probe: probes.Probe, signal: AbortSignal, statusPrefix: strin
   }
 }
 
-/** A connection that is accepted. */
+/** Passes when the instance accepts a connection. */
 export const tcpProbe: Probe = async (target) => void (await probes.tcpProbe(placeOf(target))(target.signal));
 
-/** A request that is answered with an expected status. The certificate is not verified: the check is about availability. */
+/**
+ * Passes when the instance answers with an expected status. The certificate is not verified, because the check is only about availability.
+ */
 export const httpProbe: Probe = async (target) => {
   const { check, connect, lookupFor, signal } = target;
   if (check.kind !== 'http') throw new TypeError(`a check of kind ${check.kind} does not use HTTP`);

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';
 import { namedPort } from '../instance/named-ports.js';
 
-/** What to try, and for how long. */
+/** The instance and the check that a probe runs, with its time limit. */
 export interface ProbeTarget {
   readonly instance: ServiceInstance;
   readonly check: HealthCheckSpec;
@@ -19,10 +19,13 @@ export interface ProbeTarget {
   readonly onWarning?: (reason: string) => void;
 }
 
-/** A check was not run, because callers choose the address, and a platform may reach what they cannot. */
+/**
+ * A check was not allowed to run. Checks are restricted because callers choose the address, and a platform may reach addresses that they
+ * cannot.
+ */
 export class CheckDeniedError extends Error {
   override readonly name = 'CheckDeniedError';
-  /** This is set if only a rate limit stands in the way, so that a later check may run. */
+  /** Whether only a rate limit prevented the check, so that a later check may run. */
   readonly isTemporary: boolean;
 
   constructor(message: string, { isTemporary = false } = {}) {

@@ -1,16 +1,17 @@
 import type { PlatformMembership } from '@corral/presence/internal';
 
-/** Fewer failures say nothing about the network of the platform. */
+/** A platform needs at least this many failing checks to doubt itself, because fewer say nothing about its network. */
 const FAILED_MIN = 3;
 
 /**
- * A platform whose probes mostly fail suspects its own network first, and leaves the verdicts on its instances to the other
- * platforms. It keeps probing, to notice when that is over. If all platforms doubt themselves, the instances are to blame.
+ * A platform whose probes mostly fail suspects its own network first, and leaves the verdicts on its instances to the other platforms. It
+ * keeps probing, so that it notices when its probes pass again. If all platforms doubt themselves, the fault lies with the instances, and
+ * all platforms write verdicts.
  */
 export class SelfDoubt {
   readonly #membership: PlatformMembership;
-  /** Of the checks that fall to this platform: whether the last probe has failed. */
-  readonly #share = new Map<object, boolean>();
+  /** For each check that is assigned to this platform, this map holds whether its last probe failed. */
+  readonly #lastProbeFailed = new Map<object, boolean>();
   #failedCount = 0;
   #isDoubting = false;
   #judges: readonly string[] = [];
@@ -24,12 +25,15 @@ export class SelfDoubt {
     return this.#membership.ownerOf(key, this.#judges);
   }
 
-  /** `hasFailed` is `undefined` if the check no longer falls to this platform. Returns whether the doubt has begun or ended. */
+  /**
+   * Records the result of a probe, and returns whether the doubt has begun or ended. `hasFailed` is `undefined` if the check has stopped
+   * being assigned to this platform.
+   */
   probed(check: object, hasFailed: boolean | undefined): boolean {
-    this.#failedCount += Number(hasFailed === true) - Number(this.#share.get(check) === true);
-    if (hasFailed === undefined) this.#share.delete(check);
-    else this.#share.set(check, hasFailed);
-    const isDoubting = this.#failedCount >= FAILED_MIN && this.#failedCount * 2 > this.#share.size;
+    this.#failedCount += Number(hasFailed === true) - Number(this.#lastProbeFailed.get(check) === true);
+    if (hasFailed === undefined) this.#lastProbeFailed.delete(check);
+    else this.#lastProbeFailed.set(check, hasFailed);
+    const isDoubting = this.#failedCount >= FAILED_MIN && this.#failedCount * 2 > this.#lastProbeFailed.size;
     if (isDoubting === this.#isDoubting) return false;
     this.#isDoubting = isDoubting;
     // A report that fails is repeated with the next connection.
@@ -37,7 +41,10 @@ export class SelfDoubt {
     return true;
   }
 
-  /** Call it when the platforms, their reports or the doubt have changed. Returns whether the judges have. */
+  /**
+   * Recomputes which platforms write verdicts, and returns whether that has changed. Call this method when the platforms, their reports or
+   * the doubt have changed.
+   */
   update(): boolean {
     const membership = this.#membership;
     const isDoubting = (id: string): boolean =>

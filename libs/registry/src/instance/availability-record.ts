@@ -1,4 +1,7 @@
-/** What an operator has set for one process, kept apart from its registration, which ends with a lost session or lease. Pure. */
+/**
+ * These pure functions handle the status and weight that an operator has set for one process. The record is separate from the registration,
+ * because a registration ends with a lost session or lease.
+ */
 import { objectIn, type RegisteredInstance } from './curator-json.js';
 import type { InstancePatch, InstanceStatus } from './instance.js';
 import type { OperatorChange } from './operator-change.js';
@@ -14,12 +17,18 @@ export interface AvailabilityRecord extends OperatorChange {
 
 const STATUSES: readonly unknown[] = ['DRAINING', 'DOWN'] satisfies InstanceStatus[];
 
-/** The same after a reconnection, and different after a restart. Without an incarnation, only a session's registration keeps its time. */
+/**
+ * Returns a key for the instance's process, which stays the same after a reconnection and changes with a restart. Without an incarnation,
+ * the key is the time of the registration, which only a registration with a session keeps.
+ */
 export function processOf({ incarnation, registeredAtMs }: RegisteredInstance): string {
   return incarnation ?? String(registeredAtMs);
 }
 
-/** The record after a change; `undefined` if nothing is left to keep. `UP` is not kept: the process itself may have a reason to be down. */
+/**
+ * Returns the record after a change, or `undefined` if nothing is left to keep. `UP` is not kept, because the process itself may have a
+ * reason to be down.
+ */
 export function changedAvailability(
   instance: RegisteredInstance,
   before: AvailabilityRecord | undefined,
@@ -43,7 +52,7 @@ export function changeFor(
   return { ...(status !== undefined && { status }), ...(weight !== undefined && { weight }) };
 }
 
-/** `undefined` when it is missing or damaged. */
+/** Parses a record, and returns `undefined` if it is missing or damaged. */
 export function availabilityIn(data: Buffer | undefined): AvailabilityRecord | undefined {
   const { by, isOperators, process, status, weight } = (data && objectIn(data)) ?? {};
   if (typeof process !== 'string') return undefined;

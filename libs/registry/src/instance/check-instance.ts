@@ -29,7 +29,7 @@ export function checkServiceName(name: unknown): string {
   return pathPart('service', name);
 }
 
-/** Whether a service can have the name: other programs may have made znodes with others. */
+/** Tells whether a name is a valid service name. Other programs may have created znodes with invalid names. */
 export function isServiceName(name: string): boolean {
   try {
     checkServiceName(name);
@@ -44,10 +44,10 @@ export function checkInstanceId(id: unknown): string {
   return pathPart('id', id);
 }
 
-/** Checks what an instance says of itself. @throws InvalidInstanceError that names the field */
+/** Validates the fields with which an instance registers. @throws InvalidInstanceError that names the field */
 export function checkInstanceSpec(spec: InstanceSpec): InstanceSpec {
   record('instance', spec);
-  // What is absent stays as undefined: objects of one shape are copied several times as fast.
+  // Absent fields stay as `undefined`, because objects of a single shape are copied several times as fast.
   const checked: InstanceSpec = {
     service: checkServiceName(spec.service),
     id: optional(spec.id, checkInstanceId),
@@ -85,7 +85,7 @@ function pathPart(field: string, value: unknown): string {
   if (name === '.' || name === '..' || name.includes('/')) {
     throw new InvalidInstanceError(field, `must be a name without slashes, not ${JSON.stringify(name)}`);
   }
-  // Of what a text may hold, ZooKeeper refuses in a path what lies beyond the basic plane, such as emoji.
+  // A valid text may still have characters that ZooKeeper refuses in a path: those beyond the basic plane, such as emoji.
   if (pathFault(`/${name}`) !== undefined) {
     throw new InvalidInstanceError(field, 'has a character that the name of a znode cannot hold');
   }
@@ -123,7 +123,7 @@ function drain(value: unknown): InstanceDrain {
   };
 }
 
-/** Queries and Prometheus labels join tags with commas. */
+/** A tag may not contain a comma, because queries and Prometheus labels join tags with commas. */
 export const TAG_RULE = `must be a string of 1 to ${limits.textLengthMax} characters, without commas or control characters`;
 
 export function isTag(value: unknown): value is string {

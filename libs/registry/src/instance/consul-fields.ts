@@ -1,4 +1,7 @@
-/** How Consul's services map to instances. What Corral has no field for is metadata with the prefix that Consul reserves for itself. */
+/**
+ * This file maps Consul's services to instances. A value for which Corral has no field is kept as metadata, under the prefix that Consul
+ * reserves for itself.
+ */
 import { isServing } from '@corral/probes';
 import { hasChecks } from '../checks/check-results.js';
 import { isTag } from './check-instance.js';
@@ -35,7 +38,10 @@ export function consulStatusOf(instance: ServiceInstance): ConsulStatus {
 /** Consul's ids may have slashes, and `@` separates the parts of an instance id. */
 export const escapeConsulId = (id: string): string => id.replaceAll(/[%/@]/g, encodeURIComponent);
 
-/** Traefik's tags have commas, which Corral's cannot. If any tag is lost, the metadata keeps the whole list. */
+/**
+ * Converts Consul's tags and metadata. Traefik's tags contain commas, which Corral's tags cannot. If any tag is dropped, the metadata keeps
+ * the whole list.
+ */
 export function fromConsulLabels(
   allTags: readonly string[],
   meta: Readonly<Record<string, string>>,

@@ -26,7 +26,10 @@ import { limits } from './limits.js';
 import { isPortName } from './named-ports.js';
 import { springPayload, springStatus, springUriSpec } from './spring-payload.js';
 
-/** `none` suits every Curator program; `spring` also tells Spring Cloud Zookeeper metadata, status and URI, and breaks Curator programs that lack its classes. */
+/**
+ * The payload of an instance's znode. `none` suits every Curator program. `spring` also gives Spring Cloud Zookeeper the metadata, status
+ * and URI, but breaks Curator programs that lack Spring's classes.
+ */
 export type PayloadStyle = 'none' | 'spring';
 
 const SERVICE_TYPES: readonly ServiceType[] = ['DYNAMIC', 'STATIC', 'PERMANENT', 'DYNAMIC_SEQUENTIAL'];
@@ -36,7 +39,10 @@ const ACTIVITIES: readonly InstanceDrain['activity'][] = ['unknown', 'busy', 'qu
 
 const PORT_MAX = 65_535;
 
-/** What a registration writes. As read from a znode, `checkResults` has the reports of a session. */
+/**
+ * The fields that a registration writes. In an instance that was read from a znode, `checkResults` holds the reports that its session has
+ * made.
+ */
 export type RegisteredInstance = Omit<
   ServiceInstance,
   'health' | 'healthReason' | 'hostProblem' | 'preserved' | 'guarded'
@@ -50,7 +56,7 @@ export function withHealth(instance: RegisteredInstance, health: InstanceHealth)
   return Object.assign({}, instance, { health });
 }
 
-/** The field `corral`. */
+/** The content of the JSON field `corral`. */
 interface CorralPart {
   readonly status: InstanceStatus;
   readonly ownStatus?: InstanceStatus;
@@ -70,7 +76,7 @@ interface CorralPart {
   readonly lease?: InstanceLease;
 }
 
-/** The text of the instance's znode. `reports`: what a session says about its TTL checks. */
+/** Returns the text of the instance's znode. `reports` are the results that a session reports for its TTL checks. */
 export function encodeInstance(
   instance: RegisteredInstance,
   payload: PayloadStyle = 'none',
@@ -121,7 +127,7 @@ export function decodeInstance(service: string, id: string, data: Uint8Array): R
   return instanceFrom(service, id, objectIn(data));
 }
 
-/** The same for JSON that has been parsed. @throws InstanceFormatError */
+/** Works like `decodeInstance`, for JSON that has already been parsed. @throws InstanceFormatError */
 export function instanceFrom(service: string, id: string, root: unknown): RegisteredInstance {
   if (!isObject(root)) throw new InstanceFormatError('not a JSON object');
   const { address, port, sslPort, registrationTimeUTC, serviceType } = root;
@@ -129,7 +135,8 @@ export function instanceFrom(service: string, id: string, root: unknown): Regist
   const corral = objectOr(root['corral']);
   const { zone, weight, version, incarnation, host } = corral;
   const metadata = textsOf((isObject(root['corral']) ? corral : objectOr(root['payload']))['metadata']);
-  // Field by field, which is several times faster than spreads. Revisions hash the JSON of instances, so the order must stay.
+  // The fields are assigned one by one, which is several times faster than spreads. Revisions hash the JSON of instances, so the order must
+  // not change.
   const instance: { -readonly [Key in keyof RegisteredInstance]?: RegisteredInstance[Key] } = { service, id, address };
   if (isPort(port)) instance.port = port;
   if (isPort(sslPort)) instance.sslPort = sslPort;
@@ -174,7 +181,10 @@ export function objectIn(data: Uint8Array): Record<string, unknown> | undefined 
   }
 }
 
-/** Corral's own status, else Spring's (`OUT_OF_SERVICE` and what else is not `UP` is down), else Curator's `enabled`. */
+/**
+ * Returns Corral's own status, or else Spring's, or else what Curator's `enabled` implies. Any other status of Spring, such as
+ * `OUT_OF_SERVICE`, means `DOWN`.
+ */
 function statusOf(status: unknown, enabled: unknown): InstanceStatus {
   if (status === 'UP' || status === 'DOWN' || status === 'DRAINING') return status;
   if (typeof status === 'string') return 'DOWN';

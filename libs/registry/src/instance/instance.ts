@@ -1,7 +1,7 @@
 /** What a service says of one of its instances, and what consumers see of it. */
 import { isServing } from '@corral/probes';
 
-/** `DRAINING`: the instance finishes its calls, and gets no new ones. */
+/** The status of an instance. A `DRAINING` instance finishes its calls, and gets no new ones. */
 export type InstanceStatus = 'UP' | 'DOWN' | 'DRAINING';
 
 /** The worst result of an instance's checks; `unknown` without any. An instance with a `warning` still gets calls. */
@@ -9,17 +9,23 @@ export type InstanceHealth = 'passing' | 'warning' | 'failing' | 'unknown';
 
 /** What all kinds of active checks have in common. */
 interface CheckTiming {
-  /** From one check to the next. Default: 10,000. */
+  /** The time from one check to the next. Default: 10,000. */
   readonly intervalMs?: number;
   /** How long one check may take. Default: 2,000. */
   readonly timeoutMs?: number;
-  /** Consecutive successes for a failing check to become `passing`. One is enough if it has never passed. Default: 2. */
+  /**
+   * The number of consecutive successes after which a failing check becomes `passing`. One is enough if the check has never passed.
+   * Default: 2.
+   */
   readonly rise?: number;
-  /** Consecutive failures for a passing check to become `failing`. The first probe of an instance decides at once. Default: 3. */
+  /**
+   * The number of consecutive failures after which a passing check becomes `failing`. The first probe of an instance decides at once.
+   * Default: 3.
+   */
   readonly fall?: number;
   /** After this many consecutive failures, a passing check becomes a `warning` until `fall` is reached. By default it stays passing. */
   readonly warnAfter?: number;
-  /** One of the instance's `ports`, in place of `port`. */
+  /** The name of one of the instance's `ports`, to check in place of `port`. */
   readonly portName?: string;
 }
 
@@ -28,12 +34,12 @@ export interface HttpCheckSpec extends CheckTiming {
   readonly kind: 'http';
   /** The request path, on the instance's own address. Default: `/health`. */
   readonly path?: string;
-  /** The instance's `port` by default; its `sslPort` with `tls`. */
+  /** The port to check. Default: the instance's `port`, or its `sslPort` with `tls`. */
   readonly port?: number;
   readonly tls?: boolean;
   /** The check asks for this name in the TLS handshake. Default: the name in the `Host` header. */
   readonly tlsServerName?: string;
-  /** Default: GET. A request has no body. */
+  /** The HTTP method. The request has no body. Default: GET. */
   readonly method?: 'GET' | 'HEAD' | 'OPTIONS' | 'POST';
   /** The check sends these headers. In reads and watches through a platform, each value is `{hidden}`, because it may be a secret. */
   readonly headers?: Readonly<Record<string, string>>;
@@ -54,7 +60,7 @@ export interface TcpCheckSpec extends CheckTiming {
 /** The call `grpc.health.v1.Health/Check`, which must answer SERVING. */
 export interface GrpcCheckSpec extends CheckTiming {
   readonly kind: 'grpc';
-  /** Default: the instance's port. */
+  /** The port to check. Default: the instance's port. */
   readonly port?: number;
   readonly tls?: boolean;
   /** The check asks for this name in the TLS handshake. Default: the instance's address. */
@@ -93,7 +99,9 @@ export type NamedCheckSpec = (HealthCheckSpec | TtlCheckSpec) & { readonly name:
 /** What an instance says about one of its TTL checks. */
 export interface CheckReport {
   readonly health: 'passing' | 'warning' | 'failing';
-  /** For people; ignored with `passing`. A changed reason is a change for every consumer, so keep counters out of it. */
+  /**
+   * A readable explanation, which is ignored with `passing`. Every consumer is notified of a changed reason, so keep counters out of it.
+   */
   readonly reason?: string | undefined;
 }
 
@@ -116,21 +124,24 @@ export type ServiceType = 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTI
 export interface InstanceDrain {
   /** The least time from the start of a drain until the instance may stop. */
   readonly minMs?: number | undefined;
-  /** Whether it has calls in flight. It is `unknown` while the instance is UP, `quiet` if it has none but cannot count its connections, and absent if its process cannot tell. */
+  /**
+   * Whether the instance has calls in flight. The value is `unknown` while the instance is UP, `quiet` if it has no calls but cannot count
+   * its connections, and absent if its process cannot tell.
+   */
   readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle' | undefined;
-  /** For people: the calls or connections that keep it busy. */
+  /** A readable description of the calls or connections that keep the instance busy. */
   readonly detail?: string | undefined;
 }
 
 /** The fields with which an instance registers. */
 export interface InstanceSpec {
-  /** The service that it is an instance of. */
+  /** The name of the service to which the instance belongs. */
   readonly service: string;
-  /** Unique in the service; a random one by default. */
+  /** The id of the instance, which is unique within its service. Default: a random id. */
   readonly id?: string;
   /** Identifies one run of its process; an instance that restarts under the same id has a new one. */
   readonly incarnation?: string;
-  /** The machine that it runs on, for `corral evacuate`. Consumers connect to `address`. */
+  /** The machine on which the instance runs, for `corral evacuate`. Consumers connect to `address`. */
   readonly host?: string;
   /** Further addresses of `host`, by which an evacuation finds processes there that name no host. */
   readonly hostAddresses?: readonly string[];
@@ -143,16 +154,16 @@ export interface InstanceSpec {
   readonly metadata?: Readonly<Record<string, string>>;
   /** Labels by which consumers select instances, such as `primary`. A tag has no comma. Absent when there are none. */
   readonly tags?: readonly string[];
-  /** Where it runs; consumers of the same zone may prefer it. */
+  /** The zone in which the instance runs. Consumers in the same zone may prefer it. */
   readonly zone?: string;
-  /** Its relative share of the load, from 0 (none) to 1,000,000. Default: 1. */
+  /** The instance's relative share of the load, from 0 (none) to 1,000,000. Default: 1. */
   readonly weight?: number;
   readonly version?: string;
-  /** What the process says of itself: `DOWN` while it is not ready, and `DRAINING` when it stops. `UP` by default. */
+  /** The status that the process reports: `DOWN` while it is not ready, and `DRAINING` when it stops. Default: `UP`. */
   readonly status?: InstanceStatus;
   readonly drain?: InstanceDrain;
   readonly check?: HealthCheckSpec;
-  /** Further checks; the worst result counts. Among their results, that of `check` is named `default`. Absent when there are none. */
+  /** Further checks, of which the worst result counts. In the results, `check` has the name `default`. Absent when there are none. */
   readonly checks?: readonly NamedCheckSpec[];
   readonly uriSpec?: UriSpec;
 }
@@ -168,7 +179,7 @@ export interface InstanceLease {
 export interface HostProblem {
   /** An `unreachable` host makes the instance `failing`. The state is `unknown` if the host has never answered, or if the rules for probes forbid the address. */
   readonly state: 'unreachable' | 'unknown';
-  /** This is when a platform found the problem, in milliseconds since 1970. */
+  /** When a platform found the problem, in milliseconds since 1970. */
   readonly sinceMs: number;
 }
 
@@ -178,22 +189,27 @@ export interface ServiceInstance extends InstanceSpec {
   readonly metadata: Readonly<Record<string, string>>;
   /** @fractional @minimum 0 */
   readonly weight: number;
-  /** The override of an operator or an evacuation if there is one, and otherwise what the process says of itself. */
+  /** The status that an operator or an evacuation has set, or otherwise the status that the process reports. */
   readonly status: InstanceStatus;
-  /** What the process says of itself. Absent while `status` is UP, for static instances, and in the records of earlier releases. */
+  /**
+   * The status that the process itself reports. Absent while `status` is UP, for static instances, and in the records of earlier releases.
+   */
   readonly ownStatus?: InstanceStatus;
   readonly health: InstanceHealth;
   /** Why `health` is `failing` or `warning`. */
   readonly healthReason?: string;
   /** The result of each check, if the instance has `checks`. */
   readonly checkResults?: readonly CheckState[];
-  /** Only an instance from Consul's API can have this, because no session or lease shows that its host is alive. */
+  /**
+   * Set while the instance's host does not answer. Only an instance from Consul's API can have this field, because no session or lease
+   * shows that its host is alive.
+   */
   readonly hostProblem?: HostProblem;
-  /** When it registered, by its own clock, in milliseconds since 1970. */
+  /** When the instance registered, by its own clock, in milliseconds since 1970. */
   readonly registeredAtMs: number;
   readonly serviceType: ServiceType;
   readonly lease?: InstanceLease;
-  /** Its registration vanished with many others, and self-preservation keeps it as it was last known. */
+  /** Set if the registration vanished together with many others, and self-preservation keeps the instance as it was last known. */
   readonly preserved?: true;
   /** @deprecated Use `preserved`. */
   readonly guarded?: true;

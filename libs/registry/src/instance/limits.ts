@@ -15,7 +15,7 @@ export const limits = {
   /** Bytes of an instance's JSON. */
   instanceBytesMax: 64 * 1024,
   weightMax: 1_000_000,
-  /** Between two checks of an instance. */
+  /** The shortest time between two checks of an instance. */
   checkIntervalMsMin: 500,
   checkIntervalMsMax: 3_600_000,
   checkTimeoutMsMin: 50,
@@ -39,7 +39,7 @@ export const limits = {
   durationMsMax: 2_147_483_647,
   /** Keys that a sticky strategy remembers. */
   keysMax: 10_000_000,
-  /** Places of one instance on a hash ring, however heavy: a larger ring takes seconds to build. */
+  /** The most points that one instance has on a hash ring, whatever its weight, because a larger ring takes seconds to build. */
   replicasMax: 2000,
   leaseTtlMsMin: 1000,
   leaseTtlMsMax: 86_400_000,

@@ -10,8 +10,9 @@ export interface OperatorChange {
 }
 
 /**
- * The data of an instance's znode with the change, whatever program wrote it: all else in it stays as it is. The change is in force until
- * that program writes the znode again. @throws InstanceFormatError
+ * Applies an operator's change to the data of an instance's znode, whichever program wrote it, and leaves all other fields as they are. The
+ * change is in force until that program writes the znode again.
+ * @throws InstanceFormatError
  */
 export function applyOperatorChange(
   data: Uint8Array,

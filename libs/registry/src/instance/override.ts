@@ -1,13 +1,13 @@
 /**
- * An instance's `status` is derived from two facts with different writers: what its process says of itself, and the override of an operator
- * or an evacuation. The znode holds the result, because Curator and earlier releases read only that. Pure.
+ * An instance's `status` is derived from two facts with different writers: the status that its process reports, and the override of an
+ * operator or an evacuation. The znode holds the result, because Curator and earlier releases read only that. This file does no I/O.
  */
 import type { RegisteredInstance } from './curator-json.js';
 import type { InstanceStatus } from './instance.js';
 
-/** What others have decided about an instance. */
+/** What an operator or an evacuation has decided about an instance. */
 export interface Override {
-  /** An operator's status. It is never UP: to enable an instance removes it. */
+  /** The status that an operator has set. It is never UP, because enabling an instance removes the status. */
   readonly status?: InstanceStatus | undefined;
   /** An operator's weight. */
   readonly weight?: number | undefined;
@@ -16,7 +16,7 @@ export interface Override {
 
 export type Statuses = Pick<RegisteredInstance, 'ownStatus' | 'status'>;
 
-/** What the process says of itself. In a record of an earlier release, that cannot be told from an override. */
+/** Returns the status that the process reports. In a record of an earlier release, that status cannot be distinguished from an override. */
 export function ownStatusOf({ ownStatus, status }: Statuses): InstanceStatus {
   return ownStatus ?? status;
 }

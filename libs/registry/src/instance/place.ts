@@ -1,11 +1,11 @@
-/** Which processes are on a host. Pure. */
+/** These pure functions tell which processes are on a host. */
 
-/** Every host has these. */
+/** These names identify no particular host, because every host has them. */
 export const LOCAL_NAMES: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1']);
 
 export interface Located {
   readonly host?: string | undefined;
-  /** With or without a scheme and a port. */
+  /** The address may have a scheme and a port. */
   readonly address?: string | undefined;
 }
 
@@ -15,8 +15,8 @@ export class Place {
   readonly #unsharedAddresses: ReadonlySet<string | undefined>;
 
   /**
-   * `unsharedAddresses` are among the names, but may be those of pods, which pass to other hosts. They do not place a process that names
-   * another host.
+   * `unsharedAddresses` are among the names, but they may be addresses of pods, which move to other hosts. A process that names another
+   * host is therefore not matched by such an address.
    */
   constructor(names: Iterable<string>, unsharedAddresses: Iterable<string> = []) {
     this.#names = new Set(names);

@@ -10,7 +10,7 @@ import type { Registry } from '../registry.js';
 import { changedRecord, decodeLeaseRecord } from './lease-record.js';
 import { LeaseWrites } from './lease-writes.js';
 
-/** The instance, or a platform that changes its lease, may write at the same time. */
+/** A write is tried this often, because the instance, or a platform that changes its lease, may write at the same time. */
 const TRIES_MAX = 8;
 
 type InstanceKey = Pick<RegisteredInstance, 'id' | 'service'>;
@@ -21,7 +21,10 @@ interface OverrideChange {
   readonly recordOf: (instance: RegisteredInstance, before?: AvailabilityRecord) => AvailabilityRecord | undefined;
   /** Whether the status is derived anew. A change of the weight leaves it alone. */
   readonly derivesStatus: boolean;
-  /** Whether a status whose writer is unknown ends. Static instances, other programs and earlier releases have no `ownStatus`. */
+  /**
+   * Whether the change also ends a status whose writer is unknown. The writer is unknown for static instances, other programs and earlier
+   * releases, because they have no `ownStatus`.
+   */
   readonly endsUnattributed: boolean;
   readonly weight?: number | undefined;
 }
@@ -52,7 +55,8 @@ export async function changeAvailability(
 
 /**
  * Derives the status of an instance anew after the evacuations have changed. An evacuation stores nothing for each instance, so its undo
- * also holds for an instance that is not registered at that moment. `endsLegacyDrain`: a drain that names no writer is the evacuation's.
+ * also holds for an instance that is not registered at that moment. With `endsLegacyDrain`, a drain that names no writer counts as the
+ * evacuation's.
  * @returns whether there is such an instance
  */
 export function applyEvacuations(
@@ -85,10 +89,10 @@ async function write(
     const leaseId = instance.lease?.leaseId;
     const lease = leaseId === undefined ? undefined : await client.getOrUndefined(writes.recordPath(leaseId));
     const record = lease && decodeLeaseRecord(lease.data);
-    // The record comes first, so that a registration that ends before the change returns with it.
+    // The override is stored first, so that it also applies if the registration ends before the change and then returns.
     const statuses = await storeOverride(client, registry, record?.instance ?? instance, change);
     if (leaseId !== undefined && lease !== undefined && record !== undefined) {
-      // A platform writes the instance from the record of its lease.
+      // The lease's record must change too, because a platform writes the instance from that record.
       const weighted = changedRecord(record, weight === undefined ? {} : { weight });
       const changed = { ...weighted, instance: withStatuses(weighted.instance, statuses ?? record.instance) };
       const drainGraceMs = changed.instance.status === 'UP' ? undefined : changed.drainGraceMs;
@@ -104,7 +108,7 @@ async function write(
   }
 }
 
-/** Stores the record, and resolves with the statuses that follow from it; `undefined` if they stay as they are. */
+/** Stores the record, and resolves with the statuses that follow from it, or with `undefined` if they do not change. */
 async function storeOverride(
   client: Client,
   { layout }: Registry,

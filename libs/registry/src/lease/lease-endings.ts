@@ -6,7 +6,7 @@ export interface EndingParts extends LeaseParts {
   readonly presence: Presence;
   readonly listed: ListedLeases;
   readonly records: LeaseRecords;
-  /** The owners whose tokens are revoked. It is the same set until they change. */
+  /** Returns the owners whose tokens are revoked. The same `Set` object is returned until they change. */
   revokedOwners(): ReadonlySet<string>;
   /** Runs a task that no caller waits for, and repeats it until it succeeds. */
   readonly later: (leaseId: string, task: () => Promise<unknown>) => void;
@@ -14,17 +14,23 @@ export interface EndingParts extends LeaseParts {
 
 interface Drain {
   readonly graceMs: number;
-  /** In working time. It is infinite while the end is being written. */
+  /** When the drain ends, in working time. The value is infinite while the end is being written. */
   endsAtMs: number;
 }
 
-/** The three ways in which a lease ends without a goodbye: its process is lost, the grace of its drain is over, or its token was revoked. */
+/**
+ * Ends the leases that their holders do not end themselves. That happens in three cases: the process is lost, the grace of a drain is over,
+ * or the token was revoked.
+ */
 export class LeaseEndings {
   readonly #parts: EndingParts;
-  /** By lease. Every platform times every drain, from when it has first seen it. */
+  /** The drains, keyed by lease id. Every platform times every drain, from the moment when it first sees the drain. */
   readonly #drains = new Map<string, Drain>();
   #revoked: { readonly owners: ReadonlySet<string>; readonly sinceMs: number };
-  /** By lease, oldest first: since when it may belong to a revoked token without this platform having heard another token renew it. */
+  /**
+   * The leases that may belong to a revoked token, each with the time since which it is suspected, oldest first. This platform has not seen
+   * another token renew them.
+   */
   readonly #suspects = new Map<string, number>();
 
   constructor(parts: EndingParts) {
@@ -32,14 +38,17 @@ export class LeaseEndings {
     this.#revoked = { owners: parts.revokedOwners(), sinceMs: -1 };
   }
 
-  /** Only a lost process may still be alive, so only its instance is kept by self-preservation. */
+  /**
+   * Ends the lease of a lost process. Of the three endings, only this one lets self-preservation keep the instance, because a lost process
+   * may still be alive.
+   */
   async endLost(leaseId: string): Promise<void> {
     const { listed, presence, records, registry, writes } = this.#parts;
     if (!presence.isLost(leaseId)) return;
     const stored = await (listed.get(leaseId) === undefined ? records.repair(leaseId) : records.read(leaseId));
     // Events come before replies, so a renewal that was stored before this version has been seen.
     if (!presence.isLost(leaseId)) return;
-    // A platform of an earlier release hears renewals that it does not tell, and ends the leases that it keeps by itself.
+    // A platform of an earlier release receives renewals without telling the others, and it ends its own leases.
     if (stored === undefined || registry.membership.earlier.includes(stored.record.keeper))
       return presence.forget(leaseId);
     const isRevoked = this.#isRevoked(leaseId, stored.record.owner);

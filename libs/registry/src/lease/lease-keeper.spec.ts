@@ -43,7 +43,7 @@ describe('a lease', () => {
     const { leaseId } = await stage.result(keeper.leases.grant(spec, TTL_MS));
     const refused = keeper.leases.grant(spec, TTL_MS, { mayReplace: false });
     await expect(stage.result(refused)).rejects.toThrow(InstanceExistsError);
-    // A heartbeat that is later than half of the TTL for the first time is written.
+    // The first heartbeat that arrives later than half of the TTL causes a write.
     await stage.ensemble.pass(9000);
     await stage.result(keeper.leases.renew(leaseId));
     for (let i = 0; i < 5; i += 1) {
@@ -75,7 +75,7 @@ describe('a lease', () => {
     const platform = await platformOn(stage, 60_000);
     const { leaseId } = await stage.result(platform.leases.grant(spec, TTL_MS));
     await stage.ensemble.pass(5000);
-    // The timers of a process that goes on run before it reads what has arrived.
+    // When a stalled process resumes, its timers run before it reads the requests that have arrived.
     stage.ensemble.stall(12_000);
     expect((await stage.result(platform.leases.renew(leaseId))).leaseId).toBe(leaseId);
     await stage.ensemble.pass(9000);

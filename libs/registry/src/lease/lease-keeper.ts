@@ -28,19 +28,22 @@ export interface LeaseKeeperOptions {
   readonly wallClockMs?: () => number;
   /** Whether connections or requests wait for this process. Renewals may be among them, so no lease ends meanwhile, for up to a minute. */
   readonly isAccepting?: () => boolean;
-  /** The owners whose leases end unless they are renewed soon. `names` is the same set until they change. */
+  /** The owners whose leases end unless they are renewed soon. `names` stays the same `Set` object until they change. */
   readonly revocations?: { readonly names: ReadonlySet<string> } | undefined;
-  /** Whether an evacuation drains the instance, as far as this platform knows. It must answer without a read. */
+  /** Tells whether an evacuation drains the instance, as far as this platform knows. The function must answer without a read. */
   readonly isEvacuated?: ((instance: RegisteredInstance) => boolean) | undefined;
 }
 
-/** Whose a new lease is, and what it may replace. */
+/** The owner of a new lease, and whether the lease may replace a registration. */
 export interface GrantOptions {
-  /** The caller, where callers are known: only the same one can replace the registration while its lease runs. */
+  /** The identity of the caller, if callers are identified. Only the same caller can replace the registration while its lease runs. */
   readonly owner?: string | undefined;
   /** Whether a registration whose lease still runs may be replaced; `true` by default. */
   readonly mayReplace?: boolean;
-  /** Throws if the caller has given up. It may have sent a newer request elsewhere since, which a late one must not undo. */
+  /**
+   * Throws if the caller has given up. The caller may since have sent a newer request to another platform, and a late request must not undo
+   * that one.
+   */
   readonly checkWanted?: () => void;
 }
 
@@ -71,7 +74,7 @@ export class LeaseKeeper {
   /** Renewals that need the ensemble, by lease. A client that repeats its request joins the first one. */
   readonly #renewals = new Map<string, Promise<Lease>>();
   #started: Promise<LeaseUpkeep> | undefined;
-  /** Set from when `#started` resolves until the stop. */
+  /** The upkeep exists from the moment when `#started` resolves until the keeper stops. */
   #upkeep: LeaseUpkeep | undefined;
   #availabilities: Availabilities | undefined;
 
@@ -105,7 +108,7 @@ export class LeaseKeeper {
   /** Stops keeping leases. The other platforms go on with them. */
   async stop(): Promise<void> {
     if (this.#started === undefined) return;
-    // First, because the start may wait for the ensemble forever, and a timer would keep the process alive.
+    // This comes first, because the start may wait for the ensemble forever, and a timer would keep the process alive.
     this.#availabilities?.close();
     const upkeep = await this.#started;
     if (upkeep !== this.#upkeep) return;
@@ -114,7 +117,10 @@ export class LeaseKeeper {
     await this.#registry.membership.stop();
   }
 
-  /** A new lease with its instance. It ends a running lease of the same instance and owner. @throws InvalidInstanceError, InstanceExistsError */
+  /**
+   * Creates a lease with its instance. A running lease of the same instance and owner ends.
+   * @throws InvalidInstanceError, InstanceExistsError
+   */
   async grant(spec: InstanceSpec, ttlMs: number, options: GrantOptions = {}): Promise<Lease> {
     const mayReplace = (): boolean => {
       options.checkWanted?.();
@@ -132,7 +138,8 @@ export class LeaseKeeper {
     await this.#writes.grant(leaseId, record, { mayReplace, onCreated }).finally(onCreated);
     presence.hear(leaseId, ttlMs);
     earlierKeepers.saw(leaseId, record);
-    // The request has waited, as through an outage, and would now pass for a renewal with another token.
+    // The token may have been revoked while the request waited, as in an outage. The grant would then be mistaken for a renewal with
+    // another token.
     if (record.owner !== undefined && this.#parts.revokedOwners().has(record.owner))
       await this.#writes.end(leaseId, record, 0, true, true);
     if (override.isEvacuated) await this.#verifyEvacuation(instance);
@@ -140,8 +147,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * Renews the lease of a listed instance at once and without a request, as nearly all heartbeats do. `undefined`: the instance is not listed
-   * with the lease that is meant, or this renewal needs the ensemble; `renew` finds out.
+   * Renews the lease of a listed instance at once and without a request to the ensemble, which is enough for nearly all heartbeats. Returns
+   * `undefined` if the instance is not listed with the given lease, or if this renewal needs the ensemble. `renew` handles those cases.
    */
   renewHeld(registration: RegistrationRef): Lease | undefined {
     return this.#renewInMemory(this.#upkeep?.listed.find(registration));
@@ -175,8 +182,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * The lease of an instance that is not listed, after the instance has been restored: those of early releases go with the session of their
-   * platform. `undefined`: no lease has outlived the instance.
+   * Returns the lease of an instance that is not listed, after restoring the instance. That is needed because the instances of early
+   * releases vanish with the session of their platform. The result is `undefined` if no lease has outlived the instance.
    */
   async takenOver({ id, service }: RegistrationRef): Promise<Lease | undefined> {
     const upkeep = await this.#start();
@@ -187,7 +194,7 @@ export class LeaseKeeper {
     return instance && { ...instance.lease, instance };
   }
 
-  /** The lease with which an instance is listed here. It may have ended. */
+  /** Returns the id of the lease with which this platform lists an instance. That lease may have ended. */
   listedLeaseId({ id, service }: RegistrationRef): string | undefined {
     return this.#upkeep?.listed.services.get(service)?.instance(id)?.lease?.leaseId;
   }
@@ -199,12 +206,12 @@ export class LeaseKeeper {
     return instance ? { ...instance.lease, instance } : leaseOf(leaseId, (await this.#find(upkeep, leaseId)).record);
   }
 
-  /** The caller that the lease was granted to, where callers are known. @throws LeaseNotFoundError */
+  /** Returns the caller to which the lease was granted, if callers are identified. @throws LeaseNotFoundError */
   async ownerOf(leaseId: string): Promise<string | undefined> {
     return (await this.#find(await this.#start(), leaseId)).record.owner;
   }
 
-  /** The lease has its full time again, and is answered as it is. Waits while this platform has no session. @throws LeaseNotFoundError */
+  /** Gives the lease its full time again, and returns it. The call waits while this platform has no session. @throws LeaseNotFoundError */
   renew(leaseId: string): Promise<Lease> {
     const renewed = this.#renewInMemory(this.#upkeep?.listed.get(leaseId));
     if (renewed !== undefined) return Promise.resolve(renewed);
@@ -233,7 +240,10 @@ export class LeaseKeeper {
     return this.#renewInMemory(listed.get(leaseId)) ?? work.urgent(() => this.#write(upkeep, leaseId, storeIfNeeded));
   }
 
-  /** Changes the instance; that renews the lease. Another status ends the holder's own drain, but not an operator's. @throws LeaseNotFoundError, InvalidInstanceError */
+  /**
+   * Changes the instance and renews its lease. A new status ends the holder's own drain, but not an operator's.
+   * @throws LeaseNotFoundError, InvalidInstanceError
+   */
   update(leaseId: string, patch: InstancePatch, options: Pick<GrantOptions, 'checkWanted'> = {}): Promise<Lease> {
     return this.#change(leaseId, patch, options);
   }
@@ -243,7 +253,10 @@ export class LeaseKeeper {
     return this.#change(leaseId, patch, { keepsWeightOverride: true });
   }
 
-  /** This platform's copy of an evacuation may have outlived its undo, which then has not seen the instance that was just written. */
+  /**
+   * Checks a drain against the ensemble. This platform's copy of an evacuation may be out of date, and an undo that came before the write
+   * has missed the instance.
+   */
   async #verifyEvacuation(instance: RegisteredInstance): Promise<void> {
     if (await isEvacuated(this.#client, this.#registry.layout, instance)) return;
     await applyEvacuations(this.#client, this.#registry, instance);
@@ -264,8 +277,9 @@ export class LeaseKeeper {
   }
 
   /**
-   * Shows the instance as `DRAINING`, and ends the lease after the grace, whichever platforms run by then; the holder goes on renewing
-   * it meanwhile. The same again changes nothing. @throws LeaseNotFoundError
+   * Shows the instance as `DRAINING`, and ends the lease after the grace, whichever platforms run by then. The holder keeps renewing the
+   * lease meanwhile. The method is idempotent.
+   * @throws LeaseNotFoundError
    */
   async drain(leaseId: string, graceMs: number): Promise<Lease> {
     checkGrace(graceMs);
@@ -308,7 +322,10 @@ export class LeaseKeeper {
     upkeep.presence.forget(leaseId);
   }
 
-  /** Writes with the newest version until no other platform was faster. That renews the lease. @throws LeaseNotFoundError */
+  /**
+   * Repeats a write with the newest version until no other platform has written in between. A successful write renews the lease.
+   * @throws LeaseNotFoundError
+   */
   async #write(upkeep: LeaseUpkeep, leaseId: string, write: (stored: StoredLease) => Promise<Written>): Promise<Lease> {
     for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
       const { outcome, record } = await write(await this.#find(upkeep, leaseId));
@@ -320,7 +337,9 @@ export class LeaseKeeper {
     throw new LeaseNotFoundError(leaseId);
   }
 
-  /** Only a new call starts the keeper: work that has waited through `stop` must not. */
+  /**
+   * Reads a lease. This method fails after `stop`, because only a new call may start the keeper again, and not work that was still waiting.
+   */
   async #find(upkeep: LeaseUpkeep, leaseId: string): Promise<StoredLease> {
     if (upkeep !== this.#upkeep) throw new RegistryClosedError('the keeper of leases');
     const stored = await upkeep.records.find(leaseId);

@@ -13,11 +13,11 @@ export interface LeaseRecord {
   readonly ttlMs: number;
   /** The platform that has granted or renewed the lease. Only release 263d0b71 and earlier ones read it; see `legacy/earlier-keepers.ts`. */
   readonly keeper: string;
-  /** Set while the instance drains: so long after the record was seen to say so, the lease ends. */
+  /** The grace of a drain in progress. The lease ends this long after a platform first sees the field. */
   readonly drainGraceMs?: number | undefined;
-  /** The caller that registered the instance, where callers are known. */
+  /** The caller that registered the instance, if callers are identified. */
   readonly owner?: string | undefined;
-  /** Where the instance was whose registration this one replaced. */
+  /** The address of the instance whose registration this one replaced. */
   readonly replaced?: string | undefined;
   /** Release 263d0b71 sets this when half of the time has passed without a renewal. The next renewal removes it. */
   readonly isSilent?: true | undefined;
@@ -31,8 +31,9 @@ export function isLeaseId(text: string): boolean {
 }
 
 /**
- * What a patch of its holder makes of a lease. A status in the patch is the holder's own, and `override` applies to it. A grace is that of
- * a drain that begins; the drain goes on until the holder sets another status. @throws InvalidInstanceError
+ * Applies the holder's patch to a lease. A status in the patch is the holder's own status, and `override` applies on top of it. `graceMs`
+ * starts a drain, which continues until the holder sets another status.
+ * @throws InvalidInstanceError
  */
 export function changedRecord(
   record: LeaseRecord,
@@ -51,7 +52,7 @@ export function changedRecord(
   };
 }
 
-/** `instanceJson`: what `encodeInstance` makes of the instance, if the caller has it. */
+/** `instanceJson` is the result of `encodeInstance`. A caller that already has it can pass it in. */
 export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInstance(record.instance)): string {
   const { instance, ttlMs, keeper, drainGraceMs, owner, replaced, isSilent } = record;
   const { service, id } = instance;
@@ -59,7 +60,7 @@ export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInst
   return `${lease.slice(0, -1)},"instance":${instanceJson}}`;
 }
 
-/** `undefined` when it cannot be read. */
+/** Parses a record, and returns `undefined` if it is invalid. */
 export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
   try {
     const record = decodeRecord(data.toString('utf8')) ?? {};
@@ -86,7 +87,7 @@ export function leaseOf(leaseId: string, { instance, ttlMs }: LeaseRecord): Leas
   return { leaseId, ttlMs, instance: withHealth(instance, 'unknown') };
 }
 
-/** How long a lease may be. @throws InvalidInstanceError */
+/** Checks that a TTL is within the limits for leases. @throws InvalidInstanceError */
 export function checkTtl(ttlMs: number): void {
   whole('ttlMs', ttlMs, limits.leaseTtlMsMin, limits.leaseTtlMsMax);
 }

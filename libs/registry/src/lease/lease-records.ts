@@ -9,7 +9,7 @@ import { leaseIdIn } from './replacement.js';
 /** Each further try requires another platform to have written the record in between. */
 export const TRIES_MAX = 8;
 
-/** What the keeping of leases depends on. */
+/** The dependencies that the classes for leases share. */
 export interface LeaseParts {
   readonly client: Client;
   readonly registry: Registry;
@@ -24,7 +24,9 @@ export interface StoredLease {
   readonly version: number;
 }
 
-/** Reads the records of leases. A lease is its record and its instance, and if only one of the two is there, the other is restored from it. */
+/**
+ * Reads the records of leases. A lease consists of a record and an instance. If one of the two is missing, it is restored from the other.
+ */
 export class LeaseRecords {
   constructor(
     private readonly parts: LeaseParts,

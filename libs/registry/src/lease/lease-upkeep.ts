@@ -18,7 +18,7 @@ export interface UpkeepParts extends LeaseParts {
   revokedOwners(): ReadonlySet<string>;
 }
 
-/** What a platform does for the leases of instances in the background, from its creation until `stop`. The membership must have been started. */
+/** Does a platform's background work for the leases of instances, from its creation until `stop`. The membership must have been started. */
 export class LeaseUpkeep {
   readonly listed: ListedLeases;
   readonly presence: Presence;
@@ -56,12 +56,12 @@ export class LeaseUpkeep {
         isLoaded: () => this.#isLoaded,
         isBehind: () => parts.isBehind(),
         onAdopted: (leaseId) => this.#endings.suspect(leaseId),
-        onLost: (leaseId) => void this.#later(leaseId, () => this.#endings.endLost(leaseId)),
+        onLost: (leaseId) => void this.#runInBackground(leaseId, () => this.#endings.endLost(leaseId)),
         onTick: (nowMs) => this.#endings.tick(nowMs),
       },
     );
     const { listed, presence, records } = this;
-    const later = (leaseId: string, task: () => Promise<unknown>): void => void this.#later(leaseId, task);
+    const later = (leaseId: string, task: () => Promise<unknown>): void => void this.#runInBackground(leaseId, task);
     this.#endings = new LeaseEndings({ ...parts, later, listed, presence, records });
     const listener = {
       onChanged: (leaseId: string) => this.#recordWritten(leaseId),
@@ -88,7 +88,7 @@ export class LeaseUpkeep {
   /** Resolves when every lease that is known to have lost its instance has it again. */
   async repaired(): Promise<void> {
     await this.#parts.registry.membership.caughtUp();
-    // The search for such leases begins further repairs.
+    // The second wait is needed because the search for such leases starts further repairs.
     await Promise.all(this.#repairs);
     await Promise.all(this.#repairs);
   }
@@ -112,7 +112,10 @@ export class LeaseUpkeep {
     this.#endings.lookForDrain(leaseId);
   }
 
-  /** Usually the instance has gone in the same write. If it stays, someone has deleted the record by hand. */
+  /**
+   * Handles a deleted record. Usually the same write has deleted the instance. If the instance remains, the record was deleted by hand, and
+   * is rebuilt.
+   */
   #recordDeleted(leaseId: string): void {
     const instance = this.listed.get(leaseId);
     this.listed.ended(leaseId);
@@ -121,7 +124,7 @@ export class LeaseUpkeep {
     const verify = async (): Promise<void> => {
       const listed = await this.#parts.registry.caughtUp(instance.service, instance.id);
       if (listed?.lease?.leaseId !== leaseId || listed.preserved === true) return this.presence.forget(leaseId);
-      await this.#later(leaseId, () => this.records.read(leaseId, instance));
+      await this.#runInBackground(leaseId, () => this.records.read(leaseId, instance));
       this.listed.relist(instance);
     };
     this.#track(verify());
@@ -137,7 +140,7 @@ export class LeaseUpkeep {
   }
 
   #repair(leaseId: string): Promise<void> {
-    return this.#later(leaseId, async () => {
+    return this.#runInBackground(leaseId, async () => {
       if ((await this.records.repair(leaseId)) === undefined) this.presence.forget(leaseId);
     });
   }
@@ -152,7 +155,7 @@ export class LeaseUpkeep {
       const stat = instance && services.get(instance.service)?.statOf(instance.id);
       return instance !== undefined && (stat?.ephemeralOwner ?? NO_SESSION) === NO_SESSION;
     };
-    await this.#later(undefined, async () => {
+    await this.#runInBackground(undefined, async () => {
       const leaseIds = await client.children(registry.layout.leases).catch(noneIfMissing);
       for (const leaseId of leaseIds) if (!isWhole(leaseId)) this.#track(this.#repair(leaseId));
     });
@@ -164,13 +167,13 @@ export class LeaseUpkeep {
   }
 
   /** Runs a task that no caller waits for. It resolves after the first attempt, and repeats a failed one in the background. */
-  async #later(leaseId: string | undefined, task: () => Promise<unknown>, hasFailed = false): Promise<void> {
+  async #runInBackground(leaseId: string | undefined, task: () => Promise<unknown>, hasFailed = false): Promise<void> {
     try {
       await this.work.background(async () => (this.#isStopped ? undefined : task()));
     } catch (error) {
       if (this.#isStopped || error instanceof ClientClosedError) return;
       if (!hasFailed) this.#parts.logger('warn', 'failed to keep lease, will retry', { leaseId, cause: String(error) });
-      this.#parts.timers.setTimeout(() => void this.#later(leaseId, task, true), RETRY_MS);
+      this.#parts.timers.setTimeout(() => void this.#runInBackground(leaseId, task, true), RETRY_MS);
     }
   }
 }

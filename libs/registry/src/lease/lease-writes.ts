@@ -18,10 +18,13 @@ import { rejectIfStatic } from '../registration/static-instances.js';
 import { decodeLeaseRecord, encodeLeaseRecord, type LeaseRecord } from './lease-record.js';
 import { leaseIdIn, replacing } from './replacement.js';
 
-/** How a write ended: `done`; `changed`: another write was faster, or the answer was lost, so look again; `gone`: there is no such lease any more. */
+/**
+ * How a write ended. `changed` means that another write was faster or the answer was lost, so the caller must read again. `gone` means that
+ * the lease has ended.
+ */
 export type WriteOutcome = 'done' | 'changed' | 'gone';
 
-/** So often a container may vanish in between before something else must be wrong. */
+/** A container znode may vanish between two steps, so a write is tried this often before the error counts as real. */
 const TRIES_MAX = 4;
 
 /**
@@ -46,14 +49,14 @@ export class LeaseWrites {
     return `${this.#layout.leases}/${leaseId}`;
   }
 
-  /** Where the lease's instance stands. */
+  /** Returns the path of the lease's instance. */
   instancePath({ instance }: LeaseRecord): string {
     return this.#layout.instance(instance.service, instance.id);
   }
 
   /**
-   * A new lease with its instance. `mayReplace`: also in the place of a registration whose lease still runs. `onCreated` gets the
-   * instance's znode when no registration was replaced.
+   * Creates a lease with its instance. `mayReplace` tells whether it may replace a registration whose lease still runs. `onCreated` gets
+   * the instance's znode when no registration was replaced.
    * @returns the record as it was written. @throws InstanceExistsError
    */
   async grant(
@@ -82,7 +85,10 @@ export class LeaseWrites {
     }
   }
 
-  /** Ends the running lease of the same instance and puts the new one in its place, in one step. `undefined`: it has changed meanwhile. */
+  /**
+   * Ends the running lease of the same instance and puts the new one in its place, in one step. Returns `undefined` if the instance has
+   * changed meanwhile.
+   */
   async #replace(leaseId: string, record: LeaseRecord, mayReplace: () => boolean): Promise<LeaseRecord | undefined> {
     const { service, id } = record.instance;
     const path = this.instancePath(record);
@@ -94,7 +100,7 @@ export class LeaseWrites {
     if (runningId === undefined) throw new InstanceExistsError(service, id, 'it has a session of its own');
     const running = await this.#client.getOrUndefined(this.recordPath(runningId));
     const runningRecord = running && decodeLeaseRecord(running.data);
-    // The write whose answer was lost went through.
+    // This lease is already in place, so an earlier write whose answer was lost has succeeded.
     if (runningId === leaseId) return runningRecord ?? record;
     if (!mayReplace()) throw new InstanceExistsError(service, id, 'another process has registered it meanwhile');
     const next = runningRecord === undefined ? record : replacing(runningRecord, record);
@@ -115,22 +121,22 @@ export class LeaseWrites {
 
   /** Writes the record, and the instance as a persistent znode if it is missing or ephemeral. */
   async hold(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
-    const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
-    const error = await this.#multi([said, this.#create(record)], record);
+    const recordWrite = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
+    const error = await this.#multi([recordWrite, this.#create(record)], record);
     if (indexOf(error) !== 1 || !(error?.cause instanceof NodeExistsError)) return outcomeOf(error);
     const znode = await this.#client.getOrUndefined(this.instancePath(record));
     if (znode !== undefined && leaseIdIn(record, znode.data) !== leaseId) {
-      // A program with a session of its own has registered under the id: the instance is its, and the lease is over.
+      // A program with its own session has registered under this id. The instance belongs to that program, so the lease ends.
       const ended = outcomeOf(await this.#multi([ops.delete(this.recordPath(leaseId), version)], record));
       return ended === 'done' ? 'gone' : ended;
     }
     if (znode === undefined) return 'changed';
     if (znode.stat.ephemeralOwner === NO_SESSION) {
-      return outcomeOf(await this.#multi([said, ops.check(this.instancePath(record), znode.stat.version)], record));
+      return outcomeOf(await this.#multi([recordWrite, ops.check(this.instancePath(record), znode.stat.version)], record));
     }
-    // The ephemeral of an earlier release would go with the session of its stopped keeper.
+    // An earlier release wrote the instance as an ephemeral, which would vanish with the session of the stopped platform.
     const removed = ops.delete(this.instancePath(record));
-    return outcomeOf(await this.#multi([said, removed, this.#create(record)], record));
+    return outcomeOf(await this.#multi([recordWrite, removed, this.#create(record)], record));
   }
 
   /** Gives an instance that has no readable record a new one. @returns whether it was written */
@@ -148,12 +154,12 @@ export class LeaseWrites {
     return (await this.#multi([written, ops.check(path, znode.stat.version)], record)) === undefined;
   }
 
-  /** Changes what the instance is. */
+  /** Writes a changed instance together with its record. */
   async change(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
-    const said = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
-    const error = await this.#multi([said, ops.set(this.instancePath(record), this.#json(record))], record);
+    const recordWrite = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
+    const error = await this.#multi([recordWrite, ops.set(this.instancePath(record), this.#json(record))], record);
     // The instance is missing at the moment, and will be restored from the changed record.
-    if (indexOf(error) === 1) return outcomeOf(await this.#multi([said], record));
+    if (indexOf(error) === 1) return outcomeOf(await this.#multi([recordWrite], record));
     return outcomeOf(error);
   }
 
@@ -164,7 +170,10 @@ export class LeaseWrites {
     );
   }
 
-  /** Ends the lease and its instance. `isWanted`: the instance deregisters, so consumers do not keep it. */
+  /**
+   * Ends the lease and removes its instance. `isWanted` marks a deliberate deregistration, so that self-preservation does not keep the
+   * instance.
+   */
   async end(
     leaseId: string,
     record: LeaseRecord,
@@ -181,7 +190,10 @@ export class LeaseWrites {
     return outcomeOf(error);
   }
 
-  /** Ends a lease in one write that also signals the departure. `undefined`: the signal cannot be written, or the instance is missing. */
+  /**
+   * Ends a lease in one write that also signals the departure. Returns `undefined` if the signal cannot be written, or if the instance is
+   * missing.
+   */
   async #depart(
     ended: MultiOperation,
     removed: MultiOperation,
@@ -228,7 +240,7 @@ export class LeaseWrites {
       } catch (error) {
         if (error instanceof ConnectionLossError) return error;
         if (!(error instanceof MultiError)) throw error;
-        // A multi that ends a lease creates only the signal of a departure, whose parent is another.
+        // A multi that ends a lease creates only the departure signal, whose parent is not one of those created below.
         const isEnd = changes[0]?.type === 'delete';
         const isParentMissing = !isEnd && error.cause instanceof NoNodeError && changes[error.index]?.type === 'create';
         if (!isParentMissing || tries === TRIES_MAX) return error;
@@ -241,7 +253,7 @@ export class LeaseWrites {
 
 type WriteError = MultiError | ConnectionLossError;
 
-/** Which change failed. */
+/** Returns the index of the change that failed. */
 function indexOf(error: WriteError | undefined): number | undefined {
   return error instanceof MultiError ? error.index : undefined;
 }

@@ -5,7 +5,7 @@ import type { Registry } from '../registry.js';
 import type { ServiceChange } from '../watch/history.js';
 import type { ServiceView } from '../watch/service-view.js';
 
-/** An instance as its process names it. With `leaseId` only the registration that got this lease is meant. */
+/** Identifies an instance. With `leaseId`, the reference matches only the registration that has this lease. */
 export interface RegistrationRef {
   readonly service: string;
   readonly id: string;
@@ -33,7 +33,7 @@ export class ListedLeases {
   readonly services: AllServices;
   readonly #listener: ListedLeaseListener;
   readonly #byLease = new Map<string, LeasedInstance>();
-  /** By service and instance. A view reports only the id of an instance that it has removed. */
+  /** The lease ids, keyed by service and instance id. The map is needed because a view reports only the id of a removed instance. */
   readonly #leaseIds = new Map<string, Map<string, string>>();
 
   constructor(registry: Registry, logger: Logger, listener: ListedLeaseListener) {
@@ -55,7 +55,7 @@ export class ListedLeases {
     return this.#byLease.values();
   }
 
-  /** The record of the lease was deleted. That is known a moment before the view has read what became of the instance. */
+  /** Forgets a lease whose record was deleted. The deletion is known a moment before the view has read what became of the instance. */
   ended(leaseId: string): void {
     this.#byLease.delete(leaseId);
   }

@@ -198,7 +198,7 @@ describe('a dead instance', () => {
     const stage = new CountingStage();
     const steady = await platformOn(stage);
     await stage.grant(steady, 8);
-    // Each one is still listed when the next one has crashed too.
+    // Each platform is still listed when the next one has crashed too.
     for (let count = 0; count < 15; count += 1) {
       const crashing = await platformOn(stage);
       await stage.ensemble.pass(1000);

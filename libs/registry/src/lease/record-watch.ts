@@ -6,14 +6,17 @@ import type { Logger } from '@corral/primitives';
 export interface RecordListener {
   onChanged(leaseId: string): void;
   onDeleted(leaseId: string): void;
-  /** Changes may have been missed: all records have to be compared. On servers without a recursive watch, that holds all the time. */
+  /**
+   * Changes may have been missed, so all records must be compared. On servers without a recursive watch, this method is called
+   * periodically.
+   */
   onResync(isAfterOutage: boolean): void;
 }
 
 /** How often records are compared on servers before 3.6, which have no recursive watch. */
 const COMPARE_MS = 5000;
 
-/** Follows the records of all leases with one recursive watch. The function that comes back ends it. */
+/** Follows the records of all leases with one recursive watch. Returns the function that ends the watch. */
 export function watchRecords(
   client: Client,
   leasesPath: string,

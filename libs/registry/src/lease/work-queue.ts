@@ -7,7 +7,7 @@ export class WorkQueue {
   readonly #background = new Queue<() => void>();
   #running = 0;
 
-  /** For work that a caller waits for. It starts synchronously if there is room. */
+  /** Runs work that a caller waits for. The task starts synchronously if a slot is free. */
   urgent<T>(task: () => Promise<T>): Promise<T> {
     return this.#run(task, this.#urgent);
   }

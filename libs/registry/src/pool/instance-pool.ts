@@ -38,14 +38,14 @@ export class ViewPool implements InstancePool {
   readonly #caller: PoolCaller;
   readonly #filter: InstanceFilter | undefined;
   readonly #portName: string | undefined;
-  /** The matches among `of`, which is a new array after every change. */
+  /** The instances that match the filter. `of` is the list from which they were taken, which is a new array after every change. */
   #matching: { readonly of: readonly ServiceInstance[]; readonly instances: readonly ServiceInstance[] } | undefined;
-  /** During an outage every call asks for it. */
+  /** The reason why no instance is available. It is cached, because every call asks for it during an outage. */
   #reason: { readonly of: readonly ServiceInstance[]; readonly text: string } | undefined;
   readonly #balancer: Balancer;
   readonly #ejector: Ejector | undefined;
   readonly #timers: Timers;
-  /** Kept by id, so that the calls that an instance has are not forgotten when another one comes or goes. */
+  /** The candidates are kept by id, so that an instance's count of outstanding calls survives when another instance comes or goes. */
   readonly #byId = new Map<string, Candidate>();
   #candidates: readonly Candidate[] = [];
   #isOutdated = true;
@@ -55,7 +55,7 @@ export class ViewPool implements InstancePool {
   readonly #retries = new RetryBudget();
   #isClosed = false;
 
-  /** `options`: with nothing left open. */
+  /** `options` must have been checked, with all defaults filled in. */
   constructor(
     view: InstanceSource,
     options: ReturnType<typeof checkPoolOptions>,
@@ -102,7 +102,7 @@ export class ViewPool implements InstancePool {
   async ready(call?: CallOptions): Promise<void> {
     if (this.#isReady) return;
     await this.#view.ready(call);
-    // The first state is no change, so no listener was told.
+    // The first state does not count as a change, so no listener has marked the candidates as outdated.
     this.#isReady = true;
     this.#isOutdated = true;
   }

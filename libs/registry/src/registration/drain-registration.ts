@@ -26,7 +26,7 @@ export async function drainRegistration(
   if (confirmWithinMs !== undefined) whole('confirmWithinMs', confirmWithinMs, 1, limits.drainGraceMsMax);
   if (left.aborted) return;
   const { id, service } = registration.instance;
-  // Without the ensemble the grace still serves requests that are under way.
+  // If the ensemble is unreachable, the drain does not wait for this write. The grace still lets requests in progress finish.
   const written = registration.update({ status: 'DRAINING' }, { signal }).catch(() => undefined);
   if (isReachable()) await written;
   const cut = linkSignals(left, signal);

@@ -4,7 +4,7 @@ import { objectIn } from '../instance/curator-json.js';
 import { type Located, Place } from '../instance/place.js';
 import type { Layout } from '../layout.js';
 
-/** The host whose instances the record of an evacuation keeps DRAINING; `undefined` in its other phases. */
+/** Returns the host whose instances an evacuation keeps DRAINING, or `undefined` if the evacuation is in another phase. */
 export function drainedPlaceIn(data: Buffer | undefined): Place | undefined {
   const { names, phase, unsharedAddresses } = (data && objectIn(data)) ?? {};
   if (phase !== 'draining' || !Array.isArray(names)) return undefined;
@@ -23,7 +23,7 @@ export async function isEvacuated(
     const znodes = await Promise.all(names.map((name) => client.getOrUndefined(`${layout.evacuations}/${name}`, call)));
     return znodes.some((znode) => drainedPlaceIn(znode?.data)?.has(instance) === true);
   } catch (error) {
-    // Platforms drain the instance after it has registered.
+    // A process that may not read the evacuations registers normally, and platforms drain the instance afterwards.
     if (error instanceof NoAuthError) return false;
     throw error;
   }

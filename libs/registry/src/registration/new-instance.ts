@@ -2,7 +2,7 @@ import { checkInstanceSpec } from '../instance/check-instance.js';
 import type { RegisteredInstance } from '../instance/curator-json.js';
 import type { InstanceLease, InstanceSpec } from '../instance/instance.js';
 
-/** A new instance as it will be registered: what was left out has its default. @throws InvalidInstanceError */
+/** Builds the instance that will be registered, with defaults for the omitted fields. @throws InvalidInstanceError */
 export function newInstance(
   spec: InstanceSpec,
   id: () => string,
@@ -10,7 +10,7 @@ export function newInstance(
   lease?: InstanceLease,
 ): RegisteredInstance {
   const checked = checkInstanceSpec(spec);
-  // Each field by its name: a spread with new fields takes as long as all the checks.
+  // Each field is copied by name, because a spread with new fields takes as long as all the checks.
   const instance: RegisteredInstance = {
     service: checked.service,
     id: checked.id ?? id(),
@@ -30,7 +30,7 @@ export function newInstance(
     lease,
     uriSpec: checked.uriSpec,
   };
-  // Most instances lack these, and should not pay for their slots.
+  // These fields are added only if they are set, because most instances lack them and would waste memory on the slots.
   const { checks, drain, host, hostAddresses, ports } = checked;
   if (instance.status !== 'UP') Object.assign(instance, { ownStatus: instance.status });
   if (drain !== undefined) Object.assign(instance, { drain });

@@ -1,8 +1,8 @@
 import type { InstancePatch, InstanceStatus, ServiceInstance } from '../instance/instance.js';
 
 /**
- * A patch may be a copy of the registered instance. Its status is then an override, unless the program has put another one into the copy,
- * so this returns the patch with the status that the process itself means.
+ * Returns the patch with the status that the process itself means. A patch may be a copy of the registered instance, and the status in that
+ * copy is an override unless the program has changed it.
  */
 export function withOwnStatus(patch: InstancePatch, shown: InstanceStatus): InstancePatch {
   const { ownStatus, status } = patch as Partial<ServiceInstance>;

@@ -138,7 +138,7 @@ describe('a registration that leaves', () => {
     const stage = new RegistryStage();
     const [service, other] = [await stage.actor(), await stage.actor()];
     const registration = await stage.result(service.registry.register(WEB));
-    // The first time makes the place where departures are told.
+    // The first deregistration creates the parent znode of the departures.
     await stage.result((await stage.result(service.registry.register({ ...WEB, id: 'b' }))).leave());
     const left = registration.leave();
     await new Promise((resolve) => setImmediate(resolve));
@@ -182,7 +182,7 @@ describe('a registration that is given up before it is done', () => {
     const end = new AbortController();
     const registered = service.registry.register(WEB, { signal: end.signal });
     await new Promise((resolve) => setImmediate(resolve));
-    // It reads the evacuations first.
+    // A registration reads the evacuations first.
     stage.ensemble.untilRequest(OpCode.getChildren);
     stage.ensemble.step();
     await new Promise((resolve) => setImmediate(resolve));

@@ -52,11 +52,13 @@ export interface RegistrationParts {
   readonly region?: string | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Called when it has deregistered. */
+  /** This callback runs when the instance has deregistered. */
   readonly onLeft: () => void;
 }
 
-/** After an error of the server, such as a missing permission, which an operator may correct. */
+/**
+ * A registration is retried after this time if the server reports an error, such as a missing permission, which an operator may correct.
+ */
 const RETRY_MS = 5000;
 
 /**
@@ -70,14 +72,14 @@ export class SessionRegistration implements Registration {
   readonly #stopListening: () => void;
   readonly #left = new AbortController();
   #instance: RegisteredInstance;
-  /** Absent until the instance has a check. */
+  /** The checks are created when the instance first has one. */
   #checks: OwnChecks | undefined;
   #isRegistered = false;
   /** Whether the process has set its weight since the last write, which ends the weight that an operator has set. */
   #hasSetWeight = false;
-  /** What others have decided about the instance, as its znode showed it last. */
+  /** The override of an operator or an evacuation, as last seen in the znode. */
   #override: Override = {};
-  /** What a listener throws is its own uncaught exception, and must not keep the others from being called. */
+  /** An error of a listener is rethrown as an uncaught exception, so that the other listeners are still called. */
   readonly #listeners = new Listeners((error) =>
     queueMicrotask(() => {
       throw error;
@@ -111,12 +113,12 @@ export class SessionRegistration implements Registration {
     return this.#isRegistered;
   }
 
-  /** Registers. @throws the signal's reason, and what the server refuses */
+  /** Registers the instance. @throws the signal's reason, and what the server refuses */
   async start(call?: CallOptions): Promise<void> {
     try {
       await this.#write(call);
     } catch (error) {
-      // A create that was under way may still be done.
+      // A create that was in flight may still succeed, so the instance is deregistered.
       void this.leave();
       throw error;
     }
@@ -178,7 +180,8 @@ export class SessionRegistration implements Registration {
           cause: String(error),
         });
       });
-    // With the ensemble away, the end of the session does the rest, or the next connection.
+    // While the ensemble is unreachable, the caller does not wait. The znode is then removed at the next connection, or when the session
+    // ends.
     await whileConnected(client, gone);
   }
 
@@ -225,12 +228,15 @@ export class SessionRegistration implements Registration {
     });
   }
 
-  /** Writes the instance as it is when its turn comes. `withNewDrain` is its data after a change of nothing but `drain`. */
+  /**
+   * Queues a write of the instance, with the data that it has when the write runs. If only `drain` has changed, `withNewDrain` is the data
+   * after that change.
+   */
   #write(call?: CallOptions, withNewDrain?: string): Promise<void> {
     const wanted = call && callSignal(call, `register ${this.#path}`, this.#parts.client.lifetime);
     const written = this.#writes.catch(() => undefined).then(() => this.#writeNow(wanted, withNewDrain));
     this.#writes = written;
-    // The write before may wait for a connection for any time.
+    // The previous write may wait for a connection indefinitely, so the caller's signal must also end the wait in the queue.
     return wanted === undefined ? written : unlessAborted(written, wanted);
   }
 
@@ -246,7 +252,7 @@ export class SessionRegistration implements Registration {
           void this.#watchRemoval();
           return;
         } catch (error) {
-          // The next round finds out whether it was written; a new session needs a new znode.
+          // After a lost connection, the next round finds out whether the write succeeded. A new session needs a new znode.
           if (!(error instanceof ConnectionLossError || error instanceof SessionExpiredError)) throw error;
           await client.connected({ signal });
         }
@@ -261,7 +267,7 @@ export class SessionRegistration implements Registration {
     const { client, logger } = this.#parts;
     const { service, id } = this.#instance;
     try {
-      // Without a signal, which would cost more than the reading does.
+      // The read has no signal, because a signal would cost more than the read itself.
       const { data, stat } = await client.getWithWatch(this.#path, this.#onRemoved);
       if (this.#left.signal.aborted) {
         client.removeWatcher(this.#path, this.#onRemoved);
@@ -276,7 +282,7 @@ export class SessionRegistration implements Registration {
       });
     } catch (error) {
       if (this.#left.signal.aborted || error instanceof ClientClosedError) return;
-      // The next session registers anyway.
+      // The next session registers the instance again in any case.
       if (error instanceof SessionExpiredError) return;
       if (!(error instanceof NoNodeError)) {
         logger('warn', 'failed to watch instance; its removal will go unnoticed', {
@@ -291,7 +297,7 @@ export class SessionRegistration implements Registration {
     }
   }
 
-  /** Without a connection, the next one checks the znode. */
+  /** Checks the znode after its watch has fired. Without a connection, the check happens when the client reconnects. */
   readonly #onRemoved = (): void => {
     if (isConnected(this.#parts.client.state)) void this.#watchRemoval();
   };
@@ -321,7 +327,7 @@ export class SessionRegistration implements Registration {
     this.#changed();
   }
 
-  /** One round: writes the instance with its overrides. */
+  /** Writes the instance with its overrides. */
   async #put(signal: AbortSignal): Promise<void> {
     const { client, layout, payload } = this.#parts;
     const [instance, own, reports] = [this.#instance, this.#data, this.#checks?.reports];
@@ -352,8 +358,9 @@ export class SessionRegistration implements Registration {
   }
 
   /**
-   * Changes only `drain` in the znode. A process reports its activity because it is drained, and must not end a drain whose record it may
-   * not read. @returns whether it is done
+   * Changes only `drain` in the znode. A process reports its activity because it is being drained. A full write could end that drain if the
+   * process may not read the drain's record.
+   * @returns whether it is done
    */
   #putDrain(signal: AbortSignal): Promise<boolean> {
     const { client } = this.#parts;
@@ -389,7 +396,7 @@ export class SessionRegistration implements Registration {
     }
   }
 
-  /** Changes the znode in place when it is of this session, and replaces it when it is of another. @returns whether it is done */
+  /** Changes the znode in place if it belongs to this session, and replaces it if it belongs to another. @returns whether it is done */
   async #change(path: string, data: string, signal: AbortSignal): Promise<boolean> {
     const { client } = this.#parts;
     const stat = await client.exists(path, { signal });
@@ -400,7 +407,7 @@ export class SessionRegistration implements Registration {
       else await client.multi([ops.delete(path), ops.create(path, data, { mode: 'ephemeral' })], { signal });
       return true;
     } catch (error) {
-      // It was deleted meanwhile, with its session.
+      // The znode was deleted meanwhile, together with its session.
       if (error instanceof NoNodeError || isNoNode(error)) return false;
       throw error;
     }

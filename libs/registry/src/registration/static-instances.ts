@@ -12,8 +12,8 @@ import { newInstance } from './new-instance.js';
 const TRIES_MAX = 8;
 
 /**
- * Instances without a session or lease: persistent znodes of Curator's type `PERMANENT`. Not its `STATIC`, which Curator's discovery server
- * deletes when no heartbeat comes.
+ * Manages instances without a session or lease, as persistent znodes of Curator's type `PERMANENT`. Curator's type `STATIC` would not work,
+ * because its discovery server deletes such instances when no heartbeat comes.
  */
 export class StaticInstances {
   readonly #client: Client;
@@ -41,7 +41,7 @@ export class StaticInstances {
         await client.create(path, encodeInstance(wanted, this.#payload), call);
         return wanted;
       }
-      // With the first registration's time, a repeated request is no change for consumers.
+      // The instance keeps the time of its first registration, so that consumers see no change when a request is repeated.
       const since = objectIn(znode.data)?.['registrationTimeUTC'];
       const instance = typeof since === 'number' ? { ...wanted, registeredAtMs: since } : wanted;
       await client.set(path, encodeInstance(instance, this.#payload), { ...call, version: znode.stat.version });
@@ -54,7 +54,11 @@ export class StaticInstances {
     return compareAndSet(attempt, { triesMax: TRIES_MAX, shouldRetry });
   }
 
-  /** Removes it as a departure, so that self-preservation does not keep it. @returns whether it existed. @throws InstanceExistsError */
+  /**
+   * Removes the instance and signals its departure, so that self-preservation does not keep it.
+   * @returns whether it existed.
+   * @throws InstanceExistsError
+   */
   async remove(service: string, id: string, call?: CallOptions): Promise<boolean> {
     const departure = this.#layout.departure(service, id);
     let hasExisted = false;

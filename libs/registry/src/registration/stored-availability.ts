@@ -1,4 +1,7 @@
-/** Reads and writes the records of `availability-record.ts`. An ensemble that was secured without them denies access, and then keeps none. */
+/**
+ * Reads and writes the records of `availability-record.ts`. An ensemble whose ACLs do not cover these records denies access to them, and
+ * then none are kept.
+ */
 import { type CallOptions, type Client, NoAuthError, NoNodeError } from '@corral/client';
 import { parentPath } from '@corral/model';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
@@ -26,7 +29,7 @@ export async function readAvailability(
   return changeFor(instance, availabilityIn(znode?.data));
 }
 
-/** Replaces the record with what `change` makes of it. Resolves with the new record, also if the ensemble does not let it be stored. */
+/** Replaces the record with the result of `change`. Resolves with the new record, even if the ensemble refuses to store it. */
 export async function updateAvailability(
   client: Client,
   layout: Layout,

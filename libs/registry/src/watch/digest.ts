@@ -1,14 +1,17 @@
 import { hash64 } from '@corral/recipes/internal';
 
 /**
- * The digest of a set of instances: the sum of the hashes of its members, so that it is kept current by adding and subtracting, and does
- * not depend on the order in which they came. 64 bits, as two halves.
+ * A 64-bit digest of a set of instances, kept as two halves. It is the sum of the hashes of the members, so it can be updated by adding and
+ * subtracting, and does not depend on their order.
  */
 export class Digest {
   #low = 0;
   #high = 0;
 
-  /** An instance has changed. `undefined`: it was not there, or is gone. Hashing the previous one again costs less than keeping its hash. */
+  /**
+   * Updates the digest for a changed instance. `undefined` stands for an instance that is new or gone. Hashing the previous JSON again
+   * costs less than keeping its hash.
+   */
   replace(previousJson: string | undefined, json: string | undefined): void {
     if (previousJson !== undefined) {
       const [low, high] = hash64(previousJson);

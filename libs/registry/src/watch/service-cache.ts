@@ -27,7 +27,7 @@ export interface CacheParts {
   readonly logger: Logger;
   readonly onInstanceRead?: (instance: RegisteredInstance, znode: Znode) => void;
   readonly onBadInstance: (bad: BadInstance) => void;
-  /** `waitMs`: how long a new cache waits for the ensemble before it shows the copy. */
+  /** The local copy. `waitMs` returns how long a new cache waits for the ensemble before it shows the copy. */
   readonly localCopy?: { readonly copies: InstanceCopies; waitMs(): number } | undefined;
 }
 
@@ -41,7 +41,7 @@ interface Deletion {
   readonly isLeftToPlatforms: boolean;
 }
 
-/** Without a reason, each abort would create an exception. */
+/** Aborts use this text as their reason, because an abort without a reason creates an exception. */
 const NO_COPY_NEEDED = 'no copy is needed';
 
 /** Keeps the state of one service current: its instances, the records of platforms about them, and which of them deregister. */
@@ -55,7 +55,9 @@ export class ServiceCache {
     this.#parts.logger('error', 'listener of a service failed', { service: this.service, cause: String(error) }),
   );
   readonly #end = new AbortController();
-  /** Instances whose znode was deleted, and that consumers still see. `isAwaited`: a flush follows the reading of its path. */
+  /**
+   * The instances whose znode was deleted, and that consumers still see. `isAwaited` is set while a flush waits for the path to be read.
+   */
   readonly #deleted = new Map<string, Deletion>();
   #isReady = false;
   #isStale = false;
@@ -235,8 +237,9 @@ export class ServiceCache {
   }
 
   /**
-   * A new session deletes and creates its instance in one transaction. Consumers must not miss it while the new znode is being read.
-   * @returns when time alone next settles an instance
+   * Removes the deleted instances that have not returned. A new session deletes and creates its instance in one transaction, and consumers
+   * must keep seeing the instance while the new znode is being read.
+   * @returns the next time at which the wait for an instance runs out
    */
   #settleDeleted(): number {
     let nextMs = Infinity;
@@ -270,7 +273,7 @@ export class ServiceCache {
       this.#parts.onInstanceRead?.(instance, znode);
     } catch (error) {
       const fault = error instanceof Error ? error : new Error(String(error));
-      this.#tell(this.#parts.onBadInstance, { service: this.service, id, error: fault });
+      this.#callListener(this.#parts.onBadInstance, { service: this.service, id, error: fault });
     }
   }
 
@@ -295,8 +298,8 @@ export class ServiceCache {
   }
 
   /**
-   * Only the event says that an instance deregisters: its znode is deleted at once. Servers before 3.6 send no such event, so there many
-   * instances that deregister at once are kept for a while.
+   * Watches for deregistrations. Only the watch event reveals one, because the znode of a departure is deleted at once. Servers before 3.6
+   * send no such event, so there self-preservation keeps instances for a while if many deregister at once.
    */
   async #watchDepartures(): Promise<void> {
     const { client, layout, logger } = this.#parts;
@@ -356,7 +359,7 @@ export class ServiceCache {
   }
 
   /** A listener is the caller's code: an error there must not keep the change from other listeners. */
-  #tell<T>(listener: (news: T) => void, news: T): void {
+  #callListener<T>(listener: (news: T) => void, news: T): void {
     try {
       listener(news);
     } catch (error) {

@@ -9,11 +9,11 @@ import { Digest } from './digest.js';
 import { type ServiceChange, History } from './history.js';
 
 /**
- * What consumers see of one service: its registrations, the records of platforms, and what self-preservation keeps. Pure: inputs come one
- * by one, and `settle` says what they changed together.
+ * Computes what consumers see of one service from its registrations, the records of platforms, and what self-preservation keeps. The class
+ * does no I/O. Inputs arrive one by one, and `settle` returns their combined effect.
  */
 export class ServiceState {
-  /** As consumers see them without active checks. */
+  /** The registered instances, without the results of active checks. */
   readonly #registered = new Map<string, ServiceInstance>();
   readonly #health = new Map<string, HealthRecord>();
   readonly #preservation: SelfPreservation;
@@ -21,9 +21,12 @@ export class ServiceState {
   readonly #grace = new RejoinGrace<ServiceInstance>();
   readonly #visible = new Map<string, ServiceInstance>();
   readonly #touched = new Set<string>();
-  /** Those that deregister, and are still registered. */
+  /** The ids of instances that have announced their departure and are still registered. */
   readonly #leaving = new Set<string>();
-  /** Those that platforms have found dead, and that are still registered here. After an outage, the verdict may be read before the loss. */
+  /**
+   * The ids of instances that platforms have found dead, and that are still registered here. After an outage, the verdict may be read
+   * before the deletion.
+   */
   readonly #foundDead = new Set<string>();
   readonly #digest = new Digest();
   /** The local copy. While it is set, consumers see it instead of the incomplete state. */
@@ -48,7 +51,7 @@ export class ServiceState {
     return this.#preservation.isActive;
   }
 
-  /** When `expire` has something to do. */
+  /** The next time at which `expire` has work to do. */
   get expiresAtMs(): number | undefined {
     const [preserved, graced] = [this.#preservation.expiresAtMs, this.#grace.expiresAtMs];
     return preserved === undefined || graced === undefined ? (preserved ?? graced) : Math.min(preserved, graced);
@@ -75,7 +78,7 @@ export class ServiceState {
   unregistered(id: string, nowMs: number, isLeftToPlatforms = false): void {
     const registered = this.#registered.get(id);
     if (registered === undefined) return;
-    const last = this.#seen(registered);
+    const last = this.#withHealthRecord(registered);
     this.#registered.delete(id);
     this.#touched.add(id);
     if (!this.#leaving.delete(id) && !isLeftToPlatforms)
@@ -84,7 +87,7 @@ export class ServiceState {
     this.#touchKept();
   }
 
-  /** It has deregistered, or is about to. */
+  /** Records that an instance has deregistered, or is about to. */
   departed(id: string): void {
     this.#grace.forget(id);
     if (this.#registered.has(id)) this.#leaving.add(id);
@@ -101,7 +104,7 @@ export class ServiceState {
     return this.#health.get(id);
   }
 
-  /** The platforms have a record of an instance that vanished. */
+  /** Applies the platforms' record of an instance that vanished. */
   vanishedRecord(id: string, record: VanishedRecord, nowMs: number): void {
     const registered = this.#registered.get(id);
     if (record.verdict === 'dead' && registered?.registeredAtMs === record.instance.registeredAtMs)
@@ -112,7 +115,7 @@ export class ServiceState {
     this.#touchKept();
   }
 
-  /** The platforms have finished with an instance that vanished. */
+  /** Records that the platforms have removed their record of a vanished instance. */
   vanishedRecordRemoved(id: string): void {
     this.#foundDead.delete(id);
     if (!this.#registered.has(id)) this.#settlePreserved(id);
@@ -143,12 +146,12 @@ export class ServiceState {
     this.#preservation.settled(id);
   }
 
-  /** Self-preservation may have begun or ended. */
+  /** Marks all kept instances for the next `settle`, because self-preservation may have begun or ended. */
   #touchKept(): void {
     for (const id of this.#preservation.kept.keys()) this.#touched.add(id);
   }
 
-  #seen(registered: ServiceInstance): ServiceInstance {
+  #withHealthRecord(registered: ServiceInstance): ServiceInstance {
     const health = this.#health.get(registered.id);
     return health === undefined && registered.checks === undefined ? registered : withRecord(registered, health);
   }
@@ -158,9 +161,10 @@ export class ServiceState {
     const registered = this.#registered.get(id);
     const graced = this.#grace.kept.get(id);
     if (registered !== undefined) {
-      // Platforms beyond the cut could not reach it. Without a result, the next check comes at once.
+      // Platforms on the other side of the outage could not reach the instance, so their failing result is ignored. Without a result, the
+      // next check comes at once.
       const isDoubted = graced !== undefined && this.#health.get(id)?.health === 'failing';
-      return isDoubted ? withRecord(registered, undefined) : this.#seen(registered);
+      return isDoubted ? withRecord(registered, undefined) : this.#withHealthRecord(registered);
     }
     const kept = graced ?? this.#preservation.kept.get(id)?.instance;
     return kept === undefined ? undefined : { ...kept, preserved: true, guarded: true };
@@ -183,13 +187,13 @@ export class ServiceState {
     this.#copy = undefined;
   }
 
-  /** The state is complete for the first time, so there is no history. */
+  /** Marks the first complete state, at which the history starts empty. */
   begin(): void {
     this.settle();
     this.#history = new History();
   }
 
-  /** What the inputs since the last time changed for consumers; `undefined` when nothing. */
+  /** Applies the inputs since the last call, and returns what they changed for consumers, or `undefined` if nothing changed. */
   settle(): ServiceChange | undefined {
     if (this.#touched.size === 0) return undefined;
     const before = this.digest;

@@ -1,9 +1,9 @@
 import type { ServiceInstance } from '../instance/instance.js';
 
 /**
- * Names a state of one service, for resuming a watch: `<zxid>-<digest>`, both hexadecimal. The zxid is the newest transaction that the
- * state is known to include, for people to read; the digest is that of the instances themselves, so that the same state has the same
- * digest at every platform, and a watch can be resumed at another.
+ * Names a state of one service, so that a watch can be resumed. The form is `<zxid>-<digest>`, both hexadecimal. The zxid is the newest
+ * transaction that the state is known to include, and is only informative. The digest depends only on the instances, so the same state has
+ * the same digest at every platform, and a watch can be resumed at another platform.
  */
 export type Revision = string;
 
@@ -18,7 +18,7 @@ interface UpdateBase {
   readonly stale: boolean;
 }
 
-/** All instances of the service: the first update, and the one after something may have been missed. */
+/** All instances of the service. A watch sends a full update first, and again whenever it may have missed a change. */
 export interface FullUpdate extends UpdateBase {
   readonly kind: 'full';
   readonly instances: readonly ServiceInstance[];

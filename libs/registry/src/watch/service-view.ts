@@ -28,7 +28,7 @@ export class ServiceView {
   #instances: readonly ServiceInstance[] | undefined;
   #isClosed = false;
 
-  /** @internal `Registry.view` makes them. */
+  /** @internal Views are created by `Registry.view`. */
   constructor(cache: ServiceCache, release: () => void) {
     this.#cache = cache;
     this.#release = release;
@@ -141,7 +141,7 @@ export class ServiceView {
     return this.#cache.since(revision);
   }
 
-  /** The last view of a service that is closed ends the watch. */
+  /** Closes the view. Closing the last view of a service also ends the watch. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -1,8 +1,8 @@
-/** A shorter outage costs no session. */
+/** An outage that is shorter than this does not end any session. */
 const OUTAGE_MS_MIN = 3000;
 /** Other clients reconnect within this time of one another. */
 const RECONNECT_MS = 15_000;
-/** From the close of the old session to the registration in the new one. */
+/** The time that a client gets between closing its old session and registering in the new one. */
 const RENEWAL_MS = 1000;
 
 /**
@@ -19,7 +19,7 @@ export class SessionRenewals {
     this.#staleSinceMs = isStale ? (this.#staleSinceMs ?? nowMs) : undefined;
   }
 
-  /** How long an instance stays listed whose ephemeral znode is found deleted now. */
+  /** Returns how long an instance stays listed if its ephemeral znode is found deleted now. */
   patienceMs(nowMs: number): number {
     return nowMs < this.#untilMs || this.#isInLongOutage(nowMs) ? RENEWAL_MS : 0;
   }

@@ -1,14 +1,14 @@
 /**
- * For platforms of release 263d0b71 and earlier. They know no roll calls: the platform that a record names as its keeper ends the lease,
- * and learns of renewals elsewhere only from writes of that record. While one of them runs, a renewal is therefore confirmed from memory
- * only if the record names a platform that takes part in roll calls.
+ * This class supports platforms of release 263d0b71 and earlier, which have no roll calls. There, the platform that a record names as its
+ * keeper ends the lease, and learns of renewals elsewhere only from writes of that record. While such a platform runs, a renewal is
+ * therefore confirmed from memory only if the record names a platform that takes part in roll calls.
  */
 import type { Client } from '@corral/client';
 import type { PlatformMembership } from '@corral/presence/internal';
 import type { LeaseRecord } from '../lease-record.js';
 
 export class EarlierKeepers {
-  /** By lease: the keeper in its record, until that is written again. It is empty while no earlier platform runs. */
+  /** The keeper that each lease's record names, until the record is written again. The map is empty while no earlier platform runs. */
   readonly #keepers = new Map<string, string>();
 
   constructor(
@@ -24,12 +24,12 @@ export class EarlierKeepers {
     return keeper === undefined || earlier.includes(keeper) || !living.includes(keeper);
   }
 
-  /** The record was read or written. */
+  /** Remembers the keeper of a record that this platform has read or written. */
   saw(leaseId: string, { keeper }: LeaseRecord): void {
     if (this.membership.earlier.length > 0) this.#keepers.set(leaseId, keeper);
   }
 
-  /** The record was written or deleted. */
+  /** Forgets the keeper of a record that has changed or was deleted. */
   outdate(leaseId: string): void {
     this.#keepers.delete(leaseId);
   }
