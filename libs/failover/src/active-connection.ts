@@ -12,7 +12,7 @@ import type { Active, GroupStatus } from './group/group-status.js';
 export interface ConnectionOptions<T> {
   /** Connects to the active, which is at `active.address`. Called when the connection is needed. */
   readonly connect: (active: Active) => Promise<T> | T;
-  /** Called when another candidate is active, and at the end. */
+  /** Closes a connection. It is called when another candidate becomes active, and when the `ActiveConnection` is closed. */
   readonly close?: (connection: T) => unknown;
 }
 
@@ -28,7 +28,7 @@ export class ActiveConnection<T> implements AsyncDisposable {
   #connection: Promise<T> | undefined;
   #onActive: (() => void)[] = [];
 
-  /** `client` is that which `watch` uses. `watch` gives the changes of the group until its signal aborts. */
+  /** `watch` yields the changes of the group until its signal aborts. `client` must be the client that `watch` uses. */
   constructor(
     group: string,
     options: ConnectionOptions<T>,
@@ -60,7 +60,7 @@ export class ActiveConnection<T> implements AsyncDisposable {
           if (connection === this.#connection) return opened;
         } catch (error) {
           if (signal?.aborted === true) throw error;
-          // Otherwise another candidate has become active meanwhile.
+          // If the connection was replaced, another candidate has become active meanwhile, so the loop tries that one.
           if (connection !== this.#connection) continue;
           this.#connection = undefined;
           throw error;
@@ -91,7 +91,7 @@ export class ActiveConnection<T> implements AsyncDisposable {
     const former = this.#connection;
     this.#connection = undefined;
     this.#active = active;
-    // What cannot be closed is of no use to the caller either.
+    // An error from closing is ignored, because the caller has no further use for the old connection.
     former?.then((connection) => this.#options.close?.(connection)).catch(() => undefined);
     const waiting = this.#onActive;
     this.#onActive = [];

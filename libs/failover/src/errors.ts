@@ -40,7 +40,7 @@ export class DataLossError extends SwitchoverRejectedError {
     group: string,
     /** The candidate that would be promoted. */
     readonly id: string,
-    /** What it may lack. */
+    /** Why that candidate may lack data. */
     readonly risk: string,
   ) {
     super(

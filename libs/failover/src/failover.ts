@@ -43,7 +43,7 @@ export interface FailoverOptions extends SwitchoverOptions {
 export type PauseOptions = Omit<SwitchoverOptions, 'to'>;
 
 export interface EndMaintenanceOptions extends PauseOptions {
-  /** Only returns the plan, with its risks and obstacles. */
+  /** Returns the plan, with its risks and obstacles, and changes nothing. */
   readonly dryRun?: boolean;
   /** Ends the maintenance although the plan has risks, as it does after a recovery to an earlier time or a major upgrade. */
   readonly acceptDataLoss?: boolean;
@@ -87,14 +87,17 @@ export class Failover {
     return (await this.status(group, call)).active;
   }
 
-  /** The group now. One that does not exist has no candidates. @throws CallTimeoutError, the signal's reason */
+  /**
+   * Returns the current status of the group. A group that does not exist has no candidates.
+   * @throws CallTimeoutError, the signal's reason
+   */
   status(group: string, call: CallOptions = {}): Promise<GroupStatus> {
-    return this.#within(`status of failover group ${group}`, group, call, (view) =>
+    return this.#withView(`status of failover group ${group}`, group, call, (view) =>
       Promise.resolve(statusOf(group, view)),
     );
   }
 
-  /** Yields the group now, then the newest status after each change, also when it becomes `stale` and when it no longer is. */
+  /** Yields the current status of the group, and then the newest status after each change, including each change of `stale`. */
   watch(group: string, call: Pick<CallOptions, 'signal'> = {}): AsyncIterable<GroupStatus> {
     return watchStatus(this.#client, layoutOf(group, this.#location), group, checkOptionNames(call, SIGNAL_OPTION));
   }
@@ -115,7 +118,7 @@ export class Failover {
   }
 
   /**
-   * As `switchover`, but also to a candidate with a problem, without an active, with too few healthy candidates and in quarantine.
+   * Works like `switchover`, but also to a candidate with a problem, without an active, with too few healthy candidates, and in quarantine.
    * The old active is fenced if it does not stop.
    * @throws DataLossError unless `acceptDataLoss` is set; NoHealthyStandbyError without `to`; SwitchoverRejectedError if `to` is active or no candidate, or there is another request;
    * CallTimeoutError, the signal's reason
@@ -152,7 +155,7 @@ export class Failover {
   async startMaintenance(group: string, options: PauseOptions = {}): Promise<void> {
     const { askedBy = hostname(), ...call } = checkOptionNames(options, PAUSE_OPTIONS);
     const layout = layoutOf(group, this.#location);
-    return this.#within(`start of maintenance in failover group ${group}`, group, call, (view, signal) =>
+    return this.#withView(`start of maintenance in failover group ${group}`, group, call, (view, signal) =>
       startMaintenance({ client: this.#client, group, layout, view, askedBy, signal }),
     );
   }
@@ -169,18 +172,19 @@ export class Failover {
       ...call
     } = checkOptionNames(options, END_OPTIONS);
     const layout = layoutOf(group, this.#location);
-    return this.#within(`end of maintenance in failover group ${group}`, group, call, (view, signal) =>
+    return this.#withView(`end of maintenance in failover group ${group}`, group, call, (view, signal) =>
       endMaintenance({ client: this.#client, group, layout, view, askedBy, signal }, { acceptDataLoss, dryRun }),
     );
   }
 
   /**
-   * Has a standby discard its data and copy the active's, and resolves when it has begun. The candidate's `reseed` in the status shows the progress.
+   * Makes a standby discard its data and copy the active's, and resolves when the copy has begun. The candidate's `reseed` in the status
+   * shows the progress.
    * @throws ReseedRejectedError if it is no standby, or commits depend on it; CallTimeoutError, the signal's reason
    */
   async reseed(group: string, id: string, call: CallOptions = {}): Promise<Reseed> {
     const layout = layoutOf(group, this.#location);
-    return this.#within(
+    return this.#withView(
       `reseed in failover group ${group}`,
       group,
       checkOptionNames(call, CALL_OPTIONS),
@@ -189,12 +193,13 @@ export class Failover {
   }
 
   /**
-   * Has a standby restart its database, as for a setting that requires it, and resolves when that has caught up with the active again.
+   * Makes a standby restart its database, for example to apply a setting, and resolves when the database has caught up with the active
+   * again.
    * @throws RestartFailedError if it is no standby, commits depend on it, or it does not start; CallTimeoutError, the signal's reason
    */
   async restartStandby(group: string, id: string, call: CallOptions = {}): Promise<void> {
     const layout = layoutOf(group, this.#location);
-    return this.#within(
+    return this.#withView(
       `restart of ${id} in failover group ${group}`,
       group,
       checkOptionNames(call, CALL_OPTIONS),
@@ -202,9 +207,12 @@ export class Failover {
     );
   }
 
-  /** @internal After the wait for a switchover has ended early: whether it is certain that the request will never be followed. `before` is the status before it. */
+  /**
+   * @internal Tells whether a switchover whose wait has ended early will certainly never happen. The first argument is the status from
+   * before the request.
+   */
   isWithdrawn({ active, group, transitions }: GroupStatus, call: CallOptions): Promise<boolean> {
-    return this.#within(`withdrawal in failover group ${group}`, group, call, async (view, signal) => {
+    return this.#withView(`withdrawal in failover group ${group}`, group, call, async (view, signal) => {
       await view.until(({ request }) => request === undefined, signal);
       await view.refresh({ signal });
       const { candidates, contenders, record } = view.state;
@@ -223,7 +231,7 @@ export class Failover {
    * @throws SwitchoverRejectedError if an active holds its grant and waits for no former primary
    */
   confirmFenced(group: string, call: CallOptions = {}): Promise<void> {
-    return this.#within(`confirm in failover group ${group}`, group, call, async (view, signal) => {
+    return this.#withView(`confirm in failover group ${group}`, group, call, async (view, signal) => {
       for (let isWritten = false; !isWritten; await view.refresh({ signal })) {
         const { record } = view.state;
         const active = activeIn(view.state);
@@ -258,7 +266,7 @@ export class Failover {
   async #replace(group: string, options: FailoverOptions, isForced: boolean): Promise<Transition> {
     checkOptionNames<SwitchoverOptions>(options, isForced ? FAILOVER_OPTIONS : SWITCHOVER_OPTIONS);
     const { acceptDataLoss, askedBy = hostname(), to, ...call } = options;
-    return this.#within(`switchover of failover group ${group}`, group, call, async (view, signal) => {
+    return this.#withView(`switchover of failover group ${group}`, group, call, async (view, signal) => {
       const token = lastTokenIn(view);
       const status = statusOf(group, view);
       checkTarget(status, to, isForced);
@@ -283,7 +291,7 @@ export class Failover {
     });
   }
 
-  async #within<T>(
+  async #withView<T>(
     name: string,
     group: string,
     call: CallOptions,
@@ -376,7 +384,7 @@ function nextTransition(view: GroupView, group: string, requestPath: string, tok
       if (wasAsked && !isAsked) reject(new SwitchoverRejectedError(group, 'the request was deleted'));
       wasAsked ||= isAsked;
     };
-    // The caller closes the view, and ends this with it.
+    // The listener needs no removal, because the caller closes the view.
     view.onChange(look);
     look();
   });

@@ -33,11 +33,11 @@ export interface FencingPolicy {
   /** How long the hook may take; 10,000 by default. */
   readonly timeoutMs?: number;
   /**
-   * `wait`: try again until it succeeds. `manual`: try once, then wait for an operator. `proceed`: become active anyway. An operator can always
-   * confirm that the old active is fenced. `wait` by default.
+   * What to do when the hook fails. `wait` tries again until the hook succeeds. `manual` tries once, and then waits for an operator.
+   * `proceed` becomes active anyway. An operator can always confirm that the old active is fenced. Default: `wait`.
    */
   readonly onFailure?: 'wait' | 'manual' | 'proceed';
-  /** Before the next attempt; 1,000 by default. */
+  /** The delay before the hook is tried again. Default: 1,000. */
   readonly retryDelayMs?: number;
 }
 
@@ -54,14 +54,17 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly priority?: number;
   /** Where clients reach this candidate when it is active. */
   readonly address?: string;
-  /** Without one, the candidate is healthy as long as its session lives. */
+  /** The candidate's own health check. Without one, the candidate is healthy as long as its session lives. */
   readonly healthCheck?: HealthCheck;
   /** Fences the old active before this candidate acts. Without one, the fencing token of the grant is all that stops the old active. */
   readonly fence?: FenceHook;
   readonly fencing?: FencingPolicy;
-  /** How long the action may take to end when this candidate steps down; later, with a `fence`, it is fenced. 10,000 by default. */
+  /**
+   * How long the action may take to end when this candidate steps down. If it takes longer and there is a `fence` hook, the candidate is
+   * fenced. Default: 10,000.
+   */
   readonly stopTimeoutMs?: number;
-  /** With fewer healthy candidates there is no automatic failover; 1 by default. */
+  /** The number of healthy candidates that an automatic failover requires. Default: 1. */
   readonly healthyMin?: number;
   /** A candidate with a higher priority becomes active again after it was healthy for this long. By default, there is no fail-back. */
   readonly failBackAfterMs?: number;
@@ -69,11 +72,14 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly flapping?: Partial<FlappingPolicy>;
   /** Promotes, demotes and re-points this candidate's database. */
   readonly lifecycle?: Lifecycle;
-  /** Requires `lifecycle`. */
+  /** How the database replicates. This option requires `lifecycle`. */
   readonly replication?: ReplicationOptions;
-  /** Default: warnings and errors go to standard error. */
+  /** Receives the log lines. By default, warnings and errors go to standard error. */
   readonly logger?: Logger;
-  /** The host's milliseconds since 1970. If they differ from the ensemble's by more than a second, the candidate goes by the ensemble's. */
+  /**
+   * Returns the host's time in milliseconds since 1970. If that differs from the ensemble's time by more than a second, the candidate uses
+   * the ensemble's.
+   */
   readonly wallClockMs?: () => number;
 }
 
@@ -276,7 +282,7 @@ export function layoutOf(group: string, location: GroupLocation): Layout {
   return new Layout(rootOf(location), checkName('group', group));
 }
 
-/** A name that can stand in a path. */
+/** Checks that a name can be one segment of a znode path. */
 function checkName(option: string, name: string): string {
   const fault =
     typeof name === 'string' && !name.includes('/') ? pathFault(`/${name}`) : 'it is not a string, or has a slash';

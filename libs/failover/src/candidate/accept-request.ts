@@ -18,7 +18,7 @@ export async function acceptRequest(
     const step = decisions.now();
     if (step.kind === 'step-down' && step.id === settings.id) return step;
   } catch {
-    // The next change of the group leads here again.
+    // The error can be ignored, because the next change of the group calls this function again.
   }
   znode.update({ isHandingOver: undefined });
   return undefined;

@@ -15,7 +15,7 @@ export const STOPPING = 'it is stopping';
 /** What changes about a candidate while it takes part. */
 export interface CandidateCondition {
   readonly healthProblem?: string | undefined;
-  /** Its action has to end and has not yet. */
+  /** Whether the candidate's action has been told to end, and is still running. */
   readonly isStopping?: boolean;
   readonly fencingError?: string | undefined;
   readonly obstacle?: string | undefined;
@@ -29,8 +29,8 @@ export interface CandidateCondition {
 }
 
 /**
- * Keeps the znode that stands for a candidate: over lost sessions and leases, and when an operator deletes it. While another process has a znode
- * of the same id, it waits.
+ * Keeps a candidate's znode in existence, and recreates it after a lost session or lease, or after an operator deletes it. While another
+ * process has a znode with the same id, this candidate waits.
  */
 export class CandidateZnode {
   readonly #seat: CandidateSeat;
@@ -41,9 +41,12 @@ export class CandidateZnode {
   #condition: CandidateCondition;
   #writing: Promise<void> | undefined;
   #isClosed = false;
-  /** Position reports and renewals keep changing the znode, so its own time does not tell how long the candidate has been healthy. This is the host's time. */
+  /**
+   * When the candidate's health last changed, by the host's clock. The znode's own time cannot show that, because position reports and
+   * renewals keep rewriting the znode.
+   */
   #changedAtMs: number;
-  /** This is the creation of the other process's znode that the log has named last. */
+  /** The czxid of the other process's znode that was logged last, so that each conflict is logged once. */
   #reportedCzxid: number | undefined;
 
   constructor(seat: CandidateSeat, view: GroupView, path: string, settings: CandidateSettings) {
@@ -51,7 +54,7 @@ export class CandidateZnode {
     this.#view = view;
     this.#path = path;
     this.#settings = settings;
-    // The first check decides whether it may take over.
+    // A candidate with a health check may not take over before the first check has passed.
     this.#condition = settings.healthCheck === undefined ? {} : { healthProblem: HEALTH_UNKNOWN };
     const { replication } = settings;
     if (replication) this.#condition = { ...this.#condition, replication: { role: 'starting', ...replication.traits } };
@@ -78,7 +81,7 @@ export class CandidateZnode {
     this.#check();
   }
 
-  /** Resolves when no write is under way. One that has failed is not repeated for this. */
+  /** Resolves when no write is in progress. This method does not repeat a failed write. */
   async settled(): Promise<void> {
     while (this.#writing !== undefined) await this.#writing;
   }
@@ -129,12 +132,12 @@ export class CandidateZnode {
       .then(
         () => {
           this.#writing = undefined;
-          // What happened meanwhile was not looked at.
+          // Changes that happened during the write have not been checked yet.
           this.#check();
         },
         (error: unknown) => {
           this.#writing = undefined;
-          // After a lost connection or another writer the view changes, and leads here again.
+          // A lost connection or a competing writer changes the view, which triggers another check.
           const isRejected =
             error instanceof ServerError && !(error instanceof NodeExistsError || error instanceof NoNodeError);
           if (isRejected)
@@ -143,7 +146,7 @@ export class CandidateZnode {
       );
   };
 
-  /** Another process has this id, or the former session of this one has not ended yet. */
+  /** Logs that another process has this id, or that the former session of this process has not ended yet. */
   #reportOwner({ stat: { czxid, ephemeralOwner } }: GroupZnode): void {
     if (this.#reportedCzxid === czxid) return;
     this.#reportedCzxid = czxid;
@@ -153,7 +156,7 @@ export class CandidateZnode {
     });
   }
 
-  /** Deletes the znode, which takes until a server is connected. It never rejects. */
+  /** Deletes the znode, and waits for a connection if there is none. The promise never rejects. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -63,7 +63,7 @@ export class FailoverGroup {
     this.#layout = layoutOf(name, options);
   }
 
-  /** How the group knows this candidate. */
+  /** The id of this candidate in its group. */
   get id(): string {
     return this.#settings.id;
   }
@@ -73,7 +73,10 @@ export class FailoverGroup {
     return this.#replica?.isPrimary === true;
   }
 
-  /** Whether this candidate's database was receiving and replaying the active's data at its last inspection. It stays current without the ensemble. */
+  /**
+   * Whether this candidate's database was receiving and replaying the active's data at its last inspection. The value stays current while
+   * the ensemble is unreachable.
+   */
   get isReplicating(): boolean {
     return this.#replica?.isReplicating === true;
   }
@@ -93,7 +96,10 @@ export class FailoverGroup {
     await this.#replica.prepareRestart();
   }
 
-  /** As `run`, for a candidate whose life cycle does all the work. Resolves after the signal has aborted and the database is demoted. */
+  /**
+   * Works like `run`, for a candidate whose life cycle does all the work. Resolves after the signal has aborted and the database is
+   * demoted.
+   */
   async serve(options: Pick<CallOptions, 'signal'> = {}): Promise<void> {
     const untilAborted = ({ signal }: ActiveTerm): Promise<void> => new Promise((resolve) => onAbort(signal, resolve));
     try {
@@ -104,8 +110,8 @@ export class FailoverGroup {
   }
 
   /**
-   * Takes part in the group, and runs the action whenever this candidate is active. Resolves with what the action returns while it is active; another
-   * candidate takes over then.
+   * Takes part in the group, and runs the action whenever this candidate is active. If the action returns while the candidate is active,
+   * `run` resolves with its result, and another candidate takes over.
    * @param options.signal ends the candidacy: the action ends, another candidate takes over, and `run` rejects with the signal's reason
    * @throws what the action throws while it is active; ClientClosedError, ServerError
    */

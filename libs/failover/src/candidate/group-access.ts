@@ -8,7 +8,7 @@ import type { CandidateSettings } from '../options.js';
 
 /** Stores the znode that lists a candidate for as long as its process lives. */
 export interface CandidateSeat {
-  /** Whether a lease keeps the znode. Renewals then rewrite it, and no end of a session removes it. */
+  /** Whether a lease keeps the znode. If so, renewals rewrite the znode, and the end of a session does not remove it. */
   readonly isLeased: boolean;
   owns(znode: GroupZnode): boolean;
   /** Creates or updates the znode, unless another process has it. `data` is called when the write is sent. */
@@ -46,7 +46,7 @@ function sessionSeat(client: Client, path: string, { clock }: CandidateSettings)
   return {
     isLeased: false,
     owns,
-    // The view may lag behind what this candidate has written, so it reads first.
+    // The view may lag behind this candidate's own writes, so the znode is read first.
     write: async (currentData) => {
       const znode = await client.getOrUndefined(path);
       const data = currentData();

@@ -14,14 +14,14 @@ import { CandidateZnode } from './candidate-znode.js';
 import type { GroupAccess } from './group-access.js';
 import { type ActionEnd, type Candidacy, Term } from './term.js';
 
-/** Every failover with positions passes through short waits, which are not worth a warning. */
-const QUIET_MS = 2000;
+/** An obstacle is logged only after this time, because every failover with positions passes through short waits that deserve no warning. */
+const OBSTACLE_WARNING_DELAY_MS = 2000;
 
 /** The argument of the action while its candidate is active. */
 export interface ActiveTerm {
-  /** Aborts when another candidate is to take over, and before the servers can let it. The action then has to end. */
+  /** Aborts when another candidate is to take over, and always before the servers allow that. The action must then end. */
   readonly signal: AbortSignal;
-  /** Pass it with writes: the servers reject them once another candidate has taken over. */
+  /** The fencing token. Pass it with writes, so that the servers reject them once another candidate has taken over. */
   readonly fence: Fence;
   /** Why this candidate became active. */
   readonly cause: TransitionCause;
@@ -32,7 +32,7 @@ export interface CandidateRun {
   readonly group: string;
   readonly layout: Layout;
   readonly settings: CandidateSettings;
-  /** Aborting it ends the run with its reason. The run aborts it too, whenever it ends. */
+  /** Aborting this controller ends the run with its reason. The run also aborts it whenever it ends. */
   readonly stopping: AbortController;
   /** Only a candidate with a life cycle has a replica. */
   readonly startReplica?: (view: GroupView, znode: CandidateZnode) => Replica | undefined;
@@ -86,12 +86,12 @@ export async function runCandidate<T>(
     if (replica !== undefined) await replica.close();
     const removed = znode?.close();
     view.close();
-    // A session takes its znode along when the process closes it, but a lease would keep the candidate listed until its time is over.
+    // Closing a session removes its znode, but a lease would keep the candidate listed until it expires, so the removal is awaited.
     if (seat.isLeased) await removed;
   }
 }
 
-/** Whether this candidate is to take over. Another process with the same id has its own turn. */
+/** Whether this candidate is to take over. The znode must be its own, because another process may have the same id. */
 function isChosen({ settings, znode }: Candidacy, step: Step): boolean {
   return (step.kind === 'fence' || step.kind === 'activate') && step.id === settings.id && znode.isOwn;
 }
@@ -112,7 +112,7 @@ function reportObstacles({ access, decisions, group, settings, znode }: Omit<Can
     if (obstacle === undefined) return;
     const warn = (): void => settings.logger('warn', 'no automatic failover', { group, reason: obstacle });
     if (settings.replication === undefined) warn();
-    else timer = timers.setTimeout(warn, QUIET_MS);
+    else timer = timers.setTimeout(warn, OBSTACLE_WARNING_DELAY_MS);
   });
   return () => {
     stop();
@@ -177,7 +177,7 @@ async function takeTurn<T>(
       const isLost = error instanceof SessionExpiredError || error instanceof FencedError || grant.signal.aborted;
       if (!isLost) end = { kind: 'failed', error };
     } finally {
-      // Otherwise the election would have this candidate stand again at once.
+      // Without the abort, the election would make this candidate campaign again at once.
       turn.abort();
       if (replica !== undefined) await replica.release(grant, false).catch(() => undefined);
     }

@@ -12,7 +12,7 @@ import type { Replica } from '../replication/replica.js';
 import type { CandidateZnode } from './candidate-znode.js';
 import type { GroupAccess } from './group-access.js';
 
-/** What a candidate works with while it takes part. */
+/** The objects that a candidate uses while it takes part in a group. */
 export interface Candidacy {
   readonly access: GroupAccess;
   readonly group: string;
@@ -23,7 +23,7 @@ export interface Candidacy {
   readonly replica: Replica | undefined;
 }
 
-/** How the action ended, while its signal had not aborted or after it had. */
+/** How the action ended. `stopped` means that its signal had aborted before it ended. */
 export type ActionEnd<T> =
   | { readonly kind: 'returned'; readonly value: T }
   | { readonly kind: 'failed'; readonly error: unknown }
@@ -43,8 +43,8 @@ export class Term {
   }
 
   /**
-   * Resolves with the reason when this candidate is recorded as active, and with nothing when it is another one's turn. Each step is decided from what is
-   * recorded, so that a write with an unknown outcome is neither lost nor repeated.
+   * Resolves with the cause when this candidate is recorded as active, and with `undefined` when another candidate is to take over. Each
+   * step is decided from the record, so that a write with an unknown outcome is neither lost nor repeated.
    */
   async begin(): Promise<TransitionCause | undefined> {
     const { decisions, replica, settings, view, znode } = this.#candidacy;
@@ -60,7 +60,7 @@ export class Term {
         if ((step.kind !== 'fence' && step.kind !== 'activate') || step.id !== settings.id) return undefined;
         if (step.kind === 'fence') await this.#fence(step.old);
         else {
-          // The hook may have failed before an operator has confirmed, or the policy is to proceed.
+          // An earlier failure of the hook is cleared, because an operator has confirmed the fencing or the policy is to proceed.
           znode.update({ fencingError: undefined });
           this.#cause = step.cause;
           const replication = await replica?.prepare(this.#grant, record);
@@ -80,7 +80,7 @@ export class Term {
     return { id, address, token: this.#grant.fence.token, sinceMs: wallClockMs() };
   }
 
-  /** Fences the old active once, and records it. After a failure does what the policy says. */
+  /** Runs the fencing hook once, and records the result. After a failure, the fencing policy decides what happens. */
   async #fence(old: LastActive): Promise<void> {
     const { access, decisions, group, settings, view, znode } = this.#candidacy;
     const { fence, signal } = this.#grant;
@@ -115,8 +115,8 @@ export class Term {
   }
 
   /**
-   * Runs the action, and gives the group to the next active when it has ended. `handover` says why, unless the grant was lost.
-   * An action that takes too long to end leaves the old active to the hook of the next one.
+   * Runs the action, and hands the group to the next active when the action has ended. `handover` returns the reason, unless the grant was
+   * lost. If the action takes too long to end, the next active's hook must fence this one.
    */
   async act<T>(action: () => Promise<T> | T, handover: () => Handover | undefined): Promise<ActionEnd<T>> {
     const { access, settings, znode } = this.#candidacy;
@@ -134,21 +134,21 @@ export class Term {
     stop();
     timers.clearTimeout(timer);
     if (!wasStopped && end.kind === 'failed') return end;
-    const isInOrder = end.kind === 'returned' || isAbort(end.error, signal);
-    await this.#handOver(handover(), isInOrder);
+    const isGraceful = end.kind === 'returned' || isAbort(end.error, signal);
+    await this.#handOver(handover(), isGraceful);
     return wasStopped ? { kind: 'stopped' } : end;
   }
 
-  /** Records how this active has ended, and gives the grant back. A record that cannot be written leads to fencing. */
-  async #handOver(handover: Handover | undefined, isInOrder: boolean): Promise<void> {
+  /** Records how this active has ended, and releases the grant. If the record cannot be written, the next active fences this one. */
+  async #handOver(handover: Handover | undefined, isGraceful: boolean): Promise<void> {
     const { access, replica, settings, view } = this.#candidacy;
     const { fence } = this.#grant;
     const { record } = view.state;
     if (this.#isOver) return;
     this.#isOver = true;
     if (handover !== undefined && record !== 'damaged' && record.lastActive?.token === fence.token) {
-      // What is unhealthy may not have stopped, whatever it says.
-      const isStopped = isInOrder && handover.cause !== 'unhealthy';
+      // An unhealthy active may not have stopped, even if its action has returned.
+      const isStopped = isGraceful && handover.cause !== 'unhealthy';
       const timeoutMs = access.handoverTimeoutMs;
       const replication = record.replication && { ...record.replication, demoted: replica?.demoted };
       await view

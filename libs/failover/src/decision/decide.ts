@@ -15,20 +15,22 @@ import { replicatedSuccessor } from './succession.js';
 
 /** When a group changes its active by itself. */
 export interface FailoverPolicy {
-  /** With fewer healthy candidates there is no automatic failover. */
+  /** The number of healthy candidates that an automatic failover requires. */
   readonly healthyMin: number;
-  /** A candidate with a higher priority becomes active when it was healthy for so long; never if absent. */
+  /**
+   * A candidate with a higher priority becomes active when it has been healthy for this long. Without this value, there is no fail-back.
+   */
   readonly failBackAfterMs?: number;
   readonly flapping: FlappingPolicy;
 }
 
-/** What has to happen next in a group, and why. `untilMs`: time alone changes the decision then. */
+/** What has to happen next in a group, and why. At `untilMs`, the decision changes even if the state does not. */
 export type Step =
   /** The active goes on. */
   | { readonly kind: 'stay'; readonly reason: string; readonly untilMs?: number }
   /** There is no active, and no candidate may take over. */
   | { readonly kind: 'wait'; readonly reason: string }
-  /** The group fails over too often: there is no automatic failover until then. */
+  /** The group fails over too often, so there is no automatic failover before `untilMs`. */
   | { readonly kind: 'quarantine'; readonly reason: string; readonly untilMs: number }
   /** The candidate `id` fences the old active. */
   | { readonly kind: 'fence'; readonly id: string; readonly old: LastActive; readonly reason: string }
@@ -64,12 +66,12 @@ export function decide(group: GroupState, policy: FailoverPolicy, nowMs: number)
     : withActive(group, record, active, { policy, nowMs });
 }
 
-interface Terms {
+interface DecisionInputs {
   readonly policy: FailoverPolicy;
   readonly nowMs: number;
 }
 
-function withActive(group: GroupState, record: GroupRecord, active: LastActive, { policy, nowMs }: Terms): Step {
+function withActive(group: GroupState, record: GroupRecord, active: LastActive, { policy, nowMs }: DecisionInputs): Step {
   const { id } = active;
   const own = group.candidates.find((candidate) => candidate.id === id);
   const standbys = group.candidates.filter((candidate) => candidate.id !== id);
@@ -86,7 +88,7 @@ function withActive(group: GroupState, record: GroupRecord, active: LastActive, 
     return { kind: 'step-down', id, to: wanted.id, cause: causeOf(request), askedBy, reason: `asked by ${askedBy}` };
   }
 
-  // Its znode is missing for a moment when an operator has deleted it.
+  // The active's znode is missing for a moment after an operator has deleted it.
   if (own === undefined) return { kind: 'stay', reason: 'the active holds its grant' };
   if (!isHealthy(own)) {
     if (best === undefined) return { kind: 'stay', reason: 'the active is unhealthy, and so is every standby' };
@@ -125,7 +127,7 @@ function withoutActive(group: GroupState, record: GroupRecord, policy: FailoverP
 
   const obstacle = obstacleTo(group, record, policy, nowMs);
   if (obstacle === undefined) return takeOver(next, group, record);
-  // Its return is no failover.
+  // The last active may return despite the obstacle, because its return is not a failover.
   const former = group.candidates.find(({ id }) => id === lastActive.id);
   const mayReturn = former !== undefined && isHealthy(former) && whyUnsafe(former, group, record) === undefined;
   return mayReturn ? takeOver(former, group, record) : obstacle;
@@ -150,7 +152,7 @@ export function afterLossOf(id: string, group: GroupState, policy: FailoverPolic
   return obstacleTo({ ...group, candidates, paused: undefined }, group.record, policy, nowMs);
 }
 
-/** Why there is no automatic failover now, if there is none. */
+/** Returns what prevents an automatic failover now, if anything does. */
 function obstacleTo(
   { candidates, paused }: GroupState,
   { transitions }: GroupRecord,
@@ -166,7 +168,10 @@ function obstacleTo(
   return untilMs > nowMs ? { kind: 'quarantine', reason: 'the group fails over too often', untilMs } : undefined;
 }
 
-/** Who takes over. The last active needs no fencing, so it comes back when the next one cannot fence it, unless an operator wants another one. */
+/**
+ * Chooses the candidate that takes over. The last active needs no fencing, so it returns if the next candidate cannot fence it, unless an
+ * operator has asked for another one.
+ */
 function successor(group: GroupState, record: GroupRecord): Candidate | undefined {
   const next = preferred(group, record);
   const { lastActive } = record;
@@ -175,7 +180,7 @@ function successor(group: GroupState, record: GroupRecord): Candidate | undefine
   return group.candidates.find((candidate) => candidate.id === lastActive?.id && isHealthy(candidate)) ?? next;
 }
 
-/** The one that was asked for, the one that has begun to take over, or the best. */
+/** Returns the candidate that was asked for, or else the one that has begun to take over, or else the best one. */
 function preferred(group: GroupState, { handover, lastActive }: GroupRecord): Candidate | undefined {
   const request = requestOf(group, lastActive);
   const forced = request?.isForced === true ? group.candidates.find(({ id }) => id === request.to) : undefined;
@@ -185,7 +190,7 @@ function preferred(group: GroupState, { handover, lastActive }: GroupRecord): Ca
   const begun = group.contenders.find(({ token }) => token > (lastActive?.token ?? 0));
   const named = withId(handover?.to) ?? withId(request?.to) ?? withId(begun?.id);
   if (named !== undefined) return named;
-  // One that has just stepped down comes last. Of equals, the one that was active last has the newest data.
+  // An active that has just stepped down comes last. Otherwise the last active wins a tie, because it has the newest data.
   const hasLeft = handover !== undefined || request !== undefined;
   const others = healthy.filter(({ id }) => id !== lastActive?.id).sort(byPriority);
   const former = withId(lastActive?.id);

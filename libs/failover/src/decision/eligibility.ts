@@ -1,11 +1,14 @@
-/** Which candidates can be promoted without losing data. It depends on no local option, so every reader of the group agrees. */
+/**
+ * These rules decide which candidates can be promoted without losing data. They depend on no local option, so every reader of the group
+ * agrees.
+ */
 import { comparePositions, furthest, lagBehind, type ReportedPosition } from '../replication/position.js';
 import { NO_REPLICATION, type ReplicaReport } from '../replication/replica-state.js';
 import type { Candidate, CandidateReport, GroupRecord, GroupState } from './group-state.js';
 
 export const NEVER_PROMOTE = 'it is set to never be promoted';
 
-/** Whether positions decide in this group. */
+/** Whether replication positions decide the next active in this group. */
 export const isReplicated = ({ candidates }: GroupState, record: GroupRecord): boolean =>
   record.replication !== undefined || candidates.some(({ replication }) => replication !== undefined);
 
@@ -20,7 +23,7 @@ export function answerOf({ replication }: CandidateReport, { lastActive }: Group
 export function isCoveredBy({ replication }: CandidateReport, answer: ReplicaReport, record: GroupRecord): boolean {
   const token = record.lastActive?.token ?? 0;
   if (replication?.received?.token !== token || answer.position === undefined) return false;
-  // What both have received may end inside a record, which neither can replay.
+  // The data that both have received may end inside a record, which neither can replay, so the received positions are compared.
   const own = answer.received?.token === token ? answer.received.position : undefined;
   const reach = own?.timeline === answer.position.timeline ? furthest([own, answer.position]) : answer.position;
   return comparePositions(replication.received.position, reach) <= 0;
@@ -49,7 +52,7 @@ export function lagOf({ replication }: Candidate, group: GroupState, record: Gro
   return ahead && replication?.position && lagBehind(ahead, replication.position);
 }
 
-/** Why the active cannot hand over to this standby, however long it waits. */
+/** Returns why the active cannot hand over to this standby, however long it waits. */
 export function whyNoTarget({ id, replication }: CandidateReport, record: GroupRecord): string | undefined {
   const { isFailsafe, members, synchronousCount } = record.replication ?? NO_REPLICATION;
   if (replication === undefined) {
@@ -88,7 +91,7 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
   const answer = answerOf(candidate, record);
   if (answer === undefined) return 'it has not reported its final position yet';
   if (answer.isStray === true) return 'it is on a timeline that the group did not begin';
-  const unseen = whyUnseen(answer.position, group, record);
+  const unseen = whyRecordInDoubt(answer.position, group, record);
   if (unseen !== undefined) return unseen;
   if (answer.position === undefined) {
     const isAllowed = (isFormer && answer.isComplete === true) || hasNothingToLose(group, record);
@@ -110,8 +113,8 @@ function whyBelowFloor(position: ReportedPosition | undefined, { replication }: 
   return isBelow ? 'it has not caught up with the primary that was handed back after maintenance' : undefined;
 }
 
-/** A record that is older than the databases says nothing about who has the newest writes, so every member has to answer. */
-function whyUnseen(position: ReportedPosition | undefined, group: GroupState, record: GroupRecord): string | undefined {
+/** If the record may be older than the databases, it cannot show which member has the newest writes, so every member has to answer. */
+function whyRecordInDoubt(position: ReportedPosition | undefined, group: GroupState, record: GroupRecord): string | undefined {
   const answers = new Map(group.candidates.map((each) => [each.id, answerOf(each, record)]));
   const doubt = [...answers].find(([, answer]) => answer?.outdatedRecord !== undefined);
   if (doubt === undefined) return undefined;
@@ -123,7 +126,7 @@ function whyUnseen(position: ReportedPosition | undefined, group: GroupState, re
   return `the group's record may be older than its databases, and newer writes may exist on ${missing.join(', ')}; ${doubt[0]} says: ${doubt[1]?.outdatedRecord ?? ''}`;
 }
 
-/** Where the last active stopped: it had every acknowledged write. */
+/** Returns the position at which the last active stopped. That position includes every acknowledged write. */
 function finalPositionIn({ candidates }: GroupState, record: GroupRecord): ReportedPosition | undefined {
   const { demoted, timeline } = record.replication ?? NO_REPLICATION;
   const former = candidates.find(({ id }) => id === record.lastActive?.id);
@@ -133,8 +136,8 @@ function finalPositionIn({ candidates }: GroupState, record: GroupRecord): Repor
 }
 
 /**
- * An acknowledged write is on k + 1 of n members, so any n - k of them include one that has it. A candidate that is behind none of those has it too, and
- * the k others are too few to acknowledge anything more.
+ * Checks the quorum rule, where k is `synchronousCount`. An acknowledged write is on k + 1 of the n members, so any n - k members include
+ * one that has it. A candidate that is behind none of those has the write too, and the k others are too few to acknowledge anything more.
  */
 function whyNoQuorum(own: ReplicaReport, { candidates }: GroupState, record: GroupRecord): string | undefined {
   const { members, synchronousCount, timeline } = record.replication ?? NO_REPLICATION;
@@ -160,7 +163,7 @@ function whyTooFar(candidate: Candidate, group: GroupState, record: GroupRecord)
   return lag > lagMax ? `its lag of ${lag} exceeds the maximum of ${lagMax}` : undefined;
 }
 
-/** No candidate has data, and no absent one can have data that was promised to survive. */
+/** Whether no candidate has data, and no absent member can have data that was promised to survive. */
 function hasNothingToLose({ candidates }: GroupState, record: GroupRecord): boolean {
   const { members, synchronousCount } = record.replication ?? NO_REPLICATION;
   if (candidates.some(({ replication }) => hasData(replication) || replication?.isForeign)) return false;

@@ -1,4 +1,4 @@
-/** What the decision rests on. All of it can be read from the ensemble. */
+/** The state on which the decision rests. All of it can be read from the ensemble. */
 import type { ProcessReference } from '@corral/recipes';
 import type { ReportedPosition } from '../replication/position.js';
 import type { ReplicaReport, ReplicaState, ReplicationRecord } from '../replication/replica-state.js';
@@ -8,23 +8,23 @@ export interface Candidate extends ProcessReference {
   readonly id: string;
   /** The healthy candidate with the highest priority is preferred. @fractional */
   readonly priority: number;
-  /** Where clients reach it, if it says so. */
+  /** The address at which clients reach the candidate, if it has given one. */
   readonly address?: string;
-  /** Why it cannot take over now: its health check fails, or it is still stopping. */
+  /** Why the candidate cannot take over now, for example because its health check fails or it is still stopping. */
   readonly problem?: string;
-  /** Why it cannot finish its takeover: the old active could not be fenced. */
+  /** Why the candidate could not fence the old active, which keeps it from finishing its takeover. */
   readonly fencingError?: string;
   /** Why no candidate takes over, while none is active: too few are healthy, or the group fails over too often. */
   readonly obstacle?: string;
-  /** When its state changed last, by the wall clock of the ensemble's leader. */
+  /** When the candidate's state last changed, by the wall clock of the ensemble's leader. */
   readonly changedAtMs: number;
   /** The role and position of its database, if it has a life cycle. */
   readonly replication?: ReplicaState;
-  /** The last new copy that an operator has asked its process for. */
+  /** The state of the last new copy that an operator has asked this candidate's process to take. */
   readonly reseed?: Reseed;
-  /** How far it is behind the active, in units of the offset. Only in a status. @fractional */
+  /** How far the candidate is behind the active, in units of the offset. Only a status has this field. @fractional */
   readonly lag?: number;
-  /** Why its data rules out a promotion now. Only in a status. */
+  /** Why the candidate's data rules out a promotion now. Only a status has this field. */
   readonly ineligible?: string;
 }
 
@@ -37,14 +37,17 @@ export interface Reseed {
   readonly error?: string;
 }
 
-/** What candidates tell each other. A status leaves the additions out. */
+/** The report that a candidate writes for the other candidates. A status omits the fields that this type adds. */
 export interface CandidateReport extends Candidate {
   readonly replication?: ReplicaReport;
-  /** Set by the active, because only candidates know the policy: why its loss would not lead to a failover now. Earlier releases do not set it. */
+  /**
+   * Why the loss of the active would not lead to a failover now. The active sets this field, because only candidates know the policy.
+   * Earlier releases do not set it.
+   */
   readonly afterLoss?: { readonly obstacle?: string };
-  /** Set by the active before it follows an operator's request. From then on, deleting the request may not stop it. */
+  /** The active sets this flag before it follows an operator's request. From then on, deleting the request may not stop the handover. */
   readonly isHandingOver?: boolean;
-  /** The last request to restart its database that it has finished, with the error if that failed. */
+  /** The last restart request that the candidate has finished, with the error if the restart failed. */
   readonly restart?: { readonly token: number; readonly error?: string };
 }
 
@@ -80,7 +83,7 @@ export interface LastActive {
   /** The fencing token of its grant. */
   readonly token: number;
   readonly sinceMs: number;
-  /** Absent while it may still act. */
+  /** How the term ended. It is absent while this candidate may still act. */
   readonly end?: ActiveEnd;
 }
 
@@ -112,9 +115,9 @@ export interface Transition {
 export interface GroupRecord {
   readonly lastActive?: LastActive;
   readonly handover?: Handover;
-  /** Dropped when a candidate without a life cycle becomes active. */
+  /** The state of the replication. It is dropped when a candidate without a life cycle becomes active. */
   readonly replication?: ReplicationRecord;
-  /** The oldest first. */
+  /** The latest changes of the active, oldest first. */
   readonly transitions: readonly Transition[];
 }
 
@@ -123,9 +126,9 @@ export interface SwitchRequest {
   /** The next active; the best standby by default. */
   readonly to?: string;
   readonly askedBy: string;
-  /** Also to a candidate with a problem, and when automatic failover is suspended. */
+  /** Whether to switch even to a candidate with a problem, and even while automatic failover is suspended. */
   readonly isForced: boolean;
-  /** Also to a candidate that may lack acknowledged writes. */
+  /** Whether to switch even to a candidate that may lack acknowledged writes. */
   readonly acceptDataLoss?: boolean;
   /** The fencing token of the active that is to be replaced; the request is void once it has been. */
   readonly token: number;
@@ -143,11 +146,11 @@ export interface Maintenance {
   readonly askedBy: string;
   /** Milliseconds since 1970. */
   readonly sinceMs: number;
-  /** Where the active was when maintenance began. */
+  /** The replication position of the active when the maintenance began. */
   readonly position?: ReportedPosition;
 }
 
-/** A place in the line for the grant that the active holds. */
+/** A candidate that holds the grant of the group, or waits in line for it. */
 export interface Contender {
   readonly id: string;
   readonly token: number;
@@ -156,9 +159,9 @@ export interface Contender {
 /** A failover group as the ensemble has it. */
 export interface GroupState {
   readonly candidates: readonly CandidateReport[];
-  /** In the order of their tokens: the first one holds the grant. */
+  /** The contenders in the order of their tokens. The first one holds the grant. */
   readonly contenders: readonly Contender[];
-  /** `damaged`: it cannot be read, so the last active is unknown. */
+  /** The record is `damaged` if it cannot be read, so that the last active is unknown. */
   readonly record: GroupRecord | 'damaged';
   readonly request?: SwitchRequest;
   readonly paused?: Pause;

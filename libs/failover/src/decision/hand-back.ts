@@ -1,6 +1,6 @@
-/** Checks what an operator has made of the databases in maintenance mode, and decides how the group goes on. */
+/** Checks the state in which an operator has left the databases after maintenance, and decides how the group continues. */
 import { comparePositions, furthest, type ReportedPosition } from '../replication/position.js';
-import { knowing, NO_REPLICATION, type ReplicationRecord } from '../replication/replica-state.js';
+import { NO_REPLICATION, type ReplicationRecord, withKnownMembers } from '../replication/replica-state.js';
 import { rivalOfSuccessor } from '../replication/rival.js';
 import type { CandidateReport, GroupRecord, GroupState } from './group-state.js';
 import { activated } from './transitions.js';
@@ -102,7 +102,8 @@ function lossesWith(
   if (replication?.watched?.hasReusedTimeline === true)
     return [`${id} was put back to an older copy, and lacks the writes since that`];
   if (replication?.position?.timeline === recorded.timeline) return [];
-  // The first is a report that may have been a second old, and says nothing about writes during the maintenance.
+  // The position at the start of the maintenance comes from a report that may have been a second old, and says nothing about writes during
+  // the maintenance. `left` covers those.
   const reached = [maintenance?.position, replication?.watched?.left];
   const isWhole = reached.every((position) => position === undefined || contains(primary, position));
   return [
@@ -182,7 +183,7 @@ export function handedBack(
       (each.replication?.role !== 'standby' || each.replication.position?.timeline === timeline),
   );
   const replication: ReplicationRecord = {
-    ...knowing(recorded, [primary.id]),
+    ...withKnownMembers(recorded, [primary.id]),
     timeline,
     timelineMax,
     system: watched?.system,

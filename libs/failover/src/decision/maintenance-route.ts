@@ -1,6 +1,9 @@
 import type { CandidateReport, GroupRecord, GroupState } from './group-state.js';
 
-/** The primaries that an operator has promoted. A standby of some databases, such as Redis, also comes up as a primary when it is merely restarted. */
+/**
+ * Returns the primaries that an operator has promoted. The role alone is not enough, because a standby of some databases, such as Redis,
+ * also comes up as a primary when it is merely restarted.
+ */
 export function promotedByHand({ candidates }: GroupState, { lastActive }: GroupRecord): CandidateReport[] {
   return candidates.filter(
     ({ id, replication }) =>
@@ -11,8 +14,9 @@ export function promotedByHand({ candidates }: GroupState, { lastActive }: Group
 }
 
 /**
- * The database that clients are led to in maintenance mode, when no candidate holds the grant. The last active keeps its clients until another server
- * is promoted. If it then still runs as a primary on the group's timeline, either may have the newest writes, so clients are led to neither.
+ * Returns the database to which clients are routed in maintenance mode, when no candidate holds the grant. The last active keeps its
+ * clients until another server is promoted. If the last active then still runs as a primary on the group's timeline, either may have the
+ * newest writes, so clients are routed to neither.
  */
 export function primaryInMaintenance(group: GroupState, record: GroupRecord): CandidateReport | undefined {
   const former = group.candidates.find(

@@ -7,7 +7,7 @@ export interface FlappingPolicy {
   readonly failoversMax: number;
   /** Failovers count as consecutive if they are at most this far apart, excluding quarantine. */
   readonly windowMs: number;
-  /** The first quarantine; each further failover in the row doubles it. */
+  /** The length of the first quarantine. Each further consecutive failover doubles it. */
   readonly quarantineMs: number;
   readonly quarantineMsMax: number;
 }

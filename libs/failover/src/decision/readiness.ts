@@ -7,9 +7,9 @@ import { countSurvivingStandbys, whyFailoverWouldWait } from './rehearsal.js';
 
 /** Whether the group would survive the loss of its active right now. */
 export interface Readiness {
-  /** `unknown`: no problem is known, but some evidence is missing. */
+  /** The verdict. `unknown` means that no problem is known, but some evidence is missing. */
   readonly state: 'ready' | 'not-ready' | 'unknown';
-  /** Why it is not `ready`. */
+  /** Why the group is not `ready`. */
   readonly reasons: readonly string[];
   /** Why the primary's commits are waiting, if they are. */
   readonly commitsBlocked?: string;
@@ -70,7 +70,7 @@ function whyNoSuccessor(standbys: readonly Candidate[], group: GroupState, recor
   return each.length === 0 ? 'there is no standby' : `no standby can take over; ${each.join('; ')}`;
 }
 
-/** The members that may acknowledge the active's writes, each with the reason why it does not now. */
+/** Returns the members that may acknowledge the active's writes. A member that cannot do so now has the reason in `absence`. */
 function votersOf(
   active: Candidate,
   standbys: readonly CandidateReport[],
@@ -102,7 +102,7 @@ function whyNoWrites(active: Candidate, group: GroupState, record: GroupRecord):
   const replication = record.replication ?? NO_REPLICATION;
   const { synchronousCount } = replication;
   const standbys = group.candidates.filter((candidate) => candidate !== active);
-  // Any of them may turn out to be the most advanced.
+  // Every standby must be ready, because any of them may turn out to be the most advanced.
   const unready = standbys.flatMap(({ id, replication: report }) => {
     const reason = report?.outdatedRecord ?? report?.condition?.unready;
     return reason === undefined ? [] : `${id}: ${reason}`;

@@ -10,7 +10,7 @@ const PERMISSIVE: FailoverPolicy = {
   flapping: { failoversMax: Infinity, windowMs: 0, quarantineMs: 0, quarantineMsMax: 0 },
 };
 
-/** Whether a standby's database would detach and report its position. It has to write to its disk for that, and for whatever follows. */
+/** Whether a standby's database would detach and report its position. It needs a working disk for that, and for the steps that follow. */
 export function wouldAnswer(report: ReplicaReport | undefined): boolean {
   return (
     (report?.role === 'standby' || report?.isCutOff === true) && (report.stall ?? report.storageProblem) === undefined

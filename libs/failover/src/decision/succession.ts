@@ -3,7 +3,7 @@ import { reservationIn } from '../replication/replica-state.js';
 import { answerOf, hasData, isCoveredBy, isEmptyBesideData, whyUnsafe } from './eligibility.js';
 import type { Candidate, GroupRecord, GroupState, SwitchRequest } from './group-state.js';
 
-/** The next active of a group in which positions decide, or why there is none yet. */
+/** Returns the next active of a group in which replication positions decide, or the reason why there is none yet. */
 export function replicatedSuccessor(
   group: GroupState,
   record: GroupRecord,
@@ -34,7 +34,8 @@ export function replicatedSuccessor(
   const begun = eligible.find(({ id }) => id === begunId);
   if (begun !== undefined) return begun;
 
-  // A standby that is slow to replay is not worth waiting for if an eligible one has all that it received, unless an operator has named it.
+  // The group need not wait for a standby that is slow to replay if an eligible candidate has everything that the slow one received, unless
+  // an operator has named the slow one.
   const isNeedless = (slow: Candidate): boolean =>
     slow.id !== named &&
     eligible.some((each) => {
@@ -58,7 +59,7 @@ export function replicatedSuccessor(
     return `waiting for ${lastActive?.id ?? 'the last active'} to adopt the primary that was left running`;
   if (awaited.length > 0) return `waiting for the position of ${awaited.map(({ id }) => id).join(', ')}`;
 
-  // As without positions: an active that has stepped down comes last among equals, one that has crashed comes first.
+  // As in a group without positions, an active that has stepped down loses a tie, and one that has crashed wins it.
   const isFormer = ({ id }: Candidate): boolean => id === lastActive?.id;
   const hasLeft = handover !== undefined || request !== undefined;
   const first = (test: (candidate: Candidate) => boolean, a: Candidate, b: Candidate): number =>

@@ -19,7 +19,9 @@ export interface FenceTarget {
  */
 export type FenceHook = (target: FenceTarget, signal: AbortSignal) => Promise<unknown>;
 
-/** Sends the target as JSON in a POST. Fenced when the answer has a status from 200 to 299. */
+/**
+ * Returns a hook that sends the target as JSON in a POST request. The target counts as fenced if the response has a status from 200 to 299.
+ */
 export const httpFence =
   (url: string | URL): FenceHook =>
   async (target, signal) => {
@@ -30,8 +32,8 @@ export const httpFence =
   };
 
 /**
- * Runs a program without a shell; fenced when it exits with status 0. The target is in the environment: `CORRAL_FENCE_GROUP`, `CORRAL_FENCE_ID`,
- * `CORRAL_FENCE_ADDRESS`, `CORRAL_FENCE_TOKEN`, `CORRAL_FENCE_NEXT_ID`.
+ * Returns a hook that runs a program without a shell. The target counts as fenced if the program exits with status 0. The program gets the
+ * target in its environment: `CORRAL_FENCE_GROUP`, `CORRAL_FENCE_ID`, `CORRAL_FENCE_ADDRESS`, `CORRAL_FENCE_TOKEN`, `CORRAL_FENCE_NEXT_ID`.
  */
 export const commandFence =
   (program: string, ...args: readonly string[]): FenceHook =>

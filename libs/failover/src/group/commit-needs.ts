@@ -1,8 +1,8 @@
 import type { GroupStatus } from './group-status.js';
 
 /**
- * Why the commits of a group would wait if this standby stopped, together with the candidates in `stopping`. The answer is absent if they would not, and
- * for a candidate that acknowledges no commits now.
+ * Returns why the commits of a group would wait if this standby stopped together with the candidates in `stopping`. The result is
+ * `undefined` if they would not wait, or if the candidate acknowledges no commits now.
  */
 export function whyCommitsNeed(
   { active, candidates, group, replication }: GroupStatus,

@@ -42,19 +42,25 @@ export interface ReplicationStatus {
 /** A failover group at one moment. */
 export interface GroupStatus {
   readonly group: string;
-  /** Absent while no candidate is active. */
+  /** The active candidate. Absent while no candidate is active. */
   readonly active?: Active;
-  /** Sorted by id. */
+  /** All candidates, sorted by id. */
   readonly candidates: readonly Candidate[];
   /** The last 100 changes of the active, the oldest first. */
   readonly transitions: readonly Transition[];
   /** Set while automatic failover is paused. */
   readonly paused?: Pause;
-  /** Set in maintenance mode. The active is then the only server that was promoted by hand, or else the last active while it runs as a primary, and keeps the last active's token. */
+  /**
+   * Set in maintenance mode. `active` is then the only server that was promoted by hand, or else the last active while it runs as a
+   * primary. Either way, `active` keeps the last active's token.
+   */
   readonly maintenance?: Maintenance;
   /** Set once a candidate with a life cycle was promoted. */
   readonly replication?: ReplicationStatus;
-  /** Absent only in the answer of a platform of an earlier release, which means unknown. */
+  /**
+   * Whether the group would survive the loss of its active. Only a platform of an earlier release omits the field, and the readiness is
+   * then unknown.
+   */
   readonly readiness?: Readiness;
   /** Whether the ensemble is unreachable, so that this is the last known state. */
   readonly stale: boolean;

@@ -85,7 +85,8 @@ export class SessionTree implements GroupTree {
     const { group, record } = this.#layout;
     await this.#cache.ready({ signal });
     await this.#client.sync(group, { signal });
-    // Events come before the reply to the sync. In the next turn the cache has asked for what they are about, and replies come in order.
+    // Watch events arrive before the reply to the sync. One turn later, the cache has requested the changed znodes. Replies come in order,
+    // so the cache has them when the reply to `exists` arrives.
     await new Promise<void>((resolve) => this.#client.lifetime.timers.defer(resolve));
     await this.#client.exists(group, { signal });
     await unlessAborted(this.#cache.caughtUp(record), signal);

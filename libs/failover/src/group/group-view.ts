@@ -20,9 +20,9 @@ export class GroupView {
   readonly layout: Layout;
   readonly #tree: GroupTree;
   readonly #listeners = new Listeners();
-  /** The newest record that could be read: an operator may delete or damage the znode. */
+  /** The newest record that could be read. It is kept, because an operator may delete or damage the znode. */
   #lastRecord: GroupRecord | undefined;
-  /** Set while a later release owns the record: this one can neither decide by it nor replace it. */
+  /** This error is set while a later release owns the record, because this release can then neither decide by the record nor replace it. */
   #newerRecord: NewerRecordError | undefined;
 
   static of(client: Client, layout: Layout): GroupView {
@@ -56,12 +56,12 @@ export class GroupView {
     return this.#tree.isFilled;
   }
 
-  /** Why the view ended, when it was not by its owner. */
+  /** Why the view ended, unless its owner has closed it. */
   get failure(): Error | undefined {
     return this.#tree.failure ?? this.#newerRecord;
   }
 
-  /** Whether the record is missing or cannot be read, although it was there. */
+  /** Whether a record that was readable before is now missing or unreadable. */
   get isRecordDamaged(): boolean {
     const znode = this.#tree.get(this.layout.record);
     return this.#lastRecord !== undefined && (znode === undefined || readRecord(znode) === undefined);
@@ -72,7 +72,10 @@ export class GroupView {
     return this.#tree.get(path);
   }
 
-  /** The last active is exempt until another one has taken over, so that a failed switchover can return to it. */
+  /**
+   * Whether an evacuation excludes the candidate. The last active is exempt until another one has taken over, so that a failed switchover
+   * can return to it.
+   */
   isEvacuated({ host, id }: { readonly id: string; readonly host?: string | undefined }): boolean {
     const { evacuated } = this.layout;
     if (id === this.#lastRecord?.lastActive?.id) return false;

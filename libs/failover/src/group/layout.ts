@@ -1,13 +1,13 @@
 /** The paths of everything that a failover group keeps in the ensemble. */
 export class Layout {
-  /** A container, which holds the rest. */
+  /** The container znode that holds all others. */
   readonly group: string;
 
   constructor(root: string, group: string) {
     this.group = `${root}/${group}`;
   }
 
-  /** What has to survive a crash of all candidates. */
+  /** The record holds the state that must survive a crash of all candidates. */
   get record(): string {
     return `${this.group}/record`;
   }
@@ -17,17 +17,17 @@ export class Layout {
     return `${this.group}/request`;
   }
 
-  /** Exists while automatic failover is paused. */
+  /** This znode exists while automatic failover is paused. */
   get pause(): string {
     return `${this.group}/pause`;
   }
 
-  /** Exists while the group is in maintenance mode. */
+  /** This znode exists while the group is in maintenance mode. */
   get maintenance(): string {
     return `${this.group}/maintenance`;
   }
 
-  /** Below it, each candidate keeps what it has seen of its database during a maintenance. */
+  /** Below this znode, each candidate keeps what it has seen of its database during a maintenance. */
   get sightings(): string {
     return `${this.group}/sightings`;
   }
@@ -46,7 +46,7 @@ export class Layout {
     return `${this.group}/restart`;
   }
 
-  /** Below it, a marker for each evacuated host. */
+  /** This znode has one child for each evacuated host. */
   get evacuated(): string {
     return `${this.group}/evacuated`;
   }
@@ -60,7 +60,7 @@ export class Layout {
     return `${this.group}/candidates`;
   }
 
-  /** An ephemeral. */
+  /** The ephemeral that lists a candidate. */
   candidate(id: string): string {
     return `${this.candidates}/${id}`;
   }

@@ -14,7 +14,7 @@ async function inMaintenance(): Promise<ReplicaStage> {
   return stage;
 }
 
-/** Lets the candidates report first. */
+/** Ends the maintenance, after giving the candidates time to report. */
 async function end(stage: ReplicaStage, options?: EndMaintenanceOptions): Promise<HandBackPlan> {
   await stage.pass(1500);
   const ended = stage.failover.endMaintenance(GROUP, options);

@@ -20,7 +20,10 @@ export interface MaintenanceCall {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The last active, while it is absent and its standbys still wait for its next process. Only that process can disarm the watchdog that was left behind. */
+/**
+ * Returns the id of the last active if it is absent and its standbys still wait for its next process. Only that process can disarm the
+ * watchdog that was left behind.
+ */
 function restartingPrimaryIn({ candidates }: GroupState, record: GroupRecord): string | undefined {
   const id = record.lastActive?.id;
   if (reservationIn(record.replication)?.durationMs === undefined || candidates.length === 0) return undefined;

@@ -26,7 +26,10 @@ function whyNoRestart(group: string, view: GroupView, id: string): string | unde
   return `commits would wait while ${id} restarts; repair another standby first, or stop and start its agent`;
 }
 
-/** Has a standby restart its database, and resolves when that has caught up. Only one request exists at a time, so two operators cannot stop two standbys. */
+/**
+ * Makes a standby restart its database, and resolves when the database has caught up. Only one request exists at a time, so two operators
+ * cannot stop two standbys.
+ */
 export async function requestRestart({ client, group, layout, signal, view }: StandbyCall, id: string): Promise<void> {
   const failure = (reason: string): Error => new RestartFailedError(group, reason);
   const obstacle = whyNoRestart(group, view, id);

@@ -1,4 +1,4 @@
-/** The JSON in the znodes of a group. What cannot be read is `undefined`. */
+/** These functions parse the JSON in the znodes of a group. They return `undefined` for data that cannot be read. */
 import { decodeRecord } from '@corral/primitives';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
 import type {
@@ -69,13 +69,13 @@ function isWholeOrAbsent(replication: Partial<ReplicationRecord> | null | undefi
   );
 }
 
-/** The znode's existence is what counts. */
+/** A pause is in force whenever its znode exists, even if the data cannot be read. */
 export function readPause({ data, stat }: GroupZnode): Pause {
   const askedBy = parse<Partial<Pause>>(data)?.askedBy;
   return { askedBy: typeof askedBy === 'string' ? askedBy : 'an operator', sinceMs: stat.ctimeMs };
 }
 
-/** As with a pause, the znode's existence is what counts. */
+/** Like a pause, a maintenance is in force whenever its znode exists. */
 export function readMaintenance(znode: GroupZnode): Maintenance {
   const position = parse<Partial<Maintenance>>(znode.data)?.position;
   return { ...readPause(znode), ...(isPosition(position) && { position }) };

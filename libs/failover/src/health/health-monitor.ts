@@ -6,7 +6,7 @@ import { messageOf } from '../message-of.js';
 /** How a candidate checks its own health. */
 export interface HealthCheck {
   readonly probe: Probe;
-  /** From the end of one check to the next; 2,000 by default. */
+  /** The time from the end of one check to the start of the next. Default: 2,000. */
   readonly intervalMs?: number;
   /** A check that takes longer has failed; 1,000 by default. */
   readonly timeoutMs?: number;

@@ -28,7 +28,7 @@ export class CommitWatch {
     this.#context = context;
   }
 
-  /** Records one inspection of the primary, beside its latest condition. */
+  /** Records one inspection of the primary. `condition` is the primary's latest condition. */
   note({ waiting }: Inspection, condition: Condition | undefined): void {
     // Commits that are held for a rival do not wait because of any fault of this primary or its standbys.
     const isHeld = this.#context.recorded?.rival !== undefined;
@@ -53,7 +53,7 @@ export class CommitWatch {
     return BigInt(furthest(positions)?.offset ?? 0);
   }
 
-  /** How long commits have waited for standbys in vain. */
+  /** How long commits have waited for standbys without any progress. */
   get withoutStandbysMs(): number {
     return this.#stalls.durationMs('standbys');
   }
@@ -63,7 +63,10 @@ export class CommitWatch {
     return this.#stalledFor({ storage: REPORT_AFTER, standbys: REPORT_AFTER });
   }
 
-  /** Why the primary has to step down now. It stays if the policy forbids a failover or no standby could commit either, because it still serves reads. */
+  /**
+   * Why the primary has to step down now. A stalled primary stays if the policy forbids a failover or if no standby could commit either,
+   * because it still serves reads.
+   */
   get reasonToStepDown(): string | undefined {
     const { inspectTimeoutMs, nowMs, replication, settings, view } = this.#context;
     const continuesAlone = replication.continueAloneAfterMs !== undefined;

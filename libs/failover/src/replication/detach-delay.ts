@@ -7,16 +7,16 @@ import { reservationIn } from './replica-state.js';
  * and about to claim a new grant. Waiting is always safe, because a standby takes part in a failover only after it has detached.
  */
 export class DetachDelay {
-  /** When this standby last regained its view of the group. It is absent while it has none. */
+  /** When this standby last regained its view of the group. The value is absent while the standby has no view. */
   #sightedAtMs: number | undefined;
   #reserved: { readonly token: number; readonly sinceMs: number } | undefined;
 
-  /** Called after each change of the group. `isSighted`: the view is current, and this candidate is listed in it. */
+  /** Call this method after each change of the group. `isSighted` means that the view is current and lists this candidate. */
   note(isSighted: boolean, nowMs: number): void {
     this.#sightedAtMs = isSighted ? (this.#sightedAtMs ?? nowMs) : undefined;
   }
 
-  /** The time until which to wait, which may be over or infinite. */
+  /** Returns the time until which the standby waits before it detaches. That time may be in the past, or infinite. */
   untilMs(group: GroupState, record: GroupRecord, own: DelayedStandby, nowMs: number): number {
     const { lastActive, replication } = record;
     if (lastActive === undefined || lastActive.id === own.id || replication === undefined) return -Infinity;
@@ -29,7 +29,7 @@ export class DetachDelay {
       if (this.#reserved?.token !== lastActive.token) this.#reserved = { token: lastActive.token, sinceMs: nowMs };
       return this.#reserved.sinceMs + reservation.durationMs;
     }
-    // In failsafe mode, the standby's promises give the primary that time.
+    // In failsafe mode, no delay is needed, because the standby's promises already give the primary time to claim a new grant.
     if (replication.mayOutlastGrant !== true || replication.isFailsafe === true || !own.isReplicating) return -Infinity;
     if (former?.replication?.isHeldOver === true) return Infinity;
     // After an outage, the primary may reach the ensemble later than this standby.

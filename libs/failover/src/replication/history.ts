@@ -1,4 +1,7 @@
-/** Whether a copy of the data belongs to the group's history. Timeline numbers alone cannot tell: anyone who promotes a standby takes the next one. */
+/**
+ * These rules decide whether a copy of the data belongs to the group's history. Timeline numbers alone cannot tell, because every promotion
+ * of a standby, even one by hand, takes the next number.
+ */
 import type { Lineage, TimelineMark } from './lineage.js';
 import { comparePositions, type Position, reported, type ReportedPosition } from './position.js';
 import type { ReplicationRecord } from './replica-state.js';
@@ -11,7 +14,7 @@ const OTHER_SYSTEM =
   'it holds another database system than the group has recorded. If it is the upgraded database, promote it with switch --force --accept-data-loss --to ID; ' +
   'if it is not needed, empty it to get a new copy';
 
-/** `conflicting`: the record has given the same number to another promotion. */
+/** Whether the record knows a promotion. `conflicting` means that the record has given the same number to another promotion. */
 export type Standing = 'known' | 'unknown' | 'conflicting';
 
 /** Whether the record knows the promotion that a member remembers. Earlier releases record no ids, so their timelines count by number. */
@@ -23,7 +26,7 @@ export function standingOf({ id, timeline }: TimelineMark, { begun = [], timelin
   return recorded.id === id ? 'known' : 'conflicting';
 }
 
-/** The record with these promotions. Of two with the same number, the later argument stays. */
+/** Returns the record with these promotions added. If two have the same timeline number, the later one is kept. */
 export function withBegun(record: ReplicationRecord, marks: readonly TimelineMark[]): ReplicationRecord {
   const all = [...(record.begun ?? []), ...marks].filter(({ id }) => id !== '');
   const begun = [...new Map(all.map((mark) => [mark.timeline, mark])).values()];
@@ -32,15 +35,18 @@ export function withBegun(record: ReplicationRecord, marks: readonly TimelineMar
 
 /** What a member may claim in a failover. */
 export interface Claim {
-  /** How much of the group's data it has. */
+  /** How much of the group's data the member has. */
   readonly position?: ReportedPosition;
-  /** Why it must not be promoted. */
+  /** Why the member must not be promoted. */
   readonly stray?: string;
   /** Why the record may be older than the databases. */
   readonly outdated?: string;
 }
 
-/** `mark`: the last timeline that the group gave this member. `isRestored`: the ensemble was restored since the last active was seen. */
+/**
+ * Returns what a member may claim. `mark` is the last timeline that the group gave this member. `isRestored` means that the ensemble was
+ * restored since the last active was seen.
+ */
 export function claimOf(
   holding: Position & Lineage,
   mark: TimelineMark | undefined,
@@ -63,12 +69,12 @@ export function claimOf(
   // A standby can cross to the next timeline by itself, and acknowledge writes there, while its candidate is down.
   if (holding.isStray !== true && isInHistory(holding, record)) return { position };
   if (mark !== undefined) {
-    // One that was started as a primary without a new timeline cannot tell where its own writes begin.
+    // A database that was started as a primary without a new timeline cannot tell where its own writes begin.
     const shared = isVouched ? undefined : history?.findLast((end) => end.timeline <= mark.timeline);
     return { position: shared && reported(shared), stray };
   }
   if (timeline <= record.timeline) return { stray };
-  // A failed promotion of an earlier release, which left no mark.
+  // This timeline comes from a failed promotion of an earlier release, which left no mark.
   if (timeline <= record.timelineMax && holding.isStray !== true) return { position };
   // Either the record is old or the timeline is stray. Without a restore to explain it, only an operator can tell.
   return { position, outdated, stray: isRestored ? undefined : stray };

@@ -7,7 +7,10 @@ export interface Upstream {
   readonly address?: string;
   /** The timeline that its promotion began. Absent if the active has no life cycle. */
   readonly timeline?: number;
-  /** Whether the group's record knows the standby and its data. If not, data that the active lacks may be the real data, and must stay. */
+  /**
+   * Whether the group's record knows the standby and its data. If it does not, data that the active lacks may be the real data, and must be
+   * kept.
+   */
   readonly isKnown: boolean;
 }
 
@@ -16,14 +19,17 @@ export interface Standbys {
   /** How many of `acknowledging` must have a write before the primary acknowledges it. 0 means asynchronous replication. */
   readonly synchronousCount: number;
   readonly acknowledging: readonly string[];
-  /** The group has recorded that the primary continues alone, so commits must wait for no standby, not even one that it had before its adoption. */
+  /**
+   * Whether the group has recorded that the primary continues alone. Commits must then wait for no standby, not even for one that the
+   * primary had before its adoption.
+   */
   readonly isAlone?: boolean;
 }
 
 export interface Promotion {
-  /** Higher than the timeline of every earlier promotion, including those that failed, unless `isResumed` is set. */
+  /** The new timeline. It is higher than that of every earlier promotion, including those that failed, unless `isResumed` is set. */
   readonly timeline: number;
-  /** Must be in force before the first write. A running primary that is adopted keeps its own until `setStandbys`. */
+  /** The standbys, which must be in force before the first write. A running primary that is adopted keeps its own until `setStandbys`. */
   readonly standbys: Standbys;
   /** The database continues on its own timeline. Set only after `adopt`, or if `detach` has reported `canResume`. */
   readonly isResumed?: boolean;
@@ -51,7 +57,7 @@ export interface Waiting {
   readonly replay?: bigint;
 }
 
-/** `system` and `history` are read once, after a promotion. */
+/** The result of `inspect`. `system` and `history` are read only once, after a promotion. */
 export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
   readonly position?: Position;
   /** Whether a standby receives data from the active. Default: true. */
@@ -66,11 +72,12 @@ export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
    * this field a healthy primary would step down in its favour.
    */
   readonly storageProblem?: string;
-  /** Without it, a database that answers inspections counts as making progress. */
+  /** The work that is waiting. Without this field, a database that answers inspections counts as making progress. */
   readonly waiting?: Waiting;
   /**
-   * On a primary whose life cycle has `commitsRequireStandbys`: for each connected standby that counts for a commit, by id, a value that changes whenever
-   * that standby has sent a message. It must change every second or so, also while nothing is written. It is absent unless the last `setStandbys` is in force.
+   * On a primary whose life cycle has `commitsRequireStandbys`, this maps the id of each connected standby that counts for a commit to a
+   * value that changes whenever that standby sends a message. The value must change about once a second, even while nothing is written. The
+   * field is absent unless the last `setStandbys` is in force.
    */
   readonly standbyReplies?: Readonly<Record<string, string>>;
 }
@@ -87,7 +94,7 @@ export interface Observation extends Pick<Lineage, 'system' | 'history'> {
 /** Another candidate or member of the group. */
 export interface Peer {
   readonly id: string;
-  /** Absent while its candidate is not running. */
+  /** The peer's address. It is absent while the peer's candidate is not running. */
   readonly address?: string;
   /** Whether it is the primary or replicates from it. */
   readonly isServing: boolean;
@@ -133,14 +140,14 @@ export interface TimelineMemory {
  */
 export interface Lifecycle {
   /**
-   * What the database last was, without changing it. It is asked only until the candidate has been a member: a `standby` does not found a group, and a
-   * `primary` does not follow another.
+   * Returns the role that the database last had, without changing it. The method is called only until the candidate has been a member. A
+   * `standby` does not found a group, and a `primary` does not follow another primary.
    */
   origin?(signal: AbortSignal): Promise<'primary' | 'standby' | 'empty'>;
   /**
-   * The position of a database that is running as a primary, without changing it. In a group that has never had an active, such a primary keeps
-   * running, and `promote` gets `isResumed`. So does one that `letGo` has left running. Otherwise it is asked only until the candidate has been a
-   * member, and the primary is left alone.
+   * Returns the position of a database that is running as a primary, without changing it. In a group that has never had an active, such a
+   * primary keeps running, and `promote` gets `isResumed`. The same holds for a primary that `letGo` has left running. Otherwise the method
+   * is called only until the candidate has been a member, and the primary is left alone.
    */
   adopt?(signal: AbortSignal): Promise<(Position & Lineage) | undefined>;
   /** Makes the database the primary. The candidate is announced as active only after this resolves. */
@@ -148,7 +155,8 @@ export interface Lifecycle {
   /** Resolves when the database accepts no writes; does nothing on a standby. If `isGraceful`, the standbys receive its last writes first. */
   demote(demotion: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<unknown>;
   /**
-   * Stops accepting data from any primary until the next `follow`, then reads the position. Without it, priority alone decides.
+   * Stops accepting data from any primary until the next `follow`, then reads the position. Without this step, priority alone decides the
+   * next active.
    *
    * A database that has to replay before it knows its position may call `onReceived` earlier, so that the others need not wait for it. The call promises
    * that the database acknowledges nothing more, that it has never acknowledged anything beyond `offset`, and that it holds all data up to there.
@@ -188,7 +196,10 @@ export interface Lifecycle {
    */
   readonly commitsRequireStandbys?: boolean;
   readonly memory?: TimelineMemory;
-  /** The database may remain primary for this long from now. Feed a watchdog with it, which demotes the database if this process stalls. */
+  /**
+   * Tells the life cycle how long from now the database may remain primary. Use it to feed a watchdog that demotes the database if this
+   * process stalls.
+   */
   renewLease?(remainingMs: number): void;
 }
 
@@ -226,7 +237,10 @@ export interface ReplicationOptions {
   readonly inspectTimeoutMs?: number;
   /** A promotion that takes longer has failed. Default: 60,000. */
   readonly promoteTimeoutMs?: number;
-  /** A standby that is absent, or whose database is down, for this long no longer has to answer in a failover. Default: 60,000. */
+  /**
+   * A standby that is absent, or whose database is down, for this long is dropped, so that a failover does not wait for its answer.
+   * Default: 60,000.
+   */
   readonly dropAfterMs?: number;
   /**
    * When commits have waited this long for a standby, the primary continues without one, and no standby is promoted until one has caught up again.

@@ -8,16 +8,16 @@ export interface TimelineMark {
 
 /** Where a copy of the data comes from, as far as the database can tell. */
 export interface Lineage {
-  /** The same for all copies of one database. */
+  /** An identifier that all copies of one database share. */
   readonly system?: string;
   /** Where each earlier timeline of this copy ended, the oldest first. */
   readonly history?: readonly Position[];
   /** The highest timeline that exists anywhere, as far as this database knows. */
   readonly timelineMax?: number;
-  /** Something other than the life cycle has promoted it since it last followed a primary. */
+  /** Whether something other than the life cycle has promoted the database since it last followed a primary. */
   readonly isStray?: boolean;
-  /** Its data was replaced by an older copy, so it may have acknowledged writes that it lacks. */
+  /** Whether the data was replaced by an older copy, so that the database may lack writes that it has acknowledged. */
   readonly hasLostData?: boolean;
-  /** It is a primary that stopped cleanly, and could continue on its timeline. */
+  /** Whether the database is a primary that stopped cleanly, and could continue on its timeline. */
   readonly canResume?: boolean;
 }

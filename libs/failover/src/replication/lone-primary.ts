@@ -14,11 +14,14 @@ const CLOSE_MS = 3000;
 export class LonePrimary {
   readonly #context: ReplicaContext;
   readonly #primary: Primary;
-  /** What the database was last told, as JSON. */
+  /** The standbys that were last applied to the database, as JSON. */
   #applied: string | undefined;
-  /** Commits wait for a standby only once it is close, because they would otherwise stop while it catches up. */
+  /**
+   * The position that a standby must reach to count as close. Commits wait for a standby only once it is close, because they would
+   * otherwise stop while it catches up.
+   */
   #target: { readonly position: ReportedPosition | undefined; readonly atMs: number } | undefined;
-  /** Set while commits wait for these standbys. Every write that was acknowledged without them is before the barrier. */
+  /** The trial is set while commits wait for these standbys. Every write that was acknowledged without them lies before the barrier. */
   #trial: { readonly membership: Membership; sinceMs: number; barrier?: ReportedPosition } | undefined;
 
   constructor(context: ReplicaContext, primary: Primary) {

@@ -13,7 +13,7 @@ import {
 } from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
-import { knowing, type Membership, type ReplicationRecord, type Rival } from './replica-state.js';
+import { type Membership, type ReplicationRecord, type Rival, withKnownMembers } from './replica-state.js';
 import { COMMITS_HELD, rivalWithout, whyCommitsAreHeld } from './rival.js';
 
 /**
@@ -29,7 +29,10 @@ export class MemberKeeper {
   #alone: LonePrimary | undefined;
   /** Whether the database was told to hold its commits. A rival is recorded before the promotion, so this happens at most once. */
   #isHolding = false;
-  /** Below the configured count only on an adopted primary, whose commits must not wait for standbys that have not joined yet. It never falls. */
+  /**
+   * The number of standbys that a commit requires. It is below the configured count only on an adopted primary, whose commits must not wait
+   * for standbys that have not joined yet. It never decreases.
+   */
   #synchronousCount: number;
 
   constructor(context: ReplicaContext, primary: Primary, recorded: Membership, isAdopted: boolean) {
@@ -39,12 +42,12 @@ export class MemberKeeper {
     this.#possible = recorded;
   }
 
-  /** Everyone who may be in the record, and the lowest count that it may have, even if the outcome of a write is unknown. */
+  /** All members that the record may list, and the lowest count that it may have. Both hold even if the outcome of a write is unknown. */
   get possible(): Membership {
     return this.#possible;
   }
 
-  /** Takes the next step, if there is one. `withoutStandbysMs`: how long commits have waited for standbys in vain. */
+  /** Takes the next step, if there is one. `withoutStandbysMs` is how long commits have waited for standbys without progress. */
   async step(fence: Fence, withoutStandbysMs: number, signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { view } = context;
@@ -56,7 +59,7 @@ export class MemberKeeper {
       return this.#awaitEndOf(recorded.rival, { ...record, replication: recorded }, fence, signal);
     const write = async (membership: Membership): Promise<void> => {
       this.#possible = widened(this.#possible, membership);
-      const replication = knowing(
+      const replication = withKnownMembers(
         { ...recorded, ...membership },
         membership.members.map(({ id }) => id),
       );

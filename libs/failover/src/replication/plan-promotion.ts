@@ -2,13 +2,13 @@ import { answerOf } from '../decision/eligibility.js';
 import type { GroupRecord, GroupState } from '../decision/group-state.js';
 import { withBegun } from './history.js';
 import { comparePositions } from './position.js';
-import { knowing, NO_REPLICATION, type ReplicaReport } from './replica-state.js';
+import { NO_REPLICATION, type ReplicaReport, withKnownMembers } from './replica-state.js';
 import { rivalAtPromotion } from './rival.js';
 import type { PromotionPlan } from './tenure.js';
 
 export interface Successor {
   readonly id: string;
-  /** Its own answer, which the group's state may not show yet. */
+  /** The successor's own answer, which the group's state may not show yet. */
   readonly answer: Pick<ReplicaReport, 'position' | 'isAdoptable' | 'isStray' | 'mark' | 'timelineMax'>;
   readonly canResume: boolean;
   /** Identifies this promotion among all that any record of the group has ever had. */
@@ -39,7 +39,7 @@ export function planPromotion(successor: Successor, group: GroupState, record: G
   const timelineMax = Math.max(recorded.timelineMax, timeline);
   const rival = rivalAtPromotion(id, group.candidates, record);
   return {
-    recorded: withBegun(knowing({ ...recorded, timelineMax, rival }, [id]), marks),
+    recorded: withBegun(withKnownMembers({ ...recorded, timelineMax, rival }, [id]), marks),
     timeline,
     isAdoption,
     isResumed: isResumed || undefined,

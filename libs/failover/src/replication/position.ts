@@ -1,14 +1,14 @@
 /** A replication position. A later timeline is ahead of every offset of an earlier one. */
 export interface Position {
-  /** Grows with each promotion. A standby reports a timeline only once it has all data from before that promotion. */
+  /** The timeline grows with each promotion. A standby reports a timeline only once it has all data from before that promotion. */
   readonly timeline: number;
   readonly offset: bigint;
 }
 
-/** A position in JSON, whose numbers do not hold 64 bits. */
+/** A position in a form that fits JSON, whose numbers cannot hold 64 bits. */
 export interface ReportedPosition {
   readonly timeline: number;
-  /** In decimal. */
+  /** The offset as a decimal string. */
   readonly offset: string;
 }
 

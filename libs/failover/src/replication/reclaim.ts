@@ -1,4 +1,4 @@
-/** Both ends of a reservation: one process leaves its primary running, and the next one takes it up again. */
+/** This file has both sides of a reservation: one process leaves its primary running, and the next process adopts it. */
 import type { Fence } from '@corral/client';
 import type { GroupRecord, GroupState } from '../decision/group-state.js';
 import type { Successor } from './plan-promotion.js';
@@ -31,7 +31,10 @@ function whyNoReservation(
     : undefined;
 }
 
-/** Reserves the group for the next process of its active, and resolves with how long the standbys will wait. @throws if they would not */
+/**
+ * Reserves the group for the next process of its active, and resolves with how long the standbys will wait.
+ * @throws if the standbys would not wait
+ */
 export async function reserve(
   context: ReplicaContext,
   fence: Fence,

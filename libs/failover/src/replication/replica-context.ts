@@ -26,7 +26,7 @@ export class ReplicaContext {
 
   #sessionTimeoutMs = 0;
 
-  /** The last one granted; the client reports 0 between sessions. */
+  /** The session timeout that was granted last. It is remembered, because the client reports 0 between sessions. */
   get sessionTimeoutMs(): number {
     return (this.#sessionTimeoutMs = this.client.sessionTimeoutMs || this.#sessionTimeoutMs);
   }
@@ -69,7 +69,7 @@ export class ReplicaContext {
     return this.view.state.maintenance !== undefined && this.replication.traits.abilities?.canWatch === true;
   }
 
-  /** Has the life cycle examine and repair the database. A database that cannot be examined is not ready. */
+  /** Makes the life cycle examine and repair the database. A database that cannot be examined is not ready. */
   async maintain(role: 'primary' | 'standby', signal: AbortSignal): Promise<Condition> {
     const { state } = this.view;
     const active = state.candidates.find(({ id }) => id === activeIn(state)?.id);

@@ -14,7 +14,7 @@ export const GROUP = 'orders-db';
 export const SESSION_TIMEOUT_MS = 2000;
 const RECORD = `/failover/${GROUP}/record`;
 const TICK_MS = 100;
-/** Offsets are beyond what a double holds exactly. */
+/** Offsets start at this value, which is beyond what a double holds exactly. */
 const BASE = 2n ** 62n;
 
 /** A database whose log is a list of writes, and the process of its candidate. */
@@ -26,7 +26,7 @@ export class FakeNode {
   mark: TimelineMark | undefined;
   isStray = false;
   hasLostData = false;
-  /** It has stopped gracefully as a primary. */
+  /** Whether the database has stopped gracefully as a primary. */
   canResume = false;
   condition: Condition = {};
   demotions = 0;
@@ -34,9 +34,9 @@ export class FakeNode {
   startError: string | undefined;
   isPrimary = false;
   isUp = true;
-  /** Cut off from the other nodes, for replication and for failsafe requests. */
+  /** Whether the node is cut off from the other nodes, for replication and for failsafe requests. */
   isIsolated = false;
-  /** The node, while it is a standby, takes its connection for open although nothing arrives. */
+  /** Whether the node, as a standby, reports an open connection although nothing arrives. */
   hidesLostLink = false;
   upstream: string | undefined;
   standbys: Standbys = { synchronousCount: 0, acknowledging: [] };
@@ -45,13 +45,13 @@ export class FakeNode {
   promisedUntilMs = 0;
   /** How long its answer to a failsafe request travels. */
   answerMs = 10;
-  /** It answers inspections, but writes nothing. */
+  /** Whether the database answers inspections, but writes nothing. */
   isDiskHung = false;
   /** The node answers inspections, but as a standby it loses its connection whenever it receives a write. */
   isDiskFull = false;
   /** Its writes take effect only at every tenth tick. */
   isDiskSlow = false;
-  /** While set, it receives and acknowledges writes, but has replayed only this many, and `detach` does not end. */
+  /** While this is set, the database receives and acknowledges writes, but has replayed only this many, and `detach` does not end. */
   stuckAt: number | undefined;
   /** The length of its log when it last acknowledged a write. */
   committed = 0;
@@ -99,7 +99,7 @@ export class ReplicaStage {
   readonly ensemble = new TestEnsemble();
   readonly nodes = new Map<string, FakeNode>();
   readonly acknowledged: number[] = [];
-  /** Where a primary acknowledged a write after a later one had. */
+  /** The cases in which a primary acknowledged a write after a later primary had done so. */
   readonly violations: string[] = [];
   failover!: Failover;
   #latest = { timeline: 0, id: '' };
@@ -154,7 +154,7 @@ export class ReplicaStage {
     node.isUp = true;
     node.client = this.ensemble.client({ sessionTimeoutMs: SESSION_TIMEOUT_MS });
     const { client } = node;
-    // A restore skips epochs, which the members of a test ensemble cannot.
+    // A real restore skips epochs. The members of a test ensemble cannot do that, so the client's zxid is shifted.
     Object.defineProperty(client, 'lastZxid', {
       get: () =>
         Number(Reflect.get(Client.prototype, 'lastZxid', client)) + zxidOf(this.#restores * ELECTIONS_UNSEEN_MAX, 0),
@@ -190,7 +190,7 @@ export class ReplicaStage {
     return isLeft;
   }
 
-  /** The database goes on without its candidate. */
+  /** Kills the candidate's process. Its database keeps running. */
   killProcess(id: string): void {
     this.ensemble.suspend(this.node(id).client);
     this.ensemble.silence(this.node(id).client);
@@ -213,7 +213,10 @@ export class ReplicaStage {
     return (await this.ensemble.result(this.#operator.get(RECORD))).data;
   }
 
-  /** Kills every host, and puts an earlier record back. `isSilent`: as from a snapshot of the disks, which leaves no trace in the epochs. */
+  /**
+   * Kills every host, and puts an earlier record back. `isSilent` imitates a restore from disk snapshots, which leaves no trace in the
+   * epochs.
+   */
   async restore(backup: Buffer, { isSilent = false } = {}): Promise<void> {
     for (const id of this.nodes.keys()) this.killHost(id);
     await this.pass(2 * SESSION_TIMEOUT_MS);

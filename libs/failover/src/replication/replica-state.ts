@@ -2,58 +2,76 @@ import type { Condition, Observation } from './lifecycle.js';
 import type { TimelineMark } from './lineage.js';
 import type { ReportedPosition } from './position.js';
 
-/** `standby`: it receives data from the active. `joining`: it does not yet. `detached`: it waits for the next active. */
+/**
+ * The role of a candidate's database. A `standby` receives data from the active, a `joining` database does not receive any yet, and a
+ * `detached` one waits for the next active.
+ */
 export type ReplicaRole = 'starting' | 'primary' | 'standby' | 'joining' | 'detached';
 
 /** What a candidate with a life cycle reports about its database. */
 export interface ReplicaState {
   readonly role: ReplicaRole;
   readonly position?: ReportedPosition;
-  /** The timeline of the active whose history it shares. */
+  /** The timeline of the active whose history this database shares. */
   readonly joined?: number;
-  /** The token of the last active. It promises to accept nothing more from that active, so `position` is final. */
+  /**
+   * The token of the last active, from which this database has detached. The database promises to accept nothing more from that active, so
+   * `position` is final.
+   */
   readonly detachedFrom?: number;
-  /** It has no position, but everything that it wrote as the primary. */
+  /** Whether the database has everything that it wrote as the primary, although it cannot tell its position. */
   readonly isComplete?: boolean;
-  /** The last position that it saw the active report. */
+  /** The last position of the active that this candidate has seen. */
   readonly activePosition?: ReportedPosition;
-  /** It has no grant, but is still the primary: after an outage of the ensemble, a restart of its agent, or maintenance. */
+  /**
+   * Whether the database is still the primary although its candidate has no grant. That happens after an outage of the ensemble, a restart
+   * of the agent, or maintenance.
+   */
   readonly isHeldOver?: boolean;
-  /** It is a standby of a primary that has not joined this new group. */
+  /** Whether the database is a standby of a primary that has not joined this new group. */
   readonly isForeign?: boolean;
-  /** Its database is on a timeline that the group did not begin. `position` is where it left the group's history. */
+  /** Whether the database is on a timeline that the group did not begin. `position` is then where it left the group's history. */
   readonly isStray?: boolean;
-  /** It is a primary that keeps running while the group is founded. */
+  /** Whether the database is a primary that keeps running while the group is founded. */
   readonly isAdoptable?: boolean;
   /** Why the group's record may be older than its databases. */
   readonly outdatedRecord?: string;
-  /** The highest timeline that it knows of. */
+  /** The highest timeline that the database knows of. */
   readonly timelineMax?: number;
-  /** Absent until its database has been examined in this role, and in reports of earlier releases. */
+  /**
+   * The result of the last examination of the database. Absent until the database has been examined in this role, and in reports of earlier
+   * releases.
+   */
   readonly condition?: Condition;
   /** Why its database makes no progress, although it answers. On a primary, this means that commits are blocked. */
   readonly stall?: string;
-  /** Why this standby could not store more data. No primary steps down for it, because it could neither commit nor acknowledge. */
+  /**
+   * Why this standby could not store more data. No primary steps down in favour of such a standby, because it could neither commit nor
+   * acknowledge.
+   */
   readonly storageProblem?: string;
   /** Whether its acknowledgements count for synchronous commits. */
   readonly acknowledges: boolean;
   readonly neverPromote?: boolean;
-  /** It is not promoted with a greater lag. */
+  /** The greatest lag with which this candidate may be promoted. */
   readonly lagMax?: number;
   readonly failsafeAddress?: string;
 }
 
-/** What candidates tell each other. A status leaves the additions out. */
+/** The report that a candidate writes for the other candidates. A status omits the fields that this type adds. */
 export interface ReplicaReport extends ReplicaState {
-  /** The last timeline that the group gave it. */
+  /** The last timeline that the group gave this database. */
   readonly mark?: TimelineMark;
   /** The standby receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
-  /** It accepts nothing more from the active with this token, and has acknowledged nothing beyond this position. Its replay may still be running. */
+  /**
+   * The database accepts nothing more from the active with this token, and has acknowledged nothing beyond this position. Its replay may
+   * still be running.
+   */
   readonly received?: { readonly token: number; readonly position: ReportedPosition };
-  /** Set while it only watches its database, in maintenance mode. */
+  /** This field is set in maintenance mode, while the candidate only watches its database. */
   readonly watched?: WatchedDatabase;
-  /** Absent in the reports of release 263d0b71 and earlier, which can do none of this. */
+  /** What the candidate supports. The field is absent in the reports of release 263d0b71 and earlier, which support none of it. */
   readonly abilities?: {
     readonly honorsReservations: boolean;
     readonly canWatch: boolean;
@@ -69,7 +87,10 @@ export type ReplicaTraits = Pick<
   'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress' | 'abilities'
 >;
 
-/** An `Observation` in JSON. Its position is that of the report. `unknown`: the database could not be observed. */
+/**
+ * An `Observation` in a form that fits JSON. Its position is that of the report. The state is `unknown` if the database could not be
+ * observed.
+ */
 export interface WatchedDatabase {
   readonly state: Observation['state'] | 'unknown';
   readonly system?: string;
@@ -84,7 +105,7 @@ export interface WatchedDatabase {
 export interface Reservation {
   /** A database that is behind this position is not the one that was left running. */
   readonly position: ReportedPosition;
-  /** The record's value when the reservation was made. Any later promotion raises that, and so voids the reservation. */
+  /** The record's `timelineMax` when the reservation was made. Any later promotion raises that value, and so voids the reservation. */
   readonly timelineMax: number;
   /** How long each standby waits. A watchdog demotes the primary before that time is over. Without a limit, only an operator ends the wait. */
   readonly durationMs?: number;
@@ -95,7 +116,7 @@ export interface Rival {
   readonly id: string;
   /** The standbys of the former primary that are not known to have left it. */
   readonly standbys: readonly string[];
-  /** It stops committing when fewer standbys are left. */
+  /** The former primary stops committing when fewer standbys than this are left. */
   readonly requiredCount: number;
 }
 
@@ -109,17 +130,17 @@ export interface Member {
 /** Invariant: every acknowledged write is on more than `synchronousCount` of the acknowledging members. */
 export interface Membership {
   readonly synchronousCount: number;
-  /** Sorted by id; includes the active. */
+  /** The members, including the active, sorted by id. */
   readonly members: readonly Member[];
 }
 
 /** What a group of candidates with a life cycle remembers. */
 export interface ReplicationRecord extends Membership {
-  /** That of the last active. */
+  /** The timeline of the last active. */
   readonly timeline: number;
-  /** The highest that was handed to a promotion. */
+  /** The highest timeline that was given to any promotion. */
   readonly timelineMax: number;
-  /** The latest promotions, the oldest first. Earlier releases drop this and the next two. */
+  /** The latest promotions, oldest first. Earlier releases drop this field, `system` and `history`. */
   readonly begun?: readonly TimelineMark[];
   readonly system?: string;
   /** Where the earlier timelines of the last active ended, the oldest first. */
@@ -130,7 +151,10 @@ export interface ReplicationRecord extends Membership {
   readonly reservation?: Reservation;
   /** While this is set, the active acknowledges no write. */
   readonly rival?: Rival;
-  /** Where the primary was when an operator handed it back. No standby is known to have what was written before, so one behind it is not promoted. */
+  /**
+   * The primary's position when an operator handed it back. No standby is known to have the writes before that position, so a standby that
+   * is behind it is not promoted.
+   */
   readonly floor?: ReportedPosition;
   /** The latest candidates that were members, or began a promotion. */
   readonly known?: readonly string[];
@@ -148,7 +172,7 @@ export function reservationIn(record: ReplicationRecord | undefined): Reservatio
 
 const KNOWN_MAX = 100;
 
-export const knowing = (record: ReplicationRecord, ids: readonly string[]): ReplicationRecord => ({
+export const withKnownMembers = (record: ReplicationRecord, ids: readonly string[]): ReplicationRecord => ({
   ...record,
   known: [...(record.known ?? []).filter((id) => !ids.includes(id)), ...ids].slice(-KNOWN_MAX),
 });

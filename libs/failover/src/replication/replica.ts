@@ -17,7 +17,7 @@ const CONFIRMATIONS_PER_TIMEOUT = { primary: 16, standby: 6 };
 const PROMOTION_RETRY_MS = 5000;
 const NOT_READY_MS = 50;
 
-/** The database of a candidate with a life cycle: a standby, except during a tenure. */
+/** Manages the database of a candidate with a life cycle. The database is a standby, except during a `Tenure`, when it is the primary. */
 export class Replica {
   readonly #context: ReplicaContext;
   readonly #standby: Standby;
@@ -28,9 +28,9 @@ export class Replica {
   #proof: SessionProof | undefined;
   #demoted: ReplicationRecord['demoted'];
   #catchUp: { readonly id: string; readonly position: ReportedPosition | undefined } | undefined;
-  /** Set once the database is to keep running after this process. A primary has until `demoteAtMs` to be adopted again. */
+  /** This field is set once the database is to keep running after this process. A primary must be adopted again by `demoteAtMs`. */
   #leaving: { readonly demoteAtMs?: number } | undefined;
-  /** Set by the holder of the grant, to learn that the primary has failed. */
+  /** The holder of the grant sets this callback to learn that the primary has failed. */
   onFailure: (() => void) | undefined;
 
   constructor(context: ReplicaContext, stopping: AbortSignal) {
@@ -89,7 +89,7 @@ export class Replica {
 
   readonly #reconcile = (): void => {
     this.#standby.observe();
-    // A primary with a grant is let go when that ends.
+    // A primary without a grant is let go here. A primary with a grant is let go when the grant ends.
     if (this.#context.isInMaintenance && this.#tenure?.isServing === true && this.#tenure.isHeldOver)
       void this.#letGo();
     if (this.#tenure === undefined && !this.#stopping.aborted) this.#standby.reconcile();
@@ -105,8 +105,8 @@ export class Replica {
   }
 
   /**
-   * Takes the next step towards being the primary, and resolves with what the announcement records once the database is. Otherwise the caller decides
-   * again.
+   * Takes the next step towards making the database the primary. Once it is the primary, the method resolves with the replication record to
+   * announce. Otherwise the caller decides again.
    */
   async prepare(grant: Grant, record: GroupRecord): Promise<ReplicationRecord | 'again' | 'failed'> {
     const context = this.#context;
@@ -187,7 +187,10 @@ export class Replica {
     this.#standby.isSeenAsPrimary = false;
   }
 
-  /** Whether the target of a switchover has what the primary had when this was first asked. No `id` ends the wait. */
+  /**
+   * Whether the target of a switchover has everything that the primary had at the first call for that target. A call without an `id` ends
+   * the wait.
+   */
   hasCaughtUp(id: string | undefined): boolean {
     if (id === undefined) this.#catchUp = undefined;
     else if (this.#catchUp?.id !== id) this.#catchUp = { id, position: this.#tenure?.position };
@@ -210,7 +213,9 @@ export class Replica {
     await this.#retire(isGraceful && tenure?.isServing === true);
   }
 
-  /** Ends a tenure without a demotion. If the life cycle fails at that, its watchdog demotes the database when the lease would have ended. */
+  /**
+   * Ends a tenure without a demotion. If the life cycle's `letGo` fails, its watchdog demotes the database when the lease would have ended.
+   */
   #letGo(): Promise<void> {
     const context = this.#context;
     const leave = async (tenure: Tenure | undefined): Promise<void> => {

@@ -25,7 +25,7 @@ async function force(stage: ReplicaStage, to: string): Promise<void> {
   expect(await finish(stage, stage.failover.failover(GROUP, { to, acceptDataLoss: true }))).toMatchObject({ to });
 }
 
-/** The candidate c is forced after a fault has taken a and b from the ensemble. */
+/** Forces a failover to c after a fault has cut a and b off from the ensemble. */
 async function forcedAfter(fault: Step, options: Partial<CandidateOptions> = {}): Promise<ReplicaStage> {
   const stage = await ReplicaStage.start(OPTIONS, { a: {}, b: {}, c: options });
   await fault(stage);

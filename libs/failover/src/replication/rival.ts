@@ -12,15 +12,18 @@ import { countRequiredReplies } from './standby-lease.js';
 /** The standbys of a primary that has a rival. Every commit waits, because no standby may acknowledge it. */
 export const COMMITS_HELD: Standbys = { synchronousCount: 1, acknowledging: [] };
 
-/** The rival without these members, which no longer take part in its commits. It is absent if it is among them, or has too few standbys left. */
+/**
+ * Returns the rival without the departed members, which take no part in its commits. The result is `undefined` if the rival itself has
+ * departed, or has too few standbys left.
+ */
 export function rivalWithout(rival: Rival, departedIds: readonly string[]): Rival | undefined {
   const standbys = rival.standbys.filter((id) => !departedIds.includes(id));
   return departedIds.includes(rival.id) || standbys.length < rival.requiredCount ? undefined : { ...rival, standbys };
 }
 
 /**
- * The rival that a successor inherits or gets. A primary that has a rival commits nothing, so it never becomes one itself.
- * `isSupervised`: the last active has a lease, and so stops earlier than its database alone would.
+ * Returns the rival that a successor inherits or gets. A primary that has a rival commits nothing, so it never becomes a rival itself.
+ * `isSupervised` means that the last active has a lease, and so stops earlier than its database alone would.
  */
 export function rivalOfSuccessor(
   { lastActive, replication = NO_REPLICATION }: GroupRecord,

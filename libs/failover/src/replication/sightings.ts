@@ -9,7 +9,7 @@ import { comparePositions, reported, type ReportedPosition } from './position.js
 export interface Sightings {
   readonly system?: string;
   readonly highest?: ReportedPosition;
-  /** The highest position on the timeline on which the database was first seen, once it has left that. */
+  /** The highest position on the timeline on which the database was first seen. It is set once the database has left that timeline. */
   readonly left?: ReportedPosition;
   /** The lowest position at which the database was seen after a step backwards. */
   readonly restored?: ReportedPosition;
@@ -28,9 +28,9 @@ export function withObservation(before: Sightings, { position: exact, state, sys
   const isAtMost = (other: ReportedPosition | undefined): boolean =>
     isOnTimelineOf(other) && comparePositions(position, other) <= 0;
 
-  // The operator has restored it once more, which has undone the writes in question.
+  // If the operator has restored the database once more, the writes on the reused positions are undone.
   if (state !== 'primary' && isAtMost(restored)) hasReusedTimeline = undefined;
-  // The newest data was put back before the older copy had run.
+  // If the newest data was put back before the older copy ran, the restore has had no effect.
   if (state === 'stopped' && isOnTimelineOf(highest) && !isBehind(highest) && hasReusedTimeline !== true)
     restored = undefined;
   if (state !== 'standby') {

@@ -1,6 +1,6 @@
 import type { Waiting } from './lifecycle.js';
 
-/** `upstream`: a standby waits for data that its primary has. */
+/** `upstream` is set while a standby waits for data that its primary has. */
 type Waits = Waiting & { readonly upstream?: bigint };
 
 const RESOURCES: readonly (keyof Waits)[] = ['storage', 'standbys', 'replay', 'upstream'];

@@ -9,8 +9,9 @@ import type { Inspection } from './lifecycle.js';
 import type { Membership } from './replica-state.js';
 
 /**
- * How many standbys must answer. Those that are silent must also be too few to form a primary with standbys of its own, so that not even a forced
- * failover behind a partition yields a second primary that commits. A primary that may continue alone needs no standby, so none may be silent.
+ * Returns how many standbys must answer. The silent ones must also be too few to form a primary with standbys of its own, so that not even
+ * a forced failover behind a partition yields a second primary that commits. A primary that may continue alone needs no standby, so in that
+ * case none may be silent.
  */
 export function countRequiredReplies({ members, synchronousCount }: Membership, continuesAlone: boolean): number {
   if (synchronousCount === 0) return Infinity;
@@ -23,7 +24,10 @@ export class StandbyReplies {
   #replies = new Map<string, { readonly value: string; readonly heardAtMs: number }>();
   #askedAtMs = -Infinity;
 
-  /** Records an inspection that began at `askedAtMs`. A reply that it shows for the first time arrived after the previous inspection began. */
+  /**
+   * Records an inspection that began at `askedAtMs`. A reply that is new in this inspection must have arrived after the previous inspection
+   * began.
+   */
   note(replies: Inspection['standbyReplies'], askedAtMs: number): void {
     const entries = Object.entries(replies ?? {}).map(([id, value]) => {
       const known = this.#replies.get(id);
@@ -35,7 +39,7 @@ export class StandbyReplies {
     this.#askedAtMs = askedAtMs;
   }
 
-  /** The latest time at which so many standbys were attached. It is absent if fewer are connected now. */
+  /** Returns the latest time at which `count` standbys were attached, or `undefined` if fewer are connected now. */
   attachedAtMs(count: number): number | undefined {
     const times = [...this.#replies.values()].map(({ heardAtMs }) => heardAtMs);
     return times.sort((a, b) => Math.sign(b - a) || 0)[count - 1];

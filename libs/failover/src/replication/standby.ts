@@ -19,14 +19,14 @@ import { watchDatabase } from './watch.js';
 const RETRY_MS = 1000;
 const PROMISE_POLL_MS = 50;
 const DELAY_POLL_MS = 100;
-/** A standby that receives nothing for this long rejoins: the active may no longer have what it needs. */
+/** A standby that receives nothing for this long rejoins, because the active may have discarded the data that it needs. */
 const REJOIN_AFTER_MS = 10_000;
 /** A standby that replays for longer tells the others what it has received. Until then they wait for it, so that its priority counts. */
 const REPLAY_PATIENCE_MS = 2000;
-/** A reserved primary that cannot be adopted is demoted in the end, so that it does not hold up the group for good. */
+/** A reserved primary is demoted after this many failed adoptions, so that it does not hold up the group forever. */
 const RECLAIMS_MAX = 3;
 /** All candidates without `detach` are at this position, so priority decides. */
-const LEVEL: Holdings = { timeline: 0, offset: 0n };
+const EQUAL_POSITION: Holdings = { timeline: 0, offset: 0n };
 
 const UNRELATED_PRIMARY =
   'it is a primary with data of its own, and has never been a member of this group. If that is the right data, stop all agents, delete the group, ' +
@@ -38,8 +38,8 @@ export class Standby {
   #goal: { readonly key: string; readonly ending: AbortController } | undefined;
   #running: Promise<void> = Promise.resolve();
   #answered: (Pick<Successor, 'answer' | 'canResume'> & { readonly token: number }) | undefined;
-  /** The last time that an active was seen to hold its grant. */
-  #witnessed: { readonly token: number; readonly zxid: Zxid } | undefined;
+  /** The token of the active that was last seen to hold its grant, and the zxid at that time. */
+  #lastSeenActive: { readonly token: number; readonly zxid: Zxid } | undefined;
   #condition: Condition | undefined;
   #activePosition: ReportedPosition | undefined;
   /** The primary that may still obtain failsafe promises, and until when. */
@@ -47,9 +47,12 @@ export class Standby {
   #promisedUntilMs: number;
   #hasFailedToFollow = false;
   #mayFound = false;
-  /** Whether its database has replicated before and still answers, although it receives nothing from the active. */
+  /** Whether the database has replicated before and still answers, although it receives nothing from the active. */
   #isCutOff = false;
-  /** The last active that it was seen to receive data from. Offsets that the database has received belong to that timeline. */
+  /**
+   * The last active from which the database was seen to receive data. The offsets that the database has received belong to that active's
+   * timeline.
+   */
   #streamed: { readonly token: number; readonly timeline: number } | undefined;
   #isReplicating = false;
   #isSeenAsPrimary = false;
@@ -57,14 +60,14 @@ export class Standby {
   readonly #delay = new DetachDelay();
   #delayTimer: unknown;
   #refresh: { readonly key: string; isDone: boolean } | undefined;
-  /** The token under which the active that it follows was last seen. */
+  /** The last known token of the active that this standby follows. */
   #followedToken = 0;
   readonly #reseeds = new RequestInbox();
   readonly #restarts = new RequestInbox();
 
   constructor(context: ReplicaContext) {
     this.#context = context;
-    // The previous process of this candidate may have made a promise.
+    // A new process starts with a promise, because the previous process of this candidate may have made one.
     this.#promisedUntilMs = context.nowMs + context.sessionTimeoutMs;
   }
 
@@ -81,7 +84,7 @@ export class Standby {
     this.#isSeenAsPrimary = isPrimary;
   }
 
-  /** Set while the database is detached from the active with this token. */
+  /** Returns this candidate's answer while its database is detached from the active with this token. */
   answerTo(token: number): Pick<Successor, 'answer' | 'canResume'> | undefined {
     return this.#answered?.token === token ? this.#answered : undefined;
   }
@@ -91,16 +94,16 @@ export class Standby {
     const { client, nowMs, view, znode } = this.#context;
     this.#delay.note(!view.isStale && znode.isOwn, nowMs);
     const active = view.isStale ? undefined : activeIn(view.state);
-    if (active !== undefined) this.#witnessed = { token: active.token, zxid: client.lastZxid };
+    if (active !== undefined) this.#lastSeenActive = { token: active.token, zxid: client.lastZxid };
   }
 
   /** Whether the ensemble was restored from a backup since the active with this token was last seen. Tokens are zxids. */
   #isRestoredSince(token: number): boolean {
-    const seen = this.#witnessed?.token === token ? this.#witnessed.zxid : (token as Zxid);
+    const seen = this.#lastSeenActive?.token === token ? this.#lastSeenActive.zxid : (token as Zxid);
     return token > 0 && epochOf(this.#context.client.lastZxid) - epochOf(seen) >= ELECTIONS_UNSEEN_MAX;
   }
 
-  /** Pursues what the group's state asks for. */
+  /** Starts watching, detaching or following, as the group's state requires. */
   reconcile(): void {
     const { settings, view, znode } = this.#context;
     // While another session has this id, another process may be in charge of the database.
@@ -130,8 +133,9 @@ export class Standby {
   }
 
   /**
-   * The view learns of a deleted znode at once, but has to fetch a changed record. So it can show the end of a grant or of the maintenance without the
-   * reservation that was written before. This starts a refresh, after which the goal is chosen again.
+   * Starts a refresh of the view, after which the goal is chosen again, and tells whether that refresh is done. The view learns of a
+   * deleted znode at once, but has to fetch a changed record. Without a refresh, it could show the end of a grant or of the maintenance
+   * without the reservation that was written before.
    */
   #hasRefreshedFor(key: string): boolean {
     if (this.#refresh?.key === key) return this.#refresh.isDone;
@@ -156,7 +160,9 @@ export class Standby {
     else this.#delayTimer = timers.setTimeout(() => this.reconcile(), delayMs);
   }
 
-  /** Whether to go on as before for now. The answer also depends on the time and on the database, so it is asked again shortly. */
+  /**
+   * Whether the standby postpones detaching. The answer also depends on the time and on the database, so the question is repeated shortly.
+   */
   #delaysDetachment(record: GroupRecord): boolean {
     const { nowMs, sessionTimeoutMs, settings, view } = this.#context;
     const own = { id: settings.id, isReplicating: this.#isReplicating, sessionTimeoutMs };
@@ -204,7 +210,7 @@ export class Standby {
     throw new Error('another promotion has begun since its primary was left running');
   }
 
-  /** Resolves when no step is running. The last report stands. */
+  /** Stops the current step, and resolves when it has ended. The last report stays in place. */
   stop(): Promise<void> {
     this.#context.client.lifetime.timers.clearTimeout(this.#delayTimer);
     this.#goal?.ending.abort();
@@ -217,7 +223,7 @@ export class Standby {
     const { nowMs, sessionTimeoutMs } = this.#context;
     const confirming = this.#confirming;
     if (confirming?.upstream.id !== id || confirming.upstream.timeline !== timeline) return false;
-    // A longer promise would outlast the wait after a restart.
+    // A longer promise is refused, because it would outlast the wait that a restarted process observes.
     if (nowMs >= confirming.untilMs || !(durationMs <= sessionTimeoutMs)) return false;
     this.#promisedUntilMs = Math.max(this.#promisedUntilMs, nowMs + durationMs);
     return true;
@@ -256,7 +262,10 @@ export class Standby {
     }
   }
 
-  /** Tells a standby that cannot reach its primary from one whose own database has failed. Only the first could replace a primary that cannot commit. */
+  /**
+   * Distinguishes a standby that cannot reach its primary from one whose own database has failed. Only the former could replace a primary
+   * that cannot commit.
+   */
   async #reportIfCutOff(signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const answers = (): Promise<boolean> =>
@@ -279,7 +288,8 @@ export class Standby {
     // A standby that could not reach the old active may still be the most advanced, so the others should wait for it.
     if (this.#hasFailedToFollow) znode.update({ databaseProblem: undefined });
     this.#hasFailedToFollow = false;
-    // The others wait for the position of a healthy candidate. Recovery may take long, so the step itself has no limit.
+    // The others wait for the position of a healthy candidate, so a slow one reports a problem. The step itself has no time limit, because
+    // recovery may take long.
     const { timers } = context.client.lifetime;
     const overdue = timers.setTimeout(() => {
       znode.update({ databaseProblem: 'its database has not reported a position yet' });
@@ -306,7 +316,7 @@ export class Standby {
       if (isAdoptable && token !== 0) throw new Error(UNRELATED_PRIMARY);
       // A primary that founds a group has not failed, and is in use.
       if (!isAdoptable) await lifecycle.demote({ isGraceful: token === 0 }, signal);
-      holdings ??= (await lifecycle.detach?.(signal, onReceived)) ?? LEVEL;
+      holdings ??= (await lifecycle.detach?.(signal, onReceived)) ?? EQUAL_POSITION;
     } finally {
       timers.clearTimeout(overdue);
       timers.clearTimeout(slow);
@@ -345,7 +355,7 @@ export class Standby {
       outdatedRecord: outdated ?? (isRestored ? 'the ensemble was restored from a backup' : undefined),
       condition: this.#condition?.unready === undefined ? undefined : { unready: this.#condition.unready },
     });
-    // As a problem, it also keeps candidates of earlier releases from waiting for this one to take over.
+    // A stray timeline is also reported as a problem, so that candidates of earlier releases do not wait for this one to take over.
     context.znode.update({ databaseProblem: stray });
   }
 
@@ -368,7 +378,10 @@ export class Standby {
     );
   }
 
-  /** Promoting a standby of a primary that the group cannot stop would make two primaries. It keeps replicating until an operator accepts that. */
+  /**
+   * Keeps a standby of a foreign primary replicating until an operator accepts its promotion. The group cannot stop that primary, so a
+   * promotion would make two primaries.
+   */
   async #waitIfForeign(signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { lifecycle, settings, view, znode } = context;

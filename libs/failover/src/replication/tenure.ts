@@ -46,7 +46,7 @@ export class Tenure {
   readonly #lease: Lease;
   readonly #commits: CommitWatch;
   readonly #replies = new StandbyReplies();
-  /** Until then no other candidate can be promoted, because of the session or of failsafe promises. */
+  /** Until this time, the session or the failsafe promises guarantee that no other candidate can be promoted. */
   #exclusiveUntilMs = -Infinity;
   readonly #failure = new AbortController();
   readonly #duties = new AbortController();
@@ -57,7 +57,7 @@ export class Tenure {
   #position: ReportedPosition | undefined;
   #condition: Condition | undefined;
   readonly #plan: PromotionPlan;
-  /** A primary whose adoption has failed is left as it was found. */
+  /** Whether this tenure may demote the database. A primary whose adoption has failed is left as it was found. */
   #isInCharge: boolean;
 
   constructor(context: ReplicaContext, plan: PromotionPlan) {
@@ -96,7 +96,7 @@ export class Tenure {
     return this.#position;
   }
 
-  /** What the announcement records. Absent until the promotion has succeeded. */
+  /** The replication record that the candidate writes when it announces itself. It is absent until the promotion has succeeded. */
   get record(): ReplicationRecord | undefined {
     return this.#record;
   }
@@ -105,7 +105,7 @@ export class Tenure {
     this.#grant = { fence, sessionId: this.#context.client.sessionId };
   }
 
-  /** From now on, only the promises and the replies of the standbys renew the lease. */
+  /** Gives up the grant and keeps the primary running. From then on, only the promises and the replies of the standbys renew the lease. */
   holdOver(): void {
     this.#grant = undefined;
     this.#report();
@@ -124,7 +124,10 @@ export class Tenure {
     this.#lease.extend(untilMs);
   }
 
-  /** Renews the lease while enough standbys are attached. @throws if they have left and nothing else excludes a successor, which may be running then */
+  /**
+   * Renews the lease while enough standbys are attached.
+   * @throws if they have left and nothing else excludes a successor, because one may then be running
+   */
   #renewByReplies({ standbyReplies }: Inspection, askedAtMs: number): void {
     const { nowMs, replication, sessionTimeoutMs } = this.#context;
     if (this.#record?.mayOutlastGrant !== true || this.#keeper === undefined) return;
@@ -182,7 +185,7 @@ export class Tenure {
     };
   }
 
-  /** Called after each announcement. */
+  /** Starts monitoring the primary and managing its standbys. This method is called after each announcement. */
   serve(): void {
     const context = this.#context;
     const record = this.#record;
@@ -238,7 +241,7 @@ export class Tenure {
     const short = isShort ? reason : undefined;
     const before = this.#condition && JSON.stringify({ ...this.#condition, notes: undefined });
     this.#condition = { ...condition, notSynchronous: condition.notSynchronous ?? short };
-    // Notes change all the time, and wait for the next report of the position.
+    // A change of `notes` alone causes no report, because the notes change all the time. They go out with the next report of the position.
     if (JSON.stringify({ ...this.#condition, notes: undefined }) !== before) this.#report();
   }
 
@@ -267,7 +270,10 @@ export class Tenure {
     }
   }
 
-  /** A promotion needs the answer of the promoted candidate itself, so there is none while every member keeps a promise. */
+  /**
+   * Asks every other member for a failsafe promise. A promotion needs the answer of the promoted candidate itself, so none can happen while
+   * every member keeps its promise.
+   */
   async #collectPromises({ possible }: MemberKeeper, timeline: number): Promise<void> {
     const { client, nowMs: sentMs, replication, sessionTimeoutMs, settings, view } = this.#context;
     if (view.state.candidates.some((candidate) => candidate.replication === undefined)) return;
