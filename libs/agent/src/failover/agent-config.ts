@@ -75,7 +75,7 @@ function readYaml(file: string): unknown {
   try {
     return parse(text);
   } catch (cause) {
-    // The rest of a parser's message quotes the file.
+    // Only the first sentence is kept, because the rest of the parser's message quotes the file.
     const [sentence = ''] = (cause as Error).message.split(/:?\n/);
     throw new ConfigurationError(file, [{ key: '', sentence }]);
   }

@@ -30,7 +30,7 @@ export class AgentSettings {
   @IsDuration promoteTimeoutMs?: number;
   @IsDuration dropAfterMs?: number;
   @IsDuration continueAloneAfterMs?: number;
-  /** Shorter sessions expire in the pauses of a busy machine. */
+  /** The minimum is 5 s, because shorter sessions expire in the pauses of a busy machine. */
   @Obeys(integerRule({ min: 5000, max: MS_MAX })) sessionTimeoutMs = 10_000;
 }
 

@@ -25,14 +25,17 @@ export interface AgentOptions {
   readonly replication?: Omit<ReplicationOptions, 'failsafe' | 'acknowledges'>;
   /** Where `/primary`, `/replica` and `/metrics` are served. */
   readonly listen?: Address;
-  /** Requires `listen`. `address` is where the other agents reach it. */
+  /** Enables failsafe mode, which requires `listen`. `address` is where the other agents reach this one. */
   readonly failsafe?: { readonly address: string; readonly secret: string };
   /** Starts the watchdog of the driver's emergency stop. Default: a separate process. */
   readonly startWatchdog?: ((emergencyStop: Tool) => Watchdog) | undefined;
   readonly logger: Logger;
-  /** Hands a primary over to a standby, and ends the agent. */
+  /** When this signal aborts, the agent hands a primary over to a standby, and ends. */
   readonly signal: AbortSignal;
-  /** Ends the agent, and leaves its database running for the next one. Where that is not possible, it logs why and acts as `signal` does. */
+  /**
+   * When this signal aborts, the agent ends and leaves its database running for the next agent. If that is not possible, the agent logs why
+   * and stops as it does for `signal`.
+   */
   readonly restartSignal?: AbortSignal | undefined;
 }
 
@@ -54,7 +57,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
       ...candidate,
       replication,
       logger,
-      lifecycle: guarded(driver, watchdog, client.lifetime.timers),
+      lifecycle: withWatchdog(driver, watchdog, client.lifetime.timers),
     });
     let status: GroupStatus | undefined;
     if (options.listen !== undefined) {
@@ -72,7 +75,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
         confirm: (request) => group.confirmPrimary(request),
       });
       await listen(endpoints, options.listen);
-      // If the group cannot be read, `serve` fails for the same reason.
+      // An error is ignored here, because `serve` fails for the same reason if the group cannot be read.
       void (async () => {
         for await (status of new Failover(client, { root }).watch(name, { signal: watching.signal }));
       })().catch(() => undefined);
@@ -91,7 +94,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   }
 }
 
-/** Aborts after the restart signal, once the group knows that the database keeps running. */
+/** Returns a signal that aborts after the restart signal, once the group knows that the database keeps running. */
 function whenReadyToRestart(group: FailoverGroup, watchdog: Watchdog, options: AgentOptions): AbortSignal {
   const { driver, logger, restartSignal } = options;
   const ready = new AbortController();
@@ -111,8 +114,11 @@ function whenReadyToRestart(group: FailoverGroup, watchdog: Watchdog, options: A
   return ready.signal;
 }
 
-/** The watchdog is armed from before a promotion until a demotion has succeeded. A primary whose adoption fails is left running. */
-function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle {
+/**
+ * Wraps a driver so that the watchdog is armed from before a promotion until a demotion has succeeded. A primary whose adoption fails is
+ * left running.
+ */
+function withWatchdog(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle {
   let isDemoted = true;
   let isAdopting = false;
   let leaseEndMs = 0;
@@ -123,7 +129,7 @@ function guarded(driver: Driver, watchdog: Watchdog, timers: Timers): Lifecycle 
     await driver.letGo?.();
   };
   const observe: Lifecycle['observe'] = (signal) => {
-    // Maintenance has begun since the previous agent left its primary running.
+    // The previous agent may have left its primary running before the maintenance began, and its watchdog must not stop that primary.
     watchdog.relieve?.();
     return driver.observe!(signal);
   };

@@ -13,13 +13,19 @@ export interface Driver extends Omit<Lifecycle, 'renewLease' | 'letGo'> {
   readonly countsEveryStandby?: boolean;
   /** Runs before the agent joins its group. @throws AgentSetupError for a wrong path, a missing tool or an unsafe setting */
   check(): Promise<void>;
-  /** Examines the database and changes nothing, for `corral failover check`. `check` refuses to start after any `error` among these. */
+  /** Examines the database for `corral failover check`, and changes nothing. `check` refuses to start if any finding is an `error`. */
   examine?(): Promise<readonly Finding[]>;
-  /** The names of the copies of diverged data that it has kept. */
+  /** Returns the names of the copies of diverged data that the driver has kept. */
   divergedCopies?(): readonly string[];
-  /** Stops all work on the database and forgets what is known about it, without changing it. `close` must then leave it running. Requires `adopt`. */
+  /**
+   * Stops all work on the database and forgets what is known about it, without changing it. `close` must then leave the database running.
+   * This step requires `adopt`.
+   */
   letGo?(): Promise<void>;
-  /** A file through which an agent relieves the watchdog that its predecessor has left beside a running primary. Without it, a restart stops a primary. */
+  /**
+   * The file through which an agent disarms the watchdog that its predecessor has left beside a running primary. Without this file, a
+   * restart of the agent stops a primary.
+   */
   readonly watchdogFile?: string;
   /** Runs after the agent has left its group, with the database demoted or let go. */
   close?(): Promise<void>;
@@ -49,7 +55,7 @@ export function checkMayOverwrite({ id, isKnown }: Upstream, onDiverged: Diverge
 export const divergedCopiesOf = (path: string): string[] =>
   readdirSync(dirname(path)).filter((name) => name.startsWith(`${basename(path)}.diverged-`));
 
-/** A full disk would take the database down with it, so a copy must leave as much room as it takes. */
+/** Throws unless a copy would leave as much free space as it takes, because a full disk would take the database down. */
 export function checkRoom(directory: string, sizeBytes: number): void {
   const { bavail, bsize } = statfsSync(directory);
   if (bavail * bsize >= 2 * sizeBytes) return;

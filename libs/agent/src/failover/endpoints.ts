@@ -20,7 +20,7 @@ export function whyNoReplica({ id, isReplicating, status }: AgentState): string 
   return (own?.lag ?? 0) > (own?.replication?.lagMax ?? Infinity) ? 'its lag exceeds the maximum' : own?.problem;
 }
 
-/** `/primary` and `/replica` for load balancers, `/metrics` for Prometheus, and the failsafe requests of other agents. */
+/** Serves `/primary` and `/replica` for load balancers, `/metrics` for Prometheus, and the failsafe requests of other agents. */
 export function createEndpoints(sources: EndpointSources): Server {
   const server = createServer(
     { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX },

@@ -6,9 +6,9 @@ import { AgentSetupError } from './setup-error.js';
  *
  * - `error`: the agent refuses to start.
  * - `unready`: the agent starts, but a failover would not succeed.
- * - `restart`: it takes effect at the next restart, whose moment the operator chooses.
+ * - `restart`: a change takes effect at the next restart, whose moment the operator chooses.
  * - `change`: the agent changes this when it starts.
- * - `warning`: something that does not survive a failover, or may cause trouble later.
+ * - `warning`: something does not survive a failover, or may cause trouble later.
  */
 export interface Finding {
   readonly kind: 'error' | 'unready' | 'restart' | 'change' | 'warning';

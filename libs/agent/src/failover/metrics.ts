@@ -5,7 +5,7 @@ import { Gauge, Registry } from 'prom-client';
 export interface AgentState {
   readonly id: string;
   readonly isPrimary: boolean;
-  /** By the agent's own last inspection, which does not depend on the ensemble. */
+  /** Whether the database was replicating at the agent's last inspection, which does not depend on the ensemble. */
   readonly isReplicating: boolean;
   readonly status: GroupStatus | undefined;
   readonly divergedCopies: () => readonly string[] | undefined;
@@ -17,14 +17,14 @@ type Reading = (state: AgentState, own: GroupStatus['candidates'][number] | unde
 const readinessIn = ({ status }: AgentState): Readiness | undefined =>
   status?.stale === false ? status.readiness : undefined;
 
-/** No failover succeeds without the ensemble. */
+/** A group is not ready while the ensemble is unreachable, because no failover succeeds without it. */
 function isReady(state: AgentState): boolean | undefined {
   if (state.status?.stale !== false) return false;
   const verdict = readinessIn(state)?.state ?? 'unknown';
   return verdict === 'unknown' ? undefined : verdict === 'ready';
 }
 
-/** Name, description and value. A gauge without a value is left out. */
+/** Each metric has a name, a description and a function that reads its value. A gauge without a value is left out. */
 const AGENT_METRICS: readonly (readonly [string, string, Reading])[] = [
   ['corral_failover_primary', 'Whether this database is the primary.', ({ isPrimary }) => isPrimary],
   [
@@ -75,7 +75,7 @@ const AGENT_METRICS: readonly (readonly [string, string, Reading])[] = [
 
 export const AGENT_METRIC_NAMES: readonly string[] = AGENT_METRICS.map(([name]) => name);
 
-/** In the text format of Prometheus. */
+/** Returns the metrics in the text format of Prometheus. */
 export function metricsOf(group: string, state: AgentState): Promise<string> {
   const registry = new Registry();
   const own = state.status?.candidates.find(({ id }) => id === state.id);

@@ -28,7 +28,10 @@ interface Route {
   readonly links: Set<() => void>;
 }
 
-/** Passes TCP connections to the active of a group. It holds new ones while there is none, and closes those to a former one. */
+/**
+ * Passes TCP connections to the active of a group. The proxy holds new connections while there is no active, and closes the connections to
+ * a former active.
+ */
 export class FailoverProxy {
   readonly #options: ProxyOptions;
   readonly #timers: Timers;
@@ -63,7 +66,7 @@ export class FailoverProxy {
     return proxy;
   }
 
-  /** A stale status changes nothing: the last known primary may well be serving. */
+  /** Routes connections by this status. A stale status changes nothing, because the last known primary may still be serving. */
   update({ active, candidates, replication, stale }: GroupStatus): void {
     if (stale) return;
     // In failsafe mode the same primary may return under a new grant, so its connections stay until another is announced.

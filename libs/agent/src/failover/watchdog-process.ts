@@ -8,11 +8,14 @@ import { createInterface } from 'node:readline';
 import type { Tool } from './tools/run-tool.js';
 
 export interface WatchdogOrder {
-  /** On the machine's monotonic clock. Absent: disarm. */
+  /** The deadline, on the machine's monotonic clock. An order without a deadline disarms the watchdog. */
   readonly deadlineMs?: number;
   /** Replaces the emergency stop. Its `env` is the whole environment. */
   readonly tool?: Tool;
-  /** With this, the deadline outlasts the agent. The next agent disarms the watchdog by deleting or replacing the file. */
+  /**
+   * With this file, the deadline stays in force after the agent has ended. The next agent disarms the watchdog by deleting or replacing the
+   * file.
+   */
   readonly whileFile?: { readonly path: string; readonly text: string };
 }
 
@@ -22,7 +25,7 @@ const RELIEF_POLL_MS = 200;
 
 let tool: Tool | undefined;
 let whileFile: WatchdogOrder['whileFile'];
-/** Set exactly while the watchdog is armed. */
+/** The timer exists exactly while the watchdog is armed. */
 let timer: NodeJS.Timeout | undefined;
 
 function disarm(): void {
@@ -37,7 +40,7 @@ function arm(delayMs: number): void {
   timer = own;
 }
 
-/** A file that cannot be read for another reason proves nothing. */
+/** Whether the next agent has deleted or replaced the file. Any other error in reading the file proves nothing. */
 function isRelieved(): boolean {
   try {
     return whileFile !== undefined && readFileSync(whileFile.path, 'utf8') !== whileFile.text;
@@ -56,7 +59,7 @@ function stopPrimary(): void {
   disarm();
   if (tool === undefined || isRelieved()) return;
   const { args, busyText, cwd, env, gid, program, uid } = tool;
-  // Only a stop that can be busy gets a pipe: a daemon that another one starts would keep the pipe open.
+  // Only a command with `busyText` gets a pipe, because a daemon that another command starts would keep the pipe open.
   const stdio = ['ignore', 'ignore', busyText === undefined ? 'ignore' : 'pipe'] as const;
   const { status, stderr } = spawnSync(program, args, { cwd, env, gid, uid, stdio: [...stdio], timeout: STOP_MS_MAX });
   // Other failures are final, because a later attempt could stop the server of the next agent.
@@ -86,6 +89,6 @@ function obey(line: string): void {
   else arm(order.deadlineMs - Number(process.hrtime.bigint() / 1_000_000n));
 }
 
-// A service manager sends these to every process of the agent's unit.
+// The watchdog ignores these signals, because a service manager sends them to every process of the agent's unit.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
 createInterface({ input: process.stdin }).on('line', obey).on('close', onAgentEnd);

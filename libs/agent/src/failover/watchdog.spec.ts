@@ -24,7 +24,7 @@ function start(script = '') {
     child,
     stops,
     tool: (NAME: string) => ({ program: '/bin/sh', args, cwd, env: { NAME }, busyText: 'BUSY' }),
-    // One write, so that the orders arrive together, as they do after a stall.
+    // The orders go in one write, so that they arrive together, as they do after a stall.
     send: (...orders: WatchdogOrder[]) => child.stdin.write(orders.map((each) => `${JSON.stringify(each)}\n`).join('')),
     async endAgent(rest = '') {
       child.stdin.end(rest);

@@ -9,17 +9,20 @@ import { writeDurably } from './tools/files.js';
 import { environmentOf, type Tool } from './tools/run-tool.js';
 import type { WatchdogOrder } from './watchdog-process.js';
 
-/** Built code, also for programs that run from the sources. The bundler recognizes this form, and ships the file. */
+/** The path leads to built code, even in programs that run from the sources. The bundler recognizes this form, and ships the file. */
 const PROGRAM = fileURLToPath(new URL('../../dist/failover/watchdog-process.js', import.meta.url));
 
 /** Stops the primary when its agent is killed or frozen, so it runs outside the agent's process. */
 export interface Watchdog {
-  /** Runs the emergency stop after this time, unless it is called again. */
+  /** Runs the emergency stop after this time, unless `arm` is called again. */
   arm(remainingMs: number): void;
   disarm(): void;
-  /** Runs the emergency stop if it is still armed. */
+  /** Ends the watchdog, which first runs the emergency stop if it is still armed. */
   close(): void;
-  /** Stays armed for this time after `close`, so that the next agent can take over. Without this and `relieve`, a restart of the agent stops a primary. */
+  /**
+   * Keeps the watchdog armed for this time after `close`, so that the next agent can take over. Without this method and `relieve`, a
+   * restart of the agent stops a primary.
+   */
   outlive?(remainingMs: number): void;
   /** Disarms the watchdog that has outlived the previous agent, if there is one. */
   relieve?(): void;
@@ -82,7 +85,7 @@ export class ProcessWatchdog implements Watchdog {
   }
 
   #start(): ChildProcessByStdio<Writable, null, null> {
-    // In a session of its own, so that a signal to the agent's process group does not reach it.
+    // The watchdog runs in a session of its own, so that a signal to the agent's process group does not reach it.
     const child = spawn(process.execPath, [PROGRAM], { detached: true, env: {}, stdio: ['pipe', 'ignore', 'inherit'] });
     const lost = (): void => {
       if (this.#child !== child) return;

@@ -4,16 +4,17 @@ import { liveProcesses } from './process-table.js';
 
 export interface ProcessState {
   readonly children: readonly number[];
-  /** Whether its handler would get the signal now. True where the system does not tell. */
+  /** Whether the process's handler would get the signal now. The value is true if the system does not tell. */
   readonly isReceptive: boolean;
 }
 
 /**
- * `undefined` if there is no such process, or the system does not list processes. With `workerFile`, a child is left out if it is known
- * to have no open file with that in its name, or to handle the signal itself as a second master does, unless that leaves no child.
+ * Returns the state of a process, or `undefined` if there is no such process or the system does not list processes. With `workerFile`, only
+ * workers count as children. A child is no worker if it is known to have no open file with that text in its name, or if it handles the
+ * signal itself, as a second master does. If no child is a worker, all children count.
  */
 export function inspectProcess(pid: number, signal: NodeJS.Signals, workerFile?: string): ProcessState | undefined {
-  // First, so that a receptive process has already started all the children of its last signal.
+  // The status is read before the children, so that a receptive process has already started all the children of its last signal.
   const status = statusOf(pid);
   const table = liveProcesses();
   if (table?.some((entry) => entry.pid === pid) !== true) return undefined;

@@ -5,7 +5,10 @@ import { liveProcesses } from './process-table.js';
 import { withDescendants } from './process-tree.js';
 import { connectionsOf, parseSocketTable, type SocketEntry } from './socket-table.js';
 
-/** The inodes of listeners that were found to belong to this process's descendants. Finding that out reads all their descriptors. */
+/**
+ * The inodes of the listeners that belong to this process's descendants. They are cached, because finding them means reading all
+ * descriptors of those processes.
+ */
 let ownListeners: ReadonlySet<string> = new Set();
 
 /**

@@ -11,11 +11,14 @@ export type StartedProcess = Pick<
 /** The processes and signals of a host: the operating system's, or a simulator's. */
 export interface Processes {
   start(command: readonly string[], options: ProcessOptions): StartedProcess;
-  /** Runs a short command, and resolves with the end of its output. @throws an error with that, unless it exits with 0 */
+  /** Runs a short command, and resolves with the end of its output. @throws an error with that output, unless the command exits with 0 */
   runToEnd(command: readonly string[], options: RunToEndOptions): Promise<string>;
-  /** `undefined` if the process is not visible. */
+  /** Returns the state of a process, or `undefined` if the process is not visible. */
   inspect(pid: number, signal: NodeJS.Signals, workerFile?: string): ProcessState | undefined;
-  /** The connections that the started processes have accepted at these ports. Without it, or with `undefined`, drains wait a fixed time. */
+  /**
+   * Returns the connections that the started processes have accepted at these ports. If the method is missing or returns `undefined`,
+   * drains wait a fixed time.
+   */
   connections?(ports: readonly number[]): InstanceActivity | undefined;
   /** Handles signals to this process until the returned function is called. */
   onSignals(signals: readonly NodeJS.Signals[], handle: (signal: NodeJS.Signals) => void): () => void;

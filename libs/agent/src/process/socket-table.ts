@@ -1,4 +1,4 @@
-/** Parses `/proc/net/tcp` and `/proc/net/tcp6`. Pure. */
+/** These pure functions parse `/proc/net/tcp` and `/proc/net/tcp6`. */
 import { endianness } from 'node:os';
 
 export interface SocketEntry {
@@ -7,14 +7,17 @@ export interface SocketEntry {
   readonly port: number;
   /** The remote address. */
   readonly peer: string;
-  /** `open`: the peer may still be waiting for an answer. `half-closed`: it has either gone, or only finished its request. */
+  /**
+   * The peer of an `open` socket may still be waiting for an answer. The peer of a `half-closed` one has either gone, or only finished its
+   * request.
+   */
   readonly state: 'half-closed' | 'listening' | 'open';
   readonly inode: string;
 }
 
 /**
- * The kernel's states ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and LISTEN. In FIN_WAIT1
- * and LAST_ACK, it has not received everything yet.
+ * These are the kernel's states ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and LISTEN. FIN_WAIT1 and LAST_ACK count as open,
+ * because the peer has not received everything yet.
  */
 const STATES: Readonly<Record<string, SocketEntry['state']>> = {
   '01': 'open',

@@ -32,7 +32,7 @@ export interface DeliveryParts {
   readonly program: Program;
   readonly stagger: Stagger;
   readonly rejectionRetry: RejectionRetry;
-  /** Aborts when the run begins to shut down: nothing is started or restarted after that. */
+  /** This signal aborts when the run begins to shut down. Nothing is started or restarted after that. */
   readonly stopping: AbortSignal;
   /** Aborts when the drain is over. Until then, a proxy still needs its list of instances updated. */
   readonly drained: AbortSignal;
@@ -43,13 +43,16 @@ export class Delivery implements ReleaseTarget {
   readonly #parts: DeliveryParts;
   readonly #backoff: Backoff;
   readonly #reloader: Reloader;
-  /** What the program runs with; absent before its start. */
+  /** The release and variables with which the program runs. They are absent before its start. */
   #current: { readonly release: Release; readonly variables: Variables } | undefined;
   /** Whether the program is known to have loaded the files in place. */
   #outcome: ApplyOutcome = 'delivered';
   /** What the last validation accepted. */
   #validated: { readonly revision: string; readonly output: Output } | undefined;
-  /** Another source may offer the same release again; the program is started on each only once. */
+  /**
+   * The errors of failed starts, by revision. Another source may offer the same release again, and the program is started on each release
+   * only once.
+   */
   readonly #failedStarts = new Map<string, unknown>();
   #queue: Promise<unknown> = Promise.resolve();
   #queued = 0;
@@ -73,7 +76,7 @@ export class Delivery implements ReleaseTarget {
     const subjects = new Set<Subject>();
     try {
       const output = await outputs.prepare(release, stopping, subjects);
-      // A rejection here is tried again, and has not disturbed the program.
+      // The write is rehearsed now, because a rejection at this point is retried and has not disturbed the program.
       if (this.#current !== undefined && outputs.differ(output)) output.files.forEach(rehearseWrite);
       this.#validated = { revision: release.revision, output };
     } catch (error) {
@@ -84,7 +87,7 @@ export class Delivery implements ReleaseTarget {
 
   apply(release: Release, superseded: AbortSignal): Promise<ApplyOutcome> {
     const { options, stopping } = this.#parts;
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       stopping.throwIfAborted();
       const before = this.#current?.release;
       if (before === undefined) await this.#start(release, superseded);
@@ -107,9 +110,9 @@ export class Delivery implements ReleaseTarget {
     this.#isRefreshQueued = true;
     options.host.clock.clearTimeout(this.#retry);
     const signal = options.reload.kind === 'restart' ? stopping : drained;
-    void this.#inTurn(async () => {
-      // What changes meanwhile goes into the same reload.
-      await this.#reloader.spaced(signal);
+    void this.#enqueue(async () => {
+      // Changes that arrive during this wait go into the same reload.
+      await this.#reloader.waitForInterval(signal);
       this.#isRefreshQueued = false;
       const release = this.#current?.release;
       const loaded = this.#parts.discovery.rendering();
@@ -130,7 +133,10 @@ export class Delivery implements ReleaseTarget {
     });
   }
 
-  /** Why the program has failed, for a rejection. `undefined` during a change, which deals with that itself. */
+  /**
+   * Describes why the program has failed, for the rejection of its release. Returns `undefined` during a change, because the change handles
+   * the failure itself.
+   */
   async explain(reason: string): Promise<string | undefined> {
     const release = this.#current?.release;
     if (release === undefined || this.#queued > 0) return undefined;
@@ -142,7 +148,7 @@ export class Delivery implements ReleaseTarget {
     return this.#queue;
   }
 
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+  #enqueue<T>(change: () => Promise<T>): Promise<T> {
     this.#queued += 1;
     const done = this.#queue.then(change).finally(() => {
       this.#queued -= 1;
@@ -156,7 +162,7 @@ export class Delivery implements ReleaseTarget {
   async #start(release: Release, superseded: AbortSignal): Promise<void> {
     const { options, outputs, program, stopping } = this.#parts;
     if (this.#failedStarts.has(release.revision)) throw this.#failedStarts.get(release.revision);
-    // A subscription would take the first release later, but nothing corrects this file.
+    // A subscription would deliver the first release later, but a single delivery would leave an empty file that nothing corrects.
     if (options.once && options.config !== undefined && release.revision === '0.0') {
       throw new Error('the application has no configuration; check --config');
     }
@@ -189,7 +195,7 @@ export class Delivery implements ReleaseTarget {
     try {
       await program.confirm({ ...this.#trial('start'), whileFailing: () => this.#catchUp(release) }, stopping);
     } catch (error) {
-      // A short command has done its work.
+      // A short command that has finished its work has not failed.
       if (program.hasFinished) return;
       if (stopping.aborted || !program.canFallBack) throw error;
       await program.stop();
@@ -198,7 +204,10 @@ export class Delivery implements ReleaseTarget {
     }
   }
 
-  /** A starting proxy may become healthy only when its files list a backend. The queued refresh reports a failure. */
+  /**
+   * Applies a queued change of instances during the start, because a starting proxy may become healthy only when its files list a backend.
+   * A failure is left to the queued refresh to report.
+   */
   async #catchUp(release: Release): Promise<void> {
     const { options, outputs, stopping } = this.#parts;
     if (!this.#isRefreshQueued || options.reload.kind === 'restart') return;
@@ -208,7 +217,7 @@ export class Delivery implements ReleaseTarget {
     await this.#reloader.reload({ checksum: output.checksum }, stopping).catch(restore);
   }
 
-  /** The start of a sidecar. A program that is not up yet may be waiting for the files, so they are kept current and never undone. */
+  /** Starts a run as a sidecar. A program that is not up yet may be waiting for the files, so they are kept current and never undone. */
   async #attach(release: Release, first: Output, superseded: AbortSignal): Promise<void> {
     const { options, outputs, program, stopping } = this.#parts;
     const isUp = options.check === undefined ? outputs.exist() : (await program.failure(stopping)) === undefined;
@@ -226,7 +235,8 @@ export class Delivery implements ReleaseTarget {
       superseded.throwIfAborted();
     }
     if (!hasWritten && options.confirm === undefined) return;
-    // It may have started before the last write. Without a check, a failed reload only says that it is not up yet.
+    // The program may have started before the last write, so it is reloaded. Without a check, a failed reload only means that it is not up
+    // yet.
     this.#outcome = await this.#reloader.reload({ checksum: outputs.checksum }, stopping).catch((error: unknown) => {
       if (options.check !== undefined) throw error;
       options.logger('warn', 'failed to reload; assuming that the program has not started yet', { error });
@@ -245,7 +255,7 @@ export class Delivery implements ReleaseTarget {
     let output = await prepare();
     const hasNewVariables = !isDeepStrictEqual(output.variables, this.#current!.variables);
     if (program.exit !== undefined) {
-      // It serves nothing, so it need not wait for its turn.
+      // A program that has exited serves nothing, so it need not wait for its turn to restart.
       await program.changing(() => this.#restart(output));
     } else if (hasNewVariables || (options.reload.kind === 'restart' && outputs.differ(output))) {
       const restart = { from: this.#current!.release, to: release };
@@ -270,7 +280,7 @@ export class Delivery implements ReleaseTarget {
     stopping.throwIfAborted();
     options.logger('info', 'restarting the process');
     await program.drain(stopping);
-    // The shutdown gives a process that still runs its full drain time.
+    // If a shutdown has begun, it takes over here, so that the running process gets its full drain time.
     stopping.throwIfAborted();
     await program.stop();
     let restore: (() => void) | undefined;
@@ -307,7 +317,8 @@ export class Delivery implements ReleaseTarget {
     let restore: (() => void) | undefined;
     const reload = async (checksum: string | undefined, errors: ErrorSources, write?: () => void): Promise<void> => {
       this.#outcome = await this.#reloader.reload({ ...errors, checksum, write }, signal);
-      // The next change of instances must not wait, and an outdated list would not make the program healthier.
+      // Only a release is followed by a trial. A change of instances must not hold up the next one, and an outdated list would not make the
+      // program healthier.
       if (isRelease) await program.confirm({ ...this.#trial('reload'), ...errors }, signal);
     };
     try {
@@ -343,7 +354,7 @@ async function undo(error: unknown, restore: () => Promise<void>): Promise<never
   throw error;
 }
 
-/** Every viewer can read a rejection. */
+/** Rethrows an error without the release's secrets, because every viewer can read a rejection. */
 function rethrow(error: unknown, release: Release): never {
   throw new Error(withoutSecrets(messageOf(error), release));
 }

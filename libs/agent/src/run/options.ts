@@ -10,7 +10,7 @@ import type { DotenvDialect } from './output/dotenv-value.js';
 /** What a run takes from its machine, apart from files. */
 export interface RunHost {
   readonly clock: HostClock;
-  /** Numbers from 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
   readonly processes: Processes;
   /** The addresses of the machine's network interfaces. A simulated host has none. */
@@ -42,7 +42,7 @@ export type Confirm =
   | { readonly kind: 'command'; readonly command: readonly string[] }
   | { readonly kind: 'http' | 'prometheus'; readonly url: string }
   | { readonly kind: 'postgres'; readonly connection?: string | undefined }
-  /** Without a file, the master is the supervised process. */
+  /** Without `pidFile`, the supervised process is the master. */
   | { readonly kind: 'gunicorn' | 'haproxy' | 'nginx'; readonly pidFile?: string | undefined };
 
 export interface FileOwner {
@@ -62,11 +62,11 @@ export interface ConfigSpec {
 export interface Companion {
   readonly name: string;
   readonly command: readonly string[];
-  /** Added to the environment of the supervisor. */
+  /** These variables are added to the environment of the supervisor. */
   readonly env?: NodeJS.ProcessEnv | undefined;
-  /** The program starts when this passes, or after the wait time. The instance is healthy only while it passes too. */
+  /** The program starts when this check passes, or after the wait time. The instance is healthy only while this check passes too. */
   readonly check?: Probe | undefined;
-  /** Resolves with the reason if it runs, but can never work. That ends the run too. */
+  /** Resolves with the reason if the companion runs but can never work. That also ends the run. */
   readonly failure?: Promise<string> | undefined;
 }
 
@@ -78,14 +78,14 @@ export interface Timing {
   readonly checkTimeoutMs: number;
   /** How long the process must stay healthy before a release is acknowledged. */
   readonly minHealthyMs: number;
-  /** How long it may take to become healthy after a start, and after a reload. */
+  /** How long the process may take to become healthy after a start. `reloadTimeoutMs` is the same limit after a reload. */
   readonly startTimeoutMs: number;
   readonly reloadTimeoutMs: number;
   /** The least time from one reload to the next. */
   readonly reloadIntervalMs: number;
-  /** With `confirmWithinMs`, it applies only if there may be callers that cannot confirm. */
+  /** The fixed drain time. With `confirmWithinMs`, it applies only if there may be callers that cannot confirm. */
   readonly drainMs: number;
-  /** The longest wait for callers to confirm a drain. Absent: they are not asked. */
+  /** The longest wait for callers to confirm a drain. Without this value, the callers are not asked. */
   readonly confirmWithinMs?: number | undefined;
   readonly stopTimeoutMs: number;
   /** How long a start waits for configuration and instances. */
@@ -94,27 +94,27 @@ export interface Timing {
 
 export interface RunOptions {
   readonly host: RunHost;
-  /** Its servers need not be reachable yet. */
+  /** The servers behind the API need not be reachable yet. */
   readonly api: Api;
-  /** For secrets that come from the ensemble, or from its local copy. */
+  /** The keys for secrets that come from the ensemble, or from its local copy. */
   readonly keys?: KeyRing | undefined;
-  /** Absent for a sidecar. */
+  /** The program to supervise. A sidecar has none. */
   readonly command?: readonly string[] | undefined;
-  /** Of the subscriber and the first start of the program; give it if a companion must know it. Default: a new one. */
+  /** The incarnation of the subscriber and of the program's first start. Give one if a companion must know it. Default: a new one. */
   readonly incarnation?: string | undefined;
   readonly companions?: readonly Companion[] | undefined;
   /** Templates list only the healthy instances of this region, if it has any. */
   readonly region?: string | undefined;
-  /** How its templates appear among the callers of a service. */
+  /** How this run's templates appear among the callers of a service. */
   readonly caller?: CallerIdentity | undefined;
-  /** What to register. */
+  /** The instance to register. */
   readonly instance?: (InstanceSpec & { readonly id: string }) | undefined;
-  /** Without one, the process is healthy while it runs. */
+  /** The health check of the process. Without one, the process is healthy while it runs. */
   readonly check?: Probe | undefined;
   readonly config?: ConfigSpec | undefined;
   /** Whether the configuration goes into the environment of the process. */
   readonly exportsEnv: boolean;
-  /** Also applies to dotenv files. */
+  /** These rules for variables also apply to dotenv files. */
   readonly env: EnvSpec;
   readonly files: readonly FileSpec[];
   /** By default, a file keeps its mode and owner, and a new one has mode 600. */
@@ -122,19 +122,22 @@ export interface RunOptions {
   readonly fileOwner?: FileOwner | undefined;
   /** Overwrites files instead of replacing them, for readers that have them mounted. */
   readonly writesInPlace?: boolean | undefined;
-  /** `{}` stands for the new content of the first file, and `{PATH}` for that of any. */
+  /**
+   * The commands that validate new files. In their arguments, `{}` stands for the new content of the first file, and `{PATH}` for that of
+   * any file.
+   */
   readonly validators: readonly (readonly string[])[];
   readonly reload: Reload;
-  /** Without it, a reloaded release is reported as delivered instead of applied. */
+  /** How to confirm a reload. Without this, a reloaded release is reported as delivered instead of applied. */
   readonly confirm?: Confirm | undefined;
   readonly maxUnavailable: MaxUnavailable;
-  /** Output after a reload that means that it has failed. Default: that of nginx and HAProxy. */
+  /** Output that matches this pattern after a reload means that the reload has failed. Default: the errors of nginx and HAProxy. */
   readonly errorPattern?: RegExp | undefined;
-  /** By default, the signal that stopped the supervisor, and SIGTERM for a restart. */
+  /** The signal that stops the program. Default: the signal that stopped the supervisor, and SIGTERM for a restart. */
   readonly stopSignal?: NodeJS.Signals | undefined;
   /** Delivers the configuration once, and does not subscribe. */
   readonly once: boolean;
-  /** A directory. */
+  /** The directory of the local copy. */
   readonly localCopy?: string | undefined;
   readonly timing: Timing;
   readonly logger: Logger;

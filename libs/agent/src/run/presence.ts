@@ -23,7 +23,10 @@ export async function failureOf(clock: HostClock, check: Probe | undefined, time
 }
 
 export interface HealthListener {
-  /** `true` after a check that a healthy process has passed; `false` after any failed check, and when it drains or exits. */
+  /**
+   * This callback gets `true` after a healthy process has passed a check. It gets `false` after any failed check, and when the process
+   * drains or exits.
+   */
   readonly onHealth: (isHealthy: boolean) => void;
   /** Called after each failed check of a process that has turned unhealthy. */
   readonly onUnhealthy: (error: string) => void;
@@ -54,7 +57,7 @@ export class Presence {
     this.#activity = () => activityOf({ host, instance });
   }
 
-  /** Registers as soon as the process is healthy. Resolves after the first check, and the registration if that passed. */
+  /** Registers the process as soon as it is healthy. Resolves after the first check and, if that check passed, after the registration. */
   enter(): Promise<void> {
     if (this.#monitoring !== undefined) return Promise.resolve();
     const { signal } = (this.#monitoring = new AbortController());

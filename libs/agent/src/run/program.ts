@@ -36,7 +36,7 @@ export interface Trial extends ErrorSources {
   readonly whileFailing?: () => Promise<void>;
 }
 
-/** The program across its restarts. For a sidecar it has no process, only a check and a way to reload. */
+/** Represents the program across its restarts. A sidecar's program has no process, only a check and a way to reload. */
 export class Program {
   readonly #parts: ProgramParts;
   readonly #clock: HostClock;
@@ -44,7 +44,7 @@ export class Program {
   #exitOnTrial: ProcessExit | undefined;
   /** Aborts when the process exits. */
   #alive = new AbortController();
-  /** While set, an exit is a result of the change, and does not end the run. */
+  /** While this flag is set, an exit counts as a result of the change, and does not end the run. */
   #isChanging = false;
   #isStopping = false;
   #hasFault = false;
@@ -67,7 +67,7 @@ export class Program {
     return this.#process?.output.text ?? '';
   }
 
-  /** Of the last process. */
+  /** How the last process has exited, if it has. */
   get exit(): ProcessExit | undefined {
     return this.#process?.exit;
   }
@@ -77,7 +77,10 @@ export class Program {
     return this.exit?.code === 0 && !this.#parts.isServer;
   }
 
-  /** Whether it may be started again on an earlier release. Only servers are checked, registered or reloaded; another command may have had effects. */
+  /**
+   * Whether the program may be started again on an earlier release. That is safe only for a server, and only servers are checked,
+   * registered or reloaded. Any other command may already have had effects.
+   */
   get canFallBack(): boolean {
     const { check, reload } = this.#parts.options;
     return this.#parts.isServer || check !== undefined || (reload.kind !== 'restart' && reload.kind !== 'none');
@@ -88,7 +91,7 @@ export class Program {
     return this.#hasFault;
   }
 
-  /** Has no effect while the process is down. */
+  /** Forgets the fault, unless the process is down. */
   clearFault(): void {
     if (this.exit === undefined) this.#hasFault = false;
   }
@@ -135,7 +138,7 @@ export class Program {
     );
   }
 
-  /** Runs what may stop or crash the process. If there is no process afterwards, the run ends. */
+  /** Runs a change that may stop or crash the process. If there is no process afterwards, the run ends. */
   async changing(change: () => Promise<void>): Promise<void> {
     this.#isChanging = true;
     try {
@@ -146,7 +149,7 @@ export class Program {
     }
   }
 
-  /** The user has signalled the process, so its exit is not the fault of a change. */
+  /** Records that the user has signalled the process, so that its exit is not blamed on a change. */
   interrupted(): void {
     this.#isChanging = false;
   }
@@ -222,7 +225,7 @@ export class Program {
   /** An error that ends with what the process has printed since its start or last reload. */
   async errorWith(reason: string): Promise<Error> {
     const last = this.#process;
-    // Its last words may still be in the pipe.
+    // Stopping waits for the last output of the process, which may still be in the pipe.
     if (this.exit !== undefined) await this.stop();
     return withOutput(reason, last?.output.text ?? '');
   }

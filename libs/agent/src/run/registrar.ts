@@ -4,9 +4,9 @@ import type { Logger } from '@corral/primitives';
 import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
 
 const RETRY_MS = 1000;
-/** During an outage, a renewal fails every second. */
+/** Warnings are limited to one in this interval, because a renewal fails every second during an outage. */
 const WARNING_INTERVAL_MS = 60_000;
-/** During an outage, the end of the session or lease removes the instance. */
+/** A change of status is awaited for at most this long. During an outage, the end of the session or lease removes the instance. */
 const SETTLE_MS_MAX = 5000;
 
 export interface RegistrarParts {
@@ -16,7 +16,7 @@ export interface RegistrarParts {
   /** Reads the open connections of the program. */
   readonly activity: () => InstanceActivity | undefined;
   readonly firstIncarnation: string;
-  /** For each later start of the program. */
+  /** Returns the incarnation for each later start of the program. */
   readonly newIncarnation: () => string;
   /** Called if the first registration is denied or invalid. */
   readonly onDenied: (error: unknown) => void;
@@ -36,7 +36,7 @@ export class Registrar {
   #wanted: InstanceStatus | undefined;
   #written: InstanceStatus | undefined;
   #registration: Registration | undefined;
-  /** Absent from a deregistration until the next start of the program is registered. */
+  /** The incarnation of the program's current start. It is absent from a deregistration until the next start is registered. */
   #incarnation: string | undefined;
   #starts = 0;
   /** The incarnation of the last registration. */
@@ -54,7 +54,7 @@ export class Registrar {
     return this.#written !== undefined;
   }
 
-  /** `undefined` deregisters. Resolves when the registry has it, or seems unreachable. */
+  /** Sets the wanted status, or deregisters with `undefined`. Resolves when the registry has the change, or seems unreachable. */
   set(status: InstanceStatus | undefined): Promise<void> {
     this.#incarnation = status && (this.#incarnation ?? this.#nextIncarnation());
     if (status !== this.#wanted) {
@@ -78,7 +78,7 @@ export class Registrar {
     if (this.isRegistered) await removed;
     this.#closed.abort();
     this.#reporting.abort();
-    // If it is still there, only its renewal must end.
+    // If the registration still exists, this call only ends its renewal.
     this.#registration?.leave({ signal: this.#closed.signal }).catch(() => undefined);
   }
 

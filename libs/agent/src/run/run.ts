@@ -88,7 +88,7 @@ export class Run {
       signal === 'SIGQUIT' ? program === undefined : signal === 'SIGHUP' && this.#options.command === undefined;
     const isStop = isUnclaimed || stopSignalsOf(this.#options.command, this.#options.stopSignal).includes(signal);
     if (!isStop || this.#drained.signal.aborted) return program?.signal(signal);
-    // The second one skips the drain.
+    // A second stop signal skips the drain.
     if (this.#stopping.signal.aborted) this.#drained.abort();
     this.#stopSignal ??= signal;
     this.#stopping.abort();
@@ -128,7 +128,8 @@ export class Run {
       {
         ...subscriber,
         host: this.#options.caller?.host,
-        // It spans the program's restarts, which a release causes itself; `setHealthy` keeps them out of the soak time.
+        // The subscriber keeps its incarnation across the program's restarts, because a release causes those itself. `setHealthy` keeps
+        // them out of the soak time.
         incarnation: this.#incarnation,
         ...deliverTo(delivery, logger),
         keys,
@@ -204,7 +205,7 @@ export class Run {
 
   async #startCompanions(): Promise<void> {
     for (const { command, env, failure, name } of this.#options.companions ?? []) {
-      // Outside of the terminal's group, so that Ctrl-C does not stop it before the program.
+      // A companion runs outside the terminal's process group, so that Ctrl-C does not stop it before the program.
       const options = { env: { ...process.env, ...env }, sharesTerminal: false, endsWithSupervisor: true };
       const companion = this.#options.host.processes.start(command, options);
       this.#companions.push(companion);
@@ -236,7 +237,8 @@ export class Run {
   }
 
   #onExit({ code, description, hasStarted }: ProcessExit): void {
-    // Blaming the release starts the program again on the one before, and a job may have had its effects already.
+    // Blaming the release starts the program again on the previous release. That is not done for a job, which may have had its effects
+    // already.
     if (this.#isStarted && !this.#program!.hasFinished && this.#program!.canFallBack && !this.#isInterrupted) {
       void this.#blameCandidate(description).finally(() => {
         if (this.#program?.isRunning !== true) this.#stopping.abort();
@@ -255,9 +257,9 @@ export class Run {
   }
 
   async #shutDown(): Promise<ProcessExit | undefined> {
-    // After a graceful leave, a rollout would hand the release that caused the fault to the next replica.
+    // A fault is reported as a failure, because after a graceful leave a rollout would hand the faulty release to the next replica.
     const isFailure = !this.#isInterrupted && this.#program?.hasFault === true;
-    // First, so that a change that is cut short is not reported as a rejection.
+    // The subscription closes first, so that a change that is cut short is not reported as a rejection.
     const unsubscribed = this.#subscription?.close({ isFailure }) ?? Promise.resolve();
     await this.#program?.drain(this.#drained.signal);
     this.#drained.abort();

@@ -28,7 +28,10 @@ type StaggerOptions = Pick<RunOptions, 'api' | 'config' | 'host' | 'instance' | 
 export class Stagger {
   readonly #options: StaggerOptions;
   readonly #id: string | undefined;
-  /** A grant covers the names with a prefix. The second name is for a token whose prefix is that of its services. */
+  /**
+   * The names to try for the lock. A token is granted the names with a prefix, and the second name suits a token whose prefix is that of
+   * its services.
+   */
   readonly #lockNames: readonly string[];
 
   constructor(options: StaggerOptions) {
@@ -63,7 +66,7 @@ export class Stagger {
     return async () => undefined;
   }
 
-  /** The restart begins under the lock, and passes it on as soon as it has a permit instead. */
+  /** The restart begins under the lock. As soon as this replica has a permit instead, it releases the lock for the next replica. */
   #tradeForPermit(name: string, lock: Hold): EndTurn {
     const ended = new AbortController();
     const held = this.#permit(name, ended.signal).then(
@@ -83,12 +86,12 @@ export class Stagger {
     };
   }
 
-  /** `undefined` if only one replica may restart. */
+  /** Acquires a permit, or resolves with `undefined` if only one replica may restart. */
   #permit(name: string, signal: AbortSignal): Promise<Hold | undefined> {
     const { api, maxUnavailable } = this.#options;
     const semaphore = { kind: 'semaphore', name } as const;
     const replicaCount = async (): Promise<number> => {
-      // A replica is not registered while it restarts.
+      // The holders count too, because a replica is not registered while it restarts.
       const { holders } = await api.coordination.holders(semaphore, { signal });
       return new Set([...holders.map(({ id }) => id), ...(await this.#replicas(signal))]).size;
     };

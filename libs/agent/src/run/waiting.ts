@@ -19,7 +19,10 @@ export async function within(
   }
 }
 
-/** Runs with a signal that aborts after `ms` or with one of `signals`. `AbortSignal.any` would leak on long-lived ones. */
+/**
+ * Runs a function with a signal that aborts after `ms`, or with one of `signals`. `AbortSignal.any` is not used, because it would leak on
+ * long-lived signals.
+ */
 export async function withLimit<T>(
   timers: Timers,
   ms: number,

@@ -11,7 +11,7 @@ type Command = readonly string[];
 export type CommandOptions = Readonly<Partial<Record<(typeof STEPS)[number], Command>>> & {
   readonly promote: Command;
   readonly demote: Command;
-  /** Where they run. */
+  /** The working directory of the commands. */
   readonly directory: string;
 };
 

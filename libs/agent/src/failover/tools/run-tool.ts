@@ -6,24 +6,24 @@ import { AgentSetupError } from '../setup-error.js';
 /** A program and how to run it. No shell is involved. Secrets belong in `env`, because every user can read arguments. */
 export interface Tool {
   readonly program: string;
-  /** For error messages. Default: the program's file name. */
+  /** The name of the program in error messages. Default: the program's file name. */
   readonly name?: string;
   readonly args: readonly string[];
-  /** Added to the agent's environment. */
+  /** Variables that are added to the agent's environment. */
   readonly env?: Readonly<Record<string, string>>;
   /** Variables of the agent's environment that the program must not inherit. */
   readonly unset?: readonly string[];
   readonly cwd?: string;
   readonly uid?: number;
   readonly gid?: number;
-  /** For an emergency stop: the watchdog repeats it while it fails with this text on its standard error. */
+  /** The watchdog repeats an emergency stop for as long as it fails with this text on its standard error. */
   readonly busyText?: string;
 }
 
 const OUTPUT_MAX = 1024 * 1024;
 const ERROR_LINES_MAX = 4;
 
-/** The agent's credentials for the ensemble are of no concern to a database. */
+/** Returns the environment of a tool. It omits the agent's credentials for the ensemble, which a database does not need. */
 export function environmentOf({ env, unset = [] }: Tool): NodeJS.ProcessEnv {
   const hidden = ['CORRAL_AUTH', 'CORRAL_TOKEN', ...unset];
   return { ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !hidden.includes(name))), ...env };
@@ -76,7 +76,8 @@ export function runTool(
     const kill = (): void => killTool(child);
     signal?.addEventListener('abort', kill);
     child.once('error', (error) => (stderr = error.message));
-    // A daemon that the tool has started may keep the pipes open. What the tool itself wrote has arrived by then.
+    // The pipes are closed shortly after the exit, because a daemon that the tool has started may keep them open. The tool's own output has
+    // arrived by then.
     child.once('exit', () => {
       const closePipes = (): void => [child.stdout, child.stderr].forEach((pipe) => pipe.destroy());
       setTimeout(() => setImmediate(closePipes), 200).unref();

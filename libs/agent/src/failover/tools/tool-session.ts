@@ -62,7 +62,7 @@ export class ToolSession {
         const fail = (): void => reject(toolError(this.#tool, stderr || stdout || 'ended without a reply'));
         const abort = (): void => reject(signal.reason as Error);
         const look = (): void => {
-          // A refusal is checked first, because its cause may pass before the echo, and both lines may arrive together.
+          // A refusal is checked first, because its cause may end before the echo runs, and both lines may then arrive together.
           if (isBroken?.(stdout, stderr) === true) fail();
           else if (stdout.endsWith(`${END}\n`)) resolve(stdout.slice(0, -END.length - 1).trim());
         };

@@ -15,10 +15,10 @@ import { TemplateProgress } from './template-progress.js';
 const RETRY_MS = 1000;
 /** How long a start waits for the servers before it uses the local copy. */
 const LOCAL_COPY_AFTER_MS = 3000;
-/** A release can choose the names. */
+/** The number of watches is limited, because a release can choose the names that templates watch. */
 const WATCHES_MAX = 1000;
 
-/** `services/pricing` or `groups/orders-db`. */
+/** What a template watches, such as `services/pricing` or `groups/orders-db`. */
 export type Subject = `${'services' | 'groups'}/${string}`;
 
 export type ListedInstance = Pick<
@@ -71,7 +71,7 @@ export class Discovery {
     });
   }
 
-  /** What a template sees of it; `undefined` before `load`. */
+  /** Returns what a template sees of the subject, or `undefined` before `load`. */
   get(subject: Subject): unknown {
     return this.#watches.get(subject)?.value;
   }
@@ -82,7 +82,7 @@ export class Discovery {
     const watch = this.#watches.get(subject) ?? this.#start(subject);
     const wait = (ms: number): Promise<void> =>
       pauseUnlessAborted(this.#options.host.clock, ms, watch.answered.signal, signal);
-    // Read before any answer is saved over it.
+    // The local copy is read first, before any answer is saved over it.
     const saved = await (this.#saved ??= this.#copy?.read());
     await wait(saved?.[subject] === undefined ? timing.waitMs : LOCAL_COPY_AFTER_MS);
     signal.throwIfAborted();
@@ -95,7 +95,7 @@ export class Discovery {
     throw new Error(`failed to read ${subject}: ${watch.error ?? 'the servers did not answer'}`);
   }
 
-  /** Call it before the templates are rendered, and the returned function when the program has the result. */
+  /** Call this method before the templates are rendered, and call the returned function when the program has the result. */
   rendering(): (isProven: boolean) => void {
     const marks = [...this.#watches.values()].map(({ template }) => template?.rendering());
     return (isProven) => {
@@ -104,7 +104,7 @@ export class Discovery {
     };
   }
 
-  /** The program has loaded a release, whose templates may have begun watches. */
+  /** Records that the program has loaded a release, whose templates may have begun watches. */
   loadedFirst(isProven: boolean): void {
     for (const { template } of this.#watches.values()) template?.loadedFirst(isProven);
   }
@@ -199,7 +199,10 @@ export class Discovery {
   }
 }
 
-/** The healthy instances in a stable order, so that a file changes only when they do. Of a region that has any, only those. */
+/**
+ * Returns the healthy instances in a stable order, so that a file changes only when they do. If the region has healthy instances, only
+ * those are listed.
+ */
 export const serviceView = (instances: readonly ListedInstance[], region?: string): object[] =>
   nearest(instances.filter(isServing), region)
     .sort((a, b) => (a.id < b.id ? -1 : 1))
@@ -209,7 +212,7 @@ export const serviceView = (instances: readonly ListedInstance[], region?: strin
       return { id, address, port, sslPort, ports, endpoint, zone, version, weight, tags, metadata };
     });
 
-/** The registry's `preferRegion`, without loading that package into a run that only talks to platforms. */
+/** This repeats the registry's `preferRegion`, so that a run that only talks to platforms need not load that package. */
 function nearest(instances: ListedInstance[], region: string | undefined): ListedInstance[] {
   const own = instances.filter(({ metadata, zone }) => region !== undefined && (metadata['region'] ?? zone) === region);
   return own.length > 0 ? own : instances;

@@ -1,4 +1,4 @@
-/** The two ways to write a file: as a new one beside it, and in place. */
+/** A file is written in one of two ways: as a new file beside the old one, or in place. */
 import { errorCodeOf } from '@corral/primitives';
 import { randomUUID } from 'node:crypto';
 import {
@@ -23,11 +23,11 @@ import { messageOf } from '../errors.js';
 import type { FileOwner } from '../options.js';
 
 const NEW_FILE_MODE = 0o600;
-/** The id is not this user's to give, or is not mapped into its user namespace. */
+/** `chown` fails with these codes if this user may not assign the id, or if the id is not mapped into the user namespace. */
 const FOREIGN_OWNER = ['EPERM', 'EINVAL'];
 export const UNWRITABLE = ['EACCES', 'EPERM', 'EROFS'];
 
-/** What is absent stays as the file on disk has it. */
+/** The mode and owner of a file. An absent field keeps the value that the file has on disk. */
 export interface FileAccess extends FileOwner {
   readonly mode?: number | undefined;
 }
@@ -39,11 +39,11 @@ export interface FileContent extends FileAccess {
 
 export interface Staged {
   readonly path: string;
-  /** Whether this user could give it the owner and the group that the destination is to have. */
+  /** Whether this user could give the new file the owner and the group that the destination is to have. */
   readonly hasOwner: boolean;
 }
 
-/** `undefined` if there is no such file. */
+/** Returns the mode and owner of a file, or `undefined` if there is no such file. */
 export function accessOf(path: string): FileAccess | undefined {
   const stat = statSync(path, { throwIfNoEntry: false });
   // Renaming over a device such as /dev/stdout would replace it.
@@ -60,7 +60,7 @@ export function stage(file: FileContent, directory: string, { isDurable }: { rea
   const descriptor = openSync(path, 'wx', NEW_FILE_MODE);
   try {
     const hasOwner = succeeds(() => fchownSync(descriptor, uid, gid), FOREIGN_OWNER);
-    // The rights of a group must not pass to another one.
+    // If the group cannot be kept, its permissions must not pass to another group.
     const hasGroup = hasOwner || succeeds(() => fchownSync(descriptor, -1, gid), FOREIGN_OWNER);
     fchmodSync(descriptor, hasGroup || file.mode !== undefined ? mode : (mode & 0o707) | ((mode & 0o7) << 3));
     writeFileSync(descriptor, file.bytes);
@@ -77,7 +77,7 @@ export function stage(file: FileContent, directory: string, { isDurable }: { rea
 export const mayOverwrite = (path: string): boolean =>
   succeeds(() => accessSync(path, constants.W_OK), [...UNWRITABLE, 'ENOENT']);
 
-/** Keeps the inode. The file is cut after the write, so that a reader never finds it empty. */
+/** Writes a file in place, which keeps its inode. The file is truncated after the write, so that a reader never finds it empty. */
 export function overwrite({ bytes, gid, mode, path, uid }: FileContent): void {
   const descriptor = openSync(path, constants.O_WRONLY);
   try {
@@ -93,7 +93,7 @@ export function overwrite({ bytes, gid, mode, path, uid }: FileContent): void {
   }
 }
 
-/** False if it fails with one of these codes. */
+/** Runs a function, and returns false if it fails with one of these codes. */
 export function succeeds(run: () => unknown, codes: readonly string[]): boolean {
   try {
     run();

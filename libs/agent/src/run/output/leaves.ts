@@ -17,7 +17,7 @@ export function* leavesOf(value: ConfigValue, path: Leaf['path'] = []): Generato
   for (const [key, item] of entries) yield* leavesOf(item, [...path, key]);
 }
 
-/** As Spring names it: `servers[0].port`. */
+/** Formats a path as Spring does, as in `servers[0].port`. */
 export const propertyName = (path: Leaf['path']): string =>
   path.reduce<string>((name, key, index) => {
     if (typeof key === 'number') return `${name}[${key}]`;

@@ -22,7 +22,7 @@ const FILTERS = [
   'slugify',
   'escape | json',
 ];
-/** Its words are too short to be recognized by themselves. */
+/** The parts of this password are too short to be recognized by themselves. */
 const PASSWORD = `Kp4&v8R<tWx'2mQ"z9é=Lr7:Bn5`;
 const release = { revision: '1.0', values: { password: PASSWORD }, documents: {} };
 const render = (filters: string): string => parseTemplate(`{{ password | ${filters} }}`, 'test')(release.values);

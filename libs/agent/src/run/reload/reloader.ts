@@ -9,19 +9,21 @@ import type { Evidence, Inquiry, Witness } from './witness.js';
 
 const POLL_MS_MIN = 10;
 const POLL_MS_MAX = 250;
-/** It doubles with each repetition. */
+/** A reload without evidence is repeated after this delay, which doubles with each repetition. */
 const REPEAT_MS = 1000;
 
 export interface ReloadSteps extends ErrorSources {
   /** Puts the files in place. It is called once the program is ready for a reload. */
   readonly write?: (() => void) | undefined;
-  /** Absent if the files are not from this run, so that there is nothing to confirm. */
+  /** The checksum of the files. It is absent if the files are not from this run, so that there is nothing to confirm. */
   readonly checksum: string | undefined;
 }
 
 type ReloaderOptions = Pick<RunOptions, 'confirm' | 'host' | 'logger' | 'reload' | 'timing'>;
 
-/** Spaces reloads, and repeats each until there is evidence of it. Call it for one reload at a time. */
+/**
+ * Keeps a minimum interval between reloads, and repeats each reload until there is evidence of it. The class handles one reload at a time.
+ */
 export class Reloader {
   readonly #options: ReloaderOptions;
   readonly #program: Program;
@@ -34,8 +36,8 @@ export class Reloader {
     this.#witness = options.confirm && witnessOf(options.confirm, options.host, () => program.pid);
   }
 
-  /** Resolves when the interval since the last reload is over; after a quiet time, at once. */
-  async spaced(signal: AbortSignal): Promise<void> {
+  /** Resolves when the interval since the last reload is over, which may be at once. */
+  async waitForInterval(signal: AbortSignal): Promise<void> {
     const { host, timing } = this.#options;
     const leftMs = this.#lastAtMs + timing.reloadIntervalMs - host.clock.nowMs();
     if (leftMs > 0) await pauseUnlessAborted(host.clock, leftMs, signal);
@@ -44,7 +46,7 @@ export class Reloader {
   /** @throws Error if the reload has failed, or is not confirmed in time */
   async reload(steps: ReloadSteps, signal: AbortSignal): Promise<ApplyOutcome> {
     const { checksum, write } = steps;
-    await this.spaced(signal);
+    await this.waitForInterval(signal);
     const inquiry = checksum === undefined ? undefined : await this.#observe(signal);
     signal.throwIfAborted();
     write?.();
@@ -60,7 +62,10 @@ export class Reloader {
     await this.#program.reload(signal).finally(() => (this.#lastAtMs = host.clock.nowMs()));
   }
 
-  /** `undefined` if there will be no evidence. That must not keep a proxy from getting its instances. */
+  /**
+   * Observes the program before a reload. Returns `undefined` if there will be no evidence, because a lack of evidence must not keep a
+   * proxy from getting its instances.
+   */
   async #observe(signal: AbortSignal): Promise<Inquiry | undefined> {
     const { host, logger, timing } = this.#options;
     const startedMs = host.clock.nowMs();
@@ -78,7 +83,7 @@ export class Reloader {
     }
   }
 
-  /** A reload does much of the work of a start, so it gets as long. */
+  /** Waits for evidence of the reload. A reload does much of the work of a start, so it has the same time limit. */
   async #untilLoaded(ask: () => Promise<Evidence>, errors: ErrorSources, signal: AbortSignal): Promise<void> {
     const { host, logger, reload, timing } = this.#options;
     const startedMs = host.clock.nowMs();
@@ -103,7 +108,7 @@ export class Reloader {
     }
   }
 
-  /** Most reloads take milliseconds, and a slow one is not worth many looks. */
+  /** Waits longer the longer the reload has taken, because most reloads take milliseconds, and a slow one is not worth frequent polls. */
   async #poll(startedMs: number, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.host;
     await pauseUnlessAborted(

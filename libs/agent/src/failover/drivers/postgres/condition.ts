@@ -1,4 +1,4 @@
-/** What an observation means for a failover. */
+/** These functions judge what an observation of a server means for a failover. */
 import type { Standbys } from '@corral/failover';
 import type { Notes } from './notes.js';
 import type { Configuration, Observation, Sender } from './observation.js';
@@ -13,7 +13,7 @@ import {
 } from './slot-rules.js';
 import { parseLsn } from './wal.js';
 
-/** A promotion writes a new segment and a checkpoint. */
+/** A disk must have room for this many WAL segments, because a promotion writes a new segment and a checkpoint. */
 export const FREE_SEGMENTS_MIN = 4;
 
 const mebibytes = (bytes: number): string => `${Math.floor(bytes / 2 ** 20)} MiB`;
@@ -25,7 +25,7 @@ export const acknowledgingSenders = ({ senders }: Observation): Sender[] =>
       priority > 0 && state === 'streaming' && flushed !== null,
   );
 
-/** Whether so many standbys have everything up to this location. */
+/** Whether at least `count` standbys have flushed everything up to this location. */
 export const haveFlushed = (seen: Observation, lsn: bigint, count: number): boolean =>
   acknowledgingSenders(seen).filter(({ flush_lsn: flushed }) => parseLsn(flushed) >= lsn).length >= count;
 
@@ -70,7 +70,10 @@ export function whySlotsAreMissing({ settings, slots }: Observation, notes: Note
   return `it has no copy of the logical slot ${missing.join(', ')} yet; ${reason}`;
 }
 
-/** Beyond the bound of its slot, a standby lets go of WAL that only the primary still keeps for the archive. */
+/**
+ * Reports an archive that is further behind than the standby's slot may keep. Beyond that bound, the standby removes WAL that only the
+ * primary still keeps for the archive.
+ */
 export function whyArchiveIsAtRisk(
   { lsn, segmentBytes }: Observation,
   notes: Notes | undefined,
@@ -81,7 +84,10 @@ export function whyArchiveIsAtRisk(
   return `the archive is ${mebibytes(backlogBytes)} behind, more than slotSizeMaxMb or its disk lets it keep, so a failover would leave a gap; repair the archive`;
 }
 
-/** A server's own limits on slots override the agent's, so under them only the files show what a standby still has. */
+/**
+ * Checks the WAL files themselves if the server has its own limits on slots. Those limits override the agent's, so only the files show what
+ * a standby still has.
+ */
 export function whyArchiveWouldHaveGap(
   seen: Observation,
   notes: Notes | undefined,
@@ -104,7 +110,7 @@ export function slotLimitWarning(seen: Observation, slotBytesMax: number): strin
   );
 }
 
-/** Nothing advances such a slot on a standby. Patroni leaves one for each of the other members. */
+/** Warns about unused slots on a standby, where nothing advances them. Patroni leaves one such slot for each of the other members. */
 export function unusedSlotWarnings({ slots }: Observation): string[] {
   const unused = slots.filter(
     (slot) =>
@@ -120,7 +126,7 @@ export function unusedSlotWarnings({ slots }: Observation): string[] {
   );
 }
 
-/** For an adopted primary that still has its own `synchronous_standby_names`. */
+/** Reports waiting commits on an adopted primary that still has its own `synchronous_standby_names`. */
 export function whyOwnStandbysBlock(seen: Observation): string | undefined {
   const names = seen.settings['synchronous_standby_names'] ?? '';
   if (names === '' || acknowledgingSenders(seen).length > 0) return undefined;
@@ -150,7 +156,7 @@ export function restartWarnings(seen: Observation): string[] {
   ];
 }
 
-/** Slots that are not the agent's: it never drops one from a primary. */
+/** Warns about slots that are not the agent's, because the agent never drops such a slot from a primary. */
 export function foreignSlotWarnings({ lsn, slots }: Observation, version: number): string[] {
   const foreign = slots.filter((slot) => !slot.temporary && !isStandbySlot(slot) && slot.slot_name !== KEEPING_SLOT);
   return foreign.flatMap((slot) => {

@@ -17,7 +17,7 @@ export class Configurator {
     this.#parts = parts;
   }
 
-  /** Absent until the agent has first changed the server. */
+  /** The settings that the driver intends. They are absent until the agent has first changed the server. */
   get intent(): Intent | undefined {
     return this.#intent;
   }
@@ -38,12 +38,12 @@ export class Configurator {
     return { role: 'standby', standbys: { synchronousCount: this.#parts.context.synchronousCount, acknowledging: [] } };
   }
 
-  /** For a server that is stopped, and whose disk may be full. */
+  /** Records the intent without writing any file. This is for a stopped server, whose disk may be full. */
   intend(intent: Intent): void {
     this.#intent = intent;
   }
 
-  /** Returns whether the file has changed. */
+  /** Writes the intent to the settings file, reloads the server if the file has changed, and returns whether it has. */
   apply(intent: Intent): boolean {
     const { data, server } = this.#parts;
     const { local, settings } = data.options;
@@ -54,7 +54,10 @@ export class Configurator {
     return isChanged;
   }
 
-  /** Each process reads the setting on its own, and an error elsewhere in the files makes all of them ignore it. */
+  /**
+   * Waits until the server uses these standbys. Each process reads the setting on its own, and an error elsewhere in the files makes all of
+   * them ignore it.
+   */
   async confirm(standbys: Standbys, signal: AbortSignal): Promise<void> {
     const names = standbys.acknowledging.map(literal).join(', ');
     const sql = `select current_setting('synchronous_standby_names') = ${literal(synchronousNames(standbys))}
@@ -64,7 +67,7 @@ export class Configurator {
     this.#confirmed = standbys;
   }
 
-  /** The safe values of those among these running settings that are unsafe and need no restart. */
+  /** Returns safe values for the running settings that are unsafe and can be changed without a restart. */
   #repairsFor(running: Readonly<Record<string, string>>): Record<string, string> {
     const repairs = safeguardsFor(this.#parts.context.synchronousCount).flatMap(({ isUnsafe, name, repair }) => {
       const value = running[name];
@@ -73,7 +76,7 @@ export class Configurator {
     return Object.fromEntries(repairs);
   }
 
-  /** Puts back what something else has changed, in the file or among these running settings. */
+  /** Restores the settings that something else has changed, in the file or among these running settings. */
   repair(running: Readonly<Record<string, string>>): void {
     const { context, data, server } = this.#parts;
     const before = data.autoConf;
@@ -84,7 +87,10 @@ export class Configurator {
     server.reload();
   }
 
-  /** Runs at each inspection of a primary, because every moment without synchronous standbys can lose writes. Returns whether there was such a moment. */
+  /**
+   * Restores synchronous replication if it was switched off, and returns whether it was. The method runs at each inspection of a primary,
+   * because every moment without synchronous standbys can lose writes.
+   */
   guardCommits(names: string): boolean {
     const { role, standbys } = this.#intent ?? {};
     if (role !== 'primary' || standbys === undefined || standbys.synchronousCount === 0) return false;

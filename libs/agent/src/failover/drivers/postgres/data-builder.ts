@@ -49,7 +49,7 @@ export class DataBuilder {
     return this.#data.hasData && this.marker === undefined;
   }
 
-  /** The server has reached a consistent state. */
+  /** Removes the marker and the kept files once the server has reached a consistent state. */
   finish(): void {
     removeMarker(this.#data);
     rmSync(this.#data.sibling('kept'), { force: true, recursive: true });
@@ -116,7 +116,10 @@ export class DataBuilder {
     });
   }
 
-  /** With their history files, the segments serve as the end of an archive, from which a backup can recover the diverged commits. */
+  /**
+   * Copies the segments with their history files. Together they serve as the end of an archive, from which a backup can recover the
+   * diverged commits.
+   */
   async #copyWal(segments: readonly string[], copy: string, signal: AbortSignal): Promise<void> {
     const data = this.#data;
     const histories = timelinesIn(data)
@@ -135,7 +138,7 @@ export class DataBuilder {
     const data = this.#data;
     const sizeKiB = Number.parseInt(await runTool(data.asOwner('du', '-skL', data.path()), signal), 10);
     checkRoom(dirname(copy), 1024 * sizeKiB);
-    // -L: the WAL directory and tablespaces may be links.
+    // The option -L follows links, because the WAL directory and tablespaces may be links.
     await runTool(data.asOwner('cp', '-RLp', data.path(), copy), signal);
   }
 
@@ -159,7 +162,7 @@ export class DataBuilder {
       });
       return false;
     }
-    // Without this label it found nothing to rewind, although the positions differ.
+    // Without this label, pg_rewind has found nothing to rewind, although the positions differ.
     if (!data.has('backup_label')) return false;
     await this.#end(source, signal);
     this.#context.logger('info', 'rewound the database', { timeline: source.timeline });
@@ -205,7 +208,7 @@ export class DataBuilder {
     await this.#end(source, signal);
   }
 
-  /** From here on, the files count as worthless. */
+  /** Stops the server, and marks the directory as being written. From then on, its files count as worthless. */
   async #begin(signal: AbortSignal): Promise<void> {
     const data = this.#data;
     const { marker } = this;

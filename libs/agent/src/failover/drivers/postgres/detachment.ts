@@ -6,7 +6,7 @@ import type { Parts } from './parts.js';
 import { LIMITS, RETRIEVE_INTERVAL_MS } from './settings.js';
 import { parseLsn } from './wal.js';
 
-/** How long replay may wait for a query or for the archive, keep its WAL receiver, or not run at all, before the agent steps in. */
+/** How long replay may wait for a query, wait for the archive, keep its WAL receiver, or stay frozen, before the agent steps in. */
 const PATIENCE_MS = { query: 300, archive: 2000, receiver: 1000, frozen: 5000 };
 
 const PROGRESS_QUERY = `
@@ -28,7 +28,10 @@ const END_QUERIES = `
   select count(pg_terminate_backend(pid)) from pg_stat_activity
   where backend_type = 'client backend' and pid <> pg_backend_pid() and (xact_start is not null or backend_xmin is not null)`;
 
-/** A primary that has shut down cleanly need not start to tell its position: only a standby with its last record is past that record's first byte. */
+/**
+ * Returns the position of a primary that has shut down cleanly, without starting it. The position is one byte into its last record, because
+ * only a standby that has that record is past this byte.
+ */
 export async function shutdownPosition({ data, server }: Parts, signal: AbortSignal): Promise<Position | undefined> {
   if (server.pid !== undefined) return undefined;
   const control = await data.controlData(signal);
@@ -37,7 +40,7 @@ export async function shutdownPosition({ data, server }: Parts, signal: AbortSig
   return { timeline: Number(control.get("Latest checkpoint's TimeLineID")), offset };
 }
 
-/** Whether replay has met a higher limit of the primary. It pauses then, and would end the server if it were resumed. */
+/** Whether replay has met a higher limit of the primary. Replay pauses in that case, and resuming it would end the server. */
 export async function needsHigherLimits({ connections, data }: Parts, signal: AbortSignal): Promise<boolean> {
   const control = await data.controlData(signal);
   const running = await connections.row(
@@ -73,8 +76,9 @@ async function unpause(parts: Parts, signal: AbortSignal): Promise<void> {
 }
 
 /**
- * The position of a running standby without a primary, once it has replayed all that it has. Nothing may hold that up: the group has no primary.
- * `onReceived` gets the end of its WAL before that, if it has streamed since it started. It streams only after it has replayed all older WAL.
+ * Returns the position of a running standby without a primary, once the standby has replayed all of its WAL. Nothing may hold up that
+ * replay, because the group has no primary meanwhile. `onReceived` gets the end of the WAL earlier, if the standby has streamed since it
+ * started. A standby streams only after it has replayed all older WAL.
  */
 export async function replayedPosition(
   parts: Parts,
@@ -124,7 +128,8 @@ export async function replayedPosition(
       hasRestarted = true;
       await restartStandby(parts, signal);
     }
-    // The rest may be part of a record, which is never replayed. Recovery shows that by looking again in vain.
+    // The remaining WAL may be part of a record, which is never replayed. Recovery shows that by looking for more WAL several times without
+    // progress.
     return isSteady && isIdle === true && (hasReplayedAll === true || steadyMs > 3 * RETRIEVE_INTERVAL_MS);
   }, signal);
   const [, timeline] = (await connections.askOnce('IDENTIFY_SYSTEM', signal, { replication: 'database' })).split('|');

@@ -16,10 +16,10 @@ import { isSubscriberSlot, KEEPING_SLOT, slotOf } from './slot-rules.js';
 
 const EXAMINATION_MS_MAX = 30_000;
 const NAMES_MAX = 5;
-/** A restart by the agent gives these the same or a better value. */
+/** These settings may be on the command line, because a restart by the agent gives them the same or a better value. */
 const HARMLESS_ON_COMMAND_LINE = ['config_file', 'data_directory', 'port', ...Object.keys(RECOVERY_TARGETS)];
 
-const each = (kind: Finding['kind'], texts: readonly (string | false | undefined)[]): Finding[] =>
+const findingsOf = (kind: Finding['kind'], texts: readonly (string | false | undefined)[]): Finding[] =>
   texts.flatMap((text) => (typeof text === 'string' ? { kind, text } : []));
 
 export async function examine(parts: Parts): Promise<Finding[]> {
@@ -27,20 +27,20 @@ export async function examine(parts: Parts): Promise<Finding[]> {
   const findings: Finding[] = [];
   try {
     await checkInstallation(data, builder.marker !== undefined);
-    findings.push(...each('error', await settingErrors(data, context.synchronousCount, builder.isIntact)));
+    findings.push(...findingsOf('error', await settingErrors(data, context.synchronousCount, builder.isIntact)));
   } catch (error) {
     if (!(error instanceof AgentSetupError)) throw error;
     return [{ kind: 'error', text: error.message }];
   }
-  findings.push(...each('warning', [whoElseStartsIt(data)]));
+  findings.push(...findingsOf('warning', [whoElseStartsIt(data)]));
   if (!builder.isIntact)
     return [
       ...findings,
-      ...each('change', [
+      ...findingsOf('change', [
         `${data.path()} has no database; the agent copies the primary's, or creates one if the group is new. No login was examined`,
       ]),
     ];
-  findings.push(...each('unready', [await whyRecoveryIsPending(data)]));
+  findings.push(...findingsOf('unready', [await whyRecoveryIsPending(data)]));
   // The agent must be able to repair a server that it manages, whatever state that is in.
   const isManaged =
     data.state.current.role !== undefined ||
@@ -48,7 +48,7 @@ export async function examine(parts: Parts): Promise<Finding[]> {
   if (!server.isReady)
     return [
       ...findings,
-      ...each('warning', [!isManaged && 'the server is not running, so its login, slots and tables were not examined']),
+      ...findingsOf('warning', [!isManaged && 'the server is not running, so its login, slots and tables were not examined']),
     ];
   try {
     return [...findings, ...(await examineRunning(parts, isManaged, AbortSignal.timeout(EXAMINATION_MS_MAX)))];
@@ -63,7 +63,7 @@ async function examineRunning(parts: Parts, isManaged: boolean, signal: AbortSig
   const { connections, context, data } = parts;
   const { dataDirectory, local, user } = data.options;
   if ((await connections.logIn("select current_setting('is_superuser')", signal)) !== 'on')
-    return each('error', [`${user} is not a superuser; set postgres.user to one`]);
+    return findingsOf('error', [`${user} is not a superuser; set postgres.user to one`]);
   const seen = await observe(connections, signal);
   const reached = seen.settings['data_directory'] ?? '';
   if (
@@ -71,7 +71,7 @@ async function examineRunning(parts: Parts, isManaged: boolean, signal: AbortSig
     reached !== realpathSync(dataDirectory) &&
     (await connections.ask(SAME_PID, signal)) !== String(parts.server.pid)
   )
-    return each('error', [
+    return findingsOf('error', [
       `the server at ${formatAddress(local)} uses ${reached}, not ${dataDirectory}; correct address or localAddress`,
     ]);
   const configuration = await readConfiguration(connections, signal);
@@ -89,18 +89,18 @@ async function examineRunning(parts: Parts, isManaged: boolean, signal: AbortSig
   );
   const freeSlots = Number(seen.settings['max_replication_slots']) - seen.slots.length;
   return [
-    ...each(
+    ...findingsOf(
       'error',
       fixed.map(
         (name) =>
           `${name} is set on the server's command line, where the agent cannot change it; restart the server without it`,
       ),
     ),
-    ...each(isManaged ? 'unready' : 'error', judge.configurationErrors(configuration)),
-    ...each('unready', [replication, ...connections.warnings]),
-    ...each('restart', await restartsOf(parts, seen, signal)),
-    ...each('change', isManaged ? [] : changesOf(parts, seen, configuration)),
-    ...each('warning', [
+    ...findingsOf(isManaged ? 'unready' : 'error', judge.configurationErrors(configuration)),
+    ...findingsOf('unready', [replication, ...connections.warnings]),
+    ...findingsOf('restart', await restartsOf(parts, seen, signal)),
+    ...findingsOf('change', isManaged ? [] : changesOf(parts, seen, configuration)),
+    ...findingsOf('warning', [
       ...onCommandLine.map(
         (name) =>
           !fixed.includes(name) &&

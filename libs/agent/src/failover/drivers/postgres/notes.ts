@@ -4,20 +4,20 @@ import type { SettingHashes } from './setting-differences.js';
 
 /** What a primary's agent tells those of its standbys, through the ensemble. */
 export interface Notes {
-  /** Absent if the primary does not archive. */
+  /** The progress of the archive. It is absent if the primary does not archive. */
   readonly archive?: ArchiveProgress;
   /** The oldest segment that a member may need from the next primary. */
   readonly keptSegment: number;
   /** The logical slots that have to survive a failover. */
   readonly logicalSlots: readonly string[];
   readonly timelineMax: number;
-  /** See `Configuration`. Absent from agents of earlier releases. */
+  /** See `Configuration.clientRulesHash`. Agents of earlier releases do not send it. */
   readonly clientRulesHash?: string;
-  /** Absent from agents of release 263d0b71 and earlier. */
+  /** Agents of release 263d0b71 and earlier do not send these hashes. */
   readonly settingHashes?: SettingHashes;
 }
 
-/** A primary of an earlier release has none. */
+/** Parses the notes. The agent of a primary of an earlier release sends none. */
 export function readNotes(text: string | undefined): Notes | undefined {
   const notes = decodeRecord<Notes>(text ?? '');
   return Array.isArray(notes?.logicalSlots) ? notes : undefined;

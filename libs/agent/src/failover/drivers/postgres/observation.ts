@@ -1,4 +1,4 @@
-/** One look at a running server. */
+/** Reads the state of a running server. */
 import type { Connections } from './connections.js';
 import { SETTING_HASHES_QUERY, type SettingHashes } from './setting-differences.js';
 import { LIMITS, RECOVERY_TARGETS, safeguardsFor } from './settings.js';
@@ -29,7 +29,7 @@ export interface Sender {
 
 export interface Observation {
   readonly isStandby: boolean;
-  /** Flushed on a primary, replayed on a standby. */
+  /** The WAL location that a primary has flushed, or that a standby has replayed. */
   readonly lsn: bigint;
   readonly redoLsn: bigint;
   readonly segmentBytes: number;
@@ -78,7 +78,7 @@ export async function observe(connections: Connections, signal: AbortSignal): Pr
   return { ...row, lsn: parseLsn(row.lsn), redoLsn: parseLsn(row.redoLsn) };
 }
 
-/** What the configuration files and the catalog say, which costs more to find out. */
+/** What the configuration files and the catalog say. Reading this costs more than an `Observation`. */
 export interface Configuration {
   /** Why a reload or the next start would fail. */
   readonly errors: readonly string[];
@@ -87,8 +87,8 @@ export interface Configuration {
   /** The archive's settings and `synchronous_commit` in all files but `postgresql.auto.conf`. */
   readonly inFiles: Readonly<Record<string, string>>;
   /**
-   * Covers the rules of `pg_hba.conf` in their order, except those only for replication or the agent's user, which may differ between members. It is
-   * stored in the ensemble, so it omits the secrets of LDAP and RADIUS.
+   * A hash of the rules of `pg_hba.conf` in their order. It leaves out the rules that are only for replication or the agent's user, because
+   * those may differ between members. It is stored in the ensemble, so it also omits the secrets of LDAP and RADIUS.
    */
   readonly clientRulesHash: string;
   readonly settingHashes: SettingHashes;

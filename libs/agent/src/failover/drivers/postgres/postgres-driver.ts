@@ -59,11 +59,11 @@ export class PostgresDriver implements Driver {
   #checkedPid: number | undefined;
   #needsCheckpoint = false;
   /**
-   * When `synchronous_standby_names` stops being empty, commits wait only once the checkpointer has read the new value, although every session
-   * shows it. This is set until a later checkpoint has proved that.
+   * When `synchronous_standby_names` stops being empty, commits wait only once the checkpointer has read the new value, although every
+   * session shows it. This flag is set until a later checkpoint proves that the checkpointer has read it.
    */
   #mayCommitAlone = false;
-  /** That of the primary. */
+  /** The lineage of the server while it is the primary. */
   #lineage: Lineage | undefined;
   /** The last result of `detach`, and the postmaster that gave it, if one was running. */
   #detached: { readonly holdings: Holding | 'unknown'; readonly pid: number | undefined } | undefined;
@@ -84,7 +84,7 @@ export class PostgresDriver implements Driver {
     this.#rejoiner = new Rejoiner({ ...parts, detach: (signal) => this.#detach(false, signal) });
   }
 
-  /** An operator may change anything from now on, so the driver goes on as that of a new agent would. */
+  /** An operator may change anything from now on, so the driver forgets its state and continues like the driver of a new agent. */
   async letGo(): Promise<void> {
     const { archive, connections, context, data } = this.#parts;
     archive.stop();
@@ -128,10 +128,10 @@ export class PostgresDriver implements Driver {
     const { data, server } = this.#parts;
     if (server.pid === undefined || data.has('standby.signal') || (await this.origin(signal)) !== 'primary')
       return undefined;
-    // It may be recovering from a crash.
+    // The server may be recovering from a crash, so the driver waits until it is ready.
     await waitFor(() => server.pid === undefined || server.isReady, signal);
     if (server.pid === undefined) return undefined;
-    const { position } = await this.#look('primary', signal);
+    const { position } = await this.#readProgress('primary', signal);
     this.#detached = undefined;
     return position && this.#holdingAt(position, signal);
   }
@@ -154,7 +154,7 @@ export class PostgresDriver implements Driver {
     }
     const own = isResumed ? this.#detached?.holdings : await this.detach(signal);
     if (own === 'unknown') throw new Error(`${data.path()} has no data`);
-    if (own === undefined) await this.#look('primary', signal);
+    if (own === undefined) await this.#readProgress('primary', signal);
     await this.#noteSystem(signal);
     await archive.prime(signal);
     this.#detached = this.#standbyPid = undefined;
@@ -162,7 +162,7 @@ export class PostgresDriver implements Driver {
     if (own === undefined) adoptPrimary(parts);
     else if (isResumed) await resumePrimary(parts, own, promotion.standbys, signal);
     else await promoteStandby(parts, own, promotion, signal);
-    const { position } = await this.#look('primary', signal);
+    const { position } = await this.#readProgress('primary', signal);
     if (position === undefined) throw new Error('PostgreSQL has no position');
     const { history, system } = await this.#holdingAt(position, signal);
     this.#lineage = { history, system };
@@ -197,11 +197,13 @@ export class PostgresDriver implements Driver {
     connections.close();
     await server.stop(isPrepared, signal, senders);
     configurator.intend(configurator.asStandby);
-    // A restored backup is no primary, and the mark would override the recovery that an operator has prepared.
+    // A restored backup is not marked, because it is no primary, and the mark would override the recovery that an operator has prepared.
     if (builder.isIntact && server.pid === undefined && !data.has('recovery.signal')) this.#markAsStandby();
   }
 
-  /** If something else starts the server, it comes up as a standby. A full disk must not make the demotion fail. */
+  /**
+   * Marks the stopped server, so that it comes up as a standby if something else starts it. A full disk must not make the demotion fail.
+   */
   #markAsStandby(): void {
     const { context, data } = this.#parts;
     const wasPrimary = !['standby.signal', 'recovery.signal', 'backup_label'].some((name) => data.has(name));
@@ -271,7 +273,10 @@ export class PostgresDriver implements Driver {
     if (reason !== undefined) throw new Error(reason);
   }
 
-  /** A standby that something else has started may be about to stop at an old recovery target. */
+  /**
+   * Starts the standby. One that something else has started is restarted if it has a recovery target, because it may be about to stop
+   * there.
+   */
   async #startStandby(signal: AbortSignal): Promise<void> {
     const { connections, data, server } = this.#parts;
     const wasRunning = server.pid;
@@ -309,7 +314,7 @@ export class PostgresDriver implements Driver {
     await restartStandby(this.#parts, signal);
   }
 
-  /** Must run before the agent first replaces `primary_slot_name`. */
+  /** Remembers the slot that the standby used before its adoption. This must run before the agent first replaces `primary_slot_name`. */
   async #noteFormerSlot(signal: AbortSignal): Promise<void> {
     const { builder, configurator, data } = this.#parts;
     if (configurator.intent !== undefined || data.state.current.role !== undefined || !builder.isIntact) return;
@@ -325,7 +330,7 @@ export class PostgresDriver implements Driver {
     await archive.prime(signal);
     archive.dismissWaiting();
     connections.writePassfile();
-    // Some versions reject the names of slots that it no longer has.
+    // The list is cleared, because some versions reject the names of slots that the server does not have.
     const standbySlots = data.autoConf.has('synchronized_standby_slots') ? [] : undefined;
     const conninfo = connections.conninfo(addressOf(active), {
       application_name: context.id,
@@ -352,15 +357,16 @@ export class PostgresDriver implements Driver {
     if (!data.has('global', 'pg_control')) throw new Error(`${data.path()} has lost its files`);
     await this.#liveness.confirm(signal);
     try {
-      return { ...(await this.#look(role, signal)), ...this.#lineage };
+      return { ...(await this.#readProgress(role, signal)), ...this.#lineage };
     } catch (error) {
-      // No standby would accept the agent's login either, and the applications are being served.
+      // A primary that refuses the agent's login stays in place, because no standby would accept that login either, and the applications
+      // are being served.
       if (role === 'primary' && (await this.#liveness.isTurnedAway(error, signal))) return {};
       throw this.#liveness.problem === undefined ? error : new Error(this.#liveness.problem, { cause: error });
     }
   }
 
-  async #look(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection> {
+  async #readProgress(role: 'primary' | 'standby', signal: AbortSignal): Promise<Inspection> {
     const { configurator, connections, data } = this.#parts;
     const { intent } = configurator;
     const progress = JSON.parse(await connections.ask(PROGRESS_QUERY, signal)) as Progress;
@@ -419,7 +425,7 @@ export class PostgresDriver implements Driver {
     return { ...condition, unready: this.#liveness.problem ?? condition.unready };
   }
 
-  /** A server that the agent has never changed keeps running. */
+  /** Stops the server, unless the agent has never changed it. */
   async close(): Promise<void> {
     const { archive, configurator, connections, server } = this.#parts;
     archive.stop();

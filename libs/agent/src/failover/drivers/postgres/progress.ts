@@ -6,12 +6,12 @@ import { parseLsn } from './wal.js';
 const PAGE_BYTES = 8192n;
 const LARGE_RECORD_BYTES = 1n << 20n;
 
-/** One look at a server, as `PROGRESS_QUERY` returns it. */
+/** The state of a server, as `PROGRESS_QUERY` returns it. */
 export interface Progress {
   readonly isStandby: boolean;
-  /** Flushed on a primary, and replayed on a standby. */
+  /** The WAL location that a primary has flushed, or that a standby has replayed. */
   readonly lsn: string;
-  /** In hexadecimal. A standby that does not stream has none. */
+  /** The timeline in hexadecimal. A standby that does not stream has none. */
   readonly timeline: string | null;
   readonly synchronousNames: string;
   readonly segmentBytes: number;
@@ -48,7 +48,7 @@ export const PROGRESS_QUERY = `
     'senders', array(select jsonb_build_object('name', application_name, 'flushLsn', flush_lsn, 'replyTime', reply_time)
       from pg_stat_replication where sync_priority > 0 and flush_lsn is not null))`;
 
-/** Turns successive looks at one server into what the group judges its progress by. */
+/** Turns successive inspections of one server into the `Waiting` by which the group judges its progress. */
 export class WaitObserver {
   readonly #activityOf: (pid: number) => string | undefined;
   #fileUsers = new Map<number, string | undefined>();
@@ -77,7 +77,10 @@ export class WaitObserver {
     };
   }
 
-  /** A large scan is nearly always seen inside a read too, and writes no WAL. Only a session that has not run since the last look is stuck. */
+  /**
+   * Only a session that has not run since the last inspection counts as stuck, because a large scan is also nearly always seen inside a
+   * read, and writes no WAL.
+   */
   #isStuckInFile(pids: readonly number[]): boolean {
     const before = this.#fileUsers;
     this.#fileUsers = new Map(pids.map((pid) => [pid, this.#activityOf(pid)]));
@@ -85,6 +88,9 @@ export class WaitObserver {
   }
 }
 
-/** A primary flushes up to the end of a record or of a page. After a page, the rest of a record may be missing for as long as its transaction lasts. */
+/**
+ * Whether the unreplayed WAL contains a whole record. A primary flushes up to the end of a record or of a page. After the end of a page,
+ * the rest of a record may be missing for as long as its transaction lasts.
+ */
 const hasWholeRecord = (replayed: bigint, received: bigint): boolean =>
   received > replayed && (received % PAGE_BYTES !== 0n || received - replayed > LARGE_RECORD_BYTES);

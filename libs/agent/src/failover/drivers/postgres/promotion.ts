@@ -15,14 +15,14 @@ const PROMOTION_QUERY = "select pg_is_in_recovery(), current_setting('summarize_
 
 type Promoter = Parts & { readonly configurator: Configurator };
 
-function take({ configurator, data }: Promoter, intent: Intent): void {
+function assumeRole({ configurator, data }: Promoter, intent: Intent): void {
   data.state.update({ role: 'primary', hasPrimarySlots: true });
   configurator.apply(intent);
 }
 
-/** It keeps archiving, and keeps the synchronous standbys that it has. */
+/** Adopts a running primary, which keeps archiving and keeps its synchronous standbys. */
 export function adoptPrimary(parts: Promoter): void {
-  take(parts, { role: 'primary', standbys: undefined });
+  assumeRole(parts, { role: 'primary', standbys: undefined });
 }
 
 /** Starts a primary that has stopped cleanly at the position that it reported. */
@@ -34,7 +34,7 @@ export async function resumePrimary(
 ): Promise<void> {
   if ((await shutdownPosition(parts, signal))?.offset !== reported.offset)
     throw new Error('PostgreSQL was started after it had reported its position');
-  take(parts, { role: 'promoted', standbys });
+  assumeRole(parts, { role: 'promoted', standbys });
   await parts.server.startPrimary(signal);
 }
 
@@ -47,7 +47,7 @@ export async function promoteStandby(
   const { configurator, connections, data, server } = parts;
   const { isPlanned, standbys, timeline } = promotion;
   if (laterTimelines(data, own.timeline).length > 0) {
-    // It would name a timeline that it has never reached as the parent of its own.
+    // The later timelines are dropped, or the server would name a timeline that it has never reached as the parent of its own.
     await server.stop(true, signal);
     dropTimelinesAbove(data, own.timeline);
   }
@@ -55,7 +55,7 @@ export async function promoteStandby(
   const seen = await observe(connections, signal);
   const copiesSlots = data.version >= SLOT_SYNC_VERSION && seen.settings['wal_level'] === 'logical';
   const standbySlots = copiesSlots ? slotsBeforeSubscribers(seen, standbys, []) : undefined;
-  take(parts, { role: 'promoted', standbys, standbySlots });
+  assumeRole(parts, { role: 'promoted', standbys, standbySlots });
   await configurator.confirm(standbys, signal);
   reserveBelow(data, timeline, own.timeline);
   await connections.ask('select case when pg_is_in_recovery() then pg_promote(false) end', signal);
@@ -65,9 +65,10 @@ export async function promoteStandby(
     if (isInRecovery === 't' && summarizes === 'on') server.reload();
     return isInRecovery === 'f';
   }, signal);
-  // Beside standby.signal, some versions leave it, and a later crash recovery would end on a new timeline.
+  // Some versions leave recovery.signal in place if standby.signal exists too, and a later crash recovery would then end on a new timeline.
   rmSync(data.path('recovery.signal'), { force: true });
-  // Only a primary may start with lower limits than the WAL has recorded.
+  // A planned promotion restarts the server to drop its raised limits, because only a primary may start with lower limits than the WAL has
+  // recorded.
   if (isPlanned !== true || raisedLimits(seen).length === 0) return;
   await server.stop(true, signal);
   await server.startPrimary(signal);

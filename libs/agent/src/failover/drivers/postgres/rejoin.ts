@@ -1,4 +1,4 @@
-/** Makes a server's data something that the primary's WAL continues. */
+/** Brings a server's data into a state from which the primary's WAL continues. */
 import type { Lineage, Position, Upstream } from '@corral/failover';
 import { readdirSync, rmSync } from 'node:fs';
 import { isInArchive } from './archive-tools.js';
@@ -15,7 +15,7 @@ interface RejoinParts extends Parts {
   readonly detach: (signal: AbortSignal) => Promise<(Position & Lineage) | 'unknown'>;
 }
 
-/** How the standby has to follow. */
+/** The settings with which the standby has to follow the primary. */
 export interface Joining {
   readonly timeline: number;
   readonly slot: string;
@@ -25,7 +25,10 @@ export interface Joining {
 const RECEIVER_QUERY = `
   select (select received_tli from pg_stat_wal_receiver where status = 'streaming'), pg_last_wal_replay_lsn()`;
 
-/** A standby that receives nothing rejoins every 10 s. A short outage of the archive must not cost a new copy. */
+/**
+ * A standby gives up on the archive after this many rounds without progress. It rejoins every 10 s while it receives nothing, and a short
+ * outage of the archive must not cost a new copy.
+ */
 const ARCHIVE_ROUNDS_MAX = 6;
 const DENIED = 'denied';
 
@@ -63,7 +66,7 @@ export class Rejoiner {
     });
     if (received === DENIED) return joining(await this.#followBlindly(source, signal));
     if (isStreaming && Number(received) === source.timeline && data.state.current.isStray !== true) {
-      // It is not disturbed, so that neither its queries nor the primary's commits notice.
+      // A standby that already streams is not disturbed, so that neither its queries nor the primary's commits notice.
       const own = { ...historyIn(data, source.timeline), offset: parseLsn(replayed) };
       if (!ancestryOf(own, source).isDiverged) return joining(false);
     }
@@ -80,7 +83,7 @@ export class Rejoiner {
     const { marker } = builder;
     if (marker?.stage === 'recovering' && marker.timeline === source.timeline)
       return joining(marker.readsArchive === true);
-    // Only an operator's backup has `readsArchive`. It ends before the failover, so the next primary continues it too.
+    // Only an operator's backup has `readsArchive`. Such a backup ends before the failover, so the next primary continues it too.
     if (
       marker?.stage === 'recovering' &&
       marker.readsArchive !== undefined &&
@@ -93,7 +96,7 @@ export class Rejoiner {
     return joining(await this.#reconcile(active, source, contact, signal));
   }
 
-  /** Replaces the data with a new copy, whatever it is. WAL that the archive may still need is saved first. */
+  /** Replaces the data with a new copy, whatever state it is in. WAL that the archive may still need is saved first. */
   async reseed(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<void> {
     const { archive, builder, connections, context, data } = this.#parts;
     const source = await contactSource(
@@ -120,7 +123,7 @@ export class Rejoiner {
    */
   async #followBlindly(source: Source, signal: AbortSignal): Promise<boolean> {
     const { data, server } = this.#parts;
-    // Its replay may have paused at a higher limit first.
+    // The standby's replay may have paused at a higher limit of the primary before it reached the new password.
     if (await server.lacksLimits(signal)) await server.stop(true, signal);
     return parseLsn((await data.controlData(signal)).get("Latest checkpoint's REDO location")) < source.oldestLsn;
   }
@@ -143,16 +146,16 @@ export class Rejoiner {
       return false;
     }
     const reach = { timeline: own.timeline, offset: own.offset, ends: own.history ?? [] };
-    // It may have received more while the primary was being asked.
+    // The standby may have received more WAL since the primary was asked, so the primary is asked again.
     let ancestry: Ancestry = ancestryOf(reach, own.offset > source.offset ? await contact() : source);
     const isShared = own.timeline === source.timeline || source.ends.some(({ timeline }) => timeline === own.timeline);
-    // Its own writes are on a timeline whose number the group uses too, so no tool can find where they begin.
+    // The server's own writes are on a timeline whose number the group uses too, so no tool can find where they begin.
     if (own.isStray === true && isShared) ancestry = { isDiverged: true };
     await archive.prime(signal);
     if (!ancestry.isDiverged) {
       const readsArchive = own.offset < source.oldestLsn;
       if (!readsArchive || (await this.#mayTryArchive(own.offset, source, signal))) {
-        await this.#aim(own.timeline, source, signal);
+        await this.#prepareToFollow(own.timeline, source, signal);
         return readsArchive;
       }
     } else {
@@ -183,7 +186,9 @@ export class Rejoiner {
     builder.mark({ stage: 'recovering', timeline: source.timeline, readsArchive: offset < source.oldestLsn });
   }
 
-  /** The archive is tried for as long as that helps, unless it has a later timeline that recovery would follow. */
+  /**
+   * Whether to try the archive. It is tried for as long as that makes progress, unless it has a later timeline that recovery would follow.
+   */
   async #mayTryArchive(offset: bigint, source: Source, signal: AbortSignal): Promise<boolean> {
     const { connections, data, server } = this.#parts;
     this.#idleRounds = this.#archiveTriedAt === offset ? this.#idleRounds + 1 : 0;
@@ -201,7 +206,7 @@ export class Rejoiner {
   }
 
   /** Prepares a server whose data the primary continues. */
-  async #aim(timeline: number, source: Source, signal: AbortSignal): Promise<void> {
+  async #prepareToFollow(timeline: number, source: Source, signal: AbortSignal): Promise<void> {
     const { context, data, server } = this.#parts;
     // Recovery may be aiming at a timeline that was abandoned, and only a restart makes it choose again.
     const isMisled = laterTimelines(data, timeline).some((later) => later !== source.timeline);

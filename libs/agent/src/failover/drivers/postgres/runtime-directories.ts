@@ -1,4 +1,4 @@
-/** The directories that a distribution's start script would create. They are below `/run`, which a reboot empties. */
+/** Creates the directories that a distribution's start script would create. They are below `/run`, which a reboot empties. */
 import { chownSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
 import { runTool } from '../../tools/run-tool.js';

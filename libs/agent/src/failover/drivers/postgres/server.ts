@@ -16,14 +16,14 @@ const SENDING_MS_MAX = 5000;
 
 /** The processes of a primary that send WAL. */
 export interface Senders {
-  /** Those whose standbys keep up. */
+  /** The senders whose standbys keep up. */
   readonly standbys: readonly number[];
   readonly subscribers: readonly number[];
 }
 
 export const NO_SENDERS: Senders = { standbys: [], subscribers: [] };
 
-/** Tells a process from a later one with the same id. */
+/** Returns the start time of a process, which distinguishes it from a later process with the same id. */
 const startOf = (pid: number): string | undefined =>
   readIfExists(`/proc/${pid}/stat`)?.replace(/.*\) /s, '').split(' ')[19];
 
@@ -32,7 +32,9 @@ const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 /** The processes of one PostgreSQL server on this machine. */
 export class PostgresServer {
   readonly #data: DataDirectory;
-  /** The last postmaster that was seen: it outlives its pid file if the data directory is deleted or unmounted. */
+  /**
+   * The last postmaster that was seen. It is remembered, because it outlives its pid file if the data directory is deleted or unmounted.
+   */
   #known: { readonly pid: number; readonly start: string | undefined } | undefined;
 
   constructor(data: DataDirectory) {
@@ -43,16 +45,19 @@ export class PostgresServer {
     return Number.parseInt(this.#data.read('postmaster.pid') ?? '', 10);
   }
 
-  /** Of the postmaster, if it runs. A pid file from before a reboot may name the process of another server. */
+  /**
+   * The process id of the postmaster, if it runs. The id is verified, because a pid file from before a reboot may name the process of
+   * another server.
+   */
   get pid(): number | undefined {
     const known = this.#known;
     if (known !== undefined && isRunning(known.pid, POSTGRES) && startOf(known.pid) === known.start) return known.pid;
     const pid = this.#recordedPid;
-    this.#known = isRunning(pid, POSTGRES) && this.#worksHere(pid) !== false ? { pid, start: startOf(pid) } : undefined;
+    this.#known = isRunning(pid, POSTGRES) && this.#runsInDataDirectory(pid) !== false ? { pid, start: startOf(pid) } : undefined;
     return this.#known?.pid;
   }
 
-  #worksHere(pid: number): boolean | undefined {
+  #runsInDataDirectory(pid: number): boolean | undefined {
     try {
       return readlinkSync(`/proc/${pid}/cwd`) === realpathSync(this.#data.path());
     } catch {
@@ -60,7 +65,10 @@ export class PostgresServer {
     }
   }
 
-  /** By its own account. `standby` means that it replays without `hot_standby`, and will never accept a connection. */
+  /**
+   * The status in the postmaster's pid file. `standby` means that the server replays without `hot_standby`, and will never accept a
+   * connection.
+   */
   get #status(): string | undefined {
     return this.pid === undefined ? undefined : (this.#data.read('postmaster.pid')?.split('\n')[7]?.trim() ?? '');
   }
@@ -74,7 +82,10 @@ export class PostgresServer {
     if (pid !== undefined) signalProcess(pid, 'SIGHUP');
   }
 
-  /** Resolves when it accepts connections. It starts with the limits of its last primary if its own are too low for a standby. */
+  /**
+   * Starts the server as a standby, and resolves when it accepts connections. If its own limits are too low for a standby, it starts with
+   * those of its last primary.
+   */
   async startStandby(signal: AbortSignal): Promise<void> {
     await waitFor(() => [undefined, 'ready', 'standby'].includes(this.#status), signal);
     if (this.#status === 'standby') await this.stop(true, signal);
@@ -132,7 +143,7 @@ export class PostgresServer {
   async #launch(overrides: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
     const data = this.#data;
     const { configFile, local } = data.options;
-    await this.#clearRemains(signal);
+    await this.#killOrphans(signal);
     const log = data.sibling('log');
     const logged = statSync(log, { throwIfNoEntry: false })?.size ?? 0;
     const settings = Object.entries({ ...overrides, ...(configFile && { config_file: configFile }) });
@@ -159,15 +170,18 @@ export class PostgresServer {
     const reasons = [...tail.matchAll(/(?:FATAL|PANIC): +(.*)/g)].map(([, reason = '']) => reason);
     // Clients that connect too early are refused with the same severity.
     const reason = reasons.findLast((each) => !each.startsWith('the database system is'));
-    // The severity may be in another language.
+    // The severity may be in another language, so the last lines of the log are the fallback.
     return reason ?? (tail.trim().split('\n').slice(-LOG_LINES_SHOWN).join(' ') || undefined);
   }
 
-  /** After a postmaster was killed, a busy backend lives on, can still commit, and keeps the next server from starting. */
-  async #clearRemains(signal: AbortSignal, timeoutMs = Infinity): Promise<void> {
+  /**
+   * Kills the backends of a dead postmaster. A busy backend survives its postmaster, can still commit, and keeps the next server from
+   * starting.
+   */
+  async #killOrphans(signal: AbortSignal, timeoutMs = Infinity): Promise<void> {
     if (!this.#data.has('postmaster.pid')) return;
     const pids = readdirSync('/proc').map(Number);
-    const orphans = pids.filter((pid) => isRunning(pid, POSTGRES) && this.#worksHere(pid) === true);
+    const orphans = pids.filter((pid) => isRunning(pid, POSTGRES) && this.#runsInDataDirectory(pid) === true);
     if (this.pid !== undefined) return;
     for (const pid of orphans) signalProcess(pid, 'SIGKILL');
     if (!(await waitFor(() => !orphans.some((pid) => isRunning(pid, POSTGRES)), signal, timeoutMs))) return;
@@ -188,15 +202,15 @@ export class PostgresServer {
       // A process that waits for a hung disk cannot end. Once it is killed it never runs again, so it acknowledges nothing, and only a start must wait for it.
       await waitFor(hasEnded, signal, KILL_AFTER_MS);
     }
-    await this.#clearRemains(signal, KILL_AFTER_MS);
+    await this.#killOrphans(signal, KILL_AFTER_MS);
   }
 
   /** Resolves when the last checkpoint is written and sent. */
   async #shutDown(pid: number, { standbys, subscribers }: Senders, signal: AbortSignal): Promise<void> {
-    const isAlive = (each: number): boolean => isRunning(each, POSTGRES) && this.#worksHere(each) !== false;
+    const isAlive = (each: number): boolean => isRunning(each, POSTGRES) && this.#runsInDataDirectory(each) !== false;
     signalProcess(pid, 'SIGINT');
     while (!(await waitFor(() => !isRunning(pid, POSTGRES), signal, SHUTDOWN_POLL_MS))) {
-      // The checkpoint waits for them for as long as their clients like.
+      // The senders of subscribers are ended, because the checkpoint would wait for them for as long as their clients like.
       for (const each of subscribers.filter(isAlive)) signalProcess(each, 'SIGTERM');
       const state = (await this.#data.controlData(signal)).get('Database cluster state');
       if (state?.startsWith('shut down') === true) break;

@@ -4,7 +4,10 @@ import { MANAGED_SETTINGS } from './settings.js';
 /** A short hash of each value that is not PostgreSQL's default, by name. Values may be secret, and this is stored in the ensemble. */
 export type SettingHashes = Readonly<Record<string, string>>;
 
-/** What belongs to one host, what the agent sets according to the server's role, and the archive, which has a warning of its own. */
+/**
+ * These settings are not compared: those that belong to one host, those that the agent sets according to the server's role, and those of
+ * the archive, which has a warning of its own.
+ */
 const NOT_COMPARED = new RegExp(
   `^(${[
     ...MANAGED_SETTINGS,
@@ -28,7 +31,7 @@ export const SETTING_HASHES_QUERY = `
 export const comparedOf = (hashes: SettingHashes): SettingHashes =>
   Object.fromEntries(Object.entries(hashes).filter(([name]) => !NOT_COMPARED.test(name)));
 
-/** A primary of an earlier release reports no settings. */
+/** Warns about settings that differ from the primary's. A primary of an earlier release reports no settings, and causes no warning. */
 export function differenceWarning(own: SettingHashes, primary: SettingHashes | undefined): string | false {
   if (primary === undefined) return false;
   const names = Object.keys(comparedOf({ ...own, ...primary })).filter((name) => own[name] !== primary[name]);

@@ -4,12 +4,12 @@ import { type Assignments, suspension } from './auto-conf.js';
 
 /** How often a standby without a primary looks for more WAL. */
 export const RETRIEVE_INTERVAL_MS = 200;
-/** Not a valid candidate id, so commits wait until a real standby is named. */
+/** This name is not a valid candidate id, so commits wait until a real standby is named. */
 const NO_STANDBY = '(no standby yet)';
 /** The first version whose standbys can keep copies of logical slots. */
 export const SLOT_SYNC_VERSION = 17;
 
-/** An agent's file cannot set these. */
+/** The agent's own settings file may not set these, because the driver manages them. */
 export const MANAGED_SETTINGS: readonly string[] = [
   'port',
   'hot_standby',
@@ -21,7 +21,7 @@ export const MANAGED_SETTINGS: readonly string[] = [
   'wal_retrieve_retry_interval',
 ];
 
-/** A standby needs at least the primary's value of each. With the name that `pg_controldata` gives it. */
+/** The limits of which a standby needs at least the primary's value, each with its label in the output of `pg_controldata`. */
 export const LIMITS: Readonly<Record<string, string>> = {
   max_connections: 'max_connections setting',
   max_worker_processes: 'max_worker_processes setting',
@@ -82,14 +82,14 @@ export function synchronousNames({ acknowledging, synchronousCount }: Standbys):
   return synchronousCount === 0 ? '' : `ANY ${synchronousCount} (${names.join(', ')})`;
 }
 
-/** What a server is to be. */
+/** The role and replication settings that the driver intends for a server. */
 export interface Intent {
-  /** `promoted`: it is a primary that the group has not announced yet, or that is handing over. */
+  /** A `promoted` server is a primary that the group has not announced yet, or that is handing over. */
   readonly role: 'standby' | 'promoted' | 'primary';
-  /** Absent on an adopted primary that keeps its own synchronous standbys for now. */
+  /** The synchronous standbys. They are absent on an adopted primary that keeps its own for now. */
   readonly standbys: Standbys | undefined;
   readonly upstream?: { readonly conninfo: string; readonly slot: string };
-  /** A standby that needs WAL which its primary no longer has. */
+  /** Whether the standby reads the archive, because it needs WAL that its primary has already removed. */
   readonly readsArchive?: boolean;
   /** The slots of the standbys that logical subscribers must not overtake. */
   readonly standbySlots?: readonly string[];
@@ -121,7 +121,8 @@ export function assignmentsFor(intent: Intent, { port, present, settings, versio
     wal_log_hints: 'on',
     primary_conninfo: upstream?.conninfo ?? '',
     primary_slot_name: upstream?.slot ?? '',
-    // Recovery shows that the archive has no more by waiting, and waits only if this is longer than a look at the archive takes.
+    // Recovery shows that the archive has no more WAL by waiting, and it waits only if this interval is longer than one read of the archive
+    // takes.
     wal_retrieve_retry_interval: readsArchive === true && upstream === undefined ? '5min' : `${RETRIEVE_INTERVAL_MS}ms`,
     ...(standbys && { synchronous_standby_names: synchronousNames(standbys) }),
     ...suspended('archive_command', role !== 'primary'),

@@ -44,7 +44,7 @@ export class SlotKeeper {
     const slots = seen.slots.filter(isStandbySlot);
     const idle = slots.filter((slot) => slot.active_pid === null).map(({ slot_name: name }) => name);
     this.#idleSinceMs = new Map(idle.map((name) => [name, this.#idleSinceMs.get(name) ?? nowMs]));
-    // A primary that is rewound later replays from its last checkpoint.
+    // At least the WAL since the last checkpoint is kept, because a primary that is rewound later replays from there.
     let keptBytes = Number(seen.lsn - seen.redoLsn);
     for (const slot of slots) {
       const idleMs = nowMs - (this.#idleSinceMs.get(slot.slot_name) ?? nowMs);
@@ -85,7 +85,8 @@ export class SlotKeeper {
           `select pg_replication_slot_advance(slot_name, '${formatLsn(location)}') from pg_replication_slots where slot_name = '${KEEPING_SLOT}' and restart_lsn < '${formatLsn(location)}'`,
           signal,
         );
-      // Nothing streams from this slot, and advancing it, even by nothing, counts as a use.
+      // The slot is advanced by nothing, so that it does not expire as idle. Nothing streams from this slot, but advancing it counts as a
+      // use.
       else if (expiresIdleSlots(seen))
         await this.#connections.ask(
           `select pg_replication_slot_advance(slot_name, restart_lsn) from pg_replication_slots where slot_name = '${KEEPING_SLOT}'`,
@@ -95,7 +96,7 @@ export class SlotKeeper {
     return true;
   }
 
-  /** Has the standbys copy each subscriber's slot. That requires the slot, so its subscriber is disconnected once. */
+  /** Makes the standbys copy each subscriber's slot. The change needs exclusive use of the slot, so its subscriber is disconnected once. */
   enableFailover({ slots }: Observation): void {
     const plain = slots.filter(
       (slot) => isSubscriberSlot(slot) && slot.failover === false && !this.#altered.has(slot.slot_name),
@@ -117,7 +118,7 @@ export class SlotKeeper {
     const signal = AbortSignal.timeout(ALTER_MS_MAX);
     const connections = this.#connections;
     const replication = { dbname: database ?? 'postgres', replication: 'database' };
-    // The command waits for the slot, so it gets it before the subscriber returns.
+    // The command starts first and waits for the slot, so that it gets the slot before the subscriber reconnects.
     const altering = connections.askOnce(`ALTER_REPLICATION_SLOT "${name}" (FAILOVER true)`, signal, replication);
     const releasing = async (): Promise<void> => {
       if (pid === null) return;

@@ -4,7 +4,10 @@ import { createHash } from 'node:crypto';
 import type { Observation, Slot } from './observation.js';
 import { parseLsn } from './wal.js';
 
-/** No id leads to this name, because none starts with an underscore. */
+/**
+ * The slot that keeps WAL for the other members and the archive. No candidate id leads to this name, because no id starts with an
+ * underscore.
+ */
 export const KEEPING_SLOT = 'corral__keep';
 
 /** Slot names have at most 63 lower-case letters, digits and underscores. */
@@ -17,7 +20,9 @@ export function slotOf(id: string): string {
 export const isStandbySlot = ({ slot_name: name, slot_type: type }: Slot): boolean =>
   type === 'physical' && /^corral_[a-z\d]/.test(name);
 
-/** The slots of subscribers. Those of a subscription's first copy come and go by themselves. */
+/**
+ * Whether the slot belongs to a subscriber. The slots of a subscription's first copy do not count, because they come and go by themselves.
+ */
 export const isSubscriberSlot = ({ slot_name: name, slot_type: type, temporary, wal_status: status }: Slot): boolean =>
   type === 'logical' && !temporary && status !== 'lost' && !/^pg_\d+_sync_/.test(name);
 
@@ -34,7 +39,10 @@ export const expiresIdleSlots = ({ settings }: Pick<Observation, 'settings'>): b
 export const keptBytesOf = ({ restart_lsn: restart }: Slot, lsn: bigint): number =>
   restart === null ? 0 : Math.max(0, Number(lsn - parseLsn(restart)));
 
-/** The slots of the standbys that replicate now and may be promoted or acknowledge. Too few of them stop the subscribers, as they stop commits. */
+/**
+ * Returns the slots that subscribers must not overtake: those of the standbys that replicate now and may be promoted or acknowledge. If
+ * there are too few, the subscribers stop, as commits do.
+ */
 export function slotsBeforeSubscribers(
   seen: Observation,
   standbys: Standbys | undefined,
@@ -46,6 +54,6 @@ export function slotsBeforeSubscribers(
   const serving = acknowledging.filter((id) => peers.some((peer) => peer.id === id && peer.isServing));
   const names = serving.map(slotOf).filter(isActive);
   const hasKeeping = seen.slots.some((slot) => slot.slot_name === KEEPING_SLOT);
-  // It never advances beyond a standby's slot, and nothing streams from it.
+  // The keeping slot holds the subscribers back, because it never advances beyond a standby's slot, and nothing streams from it.
   return names.length < synchronousCount && hasKeeping ? [...names, KEEPING_SLOT] : names;
 }

@@ -4,22 +4,22 @@ import type { ArchiveProgress } from './archive-progress.js';
 
 /** What the driver has to know after a restart, and the data directory cannot tell. */
 export interface DriverState {
-  /** What the agent last made of the server. */
+  /** The role that the agent last gave the server. */
   readonly role?: 'primary' | 'standby';
   /** The database system that `archive` and `timelineMax` are about. Release 263d0b71 does not record it. */
   readonly system?: string;
-  /** It was a standby, and something else has promoted it. */
+  /** Whether something other than the agent has promoted this standby. */
   readonly isStray?: boolean;
-  /** It may have slots from its time as a primary, which nothing would advance on a standby. */
+  /** Whether the server may have slots from its time as a primary, which nothing would advance on a standby. */
   readonly hasPrimarySlots?: boolean;
-  /** The slot that it used before its adoption, until that is dropped. */
+  /** The slot that the standby used before its adoption. It is kept here until that slot is dropped. */
   readonly formerSlot?: string;
-  /** Identifies the diverged data that it has kept a copy of, while the rewind or the new copy cannot begin. */
+  /** Identifies the diverged data of which a copy exists, so that it is not copied again while the rewind or the new copy cannot begin. */
   readonly copiedContent?: string;
-  /** A location that its WAL has reached, in decimal, and whether it was found to have less since. */
+  /** A location that the server's WAL has reached, in decimal. `hasLostData` says whether the server was later found to have less. */
   readonly reachedLsn?: string;
   readonly hasLostData?: boolean;
-  /** The highest timeline that it has heard of. */
+  /** The highest timeline that this server's agent has heard of. */
   readonly timelineMax?: number;
   readonly archive?: ArchiveProgress;
   /** Where `pg_wal` and the tablespaces, by their oid, are outside the data directory. */
@@ -27,7 +27,7 @@ export interface DriverState {
   readonly tablespaces?: Readonly<Record<string, string>>;
 }
 
-/** A missing file stands for a server that this release has not managed yet. */
+/** Stores the `DriverState`. A missing file means that this release has not managed the server yet. */
 export class StateFile {
   readonly #path: string;
   readonly #owner: Owner | undefined;

@@ -27,7 +27,7 @@ export interface Round {
   readonly intent: Partial<Intent>;
 }
 
-interface Look {
+interface RoundInputs {
   readonly seen: Observation;
   readonly configuration: Configuration;
   readonly commands: ArchiveCommands;
@@ -35,7 +35,7 @@ interface Look {
   readonly peerProblems: readonly string[];
 }
 
-/** Keeps the slots, the archive and the safeguards of a server right, for as long as it has one role on one timeline. */
+/** Maintains the slots, the archive and the safeguards of a server, for as long as the server has one role on one timeline. */
 export class Supervisor {
   readonly #parts: Parts;
   readonly #timeline: number;
@@ -68,7 +68,7 @@ export class Supervisor {
       this.#configuration = { value: await readConfiguration(connections, signal), atMs: performance.now() };
     const configuration = this.#configuration!.value;
     const present = data.autoConf;
-    // The agent's session may have the value of its role or database.
+    // The value comes from the files, because the agent's session may have the value of its role or database.
     const commit = present.get('synchronous_commit') ?? configuration.inFiles['synchronous_commit'] ?? 'on';
     const seen = { ...session, settings: { ...session.settings, synchronous_commit: commit } };
     const own = (name: string): string => ownValueOf(present, name) ?? configuration.inFiles[name] ?? '';
@@ -107,7 +107,7 @@ export class Supervisor {
   }
 
   async #asPrimary(
-    look: Look,
+    look: RoundInputs,
     { peers }: Duty,
     { standbys }: Intent,
     signal: AbortSignal,
@@ -122,7 +122,7 @@ export class Supervisor {
     const copiesSlots = data.version >= SLOT_SYNC_VERSION && seen.settings['wal_level'] === 'logical';
     const subscribers = copiesSlots ? seen.slots.filter(isSubscriberSlot) : [];
     if (copiesSlots) slots.enableFailover(seen);
-    // A standby completes its copy of a slot only after the subscriber has passed such a record.
+    // This call writes a snapshot record. A standby completes its copy of a slot only after the subscriber has passed such a record.
     if (subscribers.length > 0 && peers.some(({ isReady, isServing }) => isServing && !isReady))
       await connections.ask('select pg_log_standby_snapshot()', signal);
     this.#probeArchive(commands);
@@ -169,7 +169,10 @@ export class Supervisor {
     return 'some commits were acknowledged while synchronous replication was switched off, and have not reached a standby yet';
   }
 
-  /** The next promotion must not take a number that something else, such as a test of a restore, has used in the archive. */
+  /**
+   * Looks for later timelines in the archive, because the next promotion must not take a number that something else, such as a test of a
+   * restore, has used there.
+   */
   #probeArchive({ restore }: ArchiveCommands): void {
     if (restore === '' || performance.now() < this.#archiveProbeAtMs) return;
     this.#archiveProbeAtMs = Infinity;
@@ -181,12 +184,12 @@ export class Supervisor {
     })();
   }
 
-  async #asStandby(look: Look, duty: Duty, intent: Intent, signal: AbortSignal): Promise<Omit<Round, 'seen'>> {
+  async #asStandby(look: RoundInputs, duty: Duty, intent: Intent, signal: AbortSignal): Promise<Omit<Round, 'seen'>> {
     const { archive, context, data } = this.#parts;
     const { commands, configuration, freeBytes, peerProblems, seen } = look;
     const notes = readNotes(duty.activeNotes);
     const progress = archive.step(seen, historyIn(data, this.#timeline), commands, notes?.archive);
-    // Unless the primary archives too, no progress would ever release the WAL.
+    // The archive's progress counts only if the primary archives too, because the WAL would otherwise never be released.
     const kept = Math.min(
       notes?.keptSegment ?? Infinity,
       (notes === undefined || notes.archive ? progress?.to : undefined) ?? Infinity,
@@ -237,7 +240,7 @@ export class Supervisor {
     );
   }
 
-  /** The slot that the standby used before its adoption would keep WAL on the primary for ever. */
+  /** Drops the slot that the standby used before its adoption, which would otherwise keep WAL on the primary forever. */
   async #dropFormerSlot({ conninfo, slot }: NonNullable<Intent['upstream']>, signal: AbortSignal): Promise<void> {
     const { connections, context, data } = this.#parts;
     const { formerSlot } = data.state.current;

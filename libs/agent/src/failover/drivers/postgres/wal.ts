@@ -1,6 +1,6 @@
 import type { Position } from '@corral/failover';
 
-/** `16/B374D848` as a number. */
+/** Parses a WAL location such as `16/B374D848`. */
 export function parseLsn(text: string | null | undefined): bigint {
   const [, high, low] = /^([\dA-F]{1,8})\/([\dA-F]{1,8})$/.exec(text ?? '') ?? [];
   if (high === undefined || low === undefined) throw new Error(`"${text ?? ''}" is not a WAL location`);
@@ -41,7 +41,10 @@ export function segmentName(segment: number, { ends, timeline }: History, segmen
   return hex8(owner) + hex8(Math.floor(segment / perId)) + hex8(segment % perId);
 }
 
-/** A valid history file for a number that this history has skipped: an empty branch at the point where it did. */
+/**
+ * Returns a valid history file for a timeline number that this history has skipped. The file describes an empty branch at the point of the
+ * skip.
+ */
 export function skippedHistory(skipped: number, { ends }: History): string {
   const lines = ends.filter(({ timeline }) => timeline < skipped);
   return lines.map(({ offset, timeline }) => `${timeline}\t${formatLsn(offset)}\tnever used\n`).join('');
@@ -54,7 +57,7 @@ export function segmentsFrom(lsn: bigint, reach: Reach, segmentBytes: number): s
   return Array.from({ length: count }, (_, at) => segmentName(first + at, reach, segmentBytes));
 }
 
-/** How a copy relates to a primary. `forkedAt` is absent if it cannot be told where they part. */
+/** How a copy relates to a primary. `forkedAt` is absent if the point at which they diverge is unknown. */
 export type Ancestry = { readonly isDiverged: false } | { readonly isDiverged: true; readonly forkedAt?: bigint };
 
 /** A server's history and the end of its WAL. */
@@ -76,7 +79,7 @@ export function ancestryOf(own: Reach, primary: Reach): Ancestry {
     }
     const isLast = index === ours.length - 1;
     if (isLast && mine.offset <= other.offset) return { isDiverged: false };
-    // The primary is still on this timeline and has less of it, so it was restored: there is no branch to rewind to.
+    // The primary is still on this timeline and has less of it, so it was restored, and there is no branch point to rewind to.
     if (isLast && other.timeline === primary.timeline) return { isDiverged: true };
     if (mine.offset !== other.offset)
       return { isDiverged: true, forkedAt: mine.offset < other.offset ? mine.offset : other.offset };

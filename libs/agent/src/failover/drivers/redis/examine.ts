@@ -163,7 +163,10 @@ function adoptionFindings(
   return findings;
 }
 
-/** `ACL DRYRUN` runs nothing. It knows renamed commands as missing. A user who may not ask learns of a missing right at its first use. */
+/**
+ * Checks the agent's permissions with `ACL DRYRUN`, which runs nothing and reports renamed commands as missing. If the user may not run
+ * that check, a missing permission shows only at its first use.
+ */
 async function examineCommands(cli: RedisCli, signal: AbortSignal): Promise<Finding[]> {
   const findings: Finding[] = [];
   try {

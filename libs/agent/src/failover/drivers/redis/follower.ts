@@ -39,7 +39,8 @@ export class Follower {
     const upstream = upstreamOf(active);
     let own = await server.loaded(signal);
     if (this.#isFollowing(active, own)) return;
-    // A replica that is new to the group keeps its link until it is clear that it can join. If the link leads to the active, clients rely on it for WAIT.
+    // A replica that is new to the group keeps its link until it is clear that it can join. A link that already leads to the active is kept
+    // too, because clients rely on it for WAIT.
     const keepsLink = own.isLinkUp && (!active.isKnown || own.upstream === upstream);
     if (!keepsLink) own = await server.detach(signal);
     const primary = await this.#ask(active, signal, (cli, limit) => cli.info(limit));
@@ -58,7 +59,7 @@ export class Follower {
     if (server.file.lineage?.next?.runId !== info.runId) throw new Error('Redis has restarted, or was changed by hand');
     const { masteruser } = await server.cli.settings(['masteruser'], signal);
     if (masteruser !== this.#user || !this.#isFollowing(active, info)) {
-      // After a refused login, Redis would wait a second before the next one.
+      // The agent waits until the active has admitted this standby, because Redis would wait a second after a refused login.
       const isAdmitted = await this.#ask(active, signal, (cli, limit) =>
         waitFor(async () => (await cli.lines(['ACL', 'USERS'], limit)).includes(this.#user), limit, PEER_MS_MAX / 2),
       );
@@ -67,7 +68,7 @@ export class Follower {
     } else await server.replicate(upstreamOf(active), signal);
   }
 
-  /** Redis keeps its data until the whole copy has arrived. */
+  /** Replaces the data with a full copy from the active. Redis keeps its old data until the whole copy has arrived. */
   async reseed(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<void> {
     const server = this.#server;
     const primary = await this.#ask(active, signal, (cli, limit) => cli.info(limit));
@@ -89,7 +90,7 @@ export class Follower {
     if (!isDone) throw new Error(`no whole copy has arrived from ${active.id}; see the logs of both servers`);
   }
 
-  /** Restores the credentials with which it replicates. Resolves with whether that was necessary. */
+  /** Restores the credentials with which the server replicates. Resolves with whether that was necessary. */
   async repair(actual: { masteruser: string; masterauth: string }, signal: AbortSignal): Promise<boolean> {
     const { cli, upstream } = this.#server;
     const { password } = this.#users;
@@ -105,7 +106,10 @@ export class Follower {
     return USER_PREFIX + this.#context.id;
   }
 
-  /** The primary could not revoke a link that was opened as another user. A new link continues where the old one ended. */
+  /**
+   * Opens a new link as this standby's user, because the primary could not revoke a link that was opened as another user. The new link
+   * continues where the old one ended.
+   */
   async #logIn(upstream: string, signal: AbortSignal): Promise<void> {
     const server = this.#server;
     await server.replicate(NOWHERE, signal);

@@ -16,27 +16,30 @@ export interface RedisInfo {
   readonly isPrimary: boolean;
   readonly isLoading: boolean;
   readonly isLinkUp: boolean;
-  /** Set while it receives a copy from its primary. It is 0 if the primary streams the copy without telling its size. */
+  /** The progress while the server receives a copy from its primary. It is 0 if the primary streams the copy without telling its size. */
   readonly copiedPercent: number | undefined;
-  /** `HOST PORT`, as `REPLICAOF` takes them. */
+  /** The server's primary as `HOST PORT`, the form that `REPLICAOF` takes. */
   readonly upstream: string;
   readonly replicationId: string;
   readonly offset: bigint;
-  /** The history that it continues, and the offset at which it left it. Empty after a full copy. */
+  /**
+   * The replication id of the history that the server continues. `forkOffset` is where the server left that history. The id is empty after
+   * a full copy.
+   */
   readonly formerId: string;
   readonly forkOffset: bigint;
-  /** What its online replicas have acknowledged, and how many seconds ago. */
+  /** The offset that each online replica has acknowledged, and how many seconds ago it did. */
   readonly replicas: readonly { readonly offset: bigint; readonly lagS: number }[];
   readonly hasKeys: boolean;
   readonly isCluster: boolean;
   readonly isAofOn: boolean;
-  /** A rewrite of the append-only file is running, is due, or has failed. */
+  /** Whether a rewrite of the append-only file is running, is due, or has failed. */
   readonly isAofPending: boolean;
   readonly hasAofFailed: boolean;
   readonly hasSaveFailed: boolean;
   readonly configFile: string;
   readonly clientCount: number;
-  /** As `maxmemory` counts them. */
+  /** The memory in use, as `maxmemory` counts it. */
   readonly usedBytes: number;
   /** One more than the number of the highest database with keys. */
   readonly databasesInUse: number;

@@ -3,8 +3,9 @@ import type { RedisInfo } from './info.js';
 import { holdingsOf, type Lineage } from './lineage.js';
 
 /**
- * What an operator has made of a running server in maintenance mode. Redis has no timelines, so a primary that was promoted or restarted by hand is
- * given the number after `timelineMax`, the highest that this host knows. Only a promotion tells where it left the group's history.
+ * Describes the state in which an operator has left a running server in maintenance mode. Redis has no timelines, so a primary that was
+ * promoted or restarted by hand gets the number after `timelineMax`, the highest that this host knows. Only a promoted server can tell
+ * where it left the group's history.
  */
 export function observationOf(lineage: Lineage | undefined, info: RedisInfo, timelineMax: number): Observation {
   if (info.isLoading) return { state: 'stopped' };
@@ -20,5 +21,8 @@ export function observationOf(lineage: Lineage | undefined, info: RedisInfo, tim
   return { state: 'primary', position: { timeline: timelineMax + 1, offset: info.offset }, history: holding?.history };
 }
 
-/** A primary without keys or replicas must not tie with one that is in use: a primary that never had a replica is at offset 0. */
+/**
+ * Whether a primary has keys or replicas. The offset alone would let an unused primary tie with one that is in use, because a primary that
+ * never had a replica is at offset 0.
+ */
 export const isInUse = ({ hasKeys, replicas }: RedisInfo): boolean => hasKeys || replicas.length > 0;

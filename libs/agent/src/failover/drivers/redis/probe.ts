@@ -24,7 +24,10 @@ export function addressOfUpstream(upstream: string | undefined): Address | undef
 /** The checks that need new connections or other servers. They run in the background, and never change anything. */
 export class Probe {
   readonly #server: RedisServer;
-  /** For the role and upstream in `key`. Replaced as a whole, so that a late probe cannot report on the next role. */
+  /**
+   * The state of the probes for the role and upstream in `key`. It is replaced as a whole, so that a late probe cannot report on the next
+   * role.
+   */
   #state:
     { readonly key: string; round: number; isRunning: boolean; findings: Finding[]; primary?: Profile } | undefined;
   #ending = new AbortController();
@@ -42,7 +45,7 @@ export class Probe {
       state.isRunning = true;
       void this.#run(duty, state)
         .then((findings) => (state.findings = findings))
-        // A server that is slow or down is for `inspect` to judge.
+        // The error is ignored, because `inspect` judges a server that is slow or down.
         .catch(() => undefined)
         .finally(() => (state.isRunning = false));
     }
@@ -64,7 +67,7 @@ export class Probe {
       limited((limit) => cli.visit(address, (peer) => use(peer, limit)));
     let own: Profile;
     try {
-      // Only a file with a new password needs a login to tell which one is valid.
+      // A login is needed only after the password file has changed, to find out which password is valid.
       if (cli.passwords.length > 1) await limited((limit) => cli.logIn(limit));
       own = await visit(options.local, readProfile);
     } catch (error) {

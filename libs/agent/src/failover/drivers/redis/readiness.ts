@@ -1,4 +1,7 @@
-/** What would go wrong in a failover. The texts hold no figure that changes all the time, because each change is written to the ensemble. */
+/**
+ * These functions report what would go wrong in a failover. Their texts hold no figure that changes all the time, because each change is
+ * written to the ensemble.
+ */
 import type { Condition } from '@corral/failover';
 import type { Finding } from '../../findings.js';
 import type { RedisInfo } from './info.js';
@@ -83,7 +86,7 @@ function canLogIn(onPrimary: readonly string[], here: readonly string[] = []): b
   return !onPrimary.includes('nopass') && hashesOf(onPrimary).every((hash) => here.includes(hash));
 }
 
-/** Whom `WAIT` counts on a primary. `clients` are the lines of `CLIENT LIST TYPE replica`. */
+/** Reports which replicas `WAIT` counts on a primary. `clients` are the lines of `CLIENT LIST TYPE replica`. */
 export function acknowledgementsOf(
   { replicas }: RedisInfo,
   clients: readonly string[],

@@ -42,7 +42,7 @@ export class RedisDriver implements Driver {
   readonly #users: StandbyUsers;
   readonly #follower: Follower;
   readonly #maintainer: Maintainer;
-  /** From the start of a promotion to the end of the demotion. */
+  /** This flag is set from the start of a promotion to the end of the demotion. */
   #isPromoted = false;
   #syncsEachWrite = false;
   /** The primary that was last seen in maintenance mode. It is adopted on the timeline that the operator was shown. */
@@ -100,7 +100,7 @@ export class RedisDriver implements Driver {
     if (!hasKeys) return 'empty';
     if (isPrimary) return 'primary';
     if (file.lineage !== undefined) return file.lineage.next === undefined ? 'primary' : 'standby';
-    // The agent has started it, and has overridden what its file says.
+    // The agent has started this server as a detached replica, so only its configuration file shows its former role.
     const saved = options.configFile && new ConfigFile(options.configFile).get('replicaof', 'slaveof');
     return /\s[1-9]/.test(saved ?? '') ? 'standby' : 'primary';
   }
@@ -117,7 +117,7 @@ export class RedisDriver implements Driver {
   async observe(signal: AbortSignal): Promise<Observation> {
     const server = this.#server;
     const look = (): Promise<RedisInfo> => server.observe(signal).finally(() => server.cli.close());
-    // Each look has its own connection, because the operator may have restarted the server since the last one.
+    // Each observation uses a new connection, because the operator may have restarted the server since the last one.
     const info = await look().catch((error: unknown) => {
       if (!isRefused(error)) throw error;
     });
@@ -153,7 +153,7 @@ export class RedisDriver implements Driver {
     const server = this.#server;
     this.#users.forget();
     this.#watched = undefined;
-    // A primary that is frozen or runs a script would accept writes the moment it continues.
+    // A stuck primary is killed, because one that is frozen or runs a script would accept writes the moment it continues.
     if (this.#isPromoted && !isGraceful) await server.killIfStuck(signal);
     const info = await server.observe(signal).catch((error: unknown) => {
       if (!isRefused(error)) throw error;
@@ -161,7 +161,7 @@ export class RedisDriver implements Driver {
     if (info?.isPrimary === true) {
       if (isGraceful) await this.#drain(signal);
       await server.replicate(NOWHERE, signal);
-      // Clients reconnect, and so find the next primary.
+      // The clients are disconnected, so that they reconnect and find the next primary.
       await server.cli.call(['CLIENT', 'KILL', 'TYPE', 'normal'], signal);
       await server.cli.run(['CLIENT', 'UNPAUSE'], signal);
     }

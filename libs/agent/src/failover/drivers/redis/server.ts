@@ -19,7 +19,7 @@ export class RedisServer {
   readonly file: LineageFile;
   /** The process that the last step has worked on. */
   #seen: Pick<RedisInfo, 'runId' | 'pid'> | undefined;
-  /** What the agent has told it to replicate from. Absent while that changes, and on a primary. */
+  /** The address from which the agent has told the server to replicate. It is absent during a change, and on a primary. */
   #upstream: string | undefined;
 
   constructor(readonly options: RedisOptions) {
@@ -36,7 +36,7 @@ export class RedisServer {
     return this.#seen !== undefined && isRunning(this.#seen.pid, SERVER_NAME);
   }
 
-  /** Reads the state, and records what has become of the data. */
+  /** Reads the server's state, and records the lineage of its data. */
   async observe(signal: AbortSignal): Promise<RedisInfo> {
     const before = this.file.lineage;
     const info = await this.cli.info(signal);
@@ -45,7 +45,7 @@ export class RedisServer {
     return info;
   }
 
-  /** As `observe`. @throws if the server has restarted since the last step */
+  /** Works like `observe`. @throws if the server has restarted since the last step */
   async sameProcess(signal: AbortSignal): Promise<RedisInfo> {
     const info = await this.observe(signal);
     if (info.runId !== this.#seen?.runId) throw new Error('Redis has restarted');
@@ -85,21 +85,23 @@ export class RedisServer {
     return info;
   }
 
-  /** The lineage is recorded first: the server has all data from before its timeline already. */
+  /**
+   * Promotes the server. The lineage is recorded first, which is safe because the server already has all data from before its new timeline.
+   */
   async promote(lineage: Lineage, signal: AbortSignal): Promise<void> {
     this.#upstream = undefined;
     this.file.record(lineage);
     await this.cli.run(['REPLICAOF', 'NO', 'ONE'], signal);
   }
 
-  /** Takes `HOST PORT`. */
+  /** Makes the server a replica of `upstream`, which has the form `HOST PORT`. */
   async replicate(upstream: string, signal: AbortSignal): Promise<void> {
     this.#upstream = undefined;
     await this.cli.run(['REPLICAOF', ...upstream.split(' ')], signal);
     this.#upstream = upstream;
   }
 
-  /** Resolves with the state in which it stays until the next `replicate`. */
+  /** Stops the replication, and resolves with the state in which the server stays until the next `replicate`. */
   async detach(signal: AbortSignal): Promise<RedisInfo> {
     await this.loaded(signal);
     await this.replicate(NOWHERE, signal);
