@@ -1,4 +1,4 @@
-/** Every class of input, with right values for all of its fields. */
+/** This file has a sample of every input class, with valid values for all of its fields. */
 import {
   AbortDto,
   AcquireDto,
@@ -128,7 +128,7 @@ const check = {
   fall: 2,
 };
 
-/** A class and samples of right input. */
+/** An input class, with samples of valid input. */
 export interface InputCase {
   readonly inputClass: new () => object;
   readonly samples: readonly Record<string, unknown>[];
@@ -197,7 +197,7 @@ const report = { ...workerFields, revision: '3.0123456789abcdef', shards: [heldS
 
 const counts = { key: 'own:12', round: 1, total: 500, failed: 2, before: { total: 400, failed: 1 } };
 
-/** All of them. */
+/** The samples of all input classes. */
 export const everyInput: readonly InputCase[] = [
   { inputClass: ChangeDto, samples: [written, deleted] },
   {

@@ -1,4 +1,4 @@
-/** For Corral's own packages only; it may change in any release. Loads no NestJS. */
+/** This entry point is for Corral's own packages only, and may change in any release. It does not load NestJS. */
 import type * as recorder from './features/events/recorder/index.js';
 import type { startPlatformOn as start } from './platform.js';
 
@@ -15,9 +15,9 @@ export { hashToken, makeToken } from './core/security/token-hash.js';
 export type { Host } from './core/host/host.js';
 export type { Listeners } from './listeners.js';
 
-/** For `TestPlatform`. NestJS is loaded by the first call. */
+/** Starts a platform on any host, for `TestPlatform`. The first call loads NestJS. */
 export const startPlatformOn: typeof start = async (...args) =>
   (await import('./platform.js')).startPlatformOn(...args);
 
-/** For the simulation of the timeline. */
+/** Loads the event recorder, for the simulation of the timeline. */
 export const loadRecorder = (): Promise<typeof recorder> => import('./features/events/recorder/index.js');

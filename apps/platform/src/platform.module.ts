@@ -39,7 +39,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
     private readonly clock: HostClock,
   ) {}
 
-  /** `optional`: the modules that are loaded only where they are on. */
+  /** `optional` lists the modules that are loaded only if their settings enable them. */
   static forRoot(config: PlatformConfig, log: Logger, host: Host, optional: readonly Type[] = []): DynamicModule {
     return {
       module: PlatformModule,
@@ -68,7 +68,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
     };
   }
 
-  /** Nest closes the HTTP server next, and waits for its connections. */
+  /** Limits the time for draining requests, because Nest closes the HTTP server next and waits for its connections. */
   beforeApplicationShutdown(): void {
     const server = this.adapterHost.httpAdapter.getHttpServer() as Server;
     this.clock.background.setTimeout(() => server.closeAllConnections(), DRAIN_MS_MAX);

@@ -22,29 +22,29 @@ import { PlatformStartError, platformStartFailureOf } from './start-failure.js';
 import { connectGrpc } from './transport/grpc/connect-grpc.js';
 import { trackConnections } from './transport/http/track-connections.js';
 
-/** A request that has not sent its headers and body in this time never will. */
+/** A request must have sent its headers and body within this time. */
 const REQUEST_MS_MAX = 30_000;
 const HEADERS_MS_MAX = 10_000;
 
-/** A platform that serves. */
+/** A platform that has started, with the ports that it listens on. */
 export interface RunningPlatform {
   readonly httpPort: number;
-  /** `undefined`: gRPC is off. */
+  /** The gRPC port, or `undefined` if gRPC is off. */
   readonly grpcPort: number | undefined;
-  /** `undefined`: DNS is off. */
+  /** The DNS port, or `undefined` if DNS is off. */
   readonly dnsPort: number | undefined;
-  /** Absent: Consul's API is off. */
+  /** The port of Consul's API. It is absent if that API is off. */
   readonly consulPort?: number | undefined;
   /** Drains requests, hands leases over, and closes the connection to the ensemble. */
   close(): Promise<void>;
 }
 
-/** Starts a platform. The ensemble may come later: until then requests are answered with 503. @throws PlatformStartError */
+/** Starts a platform. The ensemble need not be reachable yet: until it is, requests are answered with 503. @throws PlatformStartError */
 export function startPlatform(settings: PlatformConfig, log: Logger): Promise<RunningPlatform> {
   return startPlatformOn(SYSTEM_HOST, SOCKET_LISTENERS, settings, log);
 }
 
-/** The same on any host. @throws PlatformStartError */
+/** Works like `startPlatform`, on the given host and listeners. @throws PlatformStartError */
 export async function startPlatformOn(
   host: Host,
   listeners: Listeners,
@@ -82,7 +82,7 @@ export async function startPlatformOn(
   }
 }
 
-/** OpenTelemetry is loaded only where spans are wanted. */
+/** Adds tracing to the configuration. OpenTelemetry is loaded only if an endpoint is set. */
 async function withTracing(config: PlatformConfig, log: Logger): Promise<PlatformConfig> {
   const { tracingEndpoint } = config;
   if (tracingEndpoint === undefined) return config;
@@ -90,7 +90,10 @@ async function withTracing(config: PlatformConfig, log: Logger): Promise<Platfor
   return { ...config, tracing: openTracing(tracingEndpoint, config, log) };
 }
 
-/** DNS is loaded only where it is on. Callers of DNS have no tokens, so tokens turn it off unless the configuration says otherwise. */
+/**
+ * Starts DNS, whose code is loaded only if it is on. DNS clients have no tokens, so a token file turns DNS off unless the configuration
+ * enables it.
+ */
 async function openDns(
   application: INestApplication,
   config: PlatformConfig,
@@ -159,7 +162,7 @@ function logAddresses(
   } else if (!isLoopback(config.httpAddress) && config.tlsCertFile === undefined) {
     log.warn('tokens pass the network in the clear; platform.tls encrypts them');
   }
-  // The last line: a program that waits for it finds everything there.
+  // This line is logged last, so a program that waits for it finds all ports open.
   const url = `${scheme}://${host}:${httpPort}`;
   log.info(`platform at ${url}, with its web console; its documentation at ${url}/docs`);
 }

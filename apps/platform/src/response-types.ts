@@ -16,7 +16,7 @@ import type { InstanceEvents } from './features/registry/history/service-history
 import type { TargetGroup } from './protocols/prometheus/target-group.js';
 import type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
 
-// An augmentation, because the transport must not import the features.
+// The types are added by module augmentation, because the transport must not import the features.
 declare module './transport/http/openapi/response.decorators.js' {
   interface ResponseTypes {
     AcknowledgementReport: config.AcknowledgementReport;

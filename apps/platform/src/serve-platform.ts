@@ -37,7 +37,9 @@ async function startAudited(config: PlatformConfig, log: Logger, open?: AuditOpe
   return { ...platform, close: () => platform.close().finally(() => audit.close()) };
 }
 
-/** Serves until a signal ends the process; resolves when everything is up. @throws ConfigurationError, PlatformStartError */
+/**
+ * Runs a platform until a signal ends the process. Resolves when the platform has started. @throws ConfigurationError, PlatformStartError
+ */
 export async function servePlatform({ openAudit, ...sources }: ServeSources): Promise<void> {
   const config = await loadPlatformConfiguration(sources);
   await checkPlatformFiles(config);
@@ -48,7 +50,10 @@ export async function servePlatform({ openAudit, ...sources }: ServeSources): Pr
   life.run(await startAudited(config, log, openAudit));
 }
 
-/** Starts a platform inside a member's process, which also stops it. `member` counts unless the configuration names an ensemble. @throws PlatformStartError */
+/**
+ * Starts a platform inside a member's process, which is also responsible for stopping it. The platform connects to `member`, unless its
+ * configuration names an ensemble. @throws PlatformStartError
+ */
 export async function startEmbeddedPlatform(
   config: PlatformConfig,
   member: Pick<PlatformConfig, 'connect' | 'memberTls'>,

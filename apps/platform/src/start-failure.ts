@@ -5,7 +5,7 @@ import { TokenFileError } from './core/security/token-store.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { GrpcBindError } from './transport/grpc/grpc-transport.js';
 
-/** The platform could not start, for a reason that a person can do something about. */
+/** The platform could not start, for a reason that an operator can fix. */
 export class PlatformStartError extends Error {
   override readonly name = 'PlatformStartError';
 }

@@ -6,8 +6,8 @@ import type { Duplex } from 'node:stream';
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
 
 /**
- * `fetch` with Node's HTTP client, one connection for each request, and no redirects. Bodies of requests are text or bytes.
- * `waiting` wraps each wait for the server.
+ * Returns a `fetch` that uses Node's HTTP client over `connect`. It opens one connection for each request, and follows no redirects. The
+ * body of a request must be text or bytes. `waiting` wraps each wait for the server.
  */
 export function fetchOver(
   connect: (url: URL) => Duplex,

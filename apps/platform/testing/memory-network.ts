@@ -66,18 +66,18 @@ export class MemoryNetwork {
     return near;
   }
 
-  /** Nothing reaches or leaves the host until `heal`, and no connection notices. */
+  /** Blocks all traffic to and from the host until `heal`. Its connections stay open. */
   silence(host: TestHost): void {
     this.#silenced.add(host);
   }
 
-  /** What was sent meanwhile arrives late, as TCP would deliver it. */
+  /** Ends `silence`. What was sent meanwhile arrives late, as TCP would deliver it. */
   heal(host: TestHost): void {
     this.#silenced.delete(host);
     for (const link of this.#stalled) this.#post(() => this.#flush(link));
   }
 
-  /** The process of the host has ended: its ports close, and its peers see their connections end. */
+  /** Simulates the end of the host's process: its ports close, and its peers see their connections end. */
   release(host: TestHost): void {
     for (const [key, listener] of this.#listeners) if (listener.host === host) this.#listeners.delete(key);
     for (const [socket, owner] of this.#sockets) {

@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 
-/** What the system buffers for a reader that does not read. A writer beyond it gets backpressure. */
+/** How much the system buffers for a reader that does not read. Beyond that, the writer gets backpressure. */
 const WINDOW_BYTES = 262_144;
 
 /** An address and a port. */
@@ -18,13 +18,13 @@ export class MemorySocket extends Duplex {
   readonly localPort: number;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** Set on the caller's end until it emits `connect`. */
+  /** This is true on the caller's end until it emits `connect`. */
   connecting = false;
   bytesRead = 0;
   readonly #send: Send;
-  /** Sent, and not yet read by the peer. */
+  /** The bytes that were sent and that the peer has not read yet. */
   #unreadBytes = 0;
-  /** Received while the reader's buffer was full. */
+  /** The bytes that were received while the reader's buffer was full. */
   #unconfirmedBytes = 0;
   #blockedWrite: (() => void) | undefined;
   #isPeerClosed = false;
@@ -36,7 +36,7 @@ export class MemorySocket extends Duplex {
     this.#send = send;
   }
 
-  /** Tells the peer what the system does when a process dies. */
+  /** Closes the connection towards the peer, as the system does when a process dies. */
   hangUp(): void {
     this.#send((peer) => {
       peer.#isPeerClosed = true;

@@ -62,7 +62,7 @@ export function simulatedListeners(
       return port;
     },
     grpc: {
-      // The keepalive of grpc-js runs in real time.
+      // Keepalive is off, because grpc-js runs it in real time.
       channelOptions: {},
       listen: async (server, _url, credentials) => {
         const injector = server.createConnectionInjector(credentials);

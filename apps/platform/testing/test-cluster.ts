@@ -9,7 +9,7 @@ import type { Endpoint, MemorySocket } from './memory-socket.js';
 import { TestPlatform, type TestPlatformOptions } from './test-platform.js';
 import { VirtualTime } from './virtual-time.js';
 
-/** Of virtual time. It only ends a test that would wait forever. */
+/** The default limit of `wait`, in virtual time. It only serves to end a test that would wait forever. */
 const WAIT_MS_MAX = 600_000;
 const POLL_MS = 100;
 const DAY_MS = 86_400_000;
@@ -17,7 +17,7 @@ const DAY_MS = 86_400_000;
 export interface TestClusterOptions {
   /** Decides every random number and id in the cluster. Default: 1. */
   readonly seed?: number;
-  /** What differs from members that grant any session timeout. */
+  /** Overrides options of the members, which by default grant any session timeout. */
   readonly member?: ConstructorParameters<typeof TestEnsemble>[0];
   /** The machines that the three members report. By default they report none. */
   readonly memberHosts?: NonNullable<ConstructorParameters<typeof TestEnsemble>[1]>['memberHosts'];
@@ -64,7 +64,7 @@ export class TestCluster {
     return this.caller.clock;
   }
 
-  /** A new host. Its monotonic clock has an origin of its own, and its wall clock is correct by default. */
+  /** Creates a host. Its monotonic clock has an origin of its own, and its wall clock is correct by default. */
   host({ monotonicOffsetMs = Math.floor(this.#random() * DAY_MS), ...options }: TestHostOptions = {}): TestHost {
     return this.ensemble.host({ ...options, monotonicOffsetMs });
   }
@@ -97,13 +97,13 @@ export class TestCluster {
     this.network.release(host);
   }
 
-  /** Disconnects a host until `heal`. No connection notices. */
+  /** Cuts a host off until `heal`. Its packets are lost without any connection being closed. */
   cutOff(host: TestHost, from: 'ensemble' | 'everything' = 'everything'): void {
     this.ensemble.silence(host);
     if (from === 'everything') this.network.silence(host);
   }
 
-  /** Connections to members have lost bytes, so they are reset. Others deliver late what was sent meanwhile. */
+  /** Ends `cutOff`. Connections to members have lost bytes, so they are reset. Other connections deliver late what was sent meanwhile. */
   heal(host: TestHost): void {
     if (!host.hasCrashed) this.ensemble.drop(host);
     this.network.heal(host);

@@ -12,9 +12,9 @@ const GRPC_PORT = 8182;
 
 /** The settings of a platform, and the clocks of its host. */
 export interface TestPlatformOptions extends TestHostOptions {
-  /** Such as `CORRAL_PLATFORM_AUTH_TOKEN_FILE`. The environment of the test is not read. */
+  /** Environment variables, such as `CORRAL_PLATFORM_AUTH_TOKEN_FILE`. The environment of the test process is not read. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** A `platform.yaml`. */
+  /** The path of a `platform.yaml`. */
   readonly file?: string;
   /** Replaces loaded values, or adds those that only code can set, such as `audit`. */
   readonly config?: Partial<PlatformConfig>;
@@ -44,7 +44,7 @@ export class TestPlatform {
     return `${this.address}:${GRPC_PORT}`;
   }
 
-  /** Of the current run. */
+  /** The host of the current run. Each start creates a new one. */
   get host(): TestHost {
     return this.#host;
   }
@@ -78,13 +78,13 @@ export class TestPlatform {
     this.#cluster.crash(this.#host);
   }
 
-  /** Crashes it if it runs, and starts it again. */
+  /** Crashes the platform if it is running, and starts it again. */
   restart(): Promise<void> {
     this.crash();
     return this.start();
   }
 
-  /** Stands still until `resume`, as after SIGSTOP. Its connections stay open. */
+  /** Suspends the platform until `resume`, as SIGSTOP does. Its connections stay open. */
   freeze(): void {
     this.#host.freeze();
   }
@@ -93,7 +93,7 @@ export class TestPlatform {
     this.#host.resume();
   }
 
-  /** Loses every packet to and from the ensemble until `heal`, or also those of callers and probes. */
+  /** Drops every packet to and from the ensemble until `heal`. With `everything`, it also drops those of callers and probes. */
   cutOff(from: 'ensemble' | 'everything' = 'ensemble'): void {
     this.#cluster.cutOff(this.#host, from);
   }
@@ -102,7 +102,7 @@ export class TestPlatform {
     this.#cluster.heal(this.#host);
   }
 
-  /** Sends a DNS query as a datagram. `undefined`: no answer. */
+  /** Sends a DNS query as a datagram. Resolves with `undefined` if there is no answer. */
   askDns(query: Buffer): Promise<Buffer | undefined> {
     const respond = this.#dns;
     if (respond === undefined) return Promise.resolve(undefined);

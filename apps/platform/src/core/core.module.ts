@@ -64,8 +64,8 @@ function connectTo(
 }
 
 /**
- * What every feature stands on: the configuration, the log, the connection to the ensemble, and what each request passes. A feature module
- * runs alone beside it: `imports: [CoreModule.forRoot(config, log, host), HttpModule, RegistryModule]`.
+ * Provides what every feature depends on: the configuration, the log, the connection to the ensemble, and the admission of requests. A
+ * single feature module can run with it alone: `imports: [CoreModule.forRoot(config, log, host), HttpModule, RegistryModule]`.
  */
 @Global()
 @Module({})
@@ -81,7 +81,10 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     metrics.gauge('streams_open', 'Watches, streams and long polls that are open.', () => streams.count);
   }
 
-  /** Files are read before anything connects, so a start that fails for one of them leaves nothing open. @throws TokenFileError, KeyRingError */
+  /**
+   * Creates the module. Files are read before anything connects, so that a bad file fails the start without leaving a connection open.
+   * @throws TokenFileError, KeyRingError
+   */
   static async forRoot(config: PlatformConfig, log: Logger, host: Host): Promise<DynamicModule> {
     const { clock } = host;
     const secrets = await openSecrets(config, log, clock);
@@ -150,12 +153,12 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     return { module: CoreModule, providers: shared, exports: shared };
   }
 
-  /** First of all, streams end: the servers close once their requests are answered. */
+  /** Ends the streams at the start of a shutdown, because the servers close only when all their requests are answered. */
   onModuleDestroy(): void {
     this.streams.stop();
   }
 
-  /** Last of all: the features have handed over what they held. */
+  /** Closes the connection to the ensemble at the end of a shutdown, when the features have handed over what they held. */
   async onApplicationShutdown(): Promise<void> {
     this.secrets.tokens.close();
     await this.ensemble.within(this.journal.flush(), JOURNAL_MS_MAX).catch(() => undefined);

@@ -6,7 +6,7 @@ import { ApiSecurity } from '../core/openapi/api.decorators.js';
 
 const ADMISSION = Symbol('Admission');
 
-/** The handler runs this row of a table. A transport learns its rate class from here, before it reads the request. */
+/** Declares which operation of a table the handler runs. A transport learns the rate class from it, before it reads the request. */
 export function Serves<Operations>(feature: Feature<Operations>, name: keyof Operations & string): MethodDecorator {
   return Admitted(operationsOf(feature).find((operation) => operation.name === name)!.rate);
 }
@@ -21,7 +21,10 @@ export function admissionOf(handler: object): Admission | undefined {
   return Reflect.getMetadata(ADMISSION, handler) as Admission | undefined;
 }
 
-/** Fastify gets it as the configuration of the route, because limits apply before the body is read and before guards run. */
+/**
+ * Stores the admission class of a handler. It is also put into Fastify's route configuration, because limits apply before the body is read
+ * and before guards run.
+ */
 function Admitted(admission: Admission): MethodDecorator {
   return applyDecorators(SetMetadata(ADMISSION, admission), RouteConfig({ admission }));
 }

@@ -17,11 +17,11 @@ export type Admission = RateClass | 'open';
 export interface ArrivingCall extends Requester {
   /** The caller is anonymous until `admit` has authenticated it. */
   caller: Caller;
-  /** A handler that declares none is denied. */
+  /** The admission class that the handler declares. A request is denied if its handler declares none. */
   readonly admission: Admission | undefined;
-  /** A caller without a token is known by the certificate of this socket. */
+  /** The client certificate of this socket identifies a caller that sends no token. */
   readonly socket: Socket | undefined;
-  /** This is the socket or the HTTP/2 session, until it has closed. */
+  /** The socket or HTTP/2 session that carries the request, or `undefined` once it has closed. */
   readonly connection: object | undefined;
   readonly isGone: boolean;
   readonly bodyBytes: number;

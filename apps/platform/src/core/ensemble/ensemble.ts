@@ -6,19 +6,19 @@ import { SharedDeadlines, timeoutError } from './shared-deadlines.js';
 /** Where clients look for an ensemble that runs on the same machine. */
 export const DEFAULT_CONNECT = '127.0.0.1:2181';
 
-/** How long a caller waits for the ensemble before the answer is that it is away. */
+/** How long a caller waits for the ensemble before it is told that the ensemble is unreachable. */
 export const ANSWER_MS_MAX = 5_000;
 const PROBE_MS_MAX = 3_000;
-/** Less than the usual timeout of a readiness probe. */
+/** The time limit of a stale read. It is shorter than the usual timeout of a readiness probe. */
 const STALE_MS_MAX = 800;
 const EXTENSIONS_MAX = 6;
 
-/** The connection to the ensemble, that everything in this platform shares. */
+/** The connection to the ensemble, which everything in this platform shares. */
 export class Ensemble {
   readonly client: Client;
-  /** Of the host that the client runs on. Timers that wait for the ensemble use it. */
+  /** The clock of the host that the client runs on. Timers that wait for the ensemble use this clock. */
   readonly clock: HostClock;
-  /** How the client connects. */
+  /** The options with which the client connects. */
   readonly options: ClientOptions;
   readonly #listeners = new Listeners();
   readonly #answers: SharedDeadlines;
@@ -37,7 +37,7 @@ export class Ensemble {
     });
   }
 
-  /** Begins to connect; it may take until the ensemble is there. */
+  /** Starts to connect and returns at once. The client keeps trying until the ensemble is reachable. */
   static open(options: ClientOptions & { readonly logger: Logger }): Ensemble {
     return new Ensemble(new Client(options).start(), options.logger, options);
   }
@@ -56,19 +56,22 @@ export class Ensemble {
   }
 
   /**
-   * Waits for a connection; `undefined` if there is one. Work that takes no signal begins after this: otherwise a long outage would queue every
-   * retry of every caller, and run them all at its end. @throws DOMException TimeoutError
+   * Waits for a connection, or returns `undefined` if there is one already. Work that accepts no abort signal must wait for this first.
+   * Otherwise a long outage would queue every retry of every caller, and all of them would run when it ends. @throws DOMException
+   * TimeoutError
    */
   connected(ms = ANSWER_MS_MAX): Promise<void> | undefined {
     return this.isConnected ? undefined : this.client.connected({ signal: this.deadline(ms) });
   }
 
-  /** Reads from a member without a quorum; `undefined` if the ensemble is connected, or no such member answers in time. */
+  /**
+   * Reads from a member that has no quorum. Resolves with `undefined` if the ensemble is connected, or if no such member answers in time.
+   */
   async readStale<T>(read: (reader: Client) => Promise<T>): Promise<T | undefined> {
     return this.isConnected ? undefined : this.client.readStale(read, { signal: this.deadline(STALE_MS_MAX) });
   }
 
-  /** A signal for one answer: it aborts when the ensemble takes too long. */
+  /** Returns a signal for one request, which aborts when the ensemble takes too long to answer. */
   deadline(ms = ANSWER_MS_MAX): AbortSignal {
     if (ms === ANSWER_MS_MAX) return this.#answers.signal();
     const late = new AbortController();
@@ -118,7 +121,10 @@ export class Ensemble {
     }
   }
 
-  /** A connection can look alive for seconds after its member froze or lost the leader. */
+  /**
+   * Checks with a round trip that the ensemble answers, because a connection can look alive for seconds after its member froze or lost the
+   * leader.
+   */
   async #isAnswering(): Promise<boolean> {
     if (!this.isConnected) return false;
     return this.client.sync('/', { signal: this.deadline(PROBE_MS_MAX) }).then(

@@ -1,10 +1,10 @@
 import { Listeners } from '@corral/primitives';
 
-/** Who is told of changes. */
+/** The callbacks of one listener of a `ChangeSignal`. */
 export interface ChangeListener {
-  /** Called from within the change: a promise for each of a thousand listeners would cost more than what they do. */
+  /** Called synchronously for each change, because a promise for each of a thousand listeners would cost more than their work. */
   readonly changed: () => void;
-  /** Nothing will change any more. */
+  /** Called when the signal ends. No change follows. */
   readonly ended: (reason: Error) => void;
 }
 
@@ -14,7 +14,7 @@ export class ChangeSignal {
   readonly #listeners = new Listeners<[reason?: Error]>();
   #ended: { readonly reason: Error } | undefined;
 
-  /** Adds a listener; the function that comes back removes it. */
+  /** Adds a listener, and returns a function that removes it. */
   listen(listener: ChangeListener): () => void {
     if (this.#ended === undefined)
       return this.#listeners.add((reason) => (reason === undefined ? listener.changed() : listener.ended(reason)));
@@ -22,7 +22,7 @@ export class ChangeSignal {
     return () => undefined;
   }
 
-  /** Resolves at the next change; rejects with the signal's reason, or with the reason of the end. */
+  /** Resolves at the next change. Rejects with the reason if `signal` aborts or this change signal ends. */
   async wait(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     let stop = (): void => undefined;
@@ -43,7 +43,7 @@ export class ChangeSignal {
     this.#listeners.emit();
   }
 
-  /** Nothing will change any more. */
+  /** Ends the signal, and tells the listeners that no change will follow. */
   end(reason: unknown): void {
     const error = reason instanceof Error ? reason : new Error(String(reason));
     this.#ended = { reason: error };

@@ -1,19 +1,22 @@
 import type { Feed, FeedEvent } from './feed.js';
 import { StateFeed } from './state-feed.js';
 
-/** The revision with which a watcher begins. No revision would ask for the whole state, which this feed does not have. */
+/** The revision with which a watcher begins. A watcher without a revision would ask for the whole state, which this feed does not have. */
 const START = 'start';
 
 class NoMoreItemsError extends Error {
   override readonly name = 'NoMoreItemsError';
 }
 
-/** The items of one watcher's stream. The next is read only when it has taken the last, so a slow watcher neither skips nor queues any. */
+/**
+ * Feeds the items of a stream to one watcher. The next item is read only after the watcher has taken the previous one, so a slow watcher
+ * neither skips items nor causes them to queue.
+ */
 export class ItemFeed extends StateFeed {
   #onTaken: (() => void) | undefined;
   #isClosed = false;
 
-  /** Begins to read the items. What they throw is reported by `ready` and `sendTo`. */
+  /** Starts to read the items. If reading throws, `ready` and `sendTo` report the error. */
   constructor(items: AsyncIterable<object>, eventOf: (item: object, index: number) => FeedEvent) {
     super();
     this.#fill(items, eventOf).then(

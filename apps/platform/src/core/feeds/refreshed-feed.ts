@@ -9,19 +9,19 @@ export abstract class RefreshedFeed<State extends object> extends StateFeed {
   #lastReading: Promise<void> = Promise.resolve();
   #nextReading: Promise<void> | undefined;
 
-  /** Streams that yield whenever something may have changed, until the signal aborts. */
+  /** Returns streams that yield whenever the state may have changed, until the signal aborts. */
   protected abstract changes(signal: AbortSignal): readonly AsyncIterable<unknown>[];
 
-  /** What the ensemble has now. */
+  /** Reads the current state from the ensemble. */
   protected abstract read(signal: AbortSignal): Promise<State>;
 
-  /** Runs until the feed is closed. */
+  /** Refreshes the feed at every change, until the feed is closed. */
   async drive(): Promise<void> {
     try {
       await Promise.all(this.changes(this.#abort.signal).map((changes) => this.#follow(changes)));
       this.end(new DOMException('the watch has ended', 'AbortError'));
     } catch (error) {
-      // Readings that are under way fail with the same cause, so that their callers are told of an outage and not of a bug.
+      // Reads in progress fail with the same cause, so that their callers see an outage instead of an internal error.
       this.#abort.abort(error);
       this.end(error);
     }

@@ -1,7 +1,7 @@
 import { type InputClass, validateInput } from '@corral/api/internal';
 import { type ArgumentMetadata, Injectable, type PipeTransform } from '@nestjs/common';
 
-/** Most requests have no query, so what that makes of a class is found out only once. */
+/** Caches the result of validating an empty query against each class, because most requests have no query. */
 const emptyQueries = new Map<InputClass, object>();
 
 /** Validates the bodies and queries of handwritten controllers, so that none of them can forget it. */
@@ -26,7 +26,7 @@ export function readQuery(inputClass: InputClass, value: unknown): object {
   return query;
 }
 
-/** A body that may be empty arrives as `undefined`. @throws ProblemError invalid-input */
+/** Validates a body. An empty body arrives as `undefined`, and counts as an empty object. @throws ProblemError invalid-input */
 export function readBody(inputClass: InputClass, value: unknown): object {
   return validateInput(inputClass, value === undefined ? {} : value);
 }

@@ -9,17 +9,19 @@ import {
 
 type Fields = Record<string, unknown>;
 
-/** A watch resumes after this field. A method that shares its message with a watch ignores it. */
+/** Declares the `revision` after which a watch resumes. A method that shares its message type with a watch ignores the field. */
 class WatchFields {
   @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
   readonly revision?: string;
 }
 
-/** The valid request in a gRPC message whose fields are those of a row. @throws ProblemError invalid-input */
+/**
+ * Validates a gRPC message whose fields are those that the operation declares, and returns the request. @throws ProblemError invalid-input
+ */
 export function requestOfMessage(operation: DeclaredOperation, message: object): object {
   if (operation.message !== undefined) return validateMessage(operation.message, message);
   const fields: Fields = { ...message };
-  // In proto3, an empty name is none.
+  // In proto3, an unset string arrives as an empty one, so an empty name counts as absent.
   for (const field of Object.keys(operation.names)) if (fields[field] === '') fields[field] = undefined;
   if (operation.input === undefined || !fieldsOf(operation.input).has('revision')) take(WatchFields, fields);
   const query = operation.query && take(operation.query, fields);

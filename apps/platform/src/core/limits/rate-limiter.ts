@@ -3,7 +3,7 @@ import type { HostClock } from '@corral/client/internal';
 import { tooManyRequests } from '../errors/edge-problems.js';
 import { limitKeyOf, type Requester } from '../security/access.js';
 
-/** How much callers may do in a second. Reads, renewals and writes count apart. */
+/** Limits the requests per second of each caller. Reads, renewals and writes are counted separately. */
 export class RateLimits {
   readonly reads: RateLimiter;
   readonly renewals: RateLimiter;
@@ -27,29 +27,29 @@ export class RateLimits {
   }
 }
 
-/** How much a caller may still do. Refills with time, up to a bound. */
+/** The token bucket of one caller. It refills with time, up to a limit. */
 interface Bucket {
   tokens: number;
   filledAtMs: number;
 }
 
-/** Callers with a bucket of their own. Beyond, the least recently seen one is dropped and starts again with a full bucket. */
+/** The most callers that have a bucket. Beyond that, the least recently seen caller is dropped, and starts again with a full bucket. */
 const CALLERS_MAX = 10_000;
 
-/** Token buckets, one for each caller. Time comes from outside. */
+/** Keeps a token bucket for each caller. It has no clock of its own: `take` is given the time. */
 export class RateLimiter {
   readonly #perSecondMax: number;
   readonly #atOnceMax: number;
-  /** In the order in which they were last heard, once there are many. */
+  /** Once the map is half full, the buckets are kept in the order in which their callers were last seen. */
   readonly #buckets = new Map<string, Bucket>();
 
-  /** `perSecondMax` of 0 means no limit. `atOnceMax`: how many a caller may save up; those of a second by default. */
+  /** A `perSecondMax` of 0 means no limit. `atOnceMax` is the burst that a caller may save up, by default the requests of one second. */
   constructor(perSecondMax: number, atOnceMax = perSecondMax) {
     this.#perSecondMax = perSecondMax;
     this.#atOnceMax = atOnceMax;
   }
 
-  /** Takes one; returns 0, or how many milliseconds to wait before the next try. */
+  /** Takes a token from the caller's bucket. Returns 0 on success, and otherwise the milliseconds to wait before the next try. */
   take(caller: string, nowMs: number): number {
     const max = this.#perSecondMax;
     if (max === 0) return 0;

@@ -6,7 +6,9 @@ import type { ConnectionBacklog } from './connection-backlog.js';
 import { FairQueue } from './fair-queue.js';
 import { WriteWindow } from './write-window.js';
 
-/** Reads, and as many writes. Between two turns of the event loop, renewals, session pings and timers run. */
+/**
+ * One turn of the event loop starts at most this many reads, and as many writes, so that renewals, session pings and timers run in between.
+ */
 const STARTS_PER_TURN = 16;
 /** While connections wait to be accepted, one in this many turns starts a request. */
 const ACCEPTS_PER_START = 4;
@@ -24,10 +26,10 @@ export interface QueueLimits {
   readonly queuedMsMax: number;
 }
 
-/** A request that waits. Exactly one of `start` and `reject` is called. */
+/** A request that waits in the queue. The queue calls exactly one of `start` and `reject`. */
 export interface QueuedRequest {
   readonly requester: Requester;
-  /** The size of its body. */
+  /** The size of the request's body. */
   readonly bytes: number;
   /** Returns `false`, and starts nothing, if the caller is gone. */
   start(): boolean;
@@ -40,10 +42,11 @@ interface Waiting {
 }
 
 /**
- * Keeps an overloaded platform responsive. Renewals never wait. Other requests start a few at a time, callers in turn, and are rejected
- * before they have done anything once too many wait or one waits too long. Under congestion the newest go first, since their callers
- * are the least likely to have given up. The others are not rejected sooner: a rejection costs as much as a read, and a caller that
- * waits sends nothing.
+ * Keeps an overloaded platform responsive. Renewals never wait. Other requests start a few at a time, and callers take turns. When too many
+ * requests wait, or one waits too long, it is rejected before it has had any effect.
+ *
+ * Under congestion the newest requests go first, since their callers are the least likely to have given up. The older ones are not rejected
+ * early, because a rejection costs as much as a read, and a caller that waits sends no further request.
  */
 export class RequestQueue {
   readonly #limits: QueueLimits;
@@ -67,12 +70,14 @@ export class RequestQueue {
     return this.#lanes.reads.waiting.size + this.#lanes.writes.waiting.size;
   }
 
-  /** Whether many callers wait: to be accepted, in the queue, or for their writes. */
+  /** Whether many callers are waiting, either for their connection to be accepted, in the queue, or for their writes to complete. */
   get isBusy(): boolean {
     return this.#backlog.isAccepting || this.size + this.#window.runningCount >= STARTS_PER_TURN;
   }
 
-  /** Whether the request may run now; otherwise, call `enqueue`. A write that has started requires a call of `finished`. */
+  /**
+   * Returns whether the request may run at once. If it may not, call `enqueue`. Every write that starts must end with a call of `finished`.
+   */
   tryStart(rate: RateClass, requester: Requester): boolean {
     if (rate === 'renewals') return true;
     if (this.#lanes[rate].waiting.size > 0 || !this.#hasRoom(rate)) return false;
@@ -92,7 +97,7 @@ export class RequestQueue {
     this.#scheduleTurn();
   }
 
-  /** The request has ended, or has become a stream. Idempotent. */
+  /** Frees the place of a request that has ended or has become a stream. The method is idempotent. */
   finished(requester: Requester): void {
     if (this.#window.finished(requester, this.#clock.nowMs()) && this.#lanes.writes.waiting.size > 0) {
       this.#scheduleTurn();
@@ -120,7 +125,7 @@ export class RequestQueue {
     const { turns } = this.#backlog;
     const isBehind = turns > 1;
     const starts = isBehind ? Number(turns % ACCEPTS_PER_START === 0) : STARTS_PER_TURN;
-    // A later turn must restore the starts.
+    // This turn allows few starts or none, so another turn must follow to restore the allowance.
     if (isBehind) this.#scheduleTurn();
     for (const name of LANES) {
       this.#lanes[name].startsLeft = starts;
@@ -146,7 +151,7 @@ export class RequestQueue {
       lane.isCongested ||= lane.waiting.someOldest(({ sinceMs }) => nowMs - sinceMs >= CONGESTED_MS);
       for (const late of lane.waiting.takeWhile(({ sinceMs }) => sinceMs <= lateMs)) this.#reject(lane, late);
     }
-    // The window also opens by time.
+    // The write window also gains room as time passes, so waiting writes get another try.
     this.#scheduleTurn();
     if (this.size > 0) return;
     this.#stopSweep?.();
@@ -162,9 +167,9 @@ export class RequestQueue {
 
 interface LaneState {
   readonly waiting: FairQueue<Waiting>;
-  /** Of the bodies of those that wait. */
+  /** The total size of the bodies of the waiting requests. */
   bytes: number;
-  /** In this turn of the event loop. */
+  /** How many more requests may start in this turn of the event loop. */
   startsLeft: number;
   isCongested: boolean;
 }

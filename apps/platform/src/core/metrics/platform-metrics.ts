@@ -2,7 +2,9 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Host } from '../host/host.js';
 
 const PREFIX = 'corral_platform_';
-/** Requests are counted in batches: between two requests the histogram's code leaves the processor's caches, which triples its cost. */
+/**
+ * Requests are counted in batches, because the histogram's code leaves the processor's caches between two requests, which triples its cost.
+ */
 const REQUESTS_PER_BATCH = 64;
 
 interface EndedRequest {
@@ -10,7 +12,7 @@ interface EndedRequest {
   readonly durationMs: number;
 }
 
-/** Counts requests and calls. Other figures, and those of the process, are read when Prometheus asks. */
+/** Counts requests and calls. Other metrics, including those of the process, are read when Prometheus scrapes. */
 export class PlatformMetrics {
   readonly #registry = new Registry();
   readonly #httpRequests = new Histogram({
@@ -52,7 +54,7 @@ export class PlatformMetrics {
     this.#dnsQueries.inc({ transport, result });
   }
 
-  /** A figure that only grows, read when Prometheus asks. */
+  /** Registers a counter whose value is read when Prometheus scrapes. */
   counter(name: string, help: string, read: () => number): void {
     new Counter({
       ...this.#named(name, help),
@@ -63,7 +65,7 @@ export class PlatformMetrics {
     });
   }
 
-  /** A figure that is read when Prometheus asks. */
+  /** Registers a gauge whose value is read when Prometheus scrapes. */
   gauge(name: string, help: string, read: () => number | Promise<number>): void {
     new Gauge({
       ...this.#named(name, help),
@@ -73,7 +75,7 @@ export class PlatformMetrics {
     });
   }
 
-  /** All figures of this moment, in the text format of Prometheus. */
+  /** Returns the current values of all metrics, in the text format of Prometheus. */
   scrape(): Promise<string> {
     this.#count();
     return this.#registry.metrics();

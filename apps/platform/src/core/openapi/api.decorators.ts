@@ -1,6 +1,6 @@
 /**
- * Decorators of `@nestjs/swagger` under their own names. They are applied when the document is first asked for: the package and what it
- * needs are 600 files, which most starts can do without.
+ * This file offers the decorators of `@nestjs/swagger` under the same names, but applies them only when the OpenAPI document is first
+ * requested. That package and its dependencies are 600 files, which most starts do not need to load.
  */
 import { fieldSchemas, fieldsOf, type InputClass } from '@corral/api/internal';
 import type * as Swagger from '@nestjs/swagger';
@@ -22,7 +22,7 @@ function deferred<Name extends DecoratorName>(name: Name): SwaggerPackage[Name] 
   return decorator as unknown as SwaggerPackage[Name];
 }
 
-/** Applies all decorators, in the order in which they stand. */
+/** Applies all deferred decorators, in the order in which they were declared. */
 export function applyApiDecorators(swagger: SwaggerPackage): void {
   for (const apply of waiting.splice(0)) apply(swagger);
   for (const { property, prototype, schema } of fieldSchemas.slice(appliedFieldCount))

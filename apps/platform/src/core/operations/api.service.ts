@@ -18,15 +18,19 @@ import type { Call, FeedState, Wait, Watcher } from './call.js';
 
 type Fields = Record<string, unknown>;
 
-/** `call` is the request at the platform. The signal is the deadline of an operation, and the end of a stream. */
+/**
+ * The context of an operation that a platform serves. `call` is the HTTP request or gRPC call. The signal aborts at the deadline of an
+ * operation, or at the end of a stream.
+ */
 export type ServedCall = DirectCall & { readonly call: Call };
 
-/** What running a method resolves with. */
+/** The type that `run` resolves with for a method. */
 export type AnswerOf<Method> =
   Method extends Stream<never, unknown> ? undefined : 'answer' extends keyof Method ? FeedState : ResultOf<Method>;
 
 /**
- * The implementation of a table on a platform: the direct operations, some of them with a cache, a filter or a thread in front.
+ * The implementation of a table of operations on a platform. It consists of the direct operations, some of them behind a cache, a filter or
+ * a worker thread.
  *
  * - An operation returns its result. A `Buffer` is a result that is JSON already.
  * - A cached read returns the state of its feed, after it has awaited `wait`.
@@ -80,7 +84,7 @@ export abstract class ApiService<Operations> {
     return this.start(call, name, request, watcher) as AnswerOf<Operations[Name]>;
   }
 
-  /** This method works like `run`, but returns an answer from memory at once, because promises add to the CPU time of a heartbeat. */
+  /** Works like `run`, but returns an answer from memory synchronously, because promises add to the CPU time of a heartbeat. */
   start(call: Call, name: keyof Operations & string, request: object, watcher?: Watcher): unknown {
     const operation = this.#declared.get(name)!;
     authorizeByRow(operation, request as Fields, call);
@@ -91,17 +95,20 @@ export abstract class ApiService<Operations> {
       : this.#performLong(operation, request, call);
   }
 
-  /** Requires what the row of an operation declares, for a handler that serves it in a way of its own. @throws ProblemError forbidden */
+  /**
+   * Checks the role that the operation's row declares, for a handler that serves the operation without `run`. @throws ProblemError
+   * forbidden
+   */
   protected authorize(call: Call, name: keyof Operations & string, request: object): void {
     authorizeByRow(this.#declared.get(name)!, request as Fields, call);
   }
 
-  /** Sees the answer of every operation that has just begun. */
+  /** Lets a subclass see the answer of every operation as soon as the operation has started. The answer may still be a promise. */
   protected observe(_operation: DeclaredOperation, answer: unknown): unknown {
     return answer;
   }
 
-  /** The answer to a cached read of a feed whose events are whole states. */
+  /** Answers a cached read from a feed whose events each hold the whole state. */
   protected async stateOf(feed: StateFeed, wait: Wait | undefined): Promise<FeedState> {
     await wait?.(feed);
     return { event: feed.event!, isCurrent: this.ensemble.isConnected };
@@ -168,7 +175,10 @@ function authorizeByRow({ on, role, viewersMayNot }: DeclaredOperation, request:
   }
 }
 
-/** Thousands of streams follow shared feeds, and those use neither the actor nor the signal, so both are made on demand. */
+/**
+ * The context of one stream. Thousands of streams follow shared feeds and use neither the actor nor the signal, so both are created on
+ * demand.
+ */
 class StreamCall implements ServedCall {
   #ended: AbortController | undefined;
 

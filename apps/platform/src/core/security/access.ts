@@ -1,17 +1,17 @@
 import type { Subject } from '@corral/api/internal';
 
-/** Who may do what: roles, what they are granted on, and the decision. */
+/** This file defines the roles, the grants that scope them, and the functions that decide whether a caller is authorized. */
 
 /**
- * Each role includes those before it. `viewer` looks, `reader` also sees secrets and acknowledges releases, `writer` registers and
- * publishes, `admin` also changes the rules: schemas and keys.
+ * The roles, each of which includes those before it. A `viewer` reads, a `reader` also sees secrets and acknowledges releases, a `writer`
+ * also registers and publishes, and an `admin` also changes the rules, such as schemas and keys.
  */
 export const ROLES = ['viewer', 'reader', 'writer', 'admin'] as const;
 
 /** What a token may do. */
 export type Role = (typeof ROLES)[number];
 
-/** A role on a part of the whole: a namespace of the configuration, or things of other kinds by the beginning of their names. */
+/** A role with its scope: a namespace of the configuration, or services, locks and groups by a prefix of their names. */
 export interface Grant {
   readonly role: Role;
   /** A namespace, or `*` for all. */
@@ -28,14 +28,14 @@ export interface Grant {
 
 /** An authenticated caller. */
 export interface Caller {
-  /** Unique: the name of the token, or its subject. It owns what the caller registers, and the audit log has it. */
+  /** The unique name of the token, or its subject. What the caller registers is owned by this name, and the audit log records it. */
   readonly name: string;
-  /** For people, as the author of changes. Users of a provider may choose it, so it grants nothing. */
+  /** The name that is shown as the author of changes. Users of an OpenID provider may choose it themselves, so it grants nothing. */
   readonly displayName?: string | undefined;
   readonly grants: readonly Grant[];
 }
 
-/** Permits everything, also what needs a grant on each part: znodes and sessions. */
+/** The grant that permits everything, including access to znodes and sessions, which requires `*` in every scope. */
 export const EVERYTHING = {
   role: 'admin',
   namespace: '*',
@@ -45,17 +45,17 @@ export const EVERYTHING = {
   sharding: '*',
 } as const satisfies Required<Grant>;
 
-/** Every caller while authentication is off. */
+/** The identity of every caller while authentication is off. */
 export const ANONYMOUS: Caller = { name: 'anonymous', grants: [EVERYTHING] };
 
-/** Who sends a request, and from where. */
+/** The caller of a request, and the address that the request came from. */
 export interface Requester {
   readonly caller: Caller;
   /** An IP address. */
   readonly address: string;
 }
 
-/** What limits count by: the name of the token, or the address while authentication is off. */
+/** Returns the key under which limits are counted: the name of the token, or the address while authentication is off. */
 export function limitKeyOf({ address, caller }: Requester): string {
   return caller === ANONYMOUS ? address : caller.name;
 }
@@ -81,7 +81,7 @@ export function hasRole(caller: Caller, role: Role, subject: Subject): boolean {
   return caller.grants.some((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && covers(grant, subject));
 }
 
-/** The parts of the whole, each of which a grant can name. */
+/** The kinds of scope that a grant can name. */
 const PARTS = ['namespace', 'services', 'locks', 'failover', 'sharding'] as const;
 
 function hasAllOf({ grants }: Caller, role: Role, part: (typeof PARTS)[number]): boolean {

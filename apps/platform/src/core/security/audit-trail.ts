@@ -3,7 +3,7 @@ import type { Subject } from '@corral/api/internal';
 import type { Audit } from '@corral/primitives';
 import { ANONYMOUS, type Requester } from './access.js';
 
-/** Refusals are recorded of reads, too. */
+/** A request that is refused with one of these problems is recorded even if it is a read. */
 const REFUSALS: ReadonlySet<string | undefined> = new Set<ProblemKind>([
   'forbidden',
   'too-many-requests',
@@ -18,11 +18,11 @@ export interface AuditedRequest {
   readonly operation: string;
   readonly path: string | undefined;
   readonly isRead: boolean;
-  /** The kind of the problem that it was answered with; `undefined`: it succeeded. */
+  /** The kind of problem that the request was answered with, or `undefined` if it succeeded. */
   readonly problem: string | undefined;
 }
 
-/** Writes down who did what: writes, and everything that is refused; reads if the operator wants them. */
+/** Records requests in the audit log: all writes, all refused requests, and the other reads if the operator has enabled that. */
 export class AuditTrail {
   readonly #audit: Audit | undefined;
   readonly #includesReads: boolean;
@@ -45,7 +45,7 @@ export class AuditTrail {
   }
 }
 
-/** What a gRPC call was about, in the form of a path. */
+/** Formats the subject of a gRPC call as a path, for the audit log. */
 export function pathOf(subject: Subject): string | undefined {
   const { kind } = subject;
   const name = Object.entries(subject).find(([key]) => key !== 'kind')?.[1];

@@ -6,10 +6,10 @@ import { ANONYMOUS, type Caller } from './access.js';
 import { certificateSubjectOf } from './client-certificate.js';
 import type { TokenStore } from './token-store.js';
 
-/** As long as Node allows for headers: a token of Entra with its maximum of 200 groups has about 12 KB. */
+/** A token may be as long as Node allows for headers, because an Entra token with the maximum of 200 groups has about 12 KB. */
 const BEARER = /^Bearer +([A-Za-z0-9._~+/=-]{1,16384})$/i;
 
-/** How many invalid tokens an address may send at once, and then in a second. A valid token is always accepted. */
+/** An address may send this many invalid tokens in a burst, and then `FAILURES_PER_SECOND_MAX`. A valid token is always accepted. */
 const FAILURES_AT_ONCE_MAX = 20;
 const FAILURES_PER_SECOND_MAX = 1;
 
@@ -30,7 +30,10 @@ export class Authenticator {
     return this.#tokens.isOpen;
   }
 
-  /** To be waited for before `identify`, when a new token has to be verified; usually there is nothing to wait for. Rejects with a `ProblemError`. */
+  /**
+   * Verifies a token that has not been seen before. If it returns a promise, await that before calling `identify`; usually it returns
+   * `undefined`. The promise rejects with a `ProblemError`.
+   */
   verify(authorization: string | undefined): Promise<void> | undefined {
     if (this.#tokens.verify === undefined || authorization === undefined) return undefined;
     const token = BEARER.exec(authorization)?.[1];
@@ -38,7 +41,7 @@ export class Authenticator {
   }
 
   /**
-   * The caller with this `Authorization` header, or without one with the certificate of its connection.
+   * Identifies the caller by its `Authorization` header or, if it sent none, by the client certificate of its connection.
    * @throws ProblemError unauthenticated, or too-many-requests after many failures
    */
   identify(authorization: string | undefined, address: string, socket?: Socket): Caller {

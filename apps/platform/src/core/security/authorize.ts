@@ -8,7 +8,10 @@ export function authorize(caller: Caller, role: Role, subject: Subject): void {
   throw new ProblemError('forbidden', `the token "${caller.name}" needs the role ${role} on ${describe(subject)}`);
 }
 
-/** Rejects viewers. `action` completes "… to". @throws ProblemError forbidden */
+/**
+ * Requires at least the reader role, so it rejects viewers. `action` ends the error message, as in "… to subscribe". @throws ProblemError
+ * forbidden
+ */
 export function authorizeReader(caller: Caller, subject: Subject, action: string): void {
   if (hasRole(caller, 'reader', subject)) return;
   throw new ProblemError(

@@ -8,17 +8,20 @@ import { type GrantsByName, type Issuer, parseGroups, parseIssuers } from './tok
 import { hashToken } from './token-hash.js';
 import { TokenFileError, type TokenStore } from './token-store.js';
 
-/** How often the file is looked at. A look costs one system call. */
+/** How often the file is checked for changes. A check costs one system call. */
 const LOOK_MS = 1_000;
 
-/** What a token file says. */
+/** The parsed content of a token file. */
 export interface TokenFile {
   readonly entries: readonly TokenEntry[];
   readonly groups: GrantsByName;
   readonly issuers: readonly Issuer[];
 }
 
-/** The tokens of a file, read again when it changes. A change that cannot be read is logged and the old tokens stay. */
+/**
+ * Holds the tokens of a file, and reads the file again when it changes. If the changed file is invalid, the error is logged and the
+ * previous tokens stay in effect.
+ */
 export class TokenFileStore implements TokenStore {
   readonly isOpen = false;
   readonly revocations = new Revocations();
@@ -35,7 +38,7 @@ export class TokenFileStore implements TokenStore {
   #seenKeys = '';
   #changed: () => void = () => undefined;
 
-  /** @throws TokenFileError when there is nothing to begin with. */
+  /** @throws TokenFileError if the file is unreadable or invalid at the start. */
   constructor(file: string, log: Logger, clock: HostClock = HostClock.system) {
     this.#clock = clock;
     this.#file = file;
@@ -46,21 +49,21 @@ export class TokenFileStore implements TokenStore {
   }
 
   find(token: string): Caller | undefined {
-    // How long this takes tells at most something about the hash, and that does not help to find the token.
+    // The lookup need not take constant time: its timing reveals at most something about the hash, which does not help to find the token.
     return this.#unlessExpired(this.#byHash.get(keyOf(hashToken(token))));
   }
 
-  /** The caller with a certificate of this subject, in the form of RFC 2253. */
+  /** Returns the caller whose certificate has this subject, which is given in the form of RFC 2253. */
   findByCertificate(subject: string): Caller | undefined {
     return this.#unlessExpired(this.#bySubject.get(subject));
   }
 
-  /** What the groups of the OpenID provider in the settings may do. */
+  /** The grants of each group of the OpenID provider that the settings name. */
   get groups(): GrantsByName {
     return this.#content.groups;
   }
 
-  /** Further OpenID providers. */
+  /** The OpenID providers that the file names, in addition to the one in the settings. */
   get issuers(): readonly Issuer[] {
     return this.#content.issuers;
   }
@@ -73,7 +76,7 @@ export class TokenFileStore implements TokenStore {
     this.#changed = listener;
   }
 
-  /** Reads the file again if it is another than it was, and drops the entries that have expired. */
+  /** Reads the file again if it has changed, and drops the entries that have expired. */
   refresh(): void {
     if (this.#nextExpiryMs <= this.#clock.wallClockMs()) {
       this.#use(this.#content);
@@ -127,7 +130,7 @@ function keyOf(hash: Buffer): string {
   return hash.toString('base64');
 }
 
-/** What changes when the file does, also when another file is put in its place. */
+/** Returns a text that changes whenever the file is modified or replaced. */
 function stampOf(file: string): string {
   const stat = statSync(file, { throwIfNoEntry: false, bigint: true });
   return stat === undefined ? 'absent' : `${stat.ino}:${stat.size}:${stat.mtimeNs}`;
@@ -137,7 +140,7 @@ function keysStampOf({ issuers }: TokenFile): string {
   return issuers.map(({ keysFile }) => keysFile && stampOf(keysFile)).join();
 }
 
-/** Entries that have not changed stay the same objects: those are the callers that streams are open for. */
+/** Reuses the objects of unchanged entries, because open streams hold them as their callers, and `isCurrent` compares by identity. */
 function keepKnown(known: readonly TokenEntry[], entries: readonly TokenEntry[]): TokenEntry[] {
   const textOf = ({ name, hash, certificateSubject, expiresAtMs, grants }: TokenEntry): string =>
     JSON.stringify([name, hash?.toString('hex'), certificateSubject, expiresAtMs, grants]);

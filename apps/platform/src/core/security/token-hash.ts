@@ -8,7 +8,7 @@ export function hashToken(token: string): Buffer {
   return createHash('sha256').update(token, 'utf8').digest();
 }
 
-/** A new token. The prefix lets scanners of source code find one that was committed by mistake. */
+/** Generates a random token. Its prefix lets scanners of source code find one that was committed by mistake. */
 export function makeToken(): string {
   return `corral_${randomBytes(TOKEN_BYTES).toString('base64url')}`;
 }

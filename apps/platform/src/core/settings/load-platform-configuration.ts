@@ -18,22 +18,22 @@ export interface PlatformConfig extends Readonly<PlatformSettings> {
   readonly webhooks: ReadonlyMap<string, WebhookSpec>;
   /** Where events of the audit log go, if it is enabled. */
   readonly audit?: Audit | undefined;
-  /** Set while tracing is on. */
+  /** The tracer, which is set only while tracing is on. */
   readonly tracing?: Tracing | undefined;
-  /** How to reach the member in the same process, if it takes no connections without TLS. */
+  /** Returns the TLS options for reaching the member in the same process, if that member accepts only TLS. */
   readonly memberTls?: (() => ConnectionOptions) | undefined;
 }
 
 /** Where a configuration comes from. */
 export interface ConfigurationSources {
-  /** A corral.yaml, of which the group `platform` counts. */
+  /** The path of a corral.yaml. Only its group `platform` is read. */
   readonly file?: string | undefined;
   readonly environment: NodeJS.ProcessEnv;
-  /** Said on the command line, above all else. */
+  /** The members of the ensemble, as given on the command line. This overrides the file and the environment. */
   readonly connect?: string | undefined;
 }
 
-/** Reads and validates. @throws ConfigurationError that lists everything that is wrong. */
+/** Reads and validates the configuration of a platform. @throws ConfigurationError that lists everything that is wrong. */
 export async function loadPlatformConfiguration(sources: ConfigurationSources): Promise<PlatformConfig> {
   const file = await readFile(sources.file);
   const environment = readEnvironment(sources.environment);

@@ -25,21 +25,24 @@ const CHECK_INTERVAL_MS = { min: limits.checkIntervalMsMin, max: limits.checkInt
 const CHECK_TIMEOUT_MS = { min: limits.checkTimeoutMsMin, max: limits.checkTimeoutMsMax };
 const MIB = 1_048_576;
 
-/** Everything about a platform that can be configured, with its default, its place in the file and what is allowed. */
+/** Declares every setting of a platform, with its default, its path in the file and its allowed values. */
 export class PlatformSettings {
   /** Whether `corral serve FILE` runs a platform beside the coordinator. */
   @FlagSetting('enabled')
   enabled: boolean | undefined = undefined;
 
-  /** The ensemble. Without it: the member in the same process, or 127.0.0.1:2181. */
+  /** The members of the ensemble. By default the platform connects to the member in the same process, or to 127.0.0.1:2181. */
   @TextSetting('connect', HOST_LIST, 'host:port, or several with commas between them, then a path if there is one')
   connect: string | undefined = undefined;
 
-  /** The CAs of the ensemble's certificates, in PEM. With it the platform connects by TLS. */
+  /** The CAs of the ensemble's certificates, in PEM. If this is set, the platform connects over TLS. */
   @TextSetting('connectTls.caFile', FILE, 'a file')
   connectCaFile: string | undefined = undefined;
 
-  /** What the platform shows the ensemble: PEM or PKCS#12, with the private key unless `connectTls.keyFile` has it. */
+  /**
+   * The client certificate that the platform presents to the ensemble, in PEM or PKCS#12. The file includes the private key, unless
+   * `connectTls.keyFile` has it.
+   */
   @TextSetting('connectTls.certFile', FILE, 'a file')
   connectCertFile: string | undefined = undefined;
 
@@ -56,11 +59,11 @@ export class PlatformSettings {
   @AddressSetting('http.address')
   httpAddress = '127.0.0.1';
 
-  /** Names by which browsers may call the platform, beside `localhost`, names without a dot and IP addresses. */
+  /** The host names by which browsers may call the platform, in addition to `localhost`, names without a dot and IP addresses. */
   @WordsSetting('http.hostNames', HOST_NAME, 'names such as corral.example.net, .example.net for all below it, or *')
   httpHostNames: readonly string[] = [];
 
-  /** 0: any free port, which the log names. */
+  /** With 0, the platform picks a free port and logs it. */
   @IntegerSetting('http.port', PORT)
   httpPort = 8181;
 
@@ -77,14 +80,14 @@ export class PlatformSettings {
   @FlagSetting('consul.enabled')
   consulEnabled = false;
 
-  /** By default that of `http.address`. */
+  /** The default is `http.address`. */
   @AddressSetting('consul.address')
   consulAddress: string | undefined = undefined;
 
   @IntegerSetting('consul.port', PORT)
   consulPort = 8500;
 
-  /** The name that Consul's clients know the datacenter by. */
+  /** The name of the datacenter, as Consul's clients see it. */
   @TextSetting('consul.datacenter', /^[a-z0-9_-]{1,63}$/, 'a name in lower case, such as dc1')
   consulDatacenter = 'dc1';
 
@@ -96,46 +99,49 @@ export class PlatformSettings {
   @IntegerSetting('consul.reconnectTimeoutMs', { min: 60_000, max: 366 * 86_400_000 })
   consulReconnectTimeoutMs = 72 * 3_600_000;
 
-  /** Adds the key `data` with all values of a context, for Spring Cloud Consul's formats of these names. */
+  /** Adds the key `data`, which holds all values of a context, for the Spring Cloud Consul format of the same name. */
   @ChoiceSetting('consul.dataFormat', ['none', 'yaml', 'properties'])
   consulDataFormat: 'none' | 'properties' | 'yaml' = 'none';
 
-  /** DNS for the services and the failover groups. By default it is on as long as there are no tokens, since DNS knows none. */
+  /**
+   * Serves DNS for the services and the failover groups. DNS has no authentication, so by default it is on only while there is no token
+   * file.
+   */
   @FlagSetting('dns.enabled')
   dnsEnabled: boolean | undefined = undefined;
 
   @AddressSetting('dns.address')
   dnsAddress = '127.0.0.1';
 
-  /** For UDP and TCP; 8600 unless that is taken. */
+  /** The port for UDP and TCP. The default is 8600, unless that port is taken. */
   @IntegerSetting('dns.port', PORT)
   dnsPort: number | undefined = undefined;
 
-  /** All names that the platform answers for end with it. */
+  /** The domain in which the platform answers queries. */
   @TextSetting('dns.domain', DOMAIN, 'a domain such as corral or mesh.example.net')
   dnsDomain = 'corral';
 
-  /** How long callers may remember an answer, also that there is none. */
+  /** How long callers may cache an answer, including a negative one. */
   @IntegerSetting('dns.ttlSeconds', { min: 0, max: 86_400 })
   dnsTtlSeconds = 5;
 
-  /** Whom other names are asked of, one after the other. Without any, they are refused. */
+  /** The resolvers to which queries for other domains are forwarded, tried in order. Without any, such queries are refused. */
   @WordsSetting('dns.resolvers', RESOLVER, 'IP addresses, such as 10.0.0.2, 10.0.0.2:5353 or [fd00::2]:53')
   dnsResolvers: readonly string[] = [];
 
-  /** Of one address. 0: no limit. */
+  /** The limit for each client address. 0 means no limit. */
   @IntegerSetting('dns.queriesPerSecondMax', { min: 0, max: 1_000_000 })
   dnsQueriesPerSecondMax = 2_000;
 
-  /** The certificate chain for HTTP and gRPC, PEM or PKCS#12. Without it both are plain. */
+  /** The certificate chain for HTTP and gRPC, in PEM or PKCS#12. Without it, both are unencrypted. */
   @TextSetting('tls.certFile', FILE, 'a file')
   tlsCertFile: string | undefined = undefined;
 
-  /** Its private key, unless the same file has it. */
+  /** The private key of the certificate, unless `tls.certFile` includes it. */
   @TextSetting('tls.keyFile', FILE, 'a file')
   tlsKeyFile: string | undefined = undefined;
 
-  /** The password of the files is its first line. */
+  /** A file whose first line is the password of the certificate and key files. */
   @TextSetting('tls.passwordFile', FILE, 'a file')
   tlsPasswordFile: string | undefined = undefined;
 
@@ -143,27 +149,30 @@ export class PlatformSettings {
   @TextSetting('tls.caFile', FILE, 'a file')
   tlsCaFile: string | undefined = undefined;
 
-  /** The revocation lists of these CAs, PEM or DER. With it, a CA without a valid list is not accepted. */
+  /** The revocation lists of the CAs in `tls.caFile`, in PEM or DER. If this is set, a CA without a valid list is not accepted. */
   @TextSetting('tls.crlFile', FILE, 'a file')
   tlsCrlFile: string | undefined = undefined;
 
-  /** `need`: only clients with a certificate of these CAs can connect. */
+  /** With `need`, only clients with a certificate from a CA in `tls.caFile` can connect. */
   @ChoiceSetting('tls.clientAuth', ['none', 'want', 'need'])
   tlsClientAuth: 'none' | 'want' | 'need' = 'none';
 
-  /** On: without tokens, others than programs on this machine may connect, and may do everything. */
+  /** Lets other machines connect although there are no tokens. Every caller may then do everything. */
   @FlagSetting('insecure')
   isInsecure = false;
 
-  /** Tokens and their grants. Without it authentication is off, which is allowed on loopback only. */
+  /** The file of tokens and their grants. Without it, authentication is off, which is allowed only on loopback. */
   @TextSetting('auth.tokenFile', FILE, 'a file')
   tokenFile: string | undefined = undefined;
 
-  /** An OpenID provider whose tokens are accepted beside those of the file, which says what its groups may do. */
+  /**
+   * An OpenID provider whose tokens are accepted in addition to those of the token file. The token file says what the provider's groups may
+   * do.
+   */
   @TextSetting('auth.oidc.issuer', ISSUER, 'the URL of the provider: https, or http on loopback')
   oidcIssuer: string | undefined = undefined;
 
-  /** The audience that its tokens must name. */
+  /** The audience that the provider's tokens must name. */
   @TextSetting('auth.oidc.audience', FILE, 'a text')
   oidcAudience: string | undefined = undefined;
 
@@ -171,7 +180,7 @@ export class PlatformSettings {
   @TextSetting('auth.oidc.groupsClaim', FILE, 'the name of a claim')
   oidcGroupsClaim = 'groups';
 
-  /** A public client of the provider, with the console's URL as its redirect URI. The console then offers single sign-on. */
+  /** The id of a public client of the provider, whose redirect URI is the console's URL. The console then offers single sign-on. */
   @TextSetting('auth.oidc.clientId', FILE, 'a text')
   oidcClientId: string | undefined = undefined;
 
@@ -179,48 +188,51 @@ export class PlatformSettings {
   @TextSetting('auth.oidc.scope', FILE, 'scopes, separated by spaces')
   oidcScope = 'openid profile email';
 
-  /** What the platform authenticates to the ensemble with: lines such as `digest:user:password`. */
+  /** A file with the credentials that the platform presents to the ensemble, as lines such as `digest:user:password`. */
   @TextSetting('auth.credentialFile', FILE, 'a file')
   credentialFile: string | undefined = undefined;
 
-  /** On: a log of who did what over HTTP and gRPC. It has writes, failed logins and everything that is refused. */
+  /** Keeps a log of who did what over HTTP and gRPC. It records writes, failed logins and every refused request. */
   @FlagSetting('audit.enabled')
   auditEnabled = false;
 
-  /** On: the audit log has reads that succeed, too. */
+  /** Records successful reads in the audit log, too. */
   @FlagSetting('audit.reads')
   auditsReads = false;
 
   @TextSetting('audit.directory', FILE, 'a directory')
   auditDirectory = './data/audit';
 
-  /** The longest body of a request. */
+  /** The maximum size of a request body. */
   @IntegerSetting('limits.bodyBytesMax', { min: 1_024, max: 64 * MIB })
   bodyBytesMax = 10 * MIB;
 
-  /** Per token, or per address while authentication is off. 0: no limit. Heartbeats have a separate limit of the same size. */
+  /**
+   * The limit for each token, or for each address while authentication is off. 0 means no limit. Heartbeats have a separate limit of the
+   * same size.
+   */
   @IntegerSetting('limits.readsPerSecondMax', { min: 0, max: 1_000_000 })
   readsPerSecondMax = 20_000;
 
   @IntegerSetting('limits.writesPerSecondMax', { min: 0, max: 1_000_000 })
   writesPerSecondMax = 2_000;
 
-  /** Watches, streams and long polls that are open at one time. */
+  /** How many watches, streams and long polls may be open at one time. */
   @IntegerSetting('limits.streamsMax', { min: 1, max: 1_000_000 })
   streamsMax = 10_000;
 
-  /** Those of one token, or of one address while authentication is off. */
+  /** How many of the open streams may belong to one token, or to one address while authentication is off. */
   @IntegerSetting('limits.streamsPerCallerMax', { min: 1, max: 1_000_000 })
   streamsPerCallerMax = 5_000;
 
   @IntegerSetting('limits.connectionsMax', { min: 1, max: 1_000_000 })
   connectionsMax = 20_000;
 
-  /** Reads that may wait while the platform is busy, and as many writes. Further ones get status 429. Heartbeats never wait. */
+  /** How many reads, and how many writes, may wait while the platform is busy. Further requests get status 429. Heartbeats never wait. */
   @IntegerSetting('limits.queuedMax', { min: 1, max: 1_000_000 })
   queuedMax = 10_000;
 
-  /** How long a request may wait. */
+  /** How long a request may wait in the queue before it is rejected. */
   @IntegerSetting('limits.queuedMsMax', { min: 100, max: 600_000 })
   queuedMsMax = 5_000;
 
@@ -247,19 +259,22 @@ export class PlatformSettings {
   @TextSetting('registry.root', ZNODE_PATH, 'the path of a znode, such as /services')
   registryRoot = '/services';
 
-  /** What stands in the payload of instances: `spring` for programs with Spring Cloud Zookeeper. */
+  /** The format of the payload of registered instances. Use `spring` for programs with Spring Cloud Zookeeper. */
   @ChoiceSetting('registry.payload', ['none', 'spring'])
   registryPayload: 'none' | 'spring' = 'none';
 
-  /** From one active check to the next, of instances that do not say. */
+  /** The interval between active checks, for instances that specify none. */
   @IntegerSetting('registry.checks.intervalMs', CHECK_INTERVAL_MS)
   checksIntervalMs = 10_000;
 
-  /** How long an active check may take, of instances that do not say. */
+  /** The timeout of an active check, for instances that specify none. */
   @IntegerSetting('registry.checks.timeoutMs', CHECK_TIMEOUT_MS)
   checksTimeoutMs = 2_000;
 
-  /** Networks that checks may not reach. By default link-local addresses, and loopback unless the platform itself listens there. */
+  /**
+   * The networks that checks may not reach. By default these are the link-local addresses, and loopback unless the platform itself listens
+   * there.
+   */
   @NetworksSetting('registry.checks.deniedNetworks')
   checksDeniedNetworks: readonly string[] | undefined = undefined;
 
@@ -267,17 +282,17 @@ export class PlatformSettings {
   @NetworksSetting('registry.checks.allowedNetworks')
   checksAllowedNetworks: readonly string[] = [];
 
-  /** When many instances vanished at once: from one try to reach them to the next. */
+  /** The interval at which self-preservation probes instances, after many have vanished at once. */
   @DeprecatedPath('registry.guard.intervalMs')
   @IntegerSetting('registry.selfPreservation.intervalMs', { min: 100, max: 600_000 })
   preservationIntervalMs = 2_000;
 
-  /** How long one such try may take. */
+  /** The timeout of one probe of self-preservation. */
   @DeprecatedPath('registry.guard.timeoutMs')
   @IntegerSetting('registry.selfPreservation.timeoutMs', CHECK_TIMEOUT_MS)
   preservationTimeoutMs = 1_000;
 
-  /** So many tries in a row must fail before an instance is called dead. */
+  /** How many probes in a row must fail before self-preservation considers an instance dead. */
   @DeprecatedPath('registry.guard.failures')
   @IntegerSetting('registry.selfPreservation.failures', { min: 1, max: limits.checksInARowMax })
   preservationFailures = 3;
@@ -285,7 +300,7 @@ export class PlatformSettings {
   @TextSetting('config.root', ZNODE_PATH, 'the path of a znode, such as /corral/config')
   configRoot = '/corral/config';
 
-  /** Keys for values that are encrypted at rest, as lines `id:base64`. */
+  /** A file with the keys for values that are encrypted at rest, as lines of the form `id:base64`. */
   @TextSetting('config.keyFile', FILE, 'a file')
   keyFile: string | undefined = undefined;
 
@@ -301,22 +316,22 @@ export class PlatformSettings {
   @IntegerSetting('identity.lifetimeSeconds', { min: 20, max: 2_592_000 })
   identityLifetimeSeconds = 86_400;
 
-  /** The namespace that is mirrored in Spring Cloud Zookeeper's layout. Without it, none is. */
+  /** The namespace that is mirrored in Spring Cloud Zookeeper's layout. By default no namespace is mirrored. */
   @TextSetting('spring.namespace', NAME_PATTERN, 'a namespace: A-Z a-z 0-9 . _ - that begin with a letter or digit')
   springNamespace: string | undefined = undefined;
 
   @TextSetting('spring.root', ZNODE_PATH, 'the path of a znode, such as /config')
   springRoot = '/config';
 
-  /** Writes encrypted values there in the clear. They are left out otherwise. */
+  /** Writes encrypted values to the mirror in plain text. By default they are left out. */
   @FlagSetting('spring.decrypt')
   springDecrypt = false;
 
-  /** Where spans of requests are sent, as OTLP over HTTP. Without it nothing is traced. */
+  /** The URL to which the spans of requests are sent, as OTLP over HTTP. Without it, nothing is traced. */
   @TextSetting('tracing.endpoint', URL_OF_HTTP, 'a URL such as http://127.0.0.1:4318')
   tracingEndpoint: string | undefined = undefined;
 
-  /** How many requests begin a trace, of those whose callers have not begun one. */
+  /** The percentage of requests that start a trace, among those that are not part of a caller's trace. */
   @IntegerSetting('tracing.sampledPercent', { min: 0, max: 100 })
   tracingSampledPercent = 100;
 
@@ -328,5 +343,5 @@ export class PlatformSettings {
   logFormat: 'json' | 'text' | undefined = undefined;
 }
 
-// The decorators above fill the list, so it is complete only for those that import it from here.
+// The decorators above fill the list, so it is complete only when it is imported from this file.
 export { settings } from './setting.js';

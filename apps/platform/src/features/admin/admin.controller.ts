@@ -5,7 +5,7 @@ import { OpenToAll } from '../../transport/serves.decorator.js';
 import { AdminService } from './admin.service.js';
 import type { Liveness, Readiness } from './responses.js';
 
-/** These routes are handwritten because supervisors and load balancers have no token, and every row requires a role. */
+/** These routes are handwritten because supervisors and load balancers have no token, while every declared operation requires a role. */
 @ApiTags('operation')
 @Controller()
 export class AdminController {

@@ -10,7 +10,7 @@ import { OverviewModule } from './overview/overview.module.js';
 import { SessionsModule } from './sessions/sessions.module.js';
 import { ZnodesModule } from './znodes/znodes.module.js';
 
-/** What operators need beside the features: health, members, sessions, znodes and recent changes. */
+/** Serves operators with health checks, members, sessions, znodes and recent changes. */
 @Module({
   imports: [MembersModule, OverviewModule, ZnodesModule, SessionsModule, RegistryModule],
   controllers: [AdminController, ...apiControllers(CALLER, AdminService)],

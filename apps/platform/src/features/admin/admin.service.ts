@@ -10,11 +10,14 @@ import type { PlatformConfig } from '../../core/settings/load-platform-configura
 import { EnsembleAccess } from './ensemble-access.js';
 import type { Me, Readiness } from './responses.js';
 
-/** Covers an election, and the time until a member that is cut off becomes read-only. */
+/**
+ * A platform with a region stays ready for this long without a connection. The time covers an election, and the delay until a member that
+ * is cut off becomes read-only.
+ */
 const READY_GRACE_MS = 30_000;
 
 export interface CallerOperations {
-  /** A program asks this so that it offers only what its user may do. */
+  /** Returns the caller's identity and roles, so that a program can offer only what its user may do. */
   readonly me: Operation<Nothing, Me>;
 }
 
@@ -32,7 +35,7 @@ export const CALLER: Feature<CallerOperations> = {
   },
 };
 
-/** What a platform says of itself and of its caller. */
+/** Reports the platform's readiness, and tells a caller its own identity. */
 @Injectable()
 export class AdminService extends ApiService<CallerOperations> {
   protected readonly operations: Served<CallerOperations> = {
@@ -55,7 +58,7 @@ export class AdminService extends ApiService<CallerOperations> {
     ensemble.onConnection(() => (this.#answeredAtMs = this.ensemble.clock.nowMs()));
   }
 
-  /** Not an operation: load balancers have no token. @throws ProblemError */
+  /** Checks that the platform is ready. It is not a declared operation, because load balancers have no token. @throws ProblemError */
   async readiness(): Promise<Readiness> {
     if (this.streams.isStopping) throw new ProblemError('stopping', 'the platform is stopping');
     const access = await this.access.check();

@@ -12,7 +12,7 @@ import { UnservedServices } from './unserved-services.js';
 
 /**
  * Counts the instances of all services, as consumers see them. Removals minus deregistrations is the number of instances whose session or
- * lease has expired; two counters tell that without remembering any instance.
+ * lease has expired, so two counters give that number without remembering any instance.
  */
 @Injectable()
 export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdown {
@@ -72,7 +72,7 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
   async #countDepartures(): Promise<void> {
     const root = parentPath(this.registry.layout.departures('any'));
     for await (const event of this.ensemble.client.watchEvents(root, { recursive: true, signal: this.#stop.signal })) {
-      // The znode of an instance is below that of its service.
+      // Only the znodes of instances count, which are one level below the znodes of services.
       if (event.type === 'created' && event.path.includes('/', root.length + 1)) this.#deregisteredCount += 1;
     }
   }

@@ -6,7 +6,7 @@ export interface Me {
   readonly name: string;
   /** False if authentication is off; every caller may then do everything. */
   readonly isAuthenticated: boolean;
-  /** May read and change znodes and sessions. */
+  /** Whether the caller may read and change znodes and sessions. */
   readonly isAdminOfEverything: boolean;
   readonly grants: readonly Grant[];
 }
@@ -22,19 +22,19 @@ export interface Readiness {
   readonly ensemble: ConnectionState;
 }
 
-/** What a member does. */
+/** The role or condition of a member. */
 export type MemberState =
   'leader' | 'follower' | 'observer' | 'standalone' | 'read-only' | 'looking' | 'unreachable' | 'unknown';
 
-/** A member of the ensemble. Figures are missing while it gives none. */
+/** A member of the ensemble. Its statistics are absent while it reports none. */
 export interface MemberView {
   readonly id?: number;
   readonly address: string;
-  /** `read-only`: it has no quorum, or its disk failed. `looking`: it has no leader. `unknown`: see `problem`. */
+  /** A `read-only` member has no quorum, or its disk has failed. A `looking` member has no leader. For `unknown`, see `problem`. */
   readonly state: MemberState;
-  /** Why it reports no statistics, and the remedy. */
+  /** Why the member reports no statistics, and the remedy. */
   readonly problem?: string;
-  /** Transactions behind the leader. */
+  /** How many transactions the member is behind the leader. */
   readonly lag?: number;
   readonly zxid?: string;
   readonly connections?: number;
@@ -52,23 +52,23 @@ export interface EnsembleView {
 /** The ensemble at one moment. */
 export interface SeriesPoint {
   readonly atMs: number;
-  /** Received by all members, since the previous point. @fractional */
+  /** The rate of requests that all members have received since the previous point. @fractional */
   readonly requestsPerSecond?: number;
   /** How long a `sync` took, from this platform through a member to the leader and back. @fractional */
   readonly latencyMs?: number;
 }
 
-/** The last 15 minutes. */
+/** The request rate and the latency of the ensemble in the last 15 minutes. */
 export interface EnsembleSeries {
   readonly intervalMs: number;
-  /** Oldest first, since this platform started. */
+  /** The points, oldest first. There are none from before this platform started. */
   readonly points: readonly SeriesPoint[];
 }
 
 /** What a change is about. */
 export type ChangedKind = 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
 
-/** Something that happened. */
+/** A recent change. */
 export interface ChangeView {
   readonly atMs: number;
   readonly kind: ChangedKind;
@@ -88,12 +88,12 @@ export interface ProblemView {
   /** `namespace/application` for an application. */
   readonly name: string;
   readonly text: string;
-  /** False if it affects only some subscribers, or only a future failover. */
+  /** False if the problem affects only some subscribers, or only a future failover. */
   readonly isCritical: boolean;
 }
 
 export interface ProblemList {
-  /** Critical ones first. */
+  /** The problems, critical ones first. */
   readonly problems: readonly ProblemView[];
 }
 
@@ -122,7 +122,7 @@ export interface SearchMatch {
 }
 
 export interface SearchMatches {
-  /** At most 10 of each kind. */
+  /** The matches, at most 10 of each kind. */
   readonly matches: readonly SearchMatch[];
 }
 
@@ -145,7 +145,7 @@ export interface ZnodeStat {
   readonly session?: string;
 }
 
-/** What is at a path. */
+/** The state of a path, whether or not a znode exists there. */
 export interface ZnodeState {
   readonly path: string;
   readonly stat?: ZnodeStat;
@@ -171,21 +171,21 @@ export interface ChildView {
 
 /** A page of child names. */
 export interface ChildPage {
-  /** With `contains`, only the children that match. */
+  /** The number of children. With `contains`, only those that match are counted. */
   readonly total: number;
   readonly children: readonly ChildView[];
 }
 
 /** A znode that a request has written. */
 export interface WrittenZnode {
-  /** Includes the sequence number, if any. */
+  /** The path of the znode, including its sequence number if it has one. */
   readonly path: string;
   readonly version: number;
 }
 
 /** How many znodes are below a path. */
 export interface DescendantCount {
-  /** At any depth, without the znode itself. */
+  /** The number of znodes at any depth below the path, not counting the znode itself. */
   readonly descendants: number;
 }
 
@@ -200,9 +200,9 @@ export interface ConnectionView {
   readonly latencyMsAvg: number;
   /** @fractional */
   readonly latencyMsMax: number;
-  /** Only Corral members report it. */
+  /** The identities of the client. Only Corral members report them. */
   readonly identities?: readonly string[];
-  /** Only Corral members report it. */
+  /** The number of the client's watches. Only Corral members report it. */
   readonly watchCount?: number;
 }
 
@@ -211,12 +211,12 @@ export interface SessionView {
   readonly id: string;
   readonly timeoutMs: number;
   readonly ephemeralCount: number;
-  /** Only the first few paths. */
+  /** The paths of the first few ephemeral znodes. */
   readonly ephemerals: readonly string[];
   readonly connection?: ConnectionView;
 }
 
-/** A member that did not tell its sessions. */
+/** A member that did not report its sessions. */
 export interface SilentMember {
   readonly address: string;
   readonly problem: string;
@@ -231,9 +231,9 @@ export interface SessionPage {
 
 /** The sessions that watch a znode. */
 export interface WatcherList {
-  /** Without this platform's own session. */
+  /** The number of watching sessions, not counting this platform's own. */
   readonly total: number;
-  /** Only the first few of each member. */
+  /** The ids of the first few watching sessions of each member. */
   readonly sessions: readonly string[];
   readonly silent: readonly SilentMember[];
 }
@@ -241,11 +241,14 @@ export interface WatcherList {
 /** How instances of a service have ended, according to the timeline. */
 export interface ServiceDepartures {
   readonly service: string;
-  /** Instances that were lost in the last 15 minutes, and have no successor. */
+  /** The number of instances that were lost in the last 15 minutes and have no successor. */
   readonly lost: number;
   /** The hosts of the lost instances. */
   readonly hosts: readonly string[];
-  /** No instance is lost, and the latest arrival or departure was a deregistration. If no instance is left, the service was stopped on purpose. */
+  /**
+   * True if no instance is lost, and the latest arrival or departure was a deregistration. If no instance is left either, the service was
+   * stopped on purpose.
+   */
   readonly isStopped: boolean;
 }
 
@@ -254,11 +257,11 @@ export interface DepartureList {
 }
 
 export interface HostView {
-  /** The address, for instances that name no host. */
+  /** The name of the host. Instances that name no host are listed under their address. */
   readonly host: string;
   readonly instances: number;
   readonly healthy: number;
-  /** Includes those whose instances were lost here in the last 15 minutes. */
+  /** The services on this host, including those whose instances were lost here in the last 15 minutes. */
   readonly services: readonly string[];
 }
 

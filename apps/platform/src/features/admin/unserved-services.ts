@@ -12,12 +12,17 @@ export interface UnservedSources {
   readonly client: Client;
   readonly layout: Layout;
   readonly services: Pick<AllServices, 'get' | 'loaded'>;
-  /** The calls that go through this platform. The alert takes the highest figure of all platforms. */
+  /**
+   * Returns the calls that go through this platform. Other platforms see other calls, so the alert takes the highest count of all
+   * platforms.
+   */
   readonly ownEdges: () => readonly CallEdge[];
   readonly logger: Logger;
 }
 
-/** Finds the services whose calls fail. The names go to the log, because every token may read the metrics. */
+/**
+ * Finds the services that have callers and no serving instance. Their names go only to the log, because every token may read the metrics.
+ */
 export class UnservedServices {
   #isLoaded = false;
   #names: readonly string[] = [];
@@ -45,7 +50,7 @@ export class UnservedServices {
       const view = services.get(service);
       return view === undefined || (view.isReady && !view.instances.some(isServing));
     };
-    // The folder of a service outlives its last caller for a while.
+    // The folder of a service outlives its last caller for a while, so only folders with children count.
     const followed = (await client.children(layout.callers, call).catch(noneIfMissing)).filter(isUnserved);
     const stats = await Promise.all(followed.map((service) => client.exists(layout.callersOf(service), call)));
     const direct = followed.filter((_, index) => (stats[index]?.numChildren ?? 0) > 0);

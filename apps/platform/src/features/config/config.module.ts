@@ -26,7 +26,7 @@ import { SUBSCRIPTIONS } from './subscriptions/subscriptions.table.js';
 
 const inject = [Ensemble, PLATFORM_CONFIG, LOG, SECRETS];
 
-/** What the classes of live-config are made with. */
+/** Returns the options that the classes of live-config have in common. */
 function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: Secrets) {
   return { root, keys, logger: libraryLogger(log, 'config') };
 }

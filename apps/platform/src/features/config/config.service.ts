@@ -51,7 +51,10 @@ export class ConfigService extends ApiService<ConfigOperations> {
     };
   }
 
-  /** Otherwise any writer could get around the second identity that a namespace requires. @throws ProblemError */
+  /**
+   * Requires the admin role for an emergency release if the namespace's policy says so or requires approval. Otherwise any writer could use
+   * an emergency release to get around the approval. @throws ProblemError
+   */
   async #authorizeEmergency(namespace: string, { call, signal }: ServedCall): Promise<void> {
     // A damaged policy must not stop an admin.
     if (mayDo(call.caller, 'admin', theNamespace({ namespace }))) return;

@@ -12,7 +12,7 @@ import type * as proto from './dto/config.proto-types.js';
 
 const SERVICE = CONFIG.grpcService!;
 
-/** These methods are handwritten because their released messages differ from the requests and results of their rows. */
+/** These methods are handwritten because their released messages differ from the requests and results of the declared operations. */
 @Controller()
 export class ReleasesGrpcController {
   constructor(private readonly config: ConfigService) {}
@@ -47,7 +47,7 @@ export class ReleasesGrpcController {
 const stageOf = ({ labels, manual, percent, ...stage }: proto.Stage): StageDto =>
   ({ ...stage, select: { labels, percent }, promote: manual === true ? 'manual' : undefined }) as StageDto;
 
-/** A `Stage` has the fields of the selector itself. */
+/** Removes `.select` from the field names in a validation error, because the `Stage` message has the selector's fields directly. */
 function withoutSelect(error: unknown): never {
   const errors = isProblem(error, 'invalid-input') ? error.extras.errors : undefined;
   if (errors?.some(({ field }) => field.includes('.select')) !== true) throw error;

@@ -45,7 +45,7 @@ export class RolloutProgressService extends ApiService<RolloutProgressOperations
   async *#follow({ release, ...scope }: ReleaseRef, { call, signal }: ServedCall): AsyncGenerator<RolloutProgress> {
     // A pipeline takes an error of this stream for a failed release, so rebalancing must not end it.
     call.isPinned = true;
-    // A release that does not exist would be waited for without end.
+    // The release is read first, because the stream would wait forever for one that does not exist.
     await this.store.release(scope, release, { signal: this.ensemble.deadline() });
     yield* followRollout(this.store, scope, release, { signal });
   }

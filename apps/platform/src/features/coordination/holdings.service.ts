@@ -46,7 +46,7 @@ export class HoldingsService extends ApiService<HoldingOperations> {
     super(HOLDINGS.lock, ensemble);
   }
 
-  /** This and the other public methods authorize nothing, so their caller must have done so. */
+  /** Acquires a lease. Like the other public methods, it does not authorize the call, so its caller must have done that. */
   acquire({ kind, name, ...terms }: Holdable & AcquireDto, call: Call): Promise<HeldLease> {
     const owner = ownerOf(call.caller);
     const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner };
@@ -97,7 +97,7 @@ export class HoldingsService extends ApiService<HoldingOperations> {
       signal.throwIfAborted();
       return heldLeaseOf(lease, askedAtMs, this.ensemble.clock);
     } catch (error) {
-      // The caller will not hear of it.
+      // The caller will never learn of the lease, so it is released if it was granted.
       keeping.then((lease) => this.leases.release(lease)).catch(() => undefined);
       throw error;
     }

@@ -7,14 +7,17 @@ import { HoldingsService } from './holdings.service.js';
 
 const holdOf = ({ leaseId, name }: JobLeaseRef): HoldRef => ({ kind: 'lock', name: jobLockPathOf(name), leaseId });
 
-/** Scheduled jobs, for processes without a session. They use the same znodes as those with one, so both kinds exclude each other. */
+/**
+ * Serves scheduled jobs to processes without a session. They use the same znodes as processes with a session, so the two kinds exclude each
+ * other.
+ */
 @Injectable()
 export class JobsService extends ApiService<JobOperations> {
   protected readonly operations: Served<JobOperations> = {
     get: async ({ name }, { signal }) => {
       const { client, clock } = this.ensemble;
       const path = jobPathOf(name);
-      // The lease may have been granted at another platform, whose member is ahead of this one's.
+      // The `sync` is needed because the lease may have been granted at another platform, whose member is ahead of this platform's.
       const [, znode] = await Promise.all([client.sync(path, { signal }), client.getOrUndefined(path, { signal })]);
       const recordedMs = Math.round(Number(znode?.data.toString()));
       const lastRunMs = Number.isSafeInteger(recordedMs) && recordedMs > 0 ? recordedMs : 0;

@@ -19,12 +19,15 @@ import { heldLeaseOf } from '../coordination/held-lease.js';
 import { HoldingsService } from '../coordination/holdings.service.js';
 import { ZnodeFeeds } from './znode-feeds.js';
 
-/** Stores for candidates without a session. They use the same znodes as those with one, so a group may have both kinds. */
+/**
+ * Writes the znodes of candidates that have no session. They are the same znodes as for candidates with a session, so a group may have both
+ * kinds.
+ */
 @Injectable()
 export class CandidatesService extends ApiService<CandidateOperations> {
   protected readonly operations: Served<CandidateOperations> = {
     znodes: ({ group }, _served, wait) => this.feeds.during(group, (feed) => this.stateOf(feed, wait)),
-    // A candidate whose lease does not reach it leaves again, so that its next attempt finds the id free.
+    // If the answer does not reach the candidate, its lease is released, so that its next attempt finds the id free.
     join: ({ group, ...candidate }, served) =>
       served.call.whileConnected(
         () => this.#join(group, candidate, served),
@@ -70,8 +73,9 @@ export class CandidatesService extends ApiService<CandidateOperations> {
   }
 
   /**
-   * Candidates of all releases take the creation of a contender's znode for its fencing token, and a lease creates that znode anew. So the
-   * term gets the later token, which is safe only if no contender with an earlier one waits behind it.
+   * Acquires a term as the active. Candidates of all releases use the zxid that created a contender's znode as its fencing token, and a
+   * lease creates that znode again. So the term gets the later token, which is safe only if no contender with an earlier token waits behind
+   * it.
    */
   async #acquire(group: string, { id, ttlMs }: TermDto, { call, signal }: ServedCall): Promise<HeldLease> {
     const { client } = this.ensemble;
@@ -91,7 +95,7 @@ export class CandidatesService extends ApiService<CandidateOperations> {
     }
   }
 
-  /** A renewal may rewrite the lease's znode, so it passes what the znode has. */
+  /** Renews a lease. A renewal may rewrite the lease's znode, so it is given the znode's current data. */
   async #heartbeat(ref: CandidateLeaseRef, { call, signal }: ServedCall): Promise<HeldLease> {
     const { client, clock } = this.ensemble;
     const askedAtMs = clock.nowMs();
@@ -119,7 +123,7 @@ export class CandidatesService extends ApiService<CandidateOperations> {
     this.#release(ref).catch(() => undefined);
   }
 
-  /** Finds a lease whose znode is below that folder of the group. @throws ProblemError not-found */
+  /** Finds a lease whose znode is below the given folder of the group. @throws ProblemError not-found */
   async #find({ group, leaseId }: CandidateLeaseRef, folder: 'candidates' | 'election' | 'group'): Promise<GrantLease> {
     const lease = await this.#whileLeased(this.leases.find(leaseId));
     const path = layoutOf(group, {})[folder];
@@ -133,7 +137,10 @@ export class CandidatesService extends ApiService<CandidateOperations> {
     });
   }
 
-  /** A candidate without data would erase what the group knows of its databases, and only an admin may risk their writes. */
+  /**
+   * Refuses a group of databases. A candidate without data would erase what the group knows of its databases, and only an admin may put
+   * their writes at risk.
+   */
   async #refuseDatabases(group: string): Promise<void> {
     if (await this.feeds.during(group, (feed) => Promise.resolve(feed.hasDatabases)))
       throw new ProblemError('forbidden', `${group} is a group of databases, which only agents join; use another name`);

@@ -7,7 +7,7 @@ import { Serves } from '../../transport/serves.decorator.js';
 import type * as proto from './dto/failover.proto-types.js';
 import { FailoverService } from './failover.service.js';
 
-/** This method is handwritten because it serves two rows: with `force` it is a forced failover, which requires a higher role. */
+/** This method is handwritten because it serves two operations: with `force` it is a forced failover, which requires a higher role. */
 @Controller()
 export class FailoverGrpcController {
   constructor(private readonly failover: FailoverService) {}

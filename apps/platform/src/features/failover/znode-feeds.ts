@@ -6,7 +6,7 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
 
-/** The znodes by which the candidates of one group decide. */
+/** Follows the znodes on which the candidates of one group base their decisions. */
 export class ZnodeFeed extends RefreshedFeed<Omit<GroupZnodes, 'revision'>> {
   readonly #tree: SessionTree;
   readonly #view: GroupView;
@@ -18,7 +18,7 @@ export class ZnodeFeed extends RefreshedFeed<Omit<GroupZnodes, 'revision'>> {
     this.#view = new GroupView(this.#tree, layout);
   }
 
-  /** Whether candidates with a life cycle belong to the group, or have belonged to it. */
+  /** Whether the group has, or has had, candidates that replicate a database. */
   get hasDatabases(): boolean {
     const { candidates, record } = this.#view.state;
     return [...candidates, record].some((each) => each !== 'damaged' && each.replication !== undefined);

@@ -10,10 +10,16 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { EvacuatedHosts } from '../registry/evacuated-hosts.js';
 
 const UNFINISHED_MS = 1000;
-/** Current releases stay off an evacuated host by themselves. This finds the others, and a leader that was elected there. */
+/**
+ * A finished evacuation is checked again at this interval. Current releases stay off an evacuated host by themselves, so the check finds
+ * processes of earlier releases, and a leader that was elected there.
+ */
 const FINISHED_MS = 15_000;
 
-/** Carries evacuations on without their command. The elected platform does that, and none stands for election while there are none. */
+/**
+ * Continues evacuations after the command that started them has exited. The elected platform does the work, and no platform stands for
+ * election while there are no evacuations.
+ */
 @Injectable()
 export class EvacuationKeeper implements OnModuleDestroy {
   readonly #end = new AbortController();
@@ -30,13 +36,13 @@ export class EvacuationKeeper implements OnModuleDestroy {
     @Inject(LOG) private readonly log: Logger,
   ) {
     this.#job = new PlatformJob(ensemble.client, {
-      // No host has this name. The steps themselves hold the lock of their host, because commands take steps too.
+      // No host can be named `@keepers`. Each step also holds the lock of its host, because the CLI takes steps too.
       path: `${registry.layout.stateRoot}/evacuation-locks/@keepers`,
       run: ({ signal }) => pauseUnlessAborted(ensemble.clock, Infinity, (this.#term = signal)),
       onFailed: (err) => log.warn({ err }, 'failed to stand for the keeper of evacuations'),
     });
     hosts.onRecord((host) => {
-      // It rejects only when the platform stops.
+      // `#keep` rejects only when the platform stops.
       if (!this.#kept.has(host)) this.#keep(host).catch(() => undefined);
     });
   }

@@ -37,7 +37,7 @@ export interface IdentityStatus {
   readonly enabled: boolean;
   readonly trustDomain: string;
   readonly certificateLifetimeMs: number;
-  /** Oldest first; more than one during a rotation. */
+  /** The certificate authorities, oldest first. There is more than one during a rotation. */
   readonly authorities: readonly AuthorityStatus[];
   /** Why this platform cannot read the stored CA. */
   readonly problem?: string | undefined;
@@ -46,7 +46,7 @@ export interface IdentityStatus {
 export interface IdentityOperations {
   readonly status: Operation<Nothing, IdentityStatus>;
   readonly trustBundle: Operation<Nothing, TrustBundle>;
-  /** A certificate requires what registering the service requires. */
+  /** Issuing a certificate requires the same role as registering the service. */
   readonly issue: Operation<ServiceRef & SigningRequestDto, IssuedCertificate>;
   readonly rotate: Operation<RotateDto, IdentityStatus>;
 }

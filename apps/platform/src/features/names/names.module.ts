@@ -10,7 +10,7 @@ import { apiControllers } from '../../transport/api-controller.js';
 export class NamesService extends ApiService<NameOperations> {
   protected readonly operations: Served<NameOperations> = {
     watchUsers: ({ isShared = false, kind, name, namespace, service }, { call, signal }) => {
-      // A caller without room for its stream must not be listed either.
+      // The stream limit is checked first, so that a caller that is refused is not listed as a user of the name.
       call.checkRoom?.();
       return listsOf(useName(this.ensemble.client, { kind, name }, { service, namespace, isShared }, signal));
     },

@@ -10,10 +10,13 @@ import { SubscriptionsService } from '../config/subscriptions/subscriptions.serv
 import { InstanceLeases } from '../registry/instance-leases.js';
 import { RegistryModule } from '../registry/registry.module.js';
 
-/** A role that has to wait for the ensemble must not hold back the answer for the others, which is often known from memory. */
+/**
+ * The time limit for each role of a process. A role that has to wait for the ensemble must not delay the answer for the others, which is
+ * often known from memory.
+ */
 const ROLE_MS_MAX = 1000;
 
-/** Hands each role of a heartbeat to its own operation, whose row authorizes it. */
+/** Serves the combined heartbeat of a process. Each instance and subscriber in it is passed to its own operation, which authorizes it. */
 @Injectable()
 export class ProcessesService extends ApiService<ProcessOperations> {
   protected readonly operations: Served<ProcessOperations> = {

@@ -5,7 +5,7 @@ import { drainedPlaceIn, type Located, type Place } from '@corral/registry/inter
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 
-/** A copy of the records of evacuations, so that a registration needs no read. */
+/** Caches the records of evacuations, so that a registration needs no read from the ensemble. */
 @Injectable()
 export class EvacuatedHosts implements OnApplicationShutdown {
   readonly #cache: TreeCache;

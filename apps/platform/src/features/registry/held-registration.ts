@@ -15,7 +15,7 @@ export interface LeaseHolder {
   end(lease: Lease): Promise<void>;
 }
 
-/** A registration that a stream keeps: the caller has been authorized for its service, and for no other. */
+/** A registration that an open stream keeps alive. The caller has been authorized only for its service, so the service cannot change. */
 export class HeldRegistration {
   readonly #instances: LeaseHolder;
   #lease: Lease;
@@ -40,7 +40,8 @@ export class HeldRegistration {
         if (!(error instanceof LeaseNotFoundError)) throw error;
       }
     }
-    // A lease that ran out does not replace a newer one: two live processes would replace each other for ever.
+    // A process whose lease has expired must not replace a newer registration, because two live processes would then replace each other
+    // forever.
     const options = { owner: ownerOf(caller), mayReplace: leaseId === undefined };
     return new HeldRegistration(instances, await instances.register(service, { ...fields, ttlMs }, options));
   }
@@ -67,9 +68,9 @@ export class HeldRegistration {
     this.#lease = await this.#instances.shown(await this.#instances.leases[how](this.#lease.leaseId, patch));
   }
 
-  /** Rejects with the reason when the lease is over. */
+  /** Renews the lease. Rejects with the reason if the lease has ended. */
   async renew(): Promise<void> {
-    // Renewals would only queue up. The first one after the outage finds out what became of the lease.
+    // During an outage, renewals would only queue up. The first one afterwards finds out what became of the lease.
     if (!this.#instances.isConnected) return;
     try {
       await this.#instances.leases.renew(this.#lease.leaseId);

@@ -23,7 +23,7 @@ function mapHeaders<Spec extends Checks>(spec: Spec, valueOf: ValueOf): Spec {
   return { ...spec, check, checks: spec.checks?.map((each, index) => ({ ...each, ...mapped[index] })) };
 }
 
-/** Returns the instance itself if it has no headers, as most have not. */
+/** Hides the values of the headers of an instance's checks. Most instances have no headers, and are returned as they are. */
 export function withHiddenHeaders(instance: ServiceInstance): ServiceInstance {
   const hasHeaders = allChecks(instance).some((check) => headersOf(check).length > 0);
   return hasHeaders ? mapHeaders(instance, () => HIDDEN_HEADER) : instance;
@@ -33,7 +33,10 @@ export function hasHiddenHeaders(spec: Checks): boolean {
   return allChecks(spec).some((check) => headersOf(check).some(([, value]) => value === HIDDEN_HEADER));
 }
 
-/** Gives an instance that was read and is written back its stored values. A hidden value without a stored one stays, and is refused later. */
+/**
+ * Restores the hidden values of an instance that was read and is being written back. A hidden value without a stored one stays, and is
+ * refused later.
+ */
 export function withStoredHeaders<Spec extends Checks>(spec: Spec, stored: Checks = {}): Spec {
   return mapHeaders(spec, (checkName, header, value) => {
     if (value !== HIDDEN_HEADER) return value;

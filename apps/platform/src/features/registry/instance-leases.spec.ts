@@ -9,7 +9,7 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { InstanceLeases } from './instance-leases.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
-/** Shorter than a session, so that a heartbeat does not move the lease. */
+/** The TTL is shorter than a session, so that a heartbeat does not move the lease. */
 const TTL_MS = 5000;
 const OTHERS = ['b', 'c'];
 
@@ -21,7 +21,7 @@ describe('a heartbeat', () => {
   let service: InstanceLeases;
 
   beforeEach(async () => {
-    // A platform of an earlier test would take its share of the leases.
+    // Each test gets a new ensemble, because a platform of an earlier test would take its share of the leases.
     servers = new TestEnsemble();
     servers.automatic();
     operator = servers.client().start();
@@ -48,12 +48,12 @@ describe('a heartbeat', () => {
     for (const id of OTHERS) await keeper.leases.grant({ ...spec, id }, TTL_MS);
     await service.heartbeat({ service: 'web', id: 'a' });
 
-    // As when the session of the keeper ends, before a platform takes the lease over.
+    // This simulates the end of the keeper's session, before another platform takes the lease over.
     servers.cut(keeper.client);
     await operator.delete('/services/web/a');
     while (feeds.get('web').state?.instances.has('a') !== false) await new Promise((resolve) => setImmediate(resolve));
     expect(await service.heartbeat({ service: 'web', id: 'a' })).toMatchObject({ leaseId });
-    // Told to register again, this caller would displace the process whose lease runs.
+    // If this caller were told to register again, it would displace the process that holds the lease.
     await expect(service.heartbeat({ service: 'web', id: 'a', leaseId: 'another' })).rejects.toThrow(
       /was registered again/,
     );

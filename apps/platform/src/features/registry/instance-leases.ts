@@ -13,12 +13,12 @@ import type { RegisterInput } from './dto/registry.input.js';
 import { HeldRegistration } from './held-registration.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
-/** How long an instance stays after its last heartbeat when it does not say otherwise. */
+/** How long an instance stays registered after its last heartbeat, unless it asks for another TTL. */
 const TTL_MS_DEFAULT = 15_000;
-/** An acknowledgement waits so long for the platform's own view to show the change. */
+/** The answer to a write waits at most this long for the platform's own view to show the change. */
 const SHOWN_MS_MAX = 2_000;
 
-/** Registrations without a session: leases, as callers of the platform ask for them. */
+/** Serves the registrations of instances that have a lease instead of a session. */
 @Injectable()
 export class InstanceLeases extends ApiService<LeaseOperations> {
   @Inject(Journal) private readonly journal!: Journal;
@@ -35,7 +35,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     heartbeats: ({ heartbeats }) => this.heartbeats(heartbeats),
     update: async ({ id, leaseId, service, ...patch }, { actor, call }) => {
       const lease = await this.#update({ service, id, leaseId }, patch, call);
-      // A report of activity is the work of a machine, and no change that an operator would look for.
+      // A patch of only `drain` is a process's report of its activity, so it is not journaled as a change that an operator would look for.
       if (Object.keys(patch).join() !== 'drain')
         this.journal.record({ kind: 'service', name: service, text: `changed instance ${id}` }, actor.name);
       return viewOf(lease);
@@ -78,7 +78,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     return HeldRegistration.open(this, input, call.caller);
   }
 
-  /** The answer to its heartbeat is where an instance learns what its checks have found. */
+  /** Adds the results of the instance's checks to its lease, because the answer to a heartbeat is how an instance learns of them. */
   #withHealth(lease: Lease): LeaseView {
     const { instance, leaseId } = lease;
     const listed = hasChecks(instance) ? this.feeds.get(instance.service).state?.instances.get(instance.id) : undefined;
@@ -87,31 +87,37 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     return viewOf({ ...lease, instance: { ...instance, health, healthReason, checkResults } });
   }
 
-  /** Keeps an instance alive for another while. @throws ProblemError when it is gone, or has no such lease */
+  /** Renews the lease of an instance. @throws ProblemError if the instance is gone, or has no such lease */
   heartbeat(registration: RegistrationRef): Lease | Promise<Lease> {
     return this.leases.renewHeld(registration) ?? this.#renew(registration);
   }
 
-  /** A platform that has just started, or has a new session, needs no request either once it knows the service. */
+  /**
+   * Renews a lease that was not known in memory. A platform that has just started, or has a new session, first loads the service's leases,
+   * and can then often renew without a request to the ensemble.
+   */
   async #renew(registration: RegistrationRef): Promise<Lease> {
     if (!this.isConnected) await this.ensemble.connected();
     await this.ensemble.within(this.leases.loaded(registration.service));
     return this.leases.renewHeld(registration) ?? this.#withLease(registration, (id) => this.leases.renew(id));
   }
 
-  /** Keeps many instances alive for another while. Heartbeats for instances that are gone fail no others. */
+  /** Renews the leases of many instances. Instances that are gone are reported, and do not fail the others. */
   async heartbeats(registrations: readonly RegistrationRef[]): Promise<HeartbeatsReport> {
     const others = this.leases.renewAllHeld(registrations);
-    // One deadline for all: while this platform starts, every heartbeat of every batch comes here.
+    // The batch shares one deadline, because every heartbeat of every batch takes this path while the platform starts.
     const gone = others.length === 0 ? [] : await this.ensemble.within(this.#renewAll(others));
     return { renewed: registrations.length - gone.length, gone };
   }
 
-  /** Once begun, it goes on after the deadline, so that the caller's next attempt finds the leases here. */
+  /**
+   * Renews the leases that were not known in memory. Once the renewals have begun, they continue past the deadline, so that the caller's
+   * next attempt finds the leases here.
+   */
   async #renewAll(registrations: readonly RegistrationRef[]): Promise<GoneInstance[]> {
     const deadline = this.ensemble.deadline();
     await this.leases.loaded();
-    // The caller has tried another platform by now. Renewing here as well would only add to the load.
+    // After the deadline the caller has tried another platform, so renewing here as well would only add to the load.
     deadline.throwIfAborted();
     const gone: GoneInstance[] = [];
     const lookUp = async (registration: RegistrationRef): Promise<void> => {
@@ -135,7 +141,10 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     return gone;
   }
 
-  /** Changes an instance in place. Status and weight are open to every writer, as they are for operators. @throws ProblemError */
+  /**
+   * Changes an instance in place. Every writer may change its status and weight, as operators do; other fields require its owner. @throws
+   * ProblemError
+   */
   async #update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
     const isAvailability = Object.keys(patch).every((field) => field === 'status' || field === 'weight');
     const update = async (leaseId: string): Promise<Lease> => {
@@ -145,7 +154,10 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     return this.shown(await this.#withLease(registration, update));
   }
 
-  /** Lists of instances show the lease id, so it proves nothing: the token does. @throws ProblemError, LeaseNotFoundError */
+  /**
+   * Checks that the caller's token owns the lease, or is an admin of the service. The lease id proves nothing, because lists of instances
+   * show it. @throws ProblemError, LeaseNotFoundError
+   */
   async checkOwner(leaseId: string, service: string, caller: Caller): Promise<void> {
     const owner = await this.leases.ownerOf(leaseId);
     if (owner === undefined || owner === caller.name || mayDo(caller, 'admin', { kind: 'service', service })) return;
@@ -153,31 +165,37 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     throw new ProblemError('forbidden', detail);
   }
 
-  /** Takes the instance of a lease out at once. */
+  /** Revokes a lease, which deregisters its instance at once. */
   async end({ leaseId, instance }: Lease): Promise<void> {
     await this.leases.revoke(leaseId);
     await this.caughtUp(instance);
   }
 
-  /** The lease, once this platform's answers show what has become of its instance. */
+  /** Resolves with the lease once this platform's answers show the current state of its instance. */
   async shown(lease: Lease): Promise<Lease> {
     await this.caughtUp(lease.instance);
     return lease;
   }
 
-  /** What to tell a process whose lease is over: that another process has registered its instance, if that is so. */
+  /** Returns the error for a process whose lease has ended. If another process has registered the same instance, the error says so. */
   async whyOver({ leaseId, instance: { service, id } }: Lease, error: unknown): Promise<unknown> {
     if (!(error instanceof LeaseNotFoundError)) return error;
     const instance = (await this.registry.instances(service)).find((each) => each.id === id);
     return instance?.lease === undefined || instance.lease.leaseId === leaseId ? error : replaced(instance);
   }
 
-  /** What was written stays written: when the view takes too long, its answers say that they are stale. */
+  /**
+   * Waits until this platform's view shows a write. A timeout is ignored, because the write has succeeded, and a view that lags marks its
+   * answers as stale.
+   */
   async caughtUp({ service, id }: RegistrationRef): Promise<void> {
     await this.ensemble.within(this.registry.caughtUp(service, id), SHOWN_MS_MAX).catch(() => undefined);
   }
 
-  /** Does something with the lease of an instance. The one known here may be over, because another platform has registered the instance anew. */
+  /**
+   * Runs `work` with the lease of an instance. The lease known here may have ended because another platform has registered the instance
+   * again, so on a miss the current lease is looked up.
+   */
   async #withLease(registration: RegistrationRef, work: (leaseId: string) => Promise<Lease>): Promise<Lease> {
     const { service, id, leaseId } = registration;
     if (!this.isConnected) await this.ensemble.connected();
@@ -225,7 +243,7 @@ function viewOf({ instance, leaseId, ttlMs }: Lease): LeaseView {
   return { instance, lease: { leaseId, ttlMs, heartbeatEveryMs: Math.floor(ttlMs / 3) } };
 }
 
-/** Tells a process that another one has registered under its id. */
+/** Returns the problem that tells a process that another one has registered under its id. */
 function replaced({ service, id, address }: ServiceInstance): ProblemError {
   const detail = `instance ${id} of ${service} was registered again, at ${address}: this lease is over`;
   return new ProblemError('conflict', `${detail}. Two live processes need two ids`);

@@ -3,18 +3,21 @@ import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstan
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import type { ServiceState } from './service-feed.js';
 
-/** Which instances are asked for. */
+/** The filter with which a caller selects instances. */
 export interface InstanceFilter extends LibraryFilter {
   readonly status?: string;
 }
 
-/** One state of a service keeps this many selections. Those for further filters are made anew for each request. */
+/** One state of a service caches this many selections. Selections for further filters are computed for each request. */
 const SELECTIONS_MAX = 64;
 
-/** A state is a new object after every change, so its selections go with it. */
+/** A state is a new object after every change, so its cached selections are garbage collected with it. */
 const selections = new WeakMap<ServiceState, Map<string, InstanceSelection>>();
 
-/** The instances of one state that fit a filter. Each transport encodes a selection once, and gRPC has no use for its JSON. */
+/**
+ * The instances of one state that match a filter. The JSON is built on demand, because each transport encodes a selection once, and gRPC
+ * does not need it.
+ */
 export class InstanceSelection implements FeedEvent {
   readonly kind = 'full';
 
@@ -49,7 +52,7 @@ function filterKey(filter: InstanceFilter): string {
   return isFiltered(filter) ? JSON.stringify([status, zone, version, healthy, tags, metadata]) : '';
 }
 
-/** Whether anything is left out at all. */
+/** Whether the filter has any condition. */
 export function isFiltered({ status, zone, version, healthy, tags, metadata }: InstanceFilter): boolean {
   return (status ?? zone ?? version ?? healthy ?? tags ?? metadata) !== undefined;
 }

@@ -18,7 +18,7 @@ import { type InstanceFilter, isFiltered, selectionOf } from './instance-list.js
 import { RegistryFeeds } from './registry-feeds.js';
 import type { ServiceFeed, ServiceState } from './service-feed.js';
 
-/** A request's filter has further fields, which say nothing about the instances that its caller needs. */
+/** Extracts the fields of a request's filter that say which instances its caller needs. */
 const selectorOf = ({ metadata, tags, version, zone }: InstanceFilter): InstanceSelector => ({
   filter: { metadata, tags, version, zone },
 });

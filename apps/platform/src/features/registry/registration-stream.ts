@@ -11,19 +11,19 @@ import type { HeldRegistration } from './held-registration.js';
 import type { InstanceLeases } from './instance-leases.js';
 import { registerResponseOf, withoutAnswerFields } from './registry-messages.js';
 
-/** Several renewals fit into a lease, so that one that is late does no harm. */
+/** Several renewals fit into a TTL, so that the lease survives a late one. */
 const RENEWALS_PER_LEASE = 3;
-/** Within this time after its end a call is known to have been cut off, if it was. */
+/** If a call was cut off, its cancellation is reported within this time after its stream has ended. */
 const CUT_OFF_MS = 50;
 
 /**
- * An instance that is registered for as long as its stream is open. Ended by the caller: it leaves. Broken, or ended because the
- * platform stops: the lease runs on, and the caller resumes it with a new stream under the same id, at any platform.
+ * Keeps an instance registered for as long as its stream is open. If the caller ends the stream, the instance is deregistered. If the
+ * stream breaks or the platform stops, the lease continues, and the caller can resume it by its id on a new stream, at any platform.
  */
 export async function serveRegistration(call: GrpcCall, open: OpenStream, leases: InstanceLeases): Promise<void> {
   const { clock, stream } = call;
   const { signal } = open;
-  // Not `for await`: leaving that would destroy the call, and with it the status that tells why.
+  // The iterator is used directly, because leaving a `for await` loop would destroy the call before its status is sent.
   const messages = stream[Symbol.asyncIterator]() as AsyncIterator<object>;
   let next = await firstMessage(messages, signal);
   if (next.done === true) return;
@@ -37,7 +37,7 @@ export async function serveRegistration(call: GrpcCall, open: OpenStream, leases
       call.limit();
       await held.change(inputOf(next.value));
     }
-    // A call that is cut off ends, too, and only then is told to be cancelled.
+    // The stream of a call that is cut off ends too, and is marked as cancelled only afterwards.
     await clock.sleep(CUT_OFF_MS);
     if (stream.cancelled || signal.aborted) throw new StreamBrokenError();
     await held.end();
@@ -50,7 +50,10 @@ function inputOf(message: object): RegisterInput {
   return validateMessage(RegisterInput, withoutAnswerFields(message));
 }
 
-/** Renews the lease whenever the caller answers a ping: a host that vanished, or a process that hangs, closes no stream. */
+/**
+ * Renews the lease whenever the caller answers a ping. An open stream is not enough, because a vanished host or a hung process does not
+ * close its stream.
+ */
 function renewEvery(
   held: HeldRegistration,
   session: ServerHttp2Session,

@@ -1,4 +1,4 @@
-/** Instances in the form of registry.proto. */
+/** This file converts instances to the messages of registry.proto. */
 import type { Lease, ServiceInstance } from '@corral/registry';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
@@ -7,7 +7,7 @@ import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import type * as proto from './dto/registry.proto-types.js';
 import type { InstanceSelection } from './instance-list.js';
 
-/** What an event of a service's feed says, read back from its JSON. */
+/** The content of an event of a service's feed, parsed from its JSON. */
 interface ServiceEvent {
   readonly revision: string;
   readonly preserved: boolean;
@@ -42,7 +42,7 @@ export function instanceMessage(instance: ServiceInstance): proto.Instance {
   };
 }
 
-/** An `Instance` that was read somewhere may be registered as it is: what only answers say is left out. */
+/** Removes the fields that only responses have, so that a client can register an `Instance` exactly as it has read it. */
 export function withoutAnswerFields(message: { readonly instance?: object | null }): object {
   const instance = message.instance && {
     ...message.instance,
@@ -58,7 +58,7 @@ export function registerResponseOf({ instance, leaseId, ttlMs }: Lease): proto.R
   return { instance: instanceMessage(instance), leaseId, ttlMs };
 }
 
-/** `ListResponse`, encoded once for each state of a service and each filter. */
+/** Returns the `ListResponse`, which is encoded once for each state of a service and each filter. */
 export function listResponseOf({ event, isCurrent }: FeedState): Buffer {
   return (isCurrent ? currentListOf : staleListOf)(event as InstanceSelection);
 }
@@ -76,12 +76,12 @@ function encodeList({ list: { instances, preserved, revision } }: InstanceSelect
   } satisfies proto.ListResponse);
 }
 
-/** `WatchResponse`, encoded once for all watchers. */
+/** Returns the `WatchResponse`, which is encoded once for all watchers. */
 export const watchResponseOf = onceForEach((event: FeedEvent) =>
   encodeAnswer('/corral.registry.v1.Registry/Watch', watchResponse(event)),
 );
 
-/** The same during an outage. */
+/** Returns the `WatchResponse` marked as stale, for use during an outage. */
 export const staleWatchResponseOf = onceForEach((event: FeedEvent) =>
   encodeAnswer('/corral.registry.v1.Registry/Watch', { ...watchResponse(event), stale: true }),
 );

@@ -20,8 +20,8 @@ import {
 import { RegistryService } from './registry.service.js';
 
 /**
- * These methods are handwritten because their released messages differ from the requests and results of their rows. An instance is a
- * nested message, a watch has a `oneof`, and the stream of `Register` is itself the lease.
+ * These methods are handwritten because their released messages differ from the requests and results of the declared operations. An
+ * instance is a nested message, a watch has a `oneof`, and the stream of `Register` is itself the lease.
  */
 @Controller()
 export class RegistryGrpcController {

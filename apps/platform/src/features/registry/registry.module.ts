@@ -111,7 +111,8 @@ export class RegistryModule implements OnApplicationShutdown {
   async onApplicationShutdown(): Promise<void> {
     this.feeds.close();
     this.reports.close();
-    // Where workers run, they have stopped the keeper. Without the ensemble its stop waits for a start that never comes.
+    // If the platform runs workers, they have stopped the keeper already. The wait is limited, because without the ensemble `stop` waits
+    // for a start that never completes.
     await this.ensemble.within(this.leases.stop(), STOP_MS_MAX).catch(() => undefined);
     await this.registry.close();
   }

@@ -3,18 +3,21 @@ import type { ServiceInstance, ServiceUpdate } from '@corral/registry';
 import { DeltaFeed } from '../../core/feeds/delta-feed.js';
 import { withHiddenHeaders } from './hidden-headers.js';
 
-/** Instances that are gone whose leases are remembered. */
+/** The leases of at most this many removed instances are remembered. */
 const GONE_MAX = 1000;
-/** A small service keeps so many changes and gone instances, and a larger one in proportion: there may be thousands of services. */
+/**
+ * A small service keeps this many changes and removed instances, and a larger one more in proportion. The number is low because there may
+ * be thousands of services.
+ */
 const KEPT_MIN = 32;
 
 /** The current state of a service. */
 export interface ServiceState {
   readonly revision: string;
   readonly preserved: boolean;
-  /** The ensemble is away; this is what was last known. */
+  /** Whether the ensemble is unreachable, so that this is the last known state. */
   readonly stale: boolean;
-  /** The values of their checks' headers are hidden, so these instances must not be stored or probed. */
+  /** The instances by id. The values of their checks' headers are hidden, so they must not be stored or probed. */
   readonly instances: ReadonlyMap<string, ServiceInstance>;
 }
 
@@ -22,7 +25,7 @@ export interface ServiceState {
 export class ServiceFeed extends DeltaFeed {
   readonly #service: string;
   readonly #instances = new Map<string, ServiceInstance>();
-  /** The last lease of instances that are gone, by instance. */
+  /** The last lease id of each removed instance, by instance id. */
   readonly #goneLeaseIds = new Map<string, string>();
   #state: ServiceState | undefined;
   #peakSize = 0;
@@ -36,21 +39,21 @@ export class ServiceFeed extends DeltaFeed {
     return this.#state?.stale === true;
   }
 
-  /** `undefined` until the first state has come. */
+  /** The current state, or `undefined` until the first one has arrived. */
   get state(): ServiceState | undefined {
     return this.#state;
   }
 
   /**
-   * The last known lease of an instance, also of one that is gone: when the session of its keeper ends, the lease is still in force, and the
-   * instance is back once another platform keeps it.
+   * Returns the last known lease of an instance, even of a removed one. When the session of its keeper ends, the instance disappears while
+   * the lease is still in force, and it returns once another platform keeps it.
    */
   leaseIdOf(id: string): string | undefined {
     const instance = this.#instances.get(id);
     return instance === undefined ? this.#goneLeaseIds.get(id) : instance.lease?.leaseId;
   }
 
-  /** Takes what the registry's watch tells. */
+  /** Applies an update from the registry's watch. */
   accept(update: ServiceUpdate): void {
     const revision = revisionOf(update);
     const { preserved, stale } = update;
@@ -101,7 +104,10 @@ export class ServiceFeed extends DeltaFeed {
   }
 }
 
-/** The registry's revision tells the instances apart; that they are preserved now and were not before is news, too. */
+/**
+ * Returns the revision of a state. The registry's revision covers only the instances, but watchers must also learn when self-preservation
+ * begins or ends.
+ */
 function revisionOf({ revision, preserved }: ServiceUpdate): string {
   return preserved ? `${revision}.preserved` : revision;
 }

@@ -9,7 +9,7 @@ import { whileLeased } from './while-leased.js';
 
 type Assignment = { readonly shards: readonly AssignedShard[] };
 
-/** What the worker with a lease is to have. Ends when the lease has ended and the worker had shards. */
+/** Follows the shards that are assigned to the worker with a lease. The feed ends when the lease has ended and the worker had shards. */
 export class AssignmentFeed extends RefreshedFeed<Assignment> {
   readonly #workers: LeasedWorkers;
   readonly #lease: GrantLease;
@@ -43,7 +43,7 @@ export class AssignmentFeeds extends RefreshedFeeds<AssignmentFeed> {
     super(ensemble, (lease) => new AssignmentFeed(workers, JSON.parse(lease) as GrantLease));
   }
 
-  /** The feed of a lease while `use` runs. */
+  /** Runs `use` with the feed of a lease, and keeps the feed open until `use` has finished. */
   duringLease<T>(lease: GrantLease, use: (feed: AssignmentFeed) => Promise<T>): Promise<T> {
     return this.during(JSON.stringify(lease), use);
   }

@@ -12,15 +12,15 @@ import {
 import { ReportInput } from './dto/sharding.input.js';
 import { JoinDto, ReportDto, type ReportFieldsDto } from './dto/worker.dto.js';
 
-/** A worker that lives by a lease. */
+/** Identifies a worker by its group and its lease. */
 export type WorkerRef = ShardGroupRef & { readonly leaseId: string };
 
-/** What a worker has now. A gRPC message has no `shards` if the worker has none. */
+/** A worker's report of the shards that it holds. A gRPC message has no `shards` if the worker holds none. */
 export type WorkerReport = WorkerRef & ReportFieldsDto & Partial<Pick<ReportDto, 'shards' | 'waitMs'>>;
 
 const WORKERS = '/v1/sharding/{group}/workers';
 
-/** Workers in any language join, report what they have, and are told what to have. */
+/** The operations with which a worker in any language joins a group, reports the shards that it holds, and receives its assignment. */
 export interface WorkerOperations {
   readonly join: Operation<ShardGroupRef & JoinDto, WorkerLease>;
   readonly report: Operation<WorkerReport, WorkerLease>;

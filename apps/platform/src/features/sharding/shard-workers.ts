@@ -13,14 +13,14 @@ import { ShardControllers } from './shard-controllers.js';
 import { SHARD_WORKERS, type WorkerOperations, type WorkerReport } from './shard-workers.table.js';
 import { whileLeased } from './while-leased.js';
 
-/** The lease must be renewed before its time is over, also by a worker that waits. */
+/** A long poll lasts at most a third of the TTL, so that a waiting worker still renews its lease in time. */
 const WAITS_PER_TTL = 3;
 
 /** Workers in any language, which hold their shards by a lease. */
 @Injectable()
 export class ShardWorkers extends ApiService<WorkerOperations> {
   protected readonly operations: Served<WorkerOperations> = {
-    // A worker whose lease does not reach it leaves again.
+    // If the answer does not reach the worker, it is removed from the group again.
     join: ({ group, ...input }, { call }) =>
       call.whileConnected(
         (signal) => this.#join(group, input, signal),
@@ -54,7 +54,7 @@ export class ShardWorkers extends ApiService<WorkerOperations> {
     }
   }
 
-  /** Renews the lease, and says what the worker is to have. @throws ProblemError when the lease has ended */
+  /** Renews the lease, and answers with the worker's assignment. @throws ProblemError when the lease has ended */
   async #report(input: WorkerReport, call: Call): Promise<WorkerLease> {
     const askedAtMs = this.ensemble.clock.nowMs();
     const { group, leaseId, problems, revision, shards = [], waitMs = 0, ...fields } = input;
@@ -73,7 +73,7 @@ export class ShardWorkers extends ApiService<WorkerOperations> {
     return this.#answer(lease, version, askedAtMs, isAccepted && waitMs > 0 ? call.longPoll?.(poll) : undefined);
   }
 
-  /** Leaving again does nothing. */
+  /** Removes a worker from its group. The method is idempotent. */
   async #leave(group: string, leaseId: string): Promise<void> {
     try {
       await this.ensemble.within(this.workers.find(group, leaseId).then((lease) => this.workers.leave(lease)));

@@ -1,7 +1,9 @@
 import { ProblemError } from '@corral/api';
 import { LeaseEndedError } from '@corral/presence/internal';
 
-/** Work for a worker that has a lease. @throws ProblemError not-found when the lease has ended */
+/**
+ * Awaits work for a leased worker, and converts the end of its lease to a problem. @throws ProblemError not-found when the lease has ended
+ */
 export async function whileLeased<T>(leaseId: string, work: Promise<T>): Promise<T> {
   try {
     return await work;

@@ -63,7 +63,9 @@ export const STOPS: Feature<StopOperations> = {
   },
 };
 
-/** Whether an instance may stop. The caller has a role on one service or group only, so the instance must belong to that. */
+/**
+ * Decides whether an instance may stop. The caller is authorized for only one service or group, so the instance must belong to that one.
+ */
 @Injectable()
 export class StopsService extends ApiService<StopOperations> {
   protected readonly operations: Served<StopOperations> = {

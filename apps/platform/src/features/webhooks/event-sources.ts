@@ -9,25 +9,25 @@ import type { PlatformConfig } from '../../core/settings/load-platform-configura
 import type { EventType } from '../../core/settings/webhooks.js';
 import { ScopeSummaries, type ScopeSummary } from '../config/scope-summaries.js';
 
-/** So many releases of one application are caught up on after all platforms were down. */
+/** After all platforms were down, at most this many releases of one application are sent. */
 const RELEASES_MAX = 100;
 
 export interface SourceEvent {
-  /** Unique within its source, and the same on every platform. */
+  /** The key is unique within its source, and the same on every platform. */
   readonly key: string;
   readonly type: EventKind | EventType;
   readonly atMs: number;
   readonly data: object;
 }
 
-/** Something whose recent history the ensemble keeps. */
+/** An application, a failover group or a list of approvals, whose recent history the ensemble keeps. */
 export interface EventSource {
-  /** Usable as the name of a znode. */
+  /** The name must be valid as the name of a znode. */
   readonly name: string;
   readonly namespace?: string;
-  /** While it stays the same, there are no new events. Absent if that is unknown. */
+  /** The source has no new events while this version stays the same. It is absent if the source cannot tell. */
   readonly version?: number | undefined;
-  /** The oldest first. An event that has left this window never returns to it. */
+  /** Returns the recent events, oldest first. An event that has left this window never returns to it. */
   readonly events: () => Promise<readonly SourceEvent[]>;
 }
 
@@ -44,7 +44,7 @@ export class EventSources {
 
   async all(): Promise<EventSource[]> {
     const [scopes, groups] = await Promise.all([this.scopes.all(), this.failover.groups(this.#inTime())]);
-    // A proposal may be for an application that has no release yet.
+    // Approvals are listed by namespace, because a proposal may be for an application that has no release yet.
     const namespaces = await namesBelow(
       this.ensemble.client,
       `${this.config.configRoot}/_approvals`,
@@ -66,9 +66,9 @@ export class EventSources {
     ];
   }
 
-  /** A staged release has its event when its rollout has ended. */
+  /** Returns an event for each release. A staged release gets its event when its rollout has ended. */
   async #releases({ scope }: ScopeSummary): Promise<SourceEvent[]> {
-    // The status first: a release that is made after it may be a rollout that it does not show.
+    // The status is read first and bounds the history, because a later release may be a rollout that the status does not show.
     const { lastRelease, lastRollout, rollout } = await this.store.status(scope, this.#inTime());
     const history = await this.store.history(scope, {
       limit: RELEASES_MAX,
@@ -94,7 +94,7 @@ export class EventSources {
     const events = (await this.store.approvals.list(namespace, this.#inTime())).flatMap((approval): SourceEvent[] => {
       const { id, kind, author, comment, changes, createdAtMs, decision, scope, status } = approval;
       const data = { namespace, application: scope.application ?? DEFAULTS, id, kind, author, comment, changes };
-      // The same change may be proposed again after a rejection.
+      // The key includes the time, because the same change may be proposed again after a rejection.
       const key = `${id}-${createdAtMs}`;
       const requested = { key, type: 'approval.requested', atMs: createdAtMs, data } as const;
       if (decision === undefined) return [requested];

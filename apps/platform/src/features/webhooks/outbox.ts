@@ -11,13 +11,16 @@ export interface Message {
   readonly queuedAtMs: number;
 }
 
-/** Events per transaction, which may have 1 MiB. */
+/** A transaction queues at most this many events, because it is limited to 1 MiB. */
 const BATCH_SIZE = 10;
-/** Events of the timeline are smaller. */
+/** Events of the timeline are smaller, so more of them fit into a transaction. */
 const TIMELINE_BATCH_SIZE = 50;
 const PERSISTENT = { mode: 'persistent', parents: 'persistent' } as const;
 
-/** The undelivered events of one webhook, and for each source the events that were queued. Only the holder of the fence writes. */
+/**
+ * Stores the undelivered events of one webhook, and remembers for each source which events have been queued. Only the holder of the fence
+ * writes.
+ */
 export class Outbox {
   readonly #client: Client;
   readonly #home: string;
@@ -38,7 +41,10 @@ export class Outbox {
     this.#read = { signal };
   }
 
-  /** Says whether the webhook is new: then the events that exist already are noted, and not sent. */
+  /**
+   * Creates the outbox's znodes, and returns whether the webhook is new. For a new webhook, the existing events are marked as seen instead
+   * of being sent.
+   */
   async open(): Promise<boolean> {
     for (const name of ['seen', 'outbox'])
       await this.#client.ensurePath(`${this.#home}/${name}`, { ...PERSISTENT, ...this.#read });
@@ -46,7 +52,7 @@ export class Outbox {
     return (await this.#client.get(`${this.#home}/seen`, this.#read)).data.length === 0;
   }
 
-  /** From now on, every event of a new source is sent. */
+  /** Records that the webhook has started. From then on, every event of a new source is sent. */
   async markStarted(): Promise<void> {
     await this.#client.set(`${this.#home}/seen`, encodeRecord({ sinceMs: this.#nowMs() }), this.#call);
   }
@@ -81,7 +87,7 @@ export class Outbox {
       await this.#client.multi([znode === undefined ? ops.create(path, data) : ops.set(path, data)], this.#call);
       return false;
     }
-    // A new timeline begins with what existed before it.
+    // A new timeline begins with events about what existed before it. Those are older than the cursor's znode, and are not sent.
     const sinceMs = znode.stat.ctimeMs;
     const page = await log.page({ ...filter, cursor, sinceMs, limit: TIMELINE_BATCH_SIZE }, this.#read);
     if (page.cursor === cursor) return false;
@@ -100,19 +106,22 @@ export class Outbox {
     return ops.create(`${this.#home}/outbox/event-`, encodeRecord(message), { mode: 'persistent-sequential' });
   }
 
-  /** Without `seen` nothing could be queued again. Its loss repeats events, which receivers deduplicate. */
+  /** Recreates a deleted `seen` znode, without which nothing could be queued. Its loss repeats events, which receivers deduplicate. */
   async #restoreSeen(): Promise<void> {
     if ((await this.#client.exists(`${this.#home}/seen`, this.#read)) !== undefined) return;
     await this.open();
     await this.markStarted();
   }
 
-  /** The oldest first. */
+  /** Returns the names of the queued messages, oldest first. */
   async names(): Promise<string[]> {
     return (await this.#client.children(`${this.#home}/outbox`, this.#read)).sort();
   }
 
-  /** `undefined` if it is gone or damaged. @throws NewerRecordError, so that it is left to a later release */
+  /**
+   * Reads a message, or returns `undefined` if it is gone or damaged. @throws NewerRecordError if a later release has written the message,
+   * which is then left to that release
+   */
   async read(name: string): Promise<Message | undefined> {
     const znode = await this.#client.getOrUndefined(`${this.#home}/outbox/${name}`, this.#read);
     const newer = znode && newerRecordError(name, znode.data.toString('utf8'));

@@ -13,7 +13,7 @@ export class Trigger {
     this.#sleep?.abort();
   };
 
-  /** Resolves with whether it was fired, at the latest after `timeoutMs`. @throws the reason of the signal */
+  /** Waits until `fire` is called or `timeoutMs` has passed, and returns whether it was called. @throws the reason of the signal */
   async wait(timeoutMs: number, signal: AbortSignal): Promise<boolean> {
     if (!this.#isFired) {
       this.#sleep = new AbortController();

@@ -17,12 +17,12 @@ const GONE = 410;
 const POLL_MS = 1_000;
 /** While the timeline reports no change, the ensemble is still read this often, because ACLs can hide a notification. */
 const RECHECK_MS = 30_000;
-/** The delay before the next attempt of an event doubles up to this. */
+/** The delay before the next attempt to deliver an event doubles, up to this limit. */
 const RETRY_MS_MAX = 300_000;
 /** After failures in a row, no event at all is sent for up to this time. */
 const REST_MS_MAX = 30_000;
 const GIVE_UP_MS = 3 * 24 * 3_600_000;
-/** While so many wait, new events stay in their sources. */
+/** While the outbox holds this many events, new events stay in their sources. */
 const OUTBOX_SIZE_MAX = 10_000;
 
 export interface WebhookParts {
@@ -43,7 +43,7 @@ interface Term {
 const retryDelayMs = (failureCount: number, maxMs: number, random: number): number =>
   jitteredMs(backoffMs(failureCount - 1, { minMs: POLL_MS, maxMs }), random, 0.75);
 
-/** Delivers the events of one webhook at least once. Of the platforms that have it, the elected one does. */
+/** Delivers the events of one webhook at least once. The platforms that have the webhook configured elect one of them to deliver. */
 export class Webhook implements Worker {
   failedCount = 0;
   droppedCount = 0;
@@ -73,7 +73,10 @@ export class Webhook implements Worker {
     return this.#job.stop();
   }
 
-  /** A slow receiver does not delay collecting. When either loop fails, both end. */
+  /**
+   * Runs one term. Collecting and delivering are separate loops, so that a slow receiver does not delay collecting. When any loop fails,
+   * all end.
+   */
   async #lead(home: string, job: JobTerm): Promise<void> {
     const failed = new AbortController();
     const { signal, release } = linkSignals(failed.signal, job.signal);
@@ -96,7 +99,10 @@ export class Webhook implements Worker {
     }
   }
 
-  /** Without complete signals from the timeline, a change would wait for the recheck, so the loops then poll. */
+  /**
+   * How long an idle loop waits. While the timeline's signals are incomplete, the loops poll, because a change would otherwise wait for the
+   * recheck.
+   */
   get #idleMs(): number {
     return this.#parts.signals.isComplete ? RECHECK_MS : POLL_MS;
   }
@@ -125,7 +131,7 @@ export class Webhook implements Worker {
       const hasRoom = (await outbox.names()).length < OUTBOX_SIZE_MAX;
       if (hasRoom) await inBatches(await this.#parts.sources(), (source) => collect(source, isBaseline));
       if (isBaseline) await outbox.markStarted();
-      // A round may have shared a read that began before the change, so another one follows it. The pause bounds the load of a burst.
+      // A round may have shared a read that began before the change, so another round follows it. The pause limits the load of a burst.
       const isDue: boolean = wasChanged || !hasRoom || failing.size > 0;
       if (isDue) await this.#pause(POLL_MS, signal);
       wasChanged = await changed.wait(isDue ? 0 : this.#idleMs, signal);
@@ -144,7 +150,7 @@ export class Webhook implements Worker {
     }
   }
 
-  /** In order while the receiver accepts them. One that it rejects is passed by later ones. */
+  /** Delivers the events in order, as long as the receiver accepts them. Later events overtake one that it rejects. */
   async #deliver({ outbox, signal }: Term, queued: Trigger): Promise<void> {
     const { host, timers } = this.#parts.client.lifetime;
     const retries = new Map<string, { readonly count: number; readonly dueAtMs: number }>();
@@ -166,7 +172,7 @@ export class Webhook implements Worker {
           });
           failuresInARow += 1;
         }
-        // A receiver that asks for a pause means all events.
+        // If the receiver asks for a pause, that applies to all events.
         const restMs = Math.max(retryAfterMs, isDone ? 0 : retryDelayMs(failuresInARow, REST_MS_MAX, host.random()));
         if (restMs > 0) await this.#pause(restMs, signal);
       }

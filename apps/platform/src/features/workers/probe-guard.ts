@@ -8,13 +8,16 @@ import { RateLimiter } from '../../core/limits/rate-limiter.js';
 import { NetworkList } from '../../core/security/network-list.js';
 import type { PlatformSettings } from '../../core/settings/platform-settings.js';
 
-/** Where metadata services of clouds answer every program of the machine. */
+/** Cloud metadata services listen on these addresses, and answer every program on the machine. */
 const LINK_LOCAL = ['169.254.0.0/16', 'fe80::/10', 'fd00:ec2::254'];
 const LOOPBACK = ['127.0.0.0/8', '::1', '0.0.0.0/8', '::'];
-/** Checks of one address and port, by whichever instances name it. */
+/** The limit on checks of one address and port, however many instances name it. */
 const PER_TARGET_PER_SECOND_MAX = 20;
 
-/** Addresses and ports that the instances of one service may add at once, and then in a second: enough for any service, too few to scan a network. */
+/**
+ * The instances of one service may add this many new addresses and ports in a burst, and then `NEW_TARGETS_PER_SECOND_MAX`. That is enough
+ * for any service, and too few to scan a network.
+ */
 const NEW_TARGETS_AT_ONCE_MAX = 10_000;
 const NEW_TARGETS_PER_SECOND_MAX = 10;
 const KNOWN_TARGETS_MAX = 100_000;
@@ -34,18 +37,18 @@ export class ProbeGuard {
 
   constructor({ checksAllowedNetworks, checksDeniedNetworks, httpAddress }: GuardSettings, clock: HostClock) {
     this.#clock = clock;
-    // A platform that only this machine reaches has only instances on this machine.
+    // Loopback is allowed for a platform that listens only there, because all its instances are on this machine.
     const byDefault = isLoopback(httpAddress) ? LINK_LOCAL : [...LINK_LOCAL, ...LOOPBACK];
     this.#allowed = new NetworkList(checksAllowedNetworks);
     this.#denied = new NetworkList(checksDeniedNetworks ?? byDefault);
   }
 
-  /** The platform listens there. */
+  /** Adds a port that the platform listens on, which checks may then not reach. */
   addOwnPort(port: number): void {
     this.#ownPorts.add(port);
   }
 
-  /** The same probes, for allowed addresses only. */
+  /** Wraps the probes so that they reach only allowed addresses. */
   guard(probes: Probes): Probes {
     const { grpc, http, tcp } = probes;
     return { http: this.#guarded(http), tcp: this.#guarded(tcp), ...(grpc && { grpc: this.#guarded(grpc) }) };
@@ -63,7 +66,7 @@ export class ProbeGuard {
     }
   }
 
-  /** What a connection to this host must resolve names with. @throws CheckDeniedError if the host is a denied address */
+  /** Returns the `lookup` function that a connection to this host must use. @throws CheckDeniedError if the host is a denied address */
   lookupFor(host: string, port: number): LookupFunction {
     if (isIP(host) !== 0) this.check(host, port);
     return this.#lookup(port);
@@ -72,7 +75,7 @@ export class ProbeGuard {
   #guarded(probe: Probe): Probe {
     return async (target) => {
       const { address, service } = target.instance;
-      // A redirect to another port counts as a further check, so it cannot lead around any rule.
+      // A redirect to another port counts as a further check, so that it cannot bypass any rule.
       const lookupFor = (port: number): LookupFunction => {
         this.#admit(service, `${address} ${port}`);
         if (this.#targets.take(`${address} ${port}`, this.#clock.nowMs()) > 0) {

@@ -21,10 +21,10 @@ import { ProbeGuard } from './probe-guard.js';
 import { Rebalancer } from './rebalancer.js';
 import { type Worker, Workers } from './workers.js';
 
-/** Injects the probes of the host, for allowed addresses only. */
+/** The injection token of the host's probes, restricted to allowed addresses. */
 const PROBES = Symbol('Probes');
 
-/** What a platform does without being asked: platforms share this work among themselves through the ensemble. */
+/** Runs the background work of a platform, such as rollouts and health checks. Platforms share this work through the ensemble. */
 @Module({
   imports: [RegistryModule, ConfigModule],
   providers: [

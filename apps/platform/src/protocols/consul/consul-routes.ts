@@ -26,7 +26,7 @@ const put = (path: string, write: (call: ConsulCall) => Promise<void>, admission
   role: 'writer',
 });
 
-/** Everything that is served. The first route whose path fits is taken, so the frequent ones come first. */
+/** Returns all routes of the Consul port. The first route whose path matches is taken, so the frequent ones come first. */
 export function consulRoutes(catalog: CatalogService, kv: KvRoutes, reads: AgentReads, writes: AgentWrites): Route[] {
   const report = (health: CheckReport['health']) => (call: ConsulCall) =>
     writes.report(call, { health, reason: call.query.get('note') ?? undefined });

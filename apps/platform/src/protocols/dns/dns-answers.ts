@@ -21,10 +21,13 @@ import {
 } from './service-records.js';
 import type { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 
-/** Many clients keep an address, or a connection to it, beyond its TTL. */
+/**
+ * A DNS client counts as a caller for this long beyond the TTL, because many clients keep an address, or a connection to it, after it has
+ * expired.
+ */
 const DNS_CACHE_S = 600;
 
-/** What names are looked up in. */
+/** The sources in which names are looked up. */
 export interface DnsSources {
   readonly registry: Registry;
   readonly services: RegistryFeeds;
@@ -39,9 +42,9 @@ export interface DnsSources {
 export interface DnsZone {
   readonly domain: string;
   readonly ttlS: number;
-  /** Where the server listens. */
+  /** The address that the server listens on. */
   readonly address: string;
-  /** With it, Consul's names are served too. */
+  /** If this is set, Consul's names are served too. */
   readonly consulDatacenter?: string | undefined;
 }
 
@@ -54,7 +57,7 @@ const ROLES_BY_TAG = new Map<string | undefined, readonly ('active' | 'standby')
   ['replica', ['standby']],
 ]);
 
-/** Answers for the names below one domain, from what the registry and the failover groups say now. */
+/** Answers queries for the names in one domain, from the current state of the registry and the failover groups. */
 export class DnsAnswers {
   readonly #sources: DnsSources;
   readonly #domain: string;
@@ -63,7 +66,7 @@ export class DnsAnswers {
   readonly #ownAddresses: readonly string[];
   readonly #random: () => number;
   readonly #closed = new AbortController();
-  /** By their names in lower case: DNS does not know others. */
+  /** The names of the services, keyed by their lower-case form, because DNS ignores case. */
   #serviceNames: ReadonlyMap<string, string> | undefined;
 
   constructor(sources: DnsSources, { domain, ttlS, address, consulDatacenter }: DnsZone) {
@@ -96,14 +99,15 @@ export class DnsAnswers {
     try {
       return await this.#follow(name, type, []);
     } catch {
-      // Nothing was ever read of it, and the ensemble is away.
+      // The name's data was never read, and the ensemble is unreachable.
       return { rcode: 'server failure' };
     }
   }
 
   /**
-   * dnsmasq and the C library do not follow an alias. Without its addresses they conclude that the host has none (RFC 2308, section 2.2).
-   * `aliases` have led to `name`, which decides the response code (RFC 6604).
+   * Resolves a name and follows its aliases, because dnsmasq and the C library do not. Without the addresses of an alias they conclude that
+   * the host has none (RFC 2308, section 2.2). `aliases` are the records that have led to `name`, which decides the response code (RFC
+   * 6604).
    */
   async #follow(name: string, type: string, aliases: readonly Answer[]): Promise<DnsReply> {
     const options = { name, domain: this.#domainOf(name), ttlS: this.#ttlS };
@@ -131,7 +135,7 @@ export class DnsAnswers {
     const datacenter = options.domain === CONSUL_DOMAIN ? this.#consulDatacenter : undefined;
     if (datacenter !== undefined && labels.length > 0) {
       const readings = consulReadings(labels, datacenter);
-      // Looking for a group that is not followed yet needs the ensemble.
+      // Known names are tried first, because looking for a group that is not followed yet requires the ensemble.
       const isKnown = ({ name }: ConsulReading): boolean =>
         this.#serviceNames?.has(name) === true || this.#sources.groups.isFollowed(name);
       for (const reading of readings.some(isKnown) ? readings.filter(isKnown) : readings) {
@@ -142,13 +146,13 @@ export class DnsAnswers {
     }
     const subject = subjectOf(labels, (lowerCaseName) => this.#serviceNames?.get(lowerCaseName));
     const records = (await this.#records(subject, type, options)) ?? (await this.#parent(labels));
-    // A service without instances no longer exists, but the alert about its callers must go on.
+    // A service without instances has no name in DNS, but the lookup is recorded, so that the alert about its callers goes on.
     if (records === undefined && subject.kind === 'unknown' && labels.at(-1) === 'service')
       this.#sources.callers.sawLookupOfMissing(labels.at(-2)!);
     return records;
   }
 
-  /** `undefined`: there is no such name. */
+  /** Returns the records of a subject, or `undefined` if there is no such name. */
   async #records(subject: DnsSubject, type: string, options: RecordOptions): Promise<Records | undefined> {
     switch (subject.kind) {
       case 'unknown':
@@ -167,7 +171,7 @@ export class DnsAnswers {
     }
   }
 
-  /** An empty answer if the name has names below, as a part of a dotted service name has. */
+  /** Returns an empty answer if there are names below this one, as there are below a part of a dotted service name. */
   async #parent(labels: readonly string[]): Promise<Records | undefined> {
     const parent = labels.slice(0, -1).join('.');
     const part = labels.at(-1);
@@ -211,13 +215,13 @@ export class DnsAnswers {
     return endpointRecords(this.#rotated(endpointsOf(status, role)), type, options);
   }
 
-  /** Most clients take the first record. */
+  /** Rotates the endpoints by a random offset, because most clients take the first record. */
   #rotated(endpoints: Endpoint[]): Endpoint[] {
     endpoints.push(...endpoints.splice(0, Math.floor(this.#random() * endpoints.length)));
     return endpoints;
   }
 
-  /** `undefined`: neither a service nor a failover group has the name. */
+  /** Returns the endpoints for one of Consul's names, or `undefined` if neither a service nor a failover group has the name. */
   async #consulEndpoints({ name, tag }: ConsulReading, type: string): Promise<Endpoint[] | undefined> {
     const { ensemble, groups, registry, services } = this.#sources;
     const service = this.#serviceNames?.get(name);
@@ -245,7 +249,7 @@ export class DnsAnswers {
       callers.sawFilter(service, 'DNS clients', { dns: { metadata, tags, version, zone } }, forMs);
   }
 
-  /** Tells callers how long they may remember that there is nothing. */
+  /** Returns the SOA record, which tells callers how long they may cache a negative answer. */
   #authority(domain: string): Answer {
     const data = {
       mname: `ns.${domain}`,
@@ -281,7 +285,7 @@ function endpointRecords(endpoints: readonly Endpoint[], type: string, options: 
   return ofType(type, (family) => addressRecords(addresses, family, options));
 }
 
-/** Addresses of the family that the type asks for; nothing for other types. */
+/** Returns the address records of the family that the type asks for, and none for other types. */
 function ofType(type: string, records: (family: 'A' | 'AAAA') => Records): Records {
   if (type === 'A' || type === 'AAAA') return records(type);
   if (type !== 'ANY') return { answers: [] };

@@ -17,13 +17,16 @@ export interface RecordOptions {
   readonly ttlS: number;
 }
 
-/** Records that answer, and those that spare the caller its next query. */
+/** The records that answer a query, and additional ones that spare the caller its next query. */
 export interface Records {
   readonly answers: readonly Answer[];
   readonly additionals?: readonly Answer[];
 }
 
-/** The instances that take work, fit the subject and have a weight, in random order; only those of the region, if it has any. `random`: from 0 to below 1. */
+/**
+ * Returns the serving instances that match the filter, in random order. If the region has any, only those are returned. `random` returns a
+ * number from 0 to below 1.
+ */
 export function chooseInstances(
   instances: Iterable<ServiceInstance>,
   filter: SubjectFilter,
@@ -41,8 +44,8 @@ export function chooseInstances(
 }
 
 /**
- * `A` or `AAAA`: a record for each different address. Instances with a host name in place of an address are left out, unless there are no
- * others: then the answer is an alias of one of them, since a name can have one alias only.
+ * Returns an `A` or `AAAA` record for each distinct address. Instances with a host name in place of an address are left out, unless there
+ * are no others. The answer is then an alias of one of them, because a name can have only one alias.
  */
 export function addressRecords(
   addresses: readonly string[],
@@ -62,7 +65,7 @@ export function addressRecords(
 
 type Target = Pick<ServiceInstance, 'address' | 'port' | 'ports' | 'sslPort'> & { readonly weight?: number };
 
-/** `SRV`: address, port and weight of each instance that has this port. */
+/** Returns an `SRV` record with the address, port and weight of each instance that has the port. */
 export function serviceRecords(
   instances: readonly Target[],
   portName: string | undefined,
@@ -84,12 +87,15 @@ export function serviceRecords(
   return { answers, additionals: [...additionals.values()] };
 }
 
-/** For an instance without named ports, and a name that no instance has: protocols under TLS ask for `sslPort`, all others for any port. */
+/**
+ * Returns the port of an instance that has no named ports, or for a name that no instance has. The names of TLS protocols get `sslPort`,
+ * and all others get any port.
+ */
 function defaultPort({ port, sslPort }: Target, portName: string | undefined): number | undefined {
   return portName === 'https' || portName === 'grpcs' || portName === 'tls' ? sslPort : (port ?? sslPort);
 }
 
-/** Weights as whole numbers of 16 bits that keep their ratios, also in HAProxy, which divides them by 256. */
+/** Returns a function that scales weights to 16-bit integers. They keep their ratios even in HAProxy, which divides them by 256. */
 function weightsOf(instances: readonly Target[]): (instance: Target) => number {
   const weights = instances.map(({ weight = 1 }) => weight);
   const isExact = weights.every((weight) => Number.isInteger(weight) && weight * SRV_WEIGHT_UNIT <= SRV_WEIGHT_MAX);
@@ -99,7 +105,7 @@ function weightsOf(instances: readonly Target[]): (instance: Target) => number {
   return ({ weight = 1 }) => (weight === 0 ? 0 : Math.max(1, Math.round(weight * factor)));
 }
 
-/** SRV records name hosts, and instances have addresses: the address is written in the name, as Consul does. */
+/** Encodes an address as a host name, as Consul does, because the target of an SRV record must be a name. */
 function targetOf(address: string, domain: string): string {
   if (isIPv4(address)) return `${Buffer.from(address.split('.').map(Number)).toString('hex')}.addr.${domain}`;
   if (isIPv6(address)) return `${hexOfIPv6(address)}.addr.${domain}`;

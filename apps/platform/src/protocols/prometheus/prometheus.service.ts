@@ -11,7 +11,7 @@ import { TargetsQuery } from './targets.query.js';
 
 export interface PrometheusOperations {
   readonly scrape: Operation<Nothing, string>;
-  /** This is the URL for `http_sd_configs`. */
+  /** Lists the scrape targets. Its URL is the one to give to Prometheus's `http_sd_configs`. */
   readonly targets: Operation<TargetsQuery, readonly TargetGroup[]>;
 }
 
@@ -37,7 +37,10 @@ export const PROMETHEUS: Feature<PrometheusOperations> = {
   },
 };
 
-/** Metrics, and Prometheus's HTTP service discovery. Both are answered from memory, so also while the ensemble is unreachable. */
+/**
+ * Serves metrics and Prometheus's HTTP service discovery. Both are answered from memory, so they also work while the ensemble is
+ * unreachable.
+ */
 @Injectable()
 export class PrometheusService extends ApiService<PrometheusOperations> {
   protected readonly operations: Served<PrometheusOperations> = {

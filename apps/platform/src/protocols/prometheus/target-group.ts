@@ -5,14 +5,14 @@ import { isHttpsPort, namedPort } from '@corral/registry/internal';
 /** One element of the response that Prometheus expects from an `http_sd_configs` URL. */
 export interface TargetGroup {
   readonly targets: readonly string[];
-  /** For relabeling, named `__meta_corral_*`. */
+  /** The labels for relabeling, which are named `__meta_corral_*`. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
 /** Labels with this prefix exist only during relabeling, so an instance cannot set `job` or the URL that is scraped. */
 const PREFIX = '__meta_corral_';
 
-/** `undefined` for an instance without the named port, or without any. */
+/** Returns the target of an instance, or `undefined` if it lacks the named port, or has no port at all. */
 export function targetGroupOf(instance: ServiceInstance, portName?: string): TargetGroup | undefined {
   const { address, health, id, metadata, port, ports = {}, service, sslPort, status, tags, version, zone } = instance;
   const scraped = portName === undefined ? (port ?? sslPort) : namedPort(instance, portName);

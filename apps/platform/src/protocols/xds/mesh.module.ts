@@ -16,7 +16,7 @@ import { MESH_STATUS, MeshStatusService } from './status/mesh-status.service.js'
 import { DelayedProxies } from './stream/delayed-proxies.js';
 import { XdsGrpcController } from './xds.grpc-controller.js';
 
-/** What the proxies of a service mesh are told. */
+/** Serves the configuration of a service mesh to its proxies, over xDS. */
 @Module({
   imports: [RegistryModule, ConfigModule, FailoverModule, IdentityModule],
   controllers: [XdsGrpcController, ...apiControllers(MESH_STATUS, MeshStatusService)],

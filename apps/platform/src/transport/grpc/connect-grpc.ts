@@ -45,7 +45,7 @@ export async function connectGrpc(
       records: application.get(CallRecords),
       channelOptions: {
         'grpc.max_receive_message_length': config.bodyBytesMax,
-        // Nothing reads these statistics, and each message would be counted.
+        // Channelz is off, because nothing reads its statistics, and it would count every message.
         'grpc.enable_channelz': 0,
         ...listener.channelOptions,
         'grpc.max_concurrent_streams': config.streamsMax,
@@ -63,7 +63,7 @@ export async function connectGrpc(
   const microservice = application.connectMicroservice({ strategy }, { deferInitialization: true }) as NestMicroservice;
   microservice.useGlobalGuards(application.get(GrpcGuard));
   microservice.useGlobalFilters(application.get(GrpcProblemFilter));
-  // What Nest does without `deferInitialization`. `init` would run the lifecycle hooks of the application a second time.
+  // These calls do what Nest does without `deferInitialization`. Calling `init` would run the application's lifecycle hooks a second time.
   microservice.registerListeners();
   microservice.setIsInitialized(true);
   microservice.setIsInitHookCalled(true);
@@ -74,7 +74,8 @@ export async function connectGrpc(
 function trackSessions(server: Http2SecureServer, connections: OpenConnections): void {
   server.on('session', (session) => {
     session.once('close', () => connections.closed(session));
-    // The caller closes it when its calls have ended. A session that is closed here could no longer send pings.
+    // Only GOAWAY is sent, and the caller closes the session when its calls have ended. A session that was closed here could not send
+    // pings.
     connections.opened(session, () => {
       if (!session.destroyed) session.goaway();
     });

@@ -18,7 +18,7 @@ import { streamOf } from './caller-session.js';
 import type { EncodedRequest } from './encoded-messages.js';
 import { StreamBrokenError } from './stream-aborts.js';
 
-/** A call of grpc-js. Unary calls have no more of it than metadata, peer and cancellation. */
+/** A call of grpc-js. For a unary call, only its metadata, peer and cancellation are available. */
 export type CallStream = ServerDuplexStream<object, object>;
 
 /** The limits that all calls share. */
@@ -26,17 +26,17 @@ export interface CallLimits {
   readonly control: AdmissionControl;
   readonly streams: OpenStreams;
   readonly ensemble: Ensemble;
-  /** One for all calls, as the event loop is. */
+  /** All calls share one instance, because they share the event loop. */
   readonly slices: TurnSlices;
-  /** Whether watches repeat their state when it becomes stale or current. Elsewhere, watchers expect a message only for a change. */
+  /** Whether watches repeat their state when it becomes stale or current. If this is false, watchers expect a message only for a change. */
   readonly reportsOutages: boolean;
 }
 
-/** A gRPC call as a `Call`, with the ways of gRPC to answer from a feed. Controllers take it from `@Ctx()`. */
+/** Implements `Call` for gRPC, including the streaming of feeds. Controllers get it from `@Ctx()`. */
 export class GrpcCall implements Call, ArrivingCall {
   caller: Caller = ANONYMOUS;
   subject: Subject | undefined;
-  /** Set by `GrpcGuard`, from the operation. */
+  /** `GrpcGuard` sets this field from the operation's declaration. */
   admission: Admission | undefined;
   /** `OK`, `cancelled`, or the kind of the problem that ended it. */
   outcome: ProblemKind | 'OK' | 'cancelled' = 'OK';
@@ -47,7 +47,7 @@ export class GrpcCall implements Call, ArrivingCall {
   readonly #limits: CallLimits;
   #requestId: string | undefined;
 
-  /** `method` as logs and metrics have it: `registry.Watch`. */
+  /** `method` is the name that logs and metrics use, such as `registry.Watch`. */
   constructor(
     readonly method: string,
     readonly stream: CallStream,
@@ -79,7 +79,7 @@ export class GrpcCall implements Call, ArrivingCall {
     return (this.stream as { readonly request?: EncodedRequest }).request?.bytes ?? 0;
   }
 
-  /** This is half of the time until the call's deadline, which leaves the other half for another platform. */
+  /** The patience is half of the time until the call's deadline, which leaves the other half for another platform. */
   get patienceMs(): number {
     // eslint-disable-next-line no-restricted-syntax -- grpc-js computes the deadline with this clock
     return (Number(this.stream.getDeadline()) - Date.now() + this.clock.nowMs() - this.startedAtMs) / 2;
@@ -91,7 +91,7 @@ export class GrpcCall implements Call, ArrivingCall {
     return { port: 'grpc', operation: method, path: subject && pathOf(subject), problem };
   }
 
-  /** Most calls are neither logged nor fail, and need none. */
+  /** The id is created on demand, because most calls are neither logged nor fail. */
   get requestId(): string {
     this.#requestId ??= requestIdOf(String(this.stream.metadata.get('x-request-id')[0] ?? ''));
     return this.#requestId;
@@ -102,7 +102,10 @@ export class GrpcCall implements Call, ArrivingCall {
     this.#limits.control.limit(this);
   }
 
-  /** Counts as an open stream while `work` runs. When the caller is gone, that aborts with a `StreamBrokenError`. */
+  /**
+   * Runs `work`, and counts the call as an open stream meanwhile. When the caller is gone, the stream's signal aborts with a
+   * `StreamBrokenError`.
+   */
   async whileOpen<T>(work: (open: OpenStream) => Promise<T>): Promise<T> {
     const open = this.#limits.streams.enter(this);
     const gone = (): void => open.abort(new StreamBrokenError());
@@ -137,15 +140,15 @@ export class GrpcCall implements Call, ArrivingCall {
     if (this.isStale) await this.#limits.ensemble.client.connected({ signal });
   }
 
-  /** The caller of a stream of messages. An empty revision is none, as everywhere in proto3. */
+  /** Returns the watcher of a streaming call. An empty revision counts as absent, as is usual in proto3. */
   watcher(seen: string | undefined, encode: (event: FeedEvent) => object): Watcher {
     const revision = seen === '' ? undefined : seen;
     return { revision, follow: (feed, { from } = { from: revision }) => this.#follow(feed, from, encode) };
   }
 
-  /** Sends messages no faster than the watcher reads them. A watch ends well when the watcher hangs up. */
+  /** Sends messages no faster than the watcher reads them. If the watcher hangs up, the watch ends without an error. */
   #follow(feed: Feed, from: string | undefined, encode: (event: FeedEvent) => object): Promise<void> {
-    // A delta that waited could follow the newer whole state of `#reportOutages`.
+    // Only whole states are deferred, because a deferred delta could be sent after the newer whole state of `#reportOutages`.
     const schedule = feed instanceof StateFeed ? this.#limits.slices.run : undefined;
     return this.whileOpen(({ signal }) =>
       sendFeed(feed, this.stream, { from, encode, signal, schedule }).finally(this.#reportOutages(feed, encode)),
@@ -154,16 +157,16 @@ export class GrpcCall implements Call, ArrivingCall {
     });
   }
 
-  /** Sends the whole state again, with its mark, whenever an outage begins or ends. The returned function stops that. */
+  /** Sends the whole state again, marked as stale or current, whenever an outage begins or ends. The returned function stops that. */
   #reportOutages(feed: Feed, encode: (event: FeedEvent) => object): (() => void) | undefined {
     const { ensemble, reportsOutages } = this.#limits;
     if (!reportsOutages) return undefined;
-    // The first message of the watch has its own mark.
+    // The initial call is ignored, because the first message of the watch already says whether it is stale.
     let hasBegun = false;
     const stop = followStaleness(ensemble, feed, () => {
       if (!hasBegun) return;
       const [state] = feed.since(undefined);
-      // A slow watcher still has older changes to read.
+      // A slow watcher is skipped, because it still has older changes to read.
       if (state !== undefined && !this.stream.writableNeedDrain) this.stream.write(encode(state));
     });
     hasBegun = true;
@@ -171,7 +174,7 @@ export class GrpcCall implements Call, ArrivingCall {
   }
 }
 
-/** Where a caller is, without the port of the connection: `10.0.0.7:41234`, `[::1]:41234`. */
+/** Returns the address in a peer such as `10.0.0.7:41234` or `[::1]:41234`, without the port. */
 function addressIn(peer: string): string {
   const end = peer.lastIndexOf(':');
   if (end === -1) return peer;

@@ -12,7 +12,7 @@ import { encodeAnswer } from './encoded-messages.js';
 import type { GrpcCall } from './grpc-call.js';
 import { UncheckedMessage } from './message.decorator.js';
 
-/** A controller with the gRPC method of each row of a table that names one. */
+/** Creates a controller with a gRPC method for each operation of a table that names one. */
 export function grpcController<Operations>(feature: Feature<Operations>, service: Type<ApiService<Operations>>): Type {
   const handlers = operationsOf(feature)
     .filter(({ grpc }) => grpc !== undefined)
@@ -30,7 +30,7 @@ export function grpcController<Operations>(feature: Feature<Operations>, service
 
 function handlerOf(operation: DeclaredOperation, path: string): Handler['handle'] {
   const { answer, events, name } = operation;
-  // A response has the fields of the JSON. Each event of a feed is encoded once for all its readers.
+  // A response message has the same fields as the JSON. Each event of a feed is encoded once for all its readers.
   const encode = onceForEach(({ text }: FeedEvent) => encodeAnswer(path, JSON.parse(text) as object));
   return async function (message: { readonly revision?: string }, call: GrpcCall) {
     const request = requestOfMessage(operation, message);

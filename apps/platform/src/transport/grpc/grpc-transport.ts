@@ -22,7 +22,7 @@ export interface GrpcListener {
 }
 
 export const GRPC_ON_SOCKETS: GrpcListener = {
-  // A caller that vanished without a word is noticed after both times together.
+  // A caller that vanishes without closing its connection is noticed after the sum of these two times.
   channelOptions: {
     'grpc.keepalive_time_ms': 10_000,
     'grpc.keepalive_timeout_ms': 5_000,
@@ -44,7 +44,7 @@ export interface GrpcTransportParts extends GrpcServerParts {
   readonly listener: GrpcListener;
 }
 
-/** Nest's handler of a method, with its guard and filter. A failure is the observable of the filter. */
+/** Nest's handler of a method, including its guard and filter. On failure, it resolves with the filter's observable. */
 type Handler = (request: unknown, call: GrpcCall) => Promise<unknown>;
 
 /** Nest's gRPC transport with a `GrpcCall` as the context of every handler. */
@@ -59,14 +59,14 @@ export class GrpcTransport extends ServerGrpc {
     this.#parts = parts;
   }
 
-  /** Known once it listens. */
+  /** The port, which is known once the server listens. */
   get port(): number | undefined {
     return this.#port;
   }
 
   /**
-   * All kinds of methods return a promise. Those that stream write to the call themselves, which keeps backpressure:
-   * Nest would queue the values of an observable without a bound.
+   * Adapts a handler to grpc-js. Handlers of all kinds return a promise. Those that stream write to the call themselves, which preserves
+   * backpressure, because Nest would queue the values of an observable without a limit.
    */
   override createServiceMethod(handler: unknown, { path }: { readonly path: string }) {
     const method = methodNameOf(path);
@@ -93,7 +93,7 @@ export class GrpcTransport extends ServerGrpc {
   }
 
   override async createClient(): Promise<GrpcServer> {
-    // What it cannot do it says by errors; its own lines on standard error would say it a second time.
+    // grpc-js reports its failures as errors, so its own lines on standard error would only repeat them.
     setLogVerbosity(logVerbosity.NONE);
     const server = new EncodedMessagesServer(this.#parts);
     this.#port = await this.#parts.listener.listen(server, this.#url, this.#parts.credentials);
@@ -101,11 +101,11 @@ export class GrpcTransport extends ServerGrpc {
   }
 }
 
-/** The gRPC port cannot be had. */
+/** Thrown when the gRPC port cannot be bound. */
 export class GrpcBindError extends Error {
   override readonly name = 'GrpcBindError';
 
-  /** What the system refused, in the form of its errors; grpc-js has it in words only. */
+  /** The failure in the form of a system error. It is parsed from the message, because grpc-js reports it only as text. */
   readonly fault: { readonly code: string | undefined; readonly path: string };
 
   constructor(url: string, options: { readonly cause: Error }) {

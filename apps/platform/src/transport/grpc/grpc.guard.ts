@@ -9,15 +9,15 @@ type TokenReader = (message: never) => string | undefined;
 
 const TOKEN_READER = Symbol('TokenReader');
 
-/** For streams of callers that cannot send metadata: their `Authorization` may stand in the first message. */
+/** Lets a stream take its `Authorization` from the first message, for callers that cannot send metadata. */
 export function TokenInFirstMessage(read: TokenReader): MethodDecorator {
   return SetMetadata(TOKEN_READER, read);
 }
 
-/** Passes every gRPC call through `AdmissionControl` before its request is decoded. The row of the operation authorizes it. */
+/** Passes every gRPC call through `AdmissionControl` before its request is decoded. The operation authorizes the call later. */
 @Injectable()
 export class GrpcGuard implements CanActivate {
-  /** Reflection is slow enough to show in a heartbeat. */
+  /** The metadata of each handler is cached, because reflection is slow enough to show in the CPU time of a heartbeat. */
   readonly #declarationOf = onceForEach((handler: object) => ({
     admission: admissionOf(handler),
     readToken: Reflect.getMetadata(TOKEN_READER, handler) as TokenReader | undefined,
@@ -40,7 +40,7 @@ export class GrpcGuard implements CanActivate {
   }
 
   #awaitTurn(call: GrpcCall): boolean | Promise<boolean> {
-    // A writer's stream holds a lease, which may be about to expire if the stream replaces a broken one.
+    // A writer's stream skips the queue, because it holds a lease, which may be about to expire if the stream replaces a broken one.
     if (call.admission === 'writes' && (call.stream as { readonly request?: unknown }).request === undefined)
       return true;
     const turn = this.control.awaitTurn(call);

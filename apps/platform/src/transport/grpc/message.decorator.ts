@@ -10,9 +10,9 @@ const Validated = createParamDecorator(([inputClass, prepare]: [InputClass, Prep
 );
 
 /**
- * The request of a call that `GrpcGuard` has admitted, decoded and validated by the class of the parameter. Not a pipe:
- * Nest runs pipes through several promises for each parameter, which shows in the CPU time of a heartbeat.
- * `prepare` gets the message before the validation.
+ * Injects the request of a call that `GrpcGuard` has admitted, decoded and validated by the class of the parameter. `prepare` may transform
+ * the message before the validation. This is not a pipe, because Nest runs pipes through several promises for each parameter, which shows
+ * in the CPU time of a heartbeat.
  */
 export function Message(prepare: Prepare = (message) => message): ParameterDecorator {
   return (controller, name, index) => {
@@ -21,7 +21,7 @@ export function Message(prepare: Prepare = (message) => message): ParameterDecor
   };
 }
 
-/** The decoded request, for a handler that validates it by its row. */
+/** Injects the decoded request without validation, for a handler that validates it by the operation's declaration. */
 export const UncheckedMessage = createParamDecorator((_data: unknown, context: ExecutionContext) =>
   decode(context.getArgByIndex<EncodedRequest>(0)),
 );

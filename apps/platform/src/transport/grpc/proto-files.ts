@@ -13,10 +13,10 @@ export const PROTO_FILES: readonly string[] = [
   'envoy/service/discovery/v3/discovery.proto',
 ];
 
-/** The packages that they declare. */
+/** The packages that the .proto files declare. */
 export const PROTO_PACKAGES = PROTO_FILES.map((file) => file.replace(/\/[^/]*$/, '').replaceAll('/', '.'));
 
-/** How their messages look in JavaScript. */
+/** The options of the loader, which determine how messages look in JavaScript. */
 export const PROTO_OPTIONS: Options = {
   includeDirs: [PROTO_ROOT],
   longs: Number,
@@ -30,7 +30,7 @@ const XDS_NAMES: Readonly<Record<string, string>> = {
   DeltaAggregatedResources: 'xds.StreamChanges',
 };
 
-/** A method as logs and metrics have it: `registry.List` for `/corral.registry.v1.Registry/List`. */
+/** Returns the name of a method in logs and metrics, such as `registry.List` for `/corral.registry.v1.Registry/List`. */
 export function methodNameOf(path: string): string {
   const method = path.slice(path.lastIndexOf('/') + 1);
   return XDS_NAMES[method] ?? `${path.split('.')[1]}.${method}`;

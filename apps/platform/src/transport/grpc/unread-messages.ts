@@ -3,13 +3,16 @@ import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import { streamOf } from './caller-session.js';
 
 type Method = UntypedServiceImplementation[string];
-/** What a method of any kind is called with; those that stream have no callback. */
+/** The signature of a method of any kind. Methods that stream get no callback. */
 type AnyMethod = (call: { write?(message: unknown): boolean }, done?: sendUnaryData<unknown>) => void;
 
-/** The number of streams bounds what shorter answers take. */
+/** Shorter answers are not counted, because the limit on streams already bounds their memory. */
 const COUNTED_BYTES_MIN = 1_024;
 
-/** The same methods, whose answers count as unread until the caller has taken them. A large one may be shared by several callers, and counts for each. */
+/**
+ * Wraps methods so that their answers count as unread until the caller has received them. A large answer that several callers share counts
+ * for each of them.
+ */
 export function countingUnread(
   methods: UntypedServiceImplementation,
   unread: UnreadBytes,

@@ -20,20 +20,23 @@ declare module 'fastify' {
   }
 }
 
-/** A proxy reuses a connection for other callers, who have ignored nothing. */
+/**
+ * These headers reveal a proxy. Its rejections are delayed less, because it reuses the connection for other callers, which have not ignored
+ * `Retry-After`.
+ */
 const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-proto'];
 const PROXIED_PATIENCE_MS = 10_000;
 
-/** Metrics and the audit log have this for a path that no route fits. */
+/** The route that metrics and the audit log record for a path that matches none. */
 export const NO_ROUTE = 'none';
 
-/** A request as a `Call`, with the ways of HTTP to answer from a feed. Controllers take it from `@Req()` or `@Res()`. */
+/** Implements `Call` for HTTP, including long polls and server-sent events. Controllers get it from `@Req()` or `@Res()`. */
 export class HttpCall implements Call, ArrivingCall {
   caller: Caller = ANONYMOUS;
   subject: Subject | undefined;
-  /** Set by `RequestEdge`, from the route. */
+  /** `RequestEdge` sets this field from the route. */
   admission: Admission | undefined;
-  /** The pattern of the path; `undefined` when there is nothing at it. */
+  /** The pattern of the route, or `undefined` if no route matches the path. */
   route: string | undefined;
   bodyBytes = 0;
   isPinned = false;
@@ -94,7 +97,7 @@ export class HttpCall implements Call, ArrivingCall {
     const stream = this.#streams.enter(this);
     const gone = (): void => stream.abort(new WatcherGoneError());
     raw.once('close', gone);
-    // A host that has vanished closes nothing.
+    // TCP keep-alive is needed, because a host that has vanished does not close its connections.
     raw.socket?.setKeepAlive(true, KEEPALIVE_MS);
     try {
       const result = await work(stream.signal);
@@ -126,7 +129,10 @@ export class HttpCall implements Call, ArrivingCall {
     };
   }
 
-  /** The caller of a stream of server-sent events. When it connects again, its header names a newer revision than its query. */
+  /**
+   * Returns the watcher of a stream of server-sent events. `Last-Event-ID` takes precedence over the query, because it is newer after a
+   * reconnect.
+   */
   watcher({ index }: LongPollQuery): Watcher {
     const lastSeen = this.#reply.request.headers['last-event-id'];
     const revision = typeof lastSeen === 'string' ? lastSeen : index;
@@ -134,7 +140,7 @@ export class HttpCall implements Call, ArrivingCall {
     return { revision, follow: (feed, options = { from: revision }) => sendEvents(feed, { ...stream, ...options }) };
   }
 
-  /** Does nothing after a long poll that has answered already. */
+  /** Answers with the state of a feed, unless a long poll has answered already. */
   sendState({ event, isCurrent }: FeedState): void {
     if (!this.#reply.sent) sendState(this.#reply, answerOf(event), isCurrent);
   }

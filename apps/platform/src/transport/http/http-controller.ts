@@ -12,7 +12,7 @@ import { RespondsWithEvents, RespondsWithResult, RespondsWithState } from './ope
 
 type Fields = Record<string, unknown>;
 
-/** A controller with the route of each row of a table. */
+/** Creates a controller with a route for each operation of a table that names one. */
 export function httpController<Operations>(feature: Feature<Operations>, service: Type<ApiService<Operations>>): Type {
   const handlers = operationsOf(feature)
     .filter(({ http }) => http !== undefined)

@@ -4,12 +4,12 @@ import type { OpenStreams } from '../../core/limits/open-streams.js';
 import { WatcherGoneError } from './event-stream.js';
 import type { HttpReply } from './exchange.js';
 
-/** What a long poll says. */
+/** The parameters of one long poll. */
 export interface LongPoll {
   /** The revision that the caller has. */
   readonly index: string;
   readonly waitMs: number;
-  /** Called from within the change that ends the wait. */
+  /** Sends the answer. It is called synchronously by the change that ends the wait. */
   readonly answer: (() => void) | undefined;
   /** Gets a function that ends the wait as if its time were over. */
   readonly onWaiting?: ((end: () => void) => void) | undefined;
@@ -37,7 +37,7 @@ export function waitForChange(
         answer?.();
         end();
       } catch (error) {
-        // It ends this poll alone: the change has others to tell.
+        // The error ends only this poll, because the change has other listeners to notify.
         end(error as Error);
       }
     };

@@ -24,7 +24,7 @@ export class RequestEdge {
   @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
   @Inject(EarlyReturns) private readonly earlyReturns!: EarlyReturns;
-  /** Nearly all callers use the same name. */
+  /** The last `Host` header that passed the check. It is cached, because nearly all callers use the same name. */
   #lastOwnHost: string | undefined;
 
   constructor(
@@ -33,7 +33,7 @@ export class RequestEdge {
     private readonly records: RequestRecords,
   ) {}
 
-  /** A hook of Fastify's, for when a request has found its route. */
+  /** The Fastify hook that runs once a request has been routed. */
   readonly handle = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
     const startedAtMs = this.ensemble.clock.nowMs();
     request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble);
@@ -60,7 +60,10 @@ export class RequestEdge {
       );
   };
 
-  /** A hook of Fastify's, for when the body has been read: a caller that sends slowly must not occupy the write window. */
+  /**
+   * The Fastify hook that queues a request. It runs after the body has been read, because a caller that sends slowly must not occupy the
+   * write window.
+   */
   readonly awaitTurn = ({ call }: HttpRequest, reply: HttpReply, next: () => void): void => {
     // HTTP/1.1 answers in order, so a rejection that is held back would delay the connection's next heartbeat.
     if (call.admission === 'renewals') this.earlyReturns.exempt(call.socket);
@@ -72,7 +75,10 @@ export class RequestEdge {
     );
   };
 
-  /** Without this, a web page could use a platform through the browser of a person who can reach it. */
+  /**
+   * Rejects unknown host names and cross-origin writes. Otherwise a web page could use a platform through the browser of a person who can
+   * reach it.
+   */
   checkBrowser({ method, headers }: Pick<HttpRequest, 'headers' | 'method'>): void {
     if (headers.host !== this.#lastOwnHost && !isOwnHost(headers.host, this.config.httpHostNames)) {
       const detail = `the platform is not called ${headers.host}; platform.http.hostNames lists the names of its own`;

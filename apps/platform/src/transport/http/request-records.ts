@@ -37,7 +37,7 @@ export class RequestRecords {
   }
 }
 
-/** The pattern of the path; `none` when there is nothing at it. */
+/** Returns the pattern of the request's route, or `none` if no route matches. */
 export function routeOf({ routeOptions: { url } }: HttpRequest): string {
   return url ?? NO_ROUTE;
 }

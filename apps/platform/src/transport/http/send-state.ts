@@ -5,10 +5,10 @@ import { compressedBody, isCompressed } from './compressed-body.js';
 import type { HttpReply } from './exchange.js';
 import { COUNTED_BYTES_MIN } from './unread-answers.js';
 
-/** A state as an answer. */
+/** A state, serialized as the body of a response. */
 export interface StateAnswer {
   readonly revision: string;
-  /** JSON. Bytes are shared by all callers that get the same answer; a text is encoded for each. */
+  /** The JSON. A `Buffer` is shared by all callers that get the same answer, while a string is encoded for each. */
   readonly body: Buffer | string;
 }
 
@@ -19,15 +19,15 @@ const STATE_HEADERS = Object.entries({
   Vary: 'Accept-Encoding',
 }).flat();
 
-/** An event as an answer, encoded once. */
+/** Returns the answer for an event, which is encoded only once. */
 export const answerOf = onceForEach(({ revision, text }: FeedEvent): StateAnswer => ({
   revision,
   body: unpooled(Buffer.from(text)),
 }));
 
 /**
- * Answers with a state that is serialized already. What was last known is served while the ensemble is away, and said so. A thousand long
- * polls end at once, so Fastify, whose hooks have nothing to do here, has no part in it.
+ * Answers with a state that is serialized already. While the ensemble is unreachable, the last known state is served and marked as stale.
+ * The response bypasses Fastify, whose hooks have nothing to do here, because a thousand long polls may end at once.
  */
 export function sendState(reply: HttpReply, { revision, body }: StateAnswer, isCurrent: boolean): void {
   const headers = ['X-Request-Id', reply.request.id, 'X-Corral-Index', revision].concat(STATE_HEADERS);

@@ -37,15 +37,16 @@ export const CHANGES: Feature<ChangeOperations> = {
   },
 };
 
-/** What the records of the modules say of the recent past. */
+/** The recent changes and the instances that were read from the modules' own records, as opposed to the timeline. */
 interface Recorded {
   readonly changes: readonly ChangeView[];
   readonly instances: readonly ServiceInstance[];
 }
 
 /**
- * Lists the recent past. What has become of instances comes from the timeline. Releases, failovers, journal entries and present
- * registrations come from their own records, because those have a change at once, outlast the timeline's retention, and exist while it is off.
+ * Lists recent changes. The history of instances comes from the timeline. Releases, failovers, journal entries and present registrations
+ * come from their own records, because those show a change at once, outlast the timeline's retention, and exist even if the timeline is
+ * off.
  */
 @Injectable()
 export class ChangesService extends ApiService<ChangeOperations> {
@@ -62,7 +63,7 @@ export class ChangesService extends ApiService<ChangeOperations> {
   ) {
     super(CHANGES, ensemble);
   }
-  /** Newest first. */
+  /** Lists the changes that the caller may read, newest first. */
   async #list({ caller }: Call, { limit = LIMIT_DEFAULT }: ChangesQuery): Promise<ChangeList> {
     const query = { order: 'newest', kinds: INSTANCE_KINDS, expand: true, limit, mayRead: readableBy(caller) } as const;
     const [shared, { events }] = await Promise.all([

@@ -9,7 +9,7 @@ import type { ChangeView } from '../responses.js';
 
 const SERVICES_MAX = 200;
 
-/** The instances that are registered now. */
+/** Reads the instances that are currently registered. */
 @Injectable()
 export class Registrations {
   constructor(
@@ -18,7 +18,10 @@ export class Registrations {
     private readonly services: RegistryFeeds,
   ) {}
 
-  /** Of the services whose instances changed last: an ensemble may have thousands. */
+  /**
+   * Returns the instances of the services that changed most recently. The number of services is limited, because an ensemble may have
+   * thousands.
+   */
   async recent(signal: AbortSignal): Promise<readonly ServiceInstance[]> {
     const services = await this.#changedLast((await this.registry.services({ signal })).filter(isServiceName), signal);
     const instances = services.map((service) =>
@@ -45,19 +48,22 @@ export function registrationChange({ address, id, port, registeredAtMs, service 
   return { atMs: registeredAtMs, kind: 'service', name: service, text: `instance ${id} registered at ${place}` };
 }
 
-/** Drains are in the journal. */
+/** The kinds of events that are listed as changes of instances. Drains are not among them, because the journal has those. */
 export const INSTANCE_KINDS = [
   ...['registered', 'left', 'lost', 'replaced', 'revoked', 'gone'].map((what) => `instance.${what}`),
   'check',
 ];
 
-/** Events, newest first, as changes. The timeline lags a little, so present registrations are listed already, and are not repeated. */
+/**
+ * Converts events, given newest first, to changes. The registrations of the `present` instances are skipped: they are listed from the
+ * registry already, because the timeline lags a little.
+ */
 export function instanceChanges(events: readonly TimelineEvent[], present: readonly ServiceInstance[]): ChangeView[] {
   const listed = new Set(present.map(({ address, id, service }) => `${service}/${id}/${address}`));
   return events.flatMap(({ address, atMs, kind, process, subject, text }) => {
     if (subject.kind !== 'service') return [];
     if (kind === 'instance.registered' && listed.delete(`${subject.name}/${process}/${address}`)) return [];
-    // The text of an event is a sentence, and that of a change continues its subject's name.
+    // The text of an event is a sentence, while the text of a change follows its subject's name, so it starts in lower case.
     return [{ atMs, kind: subject.kind, name: subject.name, text: text.charAt(0).toLowerCase() + text.slice(1) }];
   });
 }

@@ -14,11 +14,11 @@ export interface MemberAnswer extends MemberAddress {
   /** Why there is no report. */
   readonly problem?: string;
   readonly isReached: boolean;
-  /** Its port is unknown, or it does not allow `srvr`. */
+  /** Whether the member cannot be asked, because its port is unknown or it does not allow `srvr`. */
   readonly isUnaskable?: boolean;
 }
 
-/** Asks every member of the ensemble how it is, also while there is no quorum. */
+/** Asks every member of the ensemble for its status, which works even while there is no quorum. */
 @Injectable()
 export class EnsembleSurvey {
   #configuration = '';
@@ -28,7 +28,7 @@ export class EnsembleSurvey {
     private readonly host: Host,
   ) {}
 
-  /** The members, as they were last configured. */
+  /** Returns the addresses of the members, from the last configuration that could be read. */
   async addresses(): Promise<readonly MemberAddress[]> {
     const { client, isConnected, options } = this.ensemble;
     if (isConnected) {
@@ -41,7 +41,7 @@ export class EnsembleSurvey {
     return memberAddresses(this.#configuration, options.connect);
   }
 
-  /** Never rejects for a member that does not answer. */
+  /** Asks all members. A member that does not answer gets an entry with a `problem`, and does not fail the call. */
   async ask(): Promise<readonly MemberAnswer[]> {
     const { tls } = this.ensemble.options;
     const credentials = typeof tls === 'function' ? tls() : tls;
@@ -76,7 +76,7 @@ export function addressOf({ host, port }: MemberAddress): string {
   return `${host.includes(':') ? `[${host}]` : host}${port === undefined ? '' : `:${port}`}`;
 }
 
-/** The answers as callers of the platform see them. */
+/** Converts the members' answers to the form that the API returns. */
 export function viewsOf(answers: readonly MemberAnswer[]): readonly MemberView[] {
   const reports = answers.flatMap(({ report }) => (report === undefined ? [] : [report]));
   const leader = reports.find(({ state }) => state === 'leader');

@@ -5,7 +5,7 @@ import { EnsembleSampler } from './ensemble-sampler.js';
 import { EnsembleSurvey } from './ensemble-survey.js';
 import { MEMBERS, MembersService } from './members.service.js';
 
-/** What operators want to know of the ensemble itself. */
+/** Reports the status of the ensemble's members to operators. */
 @Module({
   controllers: apiControllers(MEMBERS, MembersService),
   providers: [EnsembleSurvey, EnsembleSampler, EnsembleFeeds, MembersService],

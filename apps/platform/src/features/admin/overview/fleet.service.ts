@@ -40,7 +40,7 @@ export const FLEET: Feature<FleetOperations> = {
   },
 };
 
-/** Hosts, and how instances have ended. It catches up with the timeline only when it is asked. */
+/** Lists the hosts, and how instances have ended. It reads new events from the timeline only when a request arrives. */
 @Injectable()
 export class FleetService extends ApiService<FleetOperations> {
   protected readonly operations: Served<FleetOperations> = {
@@ -89,7 +89,7 @@ export class FleetService extends ApiService<FleetOperations> {
     for (let hasMore = true; hasMore;) {
       const query = { cursor: this.#cursor, kinds: TALLIED_KINDS, expand: true, limit: PAGE_SIZE };
       const page = await this.log.page(query, { signal: this.ensemble.deadline() });
-      // Another request has taken this page.
+      // A concurrent request has counted this page already.
       if (query.cursor !== this.#cursor) continue;
       for (const event of page.events) this.#tally.take(event);
       this.#cursor = page.cursor;

@@ -51,7 +51,7 @@ export class Problems {
 
   async #rejections({ scope, status, failure }: ScopeSummary): Promise<Finding> {
     if (status === undefined) return critical(`cannot be read: ${failure}`);
-    // Subscribers report on the defaults under their own application.
+    // The defaults of a namespace have no subscribers of their own: subscribers report on them under their application.
     if (scope.application === undefined) return undefined;
     const subscribers = await this.store.subscribers(scope, { signal: this.ensemble.deadline() });
     const offered = [status.release, status.rollout?.release];
@@ -89,13 +89,13 @@ export class Problems {
   }
 }
 
-/** Each service gets the problem, because a team sees only the problems of its own services. */
+/** Reports a collision once for each service, because a team sees only the problems of its own services. */
 function problemsOfServices({ collision, services, text }: NameCollision): ProblemView[] {
   const advice = `${text}; ${COLLISION_REMEDIES[collision]}`;
   return services.map((name) => ({ kind: 'service', name, text: advice, isCritical: false }));
 }
 
-/** What cannot be read is a problem too, unless it was deleted meanwhile. */
+/** Converts a finding to problems. An application or group that cannot be read is a problem too, unless it was deleted meanwhile. */
 async function examine(kind: ProblemView['kind'], name: string, finding: Promise<Finding>): Promise<ProblemView[]> {
   const found = await finding.catch((error: unknown) => {
     const problem = problemOf(error);

@@ -1,10 +1,10 @@
-/** Sessions as Apache ZooKeeper tells them, in the answers to `cons`, `dump` and `wchp`. */
+/** This file parses the sessions in Apache ZooKeeper's answers to `cons`, `dump` and `wchp`. */
 
 import type { ConnectionView, SessionView } from '../responses.js';
 
 const CONNECTION = /^ ?\/(.+)\[\d+\]\((.*)\)$/;
 
-/** The connections of a member by their sessions. */
+/** Parses the answer to `cons` into the connections of a member, keyed by session id. */
 export function readConnections(text: string, member: string): ReadonlyMap<string, ConnectionView> {
   const connections = new Map<string, ConnectionView>();
   for (const line of text.split('\n')) {
@@ -28,7 +28,7 @@ export function readConnections(text: string, member: string): ReadonlyMap<strin
 
 const EPHEMERALS_MAX = 20;
 
-/** All sessions of the ensemble, with their ephemeral znodes. Only followers tell the timeouts. */
+/** Parses the answer to `dump` into all sessions of the ensemble, with their ephemeral znodes. Only followers report the timeouts. */
 export function readDump(text: string): readonly SessionView[] {
   const [sessions = '', ephemerals = ''] = text.split(/^ephemeral nodes dump:$/im);
   const timeouts = new Map<string, number>();
@@ -50,7 +50,7 @@ export function readDump(text: string): readonly SessionView[] {
 
 const WATCHERS_MAX = 20;
 
-/** The sessions that watch a path. */
+/** Parses the answer to `wchp` into the sessions that watch a path. */
 export function readWatchersOf(text: string, path: string): { readonly total: number; readonly sessions: string[] } {
   const lines = text.split('\n');
   const first = lines.indexOf(path) + 1;

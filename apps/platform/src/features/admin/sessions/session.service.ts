@@ -15,7 +15,7 @@ import { askWord, isCorral } from './member-words.js';
 import { type MemberPage, mergePages } from './merge-pages.js';
 import { readConnections, readDump } from './session-words.js';
 
-/** Which sessions are asked for. */
+/** The page of sessions that a caller asks for. */
 export interface SessionRange {
   readonly after: string;
   readonly limit: number;
@@ -81,7 +81,7 @@ export class SessionService extends ApiService<SessionOperations> {
   /** Has the leader close a session, and waits until it is gone. @throws ProblemError */
   async #close(id: string): Promise<void> {
     const members = (await this.survey.ask()).filter(isCorral);
-    // The leader has enough to do.
+    // A follower is preferred, to spare the leader the work.
     const member = members.find(({ report }) => report?.state === 'follower') ?? members[0];
     if (member === undefined) {
       const detail = 'only members of Corral can close the session of another client; restart the client instead';

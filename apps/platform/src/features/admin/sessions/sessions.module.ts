@@ -5,7 +5,7 @@ import { MemberClients } from './member-clients.js';
 import { SESSIONS, SessionService } from './session.service.js';
 import { WATCHERS, WatcherService } from './watcher.service.js';
 
-/** The clients of the ensemble, for operators. */
+/** Shows operators the sessions and watches of the ensemble's clients. */
 @Module({
   imports: [MembersModule],
   controllers: [...apiControllers(SESSIONS, SessionService), ...apiControllers(WATCHERS, WatcherService)],

@@ -33,7 +33,7 @@ export const WATCHERS: Feature<WatcherOperations> = {
   },
 };
 
-/** Who watches a znode. Each member knows the watches of its own clients, so all of them are asked. */
+/** Lists the sessions that watch a znode. Each member knows only the watches of its own clients, so all members are asked. */
 @Injectable()
 export class WatcherService extends ApiService<WatcherOperations> {
   protected readonly operations: Served<WatcherOperations> = { list: ({ path }) => this.#watchersOf(path) };
@@ -51,7 +51,7 @@ export class WatcherService extends ApiService<WatcherOperations> {
     const told = await Promise.all(members.map((member) => this.#ask(member, path)));
     const lists = told.flatMap((each) => ('problem' in each ? [] : [each]));
     const sessions = lists.flatMap((each) => each.sessions);
-    // This platform watches what it shows.
+    // This platform watches every znode that it shows, so its own session is left out.
     const others = sessions.filter((id) => id !== formatSessionId(this.ensemble.client.sessionId));
     return {
       total: lists.reduce((sum, { total }) => sum + total, 0) - (sessions.length - others.length),

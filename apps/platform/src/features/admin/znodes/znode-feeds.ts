@@ -9,7 +9,7 @@ import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
 import type { ZnodeStat, ZnodeState } from '../responses.js';
 
-/** One path, whether a znode is there or not. */
+/** Follows one path, whether or not a znode exists there. */
 export class ZnodeFeed extends RefreshedFeed<ZnodeState> {
   readonly #client: Client;
   readonly #path: string;
@@ -70,7 +70,7 @@ function statOf(stat: Stat): ZnodeStat {
   };
 }
 
-/** Each keeps the data of its znode, which may be a megabyte. */
+/** The number of feeds is limited, because each keeps the data of its znode, which may be a megabyte. */
 const FEEDS_MAX = 200;
 
 /** The znodes that callers of this platform look at. */

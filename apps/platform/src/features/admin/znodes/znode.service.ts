@@ -13,12 +13,12 @@ import type { CreateZnodeDto, DeleteQuery, PathQuery, SetZnodeDto, ZnodeDataDto 
 import { ZnodeFeeds } from './znode-feeds.js';
 import { type ZnodeOperations, ZNODES } from './znodes.table.js';
 
-/** Counting and deleting many znodes take their time. */
+/** The deadline for counting and deleting, which may involve many znodes. */
 const LONG_MS_MAX = 60_000;
 
 const LIMIT_DEFAULT = 100;
 
-/** The operations on the tree as it is. */
+/** Serves the operations on raw znodes. */
 @Injectable()
 export class ZnodeService extends ApiService<ZnodeOperations> {
   protected readonly operations: Served<ZnodeOperations> = {
@@ -69,7 +69,7 @@ export class ZnodeService extends ApiService<ZnodeOperations> {
     return { path: created.path, version: created.stat.version };
   }
 
-  /** @throws ProblemError, conflict when it has another version */
+  /** @throws ProblemError, of the kind `conflict` if the znode has another version */
   async #set({ path, version, ...input }: SetZnodeDto): Promise<WrittenZnode> {
     checkReadable(path);
     const options = { version, signal: this.ensemble.deadline() };
@@ -77,13 +77,13 @@ export class ZnodeService extends ApiService<ZnodeOperations> {
     return { path, version: stat.version };
   }
 
-  /** How many znodes are below a path. @throws ProblemError */
+  /** Counts the znodes below a path. @throws ProblemError */
   async #count(path: string): Promise<DescendantCount> {
     checkReadable(path);
     return { descendants: await countBelow(this.ensemble.client, path, this.ensemble.deadline(LONG_MS_MAX)) };
   }
 
-  /** Deletes a znode, and what is below it if that is no more than the caller knows of. @throws ProblemError */
+  /** Deletes a znode with its descendants, unless there are more of them than the caller has stated. @throws ProblemError */
   async #delete({ descendants = 0, path, version }: DeleteQuery): Promise<void> {
     checkDeletable(path);
     const { client } = this.ensemble;
@@ -115,7 +115,7 @@ const missing = (path: string, cause?: unknown): ProblemError =>
 const outdated = (path: string, cause?: unknown): ProblemError =>
   new ProblemError('conflict', `${path} was changed since; read it again`, { cause });
 
-/** Tells the caller of a refusal what it means here. */
+/** Returns an error handler that converts the ensemble's errors about `path` to problems of the API. */
 function asProblem(path: string): (error: unknown) => never {
   return (error) => {
     if (error instanceof NoNodeError) throw missing(path, error);

@@ -20,7 +20,7 @@ import type { PlatformConfig } from '../../../core/settings/load-platform-config
 import { ConfigFeeds } from '../subscriptions/config-feeds.js';
 import { SpringImportDto } from './spring-import.dto.js';
 
-/** All applications of a namespace are looked at or taken over in this time. */
+/** The deadline for examining or importing all applications of a namespace. */
 const ANSWER_MS_MAX = 60_000;
 
 export interface SpringOperations {
@@ -53,7 +53,7 @@ export const SPRING: Feature<SpringOperations> = {
   },
 };
 
-/** Spring Cloud Zookeeper's layout of the one namespace that is kept written there: how it stands, and taking over what it holds. */
+/** Reports the status of the namespace that is mirrored in Spring Cloud Zookeeper's layout, and imports data from that layout. */
 @Injectable()
 export class SpringService extends ApiService<SpringOperations> {
   @Inject(ConfigFeeds) private readonly feeds!: ConfigFeeds;
@@ -76,7 +76,7 @@ export class SpringService extends ApiService<SpringOperations> {
     this.#import = new SpringImport(ensemble.client, store, { root });
   }
 
-  /** How every application stands. @throws ProblemError when the namespace is not kept written */
+  /** Returns the status of every application in the mirror. @throws ProblemError if the namespace is not the mirrored one */
   async #state(namespace: string): Promise<SpringStates> {
     this.#check(namespace);
     const signal = this.ensemble.deadline(ANSWER_MS_MAX);
@@ -89,7 +89,7 @@ export class SpringService extends ApiService<SpringOperations> {
     return { root: this.config.springRoot, applications };
   }
 
-  /** Makes releases of what stands in the layout. @throws ProblemError when the namespace is not kept written */
+  /** Publishes the data in Spring's layout as releases. @throws ProblemError if the namespace is not the mirrored one */
   async #take(
     actor: Actor,
     namespace: string,

@@ -13,10 +13,10 @@ import { FeedPool } from '../../../core/feeds/feed-pool.js';
 import { SubscribedFeed } from './subscribed-feed.js';
 import { type SharedFeed, SubscriberFeed } from './subscriber-feed.js';
 
-/** The reader of a configuration. */
+/** Describes a reader of a configuration, with everything that determines what it sees. */
 export interface FeedTarget extends Scope {
   readonly profiles: readonly string[];
-  /** For gradual releases: the instance that reads. */
+  /** The instance that reads, by which a gradual release selects its canaries. */
   readonly instanceId: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   /** Shows `{encrypted}` in the place of every secret. */
@@ -26,7 +26,7 @@ export interface FeedTarget extends Scope {
 /** Each subscriber that names its instance has a feed, so a higher limit on streams raises this one. */
 const FEEDS_MAX = 10_000;
 const IDLE_MS = 600_000;
-/** A read waits so long for the platform's own writes to show. */
+/** A read waits at most this long for the platform's own writes to become visible. */
 const SHOWN_MS_MAX = 2_000;
 
 interface FeedOptions {
@@ -90,12 +90,12 @@ export class ConfigFeeds {
     return this.#pool.size;
   }
 
-  /** How many are shown from their last intact state, or from a backup, because a znode is damaged. */
+  /** The number of feeds that serve their last intact state, or a backup, because a znode is damaged. */
   get damagedCount(): number {
     return this.#pool.count((feed) => feed.isDamaged);
   }
 
-  /** The result of a write that has just begun. Every later read here shows it. */
+  /** Awaits a write that has just begun, and counts it, so that every later read at this platform shows it. */
   async writing<T>(write: Promise<T>): Promise<T> {
     const wasConnected = this.#ensemble.isConnected;
     try {
@@ -107,14 +107,14 @@ export class ConfigFeeds {
     }
   }
 
-  /** The target's feed while `use` runs, ready. */
+  /** Runs `use` with the target's feed once that has a state, and keeps the feed open until `use` has finished. */
   during<T>(target: FeedTarget, ready: AbortSignal, use: (feed: SubscriberFeed) => Promise<T>): Promise<T> {
     return this.#pool.during(JSON.stringify(target), async (feed) => {
       if (feed.event === undefined) {
         const isWorking = (): boolean => feed.isLoading;
         await this.#ensemble.allowingWork({ deadline: ready, isWorking }, (signal) => feed.started(signal));
       }
-      // When this takes too long, the last state is shown, which says that it is stale when the ensemble is away.
+      // If catching up takes too long, the last state is served. It is marked as stale while the ensemble is unreachable.
       if (!feed.shows(this.#writes)) {
         await this.#ensemble.within(feed.catchUp(this.#writes), SHOWN_MS_MAX).catch(() => undefined);
       }

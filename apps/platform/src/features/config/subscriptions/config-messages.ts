@@ -5,7 +5,7 @@ import type { FeedState } from '../../../core/operations/call.js';
 import { encodeAnswer } from '../../../transport/grpc/encoded-messages.js';
 import type * as proto from '../dto/config.proto-types.js';
 
-/** `EffectiveConfig`. While it is current, it is encoded once for all callers. */
+/** Returns the `EffectiveConfig` message of a state. A current state is encoded only once for all callers. */
 export function effectiveMessageOf({ event, isCurrent }: FeedState): Buffer | proto.EffectiveConfig {
   return isCurrent ? encoded(event) : { ...effectiveOf(event), stale: true };
 }

@@ -1,25 +1,28 @@
-/** Subscribers without a session: a platform keeps them present while they watch or poll, and for a while after. */
+/**
+ * This file has helpers for subscribers without a session. A platform keeps such a subscriber registered while it watches or polls, and for
+ * a while afterwards.
+ */
 import { invalidField } from '@corral/api/internal';
 import type { Acknowledgement, ReleaseNumbers, SubscriberRegistration } from '@corral/live-config/internal';
 import type { FeedTarget } from './config-feeds.js';
 
-/** A reader that counts as a subscriber must name its instance; `field` is where. @throws ProblemError */
+/** Checks that a subscriber names its instance. `field` is the name of that field in the error. @throws ProblemError */
 export function checkSubscriber(instanceId: string | undefined, field: string): void {
   if (instanceId === undefined)
     throw invalidField(field, 'is missing: a subscriber that acknowledges must name its instance');
 }
 
-/** A target that has passed `checkSubscriber`. */
+/** Returns the identity of the instance in a target that has passed `checkSubscriber`. */
 export function instanceOf({ application, instanceId, labels, namespace, profiles }: FeedTarget) {
   return { namespace, application: application!, profiles, instanceId: instanceId!, labels };
 }
 
-/** Where a watcher resumes. A release that it has seen and not acknowledged is sent again. */
+/** Returns the revision after which a watcher resumes. A release that it has seen but not acknowledged is sent again. */
 export function resumeFrom({ known }: SubscriberRegistration, lastSeen: string | undefined): string | undefined {
   return lastSeen === `${known.release}.${known.defaultsRelease}` ? lastSeen : undefined;
 }
 
-/** The acknowledgement of a revision: the release of the application, and that of its namespace's defaults. */
+/** Builds the acknowledgement of a revision, which consists of the release of the application and that of its namespace's defaults. */
 export function acknowledgementOf(revision: string, error: string | undefined): Acknowledgement {
   return { ...numbersOf(revision), error };
 }

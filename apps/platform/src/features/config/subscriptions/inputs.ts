@@ -19,7 +19,7 @@ import {
 } from '@corral/api/internal';
 import { limits } from '@corral/live-config/internal';
 
-/** Whose configuration is asked for. */
+/** The query that describes the instance whose configuration is read. */
 export class EffectiveQuery extends LongPollQuery {
   @FromCommas()
   @NamesField({
@@ -79,7 +79,7 @@ export class EffectiveQuery extends LongPollQuery {
   readonly heartbeats?: boolean;
 }
 
-/** A subscriber that confirms soak times and answers preflights. */
+/** The query of a subscriber that confirms soak times and answers preflights. */
 @FastPath()
 export class SubscriptionQuery {
   @FromCommas()
@@ -109,7 +109,7 @@ export class SubscriptionQuery {
   readonly heartbeats?: boolean;
 }
 
-/** Which process of those with a name is meant. */
+/** The query that selects one process among the subscribers with the same name. */
 @FastPath()
 export class SubscriberQuery {
   @FromCommas()
@@ -120,7 +120,7 @@ export class SubscriberQuery {
   readonly incarnation?: string;
 }
 
-/** Which subscriber leaves. */
+/** The query with which a subscriber leaves. */
 export class LeaveQuery extends SubscriberQuery {
   @FromWord()
   @FlagField({ description: 'true: the process ends because it has failed, and is recorded as lost', optional: true })
@@ -146,7 +146,7 @@ export class RequestCountsDto {
   readonly failed!: number;
 }
 
-/** The requests between two rounds of the gate `requests`. */
+/** The requests that a subscriber has served between two rounds of the gate `requests`. */
 @FastPath()
 export class CountAnswerDto extends RequestCountsDto {
   @TextField({ description: 'The key in the soak event', min: 1, max: 64, example: 'own:12' })
@@ -159,7 +159,7 @@ export class CountAnswerDto extends RequestCountsDto {
   readonly before?: RequestCountsDto;
 }
 
-/** A single read may also go back in the history. */
+/** The query of a single read, which may also ask for an earlier release. */
 export class EffectiveReadQuery extends EffectiveQuery {
   @FromDigits()
   @IntegerField({
@@ -172,7 +172,7 @@ export class EffectiveReadQuery extends EffectiveQuery {
   readonly earlier?: number;
 }
 
-/** What a subscriber made of a release. */
+/** A subscriber's report that it has applied or rejected a release. */
 @FastPath()
 export class AcknowledgementDto {
   @RevisionField({
@@ -236,7 +236,7 @@ export class AcknowledgementDto {
   readonly preflight?: PreflightAnswerDto;
 }
 
-/** `Target` */
+/** The gRPC message `Target`. */
 @FastPath()
 export class TargetInput {
   @NameField({ description: 'namespace' })
@@ -255,7 +255,7 @@ export class TargetInput {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** `WatchRequest` */
+/** The gRPC message `WatchRequest`. */
 export class ConfigWatchInput {
   @PartField(() => TargetInput, { description: 'target' })
   readonly target!: TargetInput;
@@ -273,7 +273,7 @@ export class SubscribeInput extends ConfigWatchInput {
   readonly host?: string;
 }
 
-/** `Applied` */
+/** The gRPC message `Applied`. */
 @FastPath()
 class AppliedPart {
   @RevisionField({ description: 'revision' })
@@ -289,7 +289,7 @@ class AppliedPart {
   readonly unconfirmed?: boolean;
 }
 
-/** Every other `SubscribeRequest`. */
+/** Each `SubscribeRequest` of a stream after the first. */
 @FastPath()
 export class AppliedInput {
   @PartField(() => AppliedPart, { description: 'applied' })

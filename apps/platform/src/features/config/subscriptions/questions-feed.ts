@@ -8,13 +8,14 @@ import { effectiveDocument } from './effective-document.js';
 type Preflight = NonNullable<Questions['preflight']>;
 
 /**
- * The feed of one subscriber that confirms: its configurations, and between them the events `soak` and `preflight`. These have the
- * revision of the configuration before them, so that a watcher resumes correctly after any event. Each event is handed out once.
+ * The feed of one subscriber that confirms soak times and answers preflights. It sends configurations, and between them the events `soak`
+ * and `preflight`. Those events carry the revision of the preceding configuration, so that a watcher resumes correctly after any event.
+ * Each event is handed out once.
  */
 export class QuestionsFeed implements Feed {
   readonly #configs: Feed;
   readonly #load: (request: Preflight) => Promise<ConfigSnapshot>;
-  /** The newest unsent text of each kind. */
+  /** The text of the newest unsent event of each kind. */
   readonly #due = new Map<string, string>();
   #listener: ChangeListener | undefined;
   #soaks: string | undefined;
@@ -63,7 +64,7 @@ export class QuestionsFeed implements Feed {
           'preflight',
           JSON.stringify({ id, config: effectiveDocument(snapshot) } satisfies PreflightQuestion),
         ),
-      // The preflight lists the subscriber as unknown.
+      // If the configuration cannot be loaded, the subscriber is not asked, and the preflight lists it as unknown.
       () => undefined,
     );
   }

@@ -15,7 +15,7 @@ import { ConfigFeed } from './config-feed.js';
 /** A feed with the subscription that drives it. All readers who are to see the same releases share one. */
 export class SubscribedFeed extends ConfigFeed {
   #subscription: ConfigSubscription | undefined;
-  /** How many writes of this platform it shows. */
+  /** How many of this platform's writes the feed is known to reflect. */
   #shownWrites: number;
   /** The first state of the feed, if the subscription had to start on an earlier release. */
   #fallback: FeedEvent | undefined;
@@ -28,7 +28,7 @@ export class SubscribedFeed extends ConfigFeed {
     this.#shownWrites = writes;
   }
 
-  /** Takes the current releases as the subscription has read them, before it has loaded them. */
+  /** Records the current releases when the subscription has read their numbers, before it has loaded their content. */
   noteCurrent(current: CurrentReleases): void {
     const before = this.#current;
     this.#current = current;
@@ -42,17 +42,20 @@ export class SubscribedFeed extends ConfigFeed {
     return this.#rolloutListeners.add(listener);
   }
 
-  /** What an instance is to see; `undefined` until the current releases have been read. */
+  /** Returns the releases that an instance should see, or `undefined` until the current releases have been read. */
   choiceFor(instance: InstanceIdentity): InstanceChoice | undefined {
     return this.#current && choiceFor(this.#current, instance);
   }
 
-  /** Whether it shows so many writes of this platform. */
+  /** Whether the feed reflects the first `writes` writes of this platform. */
   shows(writes: number): boolean {
     return this.#shownWrites >= writes;
   }
 
-  /** Resolves when it shows so many writes of this platform. All long polls return after a release, and share one read. */
+  /**
+   * Resolves when the feed reflects the first `writes` writes of this platform. Concurrent calls share one read, because all long polls
+   * come back together after a release.
+   */
   catchUp(writes: number): Promise<void> {
     if (this.#catchingUp?.writes === writes) return this.#catchingUp.done;
     const done = this.#read(writes).finally(() => {
@@ -62,7 +65,7 @@ export class SubscribedFeed extends ConfigFeed {
     return done;
   }
 
-  /** Resolves when it shows the releases that the platform's member has now. */
+  /** Resolves when the feed shows the releases that the platform's member has now. */
   async reread(): Promise<void> {
     await this.#subscription?.caughtUp();
   }
@@ -81,12 +84,14 @@ export class SubscribedFeed extends ConfigFeed {
     return this.#subscription?.damage !== undefined;
   }
 
-  /** Whether only time is missing for a first state: reading and parsing have not failed. */
+  /** Whether the first state can still be expected, because neither reading nor parsing has failed. */
   get isLoading(): boolean {
     return !this.isDamaged && this.#subscription?.lastFailure === undefined;
   }
 
-  /** Waits for the first state, but not once every release has failed. The error then names the cause instead of a timeout. @throws ProblemError */
+  /**
+   * Waits for the first state. If every release has failed, it throws at once with the cause, instead of timing out. @throws ProblemError
+   */
   async started(signal: AbortSignal): Promise<void> {
     try {
       await this.#subscription?.started({ signal });
@@ -97,7 +102,10 @@ export class SubscribedFeed extends ConfigFeed {
     await this.ready(signal);
   }
 
-  /** An earlier release without secrets is no answer: nothing is wrong with the current one, and other platforms serve it. @throws ProblemError */
+  /**
+   * Throws if the feed fell back to an earlier release only because this platform lacks a key. Serving that release would be wrong, because
+   * the current one is intact and other platforms serve it. @throws ProblemError
+   */
   checkKey(): void {
     const problem = this.event === this.#fallback ? this.#problem() : undefined;
     if (problem?.kind === 'key-missing') throw problem;

@@ -18,8 +18,8 @@ const isSame = (one: Candidates, other: Candidates): boolean =>
   one.own === other.own && one.defaults === other.defaults;
 
 /**
- * What one reader sees. It asks nothing of the ensemble, but passes on one of the feeds that all readers of its application share: that of
- * the stable releases, or that of the candidates which a rollout has selected this reader for.
+ * The feed of one reader. It sends no request to the ensemble, but forwards one of the feeds that all readers of its application share:
+ * that of the stable releases, or that of the candidate releases for which a rollout has selected this reader.
  *
  * A shared feed names its candidates by number and shows the stable release once their rollout is over. So a reader that has yet to move
  * may get a release late, but never one that is not meant for it.
@@ -28,9 +28,9 @@ export class SubscriberFeed extends ConfigFeed {
   readonly #instance: InstanceIdentity | undefined;
   readonly #share: (candidates: Candidates) => SharedFeed;
   #present: Followed;
-  /** The feed that this reader moves to as soon as it shows the right releases. */
+  /** The feed that this reader moves to, as soon as that feed shows the right releases. */
   #next: Followed | undefined;
-  /** The last event of the present feed that this one has dealt with. */
+  /** The last event of the present feed that has been forwarded or skipped. */
   #passedOn: ConfigFeed['event'];
 
   /** No rollout selects a reader without an `instance`. */
@@ -54,17 +54,17 @@ export class SubscriberFeed extends ConfigFeed {
     return this.#present.feed.isLoading;
   }
 
-  /** Whether it shows so many writes of this platform. */
+  /** Whether the feed reflects the first `writes` writes of this platform. */
   shows(writes: number): boolean {
     return this.#next === undefined && this.#present.feed.shows(writes);
   }
 
-  /** Resolves when it shows so many writes of this platform. */
+  /** Resolves when the feed reflects the first `writes` writes of this platform. */
   catchUp(writes: number): Promise<void> {
     return this.#throughMove((feed) => feed.catchUp(writes));
   }
 
-  /** Resolves when it shows the releases that the platform's member has now. */
+  /** Resolves when the feed shows the releases that the platform's member has now. */
   reread(): Promise<void> {
     return this.#throughMove((feed) => feed.reread());
   }
@@ -92,7 +92,7 @@ export class SubscriberFeed extends ConfigFeed {
     this.#next?.stop();
   }
 
-  /** A read may reveal that the reader belongs to another feed, which must then be read too. */
+  /** Runs `read` on the present feed. The read may reveal that the reader belongs to another feed, which is then read too. */
   async #throughMove(read: (feed: SubscribedFeed) => Promise<void>): Promise<void> {
     const readUnlessLeft = (followed: Followed): Promise<void> =>
       read(followed.feed).catch((error: unknown) => {
@@ -133,7 +133,8 @@ export class SubscriberFeed extends ConfigFeed {
     }
     if (isSame(this.#present.candidates, wanted.candidates)) return;
     const next = (this.#next ??= this.#follow(wanted.candidates));
-    // Both feeds must agree, because one of them may have read a change that the other has not, and no reader may be sent back.
+    // Both feeds must agree before the move, because one may have read a change that the other has not, and a reader must never go back to
+    // an older state.
     const isReady =
       next.feed.event?.revision === wanted.revision && next.feed.choiceFor(instance)?.revision === wanted.revision;
     if (!isReady && this.event !== undefined) return;

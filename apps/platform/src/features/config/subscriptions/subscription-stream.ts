@@ -11,10 +11,13 @@ import { checkSubscriber } from './hosted-watch.js';
 import { AppliedInput, SubscribeInput } from './inputs.js';
 import type { SubscriptionsService } from './subscriptions.service.js';
 
-/** A subscriber over gRPC: it is sent configurations, says what came of them, and leaves by closing its side of the stream. */
+/**
+ * Serves a subscriber over gRPC. The subscriber receives configurations, acknowledges or rejects them, and leaves by closing its side of
+ * the stream.
+ */
 export async function serveSubscription(call: GrpcCall, open: OpenStream, config: SubscriptionsService): Promise<void> {
   const { signal } = open;
-  // Not `for await`: leaving that would destroy the call, and with it the status that tells why.
+  // The iterator is used directly, because leaving a `for await` loop would destroy the call before its status is sent.
   const messages = call.stream[Symbol.asyncIterator]() as AsyncIterator<object>;
   const first = await firstMessage(messages, signal);
   if (first.done === true) return;
@@ -26,13 +29,13 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
       const next = await unlessAborted(messages.next(), signal);
       if (next.done === true) return config.run(call, 'leave', subscriber);
       call.limit();
-      // An acknowledgement waits for the end of an outage: its failure would end a stream that still serves.
+      // An acknowledgement waits for the end of an outage, because its failure would end a stream that still serves the last configuration.
       await call.untilConnected(signal);
       await config.run(call, 'acknowledge', { ...subscriber, ...validateMessage(AppliedInput, next.value).applied });
     }
   };
   const follow: Watcher['follow'] = async (feed, options) => {
-    // The caller comes again, and is asked again for what the lost record said.
+    // The subscriber's record is lost with the session. Ending the stream makes the subscriber reconnect and report its state again.
     const stopListening = onAbort(options?.until, () =>
       open.abort(new ProblemError('ensemble-away', 'the session with the ensemble was lost; subscribe again')),
     );

@@ -24,18 +24,18 @@ import { type SubscriberRef, type SubscriptionOperations, SUBSCRIPTIONS } from '
 
 /** How a reader that counts as a subscriber connects. */
 interface Subscribing extends Pick<Arrival, 'confirms' | 'heartbeats' | 'host' | 'incarnation'> {
-  /** Whether it already has a configuration. */
+  /** Whether the subscriber already has a configuration. */
   readonly isResuming: boolean;
 }
 
 const runsNothing = (registration: SubscriberRegistration | undefined): boolean =>
   registration?.known.release === 0 && registration.known.defaultsRelease === 0;
 
-/** Viewers never get secrets. */
+/** Masks the secrets for a caller that is only a viewer. */
 const asSeenBy = ({ caller }: Call, target: FeedTarget): FeedTarget =>
   hasRole(caller, 'reader', theNamespace(target)) ? target : { ...target, masksSecrets: true };
 
-/** Effective configurations from memory, and the subscribers that follow them without a session. */
+/** Serves effective configurations from memory, and hosts the subscribers that follow them without a session. */
 @Injectable()
 export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   protected readonly operations: Served<SubscriptionOperations> = {
@@ -73,7 +73,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     super(SUBSCRIPTIONS, ensemble);
   }
 
-  /** With `subscribing` the caller stays a subscriber for a while after the answer. */
+  /** Reads or long-polls a configuration. With `subscribing`, the caller stays a subscriber for a while after the answer. */
   async #effective(call: Call, target: FeedTarget, subscribing?: Subscribing, wait?: Wait): Promise<FeedState> {
     const registration = subscribing && (await this.#host(call, target, subscribing, false));
     let isCalled = false;
@@ -88,7 +88,8 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
           event,
           isCurrent: this.ensemble.isConnected && !feed.isStale,
         });
-        // A poller whose record has expired would otherwise be listed without a release until the next one.
+        // A poller whose record has expired gets the configuration again at once. Otherwise it would be listed without a release until the
+        // next one is published.
         const isResent = registration?.isResendDue === true && feed.event!.revision !== '0.0';
         if (wait !== undefined && !isResent && !isCalled) await wait(feed, stateOf, (end) => (endWait = end));
         const fallback =
@@ -106,7 +107,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     return { event: eventOf(snapshot), isCurrent: true };
   }
 
-  /** With `subscribing` the caller is a subscriber while it watches, and for a while after. */
+  /** Streams a configuration. With `subscribing`, the caller is a subscriber while it watches, and for a while afterwards. */
   async #watch(
     call: Call,
     target: FeedTarget,
@@ -171,7 +172,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     });
   }
 
-  /** `checkSubscriber` has seen that the target names its instance. */
+  /** Registers the caller as a subscriber. `checkSubscriber` has already ensured that the target names its instance. */
   #host(
     call: Call,
     target: FeedTarget,
@@ -193,7 +194,10 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     );
   }
 
-  /** A value that is read at start reaches only a process that starts on it, and in a Deployment that one has a new name. */
+  /**
+   * Offers a starting subscriber to a rollout as a canary. A value that is read at start reaches only a process that starts with it, and in
+   * a Kubernetes Deployment that process has a new name.
+   */
   async #offerAsCanary({ caller }: Call, target: FeedTarget, { incarnation }: Subscribing): Promise<void> {
     if (!this.ensemble.isConnected) return;
     const instance = instanceOf(target);
@@ -204,12 +208,13 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     await this.hosted.starts.awaitCanaryChoice(instance, announce, this.ensemble.deadline());
   }
 
-  /** What a new subscriber starts on, if running instances have rejected what the feed shows. */
+  /** Returns the configuration that a new subscriber starts with, if running instances have rejected the one that the feed shows. */
   async #fallback(target: FeedTarget, feed: ConfigFeed): Promise<ConfigSnapshot | undefined> {
     if (!this.ensemble.isConnected) return undefined;
     const { revision } = feed.event!;
     const options = { masksSecrets: target.masksSecrets === true, signal: this.ensemble.deadline() };
-    // The feed keeps its last state when znodes are damaged, and a start must not fail where it does not.
+    // Errors are ignored: the feed keeps its last state when znodes are damaged, and a start must not fail while the feed can still serve
+    // it.
     const fallback = await this.hosted.starts
       .fallback(instanceOf(target), numbersOf(revision), options)
       .catch(() => undefined);

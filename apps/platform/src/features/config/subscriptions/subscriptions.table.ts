@@ -28,7 +28,7 @@ const SUBSCRIBER = `${SCOPE_PATH}/subscribers/{instance}` as const;
 const subscribing = ({ acknowledge }: EffectiveQuery): string | undefined =>
   acknowledge === true ? 'subscribe' : undefined;
 
-/** What an instance of an application sees, and what it says of each release if it has no session. */
+/** The operations with which an instance reads its configuration and, if it has no session, acknowledges each release. */
 export interface SubscriptionOperations {
   readonly effective: CachedRead<Scope & EffectiveReadQuery, EffectiveDocument>;
   readonly watch: Stream<Scope & EffectiveQuery, EffectiveDocument>;

@@ -1,6 +1,6 @@
 import type { Source } from '../sources/source.js';
 
-/** A znode of a source. */
+/** A znode that belongs to a source of events. */
 export interface Place {
   readonly path: string;
   readonly names: readonly string[];
@@ -9,22 +9,25 @@ export interface Place {
 
 export interface Observation extends Omit<Place, 'source'> {
   readonly source: Pick<Source, 'describe' | 'describeFlapping'>;
-  /** JSON; `undefined` if there is no fact. */
+  /** The fact as JSON, or `undefined` if there is none. */
   readonly fact: string | undefined;
   readonly zxid: number;
   readonly atMs: number;
-  /** On the monotonic clock. */
+  /** When the observation was made, on the monotonic clock. */
   readonly seenAtMs: number;
   readonly isWitnessed: boolean;
 }
 
 const OBSERVATIONS_MAX = 200_000;
 
-/** The present facts, and their recent changes. With these, a platform continues the log where a failed recorder has stopped. Pure. */
+/**
+ * Holds the present facts and their recent changes, from which a platform continues the log where a failed recorder has stopped. The class
+ * does no I/O.
+ */
 export class Backlog {
   /** The newest observation of each path. A deletion stays for a while, so that a late read cannot undo it. */
   readonly latest = new Map<string, Observation>();
-  /** In the order of arrival. */
+  /** The changes that have not been recorded, in the order of arrival. */
   #pending: Observation[] = [];
   #deletions: Observation[] = [];
 
@@ -45,7 +48,10 @@ export class Backlog {
     this.#pending.push(observation);
   }
 
-  /** The changes up to a transaction, in commit order. Of those of one path in one transaction, the last counts. */
+  /**
+   * Returns the changes up to a transaction, in commit order. If a path changed several times in one transaction, only the last change
+   * counts.
+   */
   through(zxid: number): { readonly changes: Observation[]; readonly done: () => void } {
     const taken = new Set(this.#pending.filter((each) => each.zxid <= zxid));
     const isReplaced = (each: Observation, next: Observation | undefined): boolean =>
@@ -56,7 +62,7 @@ export class Backlog {
     };
   }
 
-  /** Drops what the log has described, and says which paths still have changes. */
+  /** Drops the changes that the log already describes, and returns the paths that still have changes. */
   dropThrough(zxid: number): Set<string> {
     this.#pending = this.#pending.filter((each) => each.zxid > zxid);
     return new Set(this.#pending.map(({ path }) => path));

@@ -22,7 +22,7 @@ export interface RecorderOptions extends Pick<RecorderParts, 'askMembers' | 'ret
   readonly signals?: TimelineSignals | undefined;
 }
 
-/** A recorder of all sources. It does not watch leases, so heartbeats cost it nothing. */
+/** Creates a recorder for all sources. It does not watch leases, so heartbeats cost it nothing. */
 export function createRecorder(client: Client, registry: Registry, options: RecorderOptions): EventRecorder {
   const { askMembers, configRoot, logger, platform, retention, signals } = options;
   const { layout } = registry;

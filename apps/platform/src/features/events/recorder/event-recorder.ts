@@ -15,17 +15,18 @@ export interface RecorderParts extends TermParts {
 }
 
 /**
- * Writes the timeline. All platforms observe the znodes of the modules, and the elected one records their changes in the order of their
- * zxids. So foreign clients, earlier releases and expired sessions have events too, and no service needs write access to the log.
+ * Writes the timeline. All platforms observe the znodes of the modules, and the elected platform records their changes in the order of
+ * their zxids. This way, third-party clients, earlier releases and expired sessions produce events too, and no service needs write access
+ * to the log.
  */
 export class EventRecorder implements Worker {
   failureCount = 0;
   readonly #parts: RecorderParts;
-  /** Asks a term for its last step. */
+  /** Aborting this controller makes the current term take one last step and end. */
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
   readonly #job: PlatformJob;
-  /** The end of the log at which this platform last left the recording to another. */
+  /** The zxid at which the log ended when this platform last yielded the recording to another. */
   #yieldedAtZxid = 0;
   #term: Promise<void> | undefined;
 
@@ -64,7 +65,10 @@ export class EventRecorder implements Worker {
     }
   }
 
-  /** Without a connection, the place in the election goes with the session, so this does not wait. */
+  /**
+   * Stops observing and leaves the election. It does not wait for that, because without a connection the candidacy ends with the session
+   * anyway.
+   */
   #end(): void {
     this.#stopped.abort();
     void this.#job.stop();
@@ -89,7 +93,10 @@ export class EventRecorder implements Worker {
     }
   }
 
-  /** A gap is avoidable if another platform has observed without interruption. It gets one chance. */
+  /**
+   * Decides whether to yield the recording to a platform that has observed without interruption, and can therefore avoid a gap in the log.
+   * This platform yields only once at each position of the log.
+   */
   async #shouldYield(throughZxid: number): Promise<boolean> {
     const { client, observer } = this.#parts;
     if (!observer.isCurrent || observer.sinceZxid <= throughZxid || this.#yieldedAtZxid === throughZxid) return false;

@@ -7,7 +7,7 @@ import type { Source } from '../sources/source.js';
 import { Backlog, type Observation, type Place } from './backlog.js';
 import { SourcePaths } from './source-paths.js';
 
-/** Immediate reads of `budgeted` sources between two calls of `refill`. A large znode counts as several. */
+/** The number of immediate reads that `budgeted` sources may cause between two calls of `refill`. A large znode counts as several reads. */
 const BUDGET = 64;
 const BYTES_PER_READ = 2048;
 
@@ -22,11 +22,11 @@ export class FactReader {
   #budget = BUDGET;
   readonly #clock: HostClock;
   readonly #paths: SourcePaths;
-  /** Changed, and not read since: with the zxid of the change. Only the recorder reads these. */
+  /** The paths that have changed and whose read is deferred, each with the zxid of the change. Only the elected recorder reads them. */
   readonly #deferred = new Map<string, number>();
-  /** Changed, and not read since, if the source has a `lastChange`. */
+  /** The paths that have changed and have not been read since, for sources that have a `lastChange`. */
   readonly #unreadChanges = new Map<string, number>();
-  /** Created, and not read since. */
+  /** The paths that were created and have not been read since. */
   readonly #unread = new Map<string, number>();
   readonly #reads = new Set<Promise<unknown>>();
 
@@ -71,7 +71,7 @@ export class FactReader {
     else void this.#track(place, this.#read(place));
   }
 
-  /** Takes a znode that was read, with its fact. */
+  /** Adds a znode that has been read, with its fact, to the backlog. */
   offer(place: Place, { stat }: Znode, fact: unknown): void {
     const { path, source } = place;
     const [zxid, atMs] = source.reading === 'once' ? [stat.czxid, stat.ctimeMs] : [stat.mzxid, stat.mtimeMs];
@@ -98,10 +98,10 @@ export class FactReader {
     });
   }
 
-  /** Reads all that is outstanding. @returns the transaction up to which the backlog is complete */
+  /** Completes all pending and deferred reads. @returns the transaction up to which the backlog is complete */
   async settle(): Promise<number> {
     const zxid = this.highestZxid;
-    // Notifications precede the reply.
+    // The notifications of all earlier changes arrive before the reply to `sync`.
     await this.client.sync('/');
     await this.#clock.nextTurn();
     await Promise.all(this.#reads);
@@ -112,7 +112,7 @@ export class FactReader {
     return zxid;
   }
 
-  /** Leaves in the backlog what leads from the recorded facts to the present ones. */
+  /** Leaves exactly those changes in the backlog that lead from the recorded facts to the present ones. */
   async reconcile(recorded: ReadonlyMap<string, string>, throughZxid: number): Promise<void> {
     await this.settle();
     const { latest } = this.backlog;
@@ -121,7 +121,7 @@ export class FactReader {
     const places = [...new Set([...recorded.keys(), ...latest.keys()])]
       .filter((path) => differs(path) && !changing.has(path))
       .flatMap((path) => this.#paths.placeOf(path) ?? []);
-    // A shared cache may still be catching up, so the log can be the newer one.
+    // The znodes are read again, because a shared cache may still be catching up, so the log can be newer than the observation.
     await inBatches(places, (place) => this.#verify(place, false));
     const pending = this.backlog.dropThrough(throughZxid);
     for (const place of places) {
@@ -148,7 +148,7 @@ export class FactReader {
       this.backlog.add(this.#observation(place, undefined, zxid, true), true);
   }
 
-  /** A read that fails is left to the recorder. */
+  /** Tracks a read, so that `settle` can wait for it. A read that fails is deferred to the elected recorder. */
   #track({ path }: Place, reading: Promise<unknown>): Promise<unknown> {
     const read: Promise<unknown> = reading
       .catch(() => this.#deferred.set(path, 0))
@@ -157,7 +157,10 @@ export class FactReader {
     return read;
   }
 
-  /** As `#read`, where no notification with a zxid will report that the znode is missing. */
+  /**
+   * Works like `#read`, but also observes a missing znode as deleted. It is used where no notification with a zxid will report the
+   * deletion.
+   */
   async #verify(place: Place, isWitnessed: boolean): Promise<void> {
     const askedZxid = this.highestZxid;
     const exists = await this.#read(place);

@@ -1,12 +1,12 @@
-/** Keeps a check that flaps from filling the timeline, whose size all teams share. Pure. */
+/** This file keeps a flapping check from filling the timeline, whose size limit all teams share. It does no I/O. */
 import type { Observation } from './backlog.js';
 
-/** So many changes of one znode are recorded in full, unless it has been quiet in between. */
+/** This many changes of one znode are recorded in full. The count starts again after the znode has been quiet for `QUIET_MS`. */
 const CHANGES_MAX = 20;
 const QUIET_MS = 600_000;
 /** A state that lasts this long is recorded in any case. */
 const STABLE_MS = 120_000;
-/** While it goes on changing, its state is recorded after these times, which double. */
+/** While a znode keeps flapping, its state is recorded at intervals that double from this minimum up to the maximum. */
 const HOLD_MS_MIN = 60_000;
 const HOLD_MS_MAX = 3_600_000;
 
@@ -16,7 +16,7 @@ interface History {
   /** The fact of the last change, recorded or not. */
   fact: string | undefined;
   holdMs: number;
-  /** The newest change that has not been recorded, and when that is due. */
+  /** The newest change that has not been recorded, and the time at which it must be. */
   held: { readonly change: Observation; readonly untilMs: number } | undefined;
 }
 
@@ -25,11 +25,14 @@ interface History {
  * recorded even if another platform takes the recording over.
  */
 export class FlapDamper {
-  /** By path, the least recently changed first. */
+  /** The history of each path, the least recently changed first. */
   readonly #histories = new Map<string, History>();
   readonly #holding = new Set<History>();
 
-  /** `record`: describe the change now. `begin`: the znode has just turned out to flap, and the change is held back, as with `hold`. */
+  /**
+   * Decides what to do with a change. `record` means that it is described now, and `hold` that it is held back. `begin` is like `hold`, and
+   * also says that the znode has just started to flap.
+   */
   admit(change: Observation, nowMs: number): 'record' | 'begin' | 'hold' {
     const { fact, path } = change;
     this.#forgetQuiet(nowMs);

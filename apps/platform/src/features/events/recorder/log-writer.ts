@@ -16,11 +16,14 @@ import type { InboxFact } from '../sources/journal-sources.js';
 import { Checkpoint, type FactWrite, type FencedCall } from './checkpoint.js';
 import { idsToSkip, type LastWrite } from './restored-log.js';
 
-/** Appending rewrites the segment, so it is small. */
+/** Segments are small, because appending to one rewrites all of it. */
 const SEGMENT_BYTES = 16_384;
-/** Segments expire whole, so an event outlives the retention by at most this part of it. */
+/**
+ * Segments expire as a whole, so each covers at most one hundredth of the retention time. An event outlives the retention by no more than
+ * that.
+ */
 const SEGMENTS_PER_RETENTION = 100;
-/** A request may have 1 MiB. */
+/** A batch must stay below the 1 MiB limit of a request. */
 const BATCH_BYTES_MAX = 800_000;
 
 export interface Retention {
@@ -45,7 +48,7 @@ interface StoredSegment {
 /** Appends to the event log under the recorder's fence. After any error it must be discarded, because the outcome may be unknown. */
 export class LogWriter {
   readonly checkpoint: Checkpoint;
-  /** `atMs` is 0 in a new log. */
+  /** The head of the log. Its `atMs` is 0 in a new log. */
   head: LogHead = { lastId: 0, throughZxid: 0, atMs: 0 };
   #headVersion = 0;
   /** The last write that `open` has found. It is kept until `skipLostIds` has checked it. */
@@ -62,7 +65,7 @@ export class LogWriter {
     this.checkpoint = new Checkpoint(client, call);
   }
 
-  /** @throws NewerRecordError, so that the log is left to a later release */
+  /** Loads the state of the log. @throws NewerRecordError if a later release has written the log, which is then left to that release */
   async open(): Promise<void> {
     const { client } = this;
     const { log } = EVENT_PATHS;
@@ -90,7 +93,7 @@ export class LogWriter {
       throughZxid: this.checkpoint.writtenZxid,
       atMs: last?.changedAtMs ?? 0,
     };
-    // A log that was copied from another ensemble names transactions of that one.
+    // A log that was copied from another ensemble names the zxids of that ensemble, which mean nothing here.
     this.head =
       head.throughZxid <= Math.max(stat.mzxid, this.checkpoint.writtenZxid) ? head : { ...head, throughZxid: 0 };
     this.#headVersion = stat.version;
@@ -99,8 +102,8 @@ export class LogWriter {
   }
 
   /**
-   * Call it before the first `append`. After a restore, it leaves out the ids that the lost history may have used, which readers see as a
-   * gap. @returns whether it did
+   * After a restore, skips the ids that the lost history may have used, which readers see as a gap. Call it before the first `append`.
+   * @returns whether any ids were skipped
    */
   skipLostIds(presentZxid: number): boolean {
     const count = this.#lastWrite === undefined ? 0 : idsToSkip(this.#lastWrite, presentZxid, this.#nowMs);
@@ -111,7 +114,7 @@ export class LogWriter {
     return true;
   }
 
-  /** Writes entries that are in commit order: as one batch, if they fit. */
+  /** Writes entries, which must be in commit order. They are written as one batch if they fit, and split otherwise. */
   async append(entries: readonly Entry[], throughZxid: number): Promise<void> {
     const atMs = this.#nowMs;
     const { lastId } = this.head;
@@ -138,7 +141,7 @@ export class LogWriter {
     this.#headVersion += 1;
   }
 
-  /** Deletes the oldest segments that exceed the age or the size. The size never takes the newest. */
+  /** Deletes the oldest segments that exceed the age limit or the size limit. The size limit never deletes the newest segment. */
   async trim(): Promise<void> {
     const segments = this.#segments;
     let excessBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, -this.retention.sizeBytes);
@@ -150,7 +153,7 @@ export class LogWriter {
     }
   }
 
-  /** Frees the keys of events that were recorded and have expired. */
+  /** Deletes the inbox entries whose events were recorded and have expired, which frees their keys. */
   async trimInbox(): Promise<void> {
     const prefix = `${EVENT_PATHS.inbox}/`;
     for (const path of this.checkpoint.paths()) {

@@ -11,7 +11,7 @@ import { FlapDamper } from './flap-damper.js';
 import type { Entry, LogWriter } from './log-writer.js';
 import type { TreeObserver } from './tree-observer.js';
 
-/** A storm that keeps growing is held back for so many steps, so that it has one summary. */
+/** A storm of changes that keeps growing is held back for at most this many steps, so that it gets one summary instead of several. */
 const STORM_STEPS_MAX = 10;
 /** Bounds the time for which one batch occupies the event loop. */
 const BATCH_CHANGES_MAX = 5000;
@@ -25,7 +25,7 @@ export interface TermParts {
   readonly askMembers: () => Promise<readonly MemberAnswer[]>;
 }
 
-/** The work of the elected platform: it moves the backlog into the log. */
+/** Moves the backlog into the log, for one term of the elected platform. */
 export class RecorderTerm {
   readonly #parts: TermParts;
   readonly #log: LogWriter;
@@ -44,7 +44,7 @@ export class RecorderTerm {
     this.#clock = parts.client.lifetime.host.clock;
   }
 
-  /** Writes nothing while nothing changes. `isLast`: the platform is shutting down. */
+  /** Records what has changed since the last step, and writes nothing if nothing has. `isLast` means that the platform is shutting down. */
   async step(isLast: boolean): Promise<void> {
     const { observer, reader } = this.#parts;
     const { sinceZxid } = observer;
@@ -71,7 +71,7 @@ export class RecorderTerm {
     changes.push(...this.#memberChanges(throughZxid));
     let entries = this.#gap(sinceZxid);
     const { admitted, notices } = this.#damp(changes, throughZxid);
-    // A batch without events would still rewrite the head, for every change that is held back.
+    // An empty batch is skipped, because it would rewrite the head for every change that is held back.
     if (admitted.length + notices.length + entries.length === 0) return done();
     for (const change of admitted) {
       if (entries.length >= BATCH_CHANGES_MAX) {
@@ -88,7 +88,7 @@ export class RecorderTerm {
     await log.checkpoint.compactIfDue();
   }
 
-  /** The changes to record now, and the events that say that an instance has begun to flap. */
+  /** Returns the changes to record now, and the events that announce that an instance has begun to flap. */
   #damp(changes: readonly Observation[], zxid: number): { admitted: Observation[]; notices: Entry[] } {
     const nowMs = this.#clock.nowMs();
     const notices: Entry[] = [];
@@ -110,7 +110,7 @@ export class RecorderTerm {
     return isGrowing;
   }
 
-  /** It comes before all that was found afterwards. */
+  /** Returns the gap event if recording was interrupted or the ensemble was restored. Its zxid of 0 puts it before all other events. */
   #gap(sinceZxid: number): Entry[] {
     const { atMs, throughZxid } = this.#log.head;
     const nowMs = this.#clock.wallClockMs();
@@ -144,7 +144,9 @@ export class RecorderTerm {
     return entries;
   }
 
-  /** Answers count only if this platform stayed connected: otherwise it may be the one that is cut off. */
+  /**
+   * Surveys the members. The answers count only if this platform stayed connected, because otherwise the platform itself may be cut off.
+   */
   #askMembers(): Promise<void> {
     const { askMembers, client, observer } = this.#parts;
     const { sinceZxid } = observer;

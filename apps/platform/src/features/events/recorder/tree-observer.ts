@@ -7,9 +7,9 @@ import type { PlatformFact } from '../sources/server-sources.js';
 import type { FactReader } from './fact-reader.js';
 
 const TICK_MS = 1000;
-/** A process that stood still for longer has read its notifications too late to see every change. */
+/** A process that has stalled for longer than this reads its notifications too late to see every change. */
 const STALL_MS_MAX = 3000;
-/** Longer than it takes to replace a recorder whose host has died. */
+/** The backlog keeps changes for this long, which is longer than it takes to replace a recorder whose host has died. */
 const BACKLOG_MS = 120_000;
 
 export interface ObserverParts {
@@ -24,11 +24,11 @@ export interface ObserverParts {
   readonly onChange?: ((path?: string) => void) | undefined;
 }
 
-/** Keeps the watches of a `FactReader`, and knows since when it has missed nothing. Every platform runs one. */
+/** Maintains the watches of a `FactReader`, and tracks since when no change was missed. Every platform runs one. */
 export class TreeObserver {
   /** Every change after this transaction is in the backlog. A log that ends before it has a gap. */
   sinceZxid = Infinity;
-  /** The last time without observation: from when, and the `sinceZxid` before it. */
+  /** The last interruption of observing: the time at which it began, and the `sinceZxid` before it. */
   interruption: { readonly atMs: number; readonly sinceZxid: number } | undefined;
   readonly #parts: ObserverParts;
   readonly #clock: HostClock;
@@ -72,7 +72,7 @@ export class TreeObserver {
     }
   }
 
-  /** Tells a graceful shutdown from a loss. */
+  /** Announces a graceful shutdown, so that the timeline does not record this platform as lost. */
   async announceStop(): Promise<void> {
     this.#state = 'stopped';
     await this.#announce();
@@ -101,7 +101,7 @@ export class TreeObserver {
     if (nowMs - this.#tickedAtMs > STALL_MS_MAX) this.#interrupt(nowMs - this.#tickedAtMs);
     this.#tickedAtMs = nowMs;
     reader.refill();
-    // Later than the deletions that they explain.
+    // Departures are kept for longer than the deletions that they explain.
     departures.forgetBefore(nowMs - 2 * BACKLOG_MS);
     this.sinceZxid = Math.max(this.sinceZxid, reader.backlog.forgetBefore(nowMs - BACKLOG_MS));
     if (this.sinceZxid === Infinity) void this.#resume();
@@ -114,7 +114,7 @@ export class TreeObserver {
     this.#interruptionCount += 1;
   }
 
-  /** If it fails, the next tick tries again. */
+  /** Resumes observing after an interruption. If that fails, the next tick tries again. */
   async #resume(): Promise<void> {
     if (this.#isResuming || this.#unwatched.size > 0) return;
     const { client, logger, reader } = this.#parts;

@@ -12,7 +12,7 @@ import type { EventSubject } from '@corral/recipes/internal';
 import { withoutError } from './legacy/rollout-reason.js';
 import type { Described, Source } from './source.js';
 
-/** So many releases of one application are caught up on after a gap. */
+/** After a gap, at most this many releases of one application are recorded. */
 const RELEASES_MAX = 100;
 
 interface CurrentFact {
@@ -35,7 +35,10 @@ const subjectOf = ([namespace, application]: readonly string[]): EventSubject =>
   name: `${namespace}/${application}`,
 });
 
-/** Releases, stages and rollbacks. A release has a record of its own, so none is missed when several follow each other quickly. */
+/**
+ * The source of events about releases, stages and rollbacks. Each release has a record of its own, so none is missed when several follow
+ * each other quickly.
+ */
 export function releaseSource(client: Client, root: string): Source<CurrentFact> {
   return {
     pattern: `${root}/*/*/current`,
@@ -48,7 +51,7 @@ export function releaseSource(client: Client, root: string): Source<CurrentFact>
         ended: lastRollout && { ...lastRollout, reason: withoutError(lastRollout.reason) },
       };
     },
-    // A platform rebuilds a deleted `current`. Its releases must not be reported again.
+    // The fact is kept because a platform rebuilds a deleted `current`, whose releases must not be reported again.
     outlivesZnode: true,
     async describe({ after, before, names }) {
       const { ended, lastRelease, rollout } = after!;
@@ -57,7 +60,7 @@ export function releaseSource(client: Client, root: string): Source<CurrentFact>
       const releases = Array.from({ length }, (_, index) => lastRelease - length + 1 + index);
       const events = (await Promise.all(releases.map((release) => published(client, root, names, release)))).flat();
       if (ended !== undefined && ended.release !== before?.ended?.release) {
-        // It ended no later than the next release was made.
+        // The end of a rollout is placed before the next release, because it cannot have happened later.
         const next = events.findIndex(({ release }) => release! > ended.release);
         events.splice(next < 0 ? events.length : next, 0, { ...endOf(subject, ended), zxid: events[next]?.zxid });
       }
@@ -71,7 +74,7 @@ export function releaseSource(client: Client, root: string): Source<CurrentFact>
   };
 }
 
-/** The error of a rejection is left out, because it may quote a value. */
+/** The source of events about rejected releases. The subscriber's error is left out, because it may quote a value. */
 export function rejectionSource(root: string): Source<RejectionFact> {
   return {
     pattern: `${root}/*/*/acks/*`,

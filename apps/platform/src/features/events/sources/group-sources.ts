@@ -4,9 +4,9 @@ import { decodeOrder, decodeRoster } from '@corral/sharding/internal';
 import { hash32 } from '@corral/recipes/internal';
 import { intact, type Source } from './source.js';
 
-/** So many transitions of one group are caught up on after a gap. */
+/** After a gap, at most this many transitions of one group are recorded. */
 const TRANSITIONS_MAX = 20;
-/** Of a worker with more shards, only their number is kept. */
+/** If a worker has more shards than this, its fact holds their number instead of their names. */
 const SHARDS_KEPT_MAX = 256;
 const SHARDS_NAMED_MAX = 8;
 
@@ -23,7 +23,7 @@ interface OrderFact {
 
 const candidates: Source<ProcessFact> = {
   pattern: '/failover/*/candidates/*',
-  // A database reports its position there all the time.
+  // The znode is read only once, because a database keeps updating its position in it.
   reading: 'once',
   factOf({ data }) {
     const { host, incarnation } = intact(decodeRecord<ProcessFact>(data.toString('utf8')));

@@ -15,14 +15,14 @@ export interface Health {
 }
 
 export interface HealthFact extends Health {
-  /** The registration that it is about. Records of earlier releases apply to any. */
+  /** Identifies the registration that the record is about. Records of earlier releases lack it, and apply to any registration. */
   readonly subject?: number | undefined;
 }
 
 export interface InstanceFact extends Partial<
   Pick<ServiceInstance, 'address' | 'host' | 'incarnation' | 'port' | 'version'>
 > {
-  /** Differs for each registration under the same id. */
+  /** A number that differs for each registration under the same id. */
   readonly registration: number;
   readonly subject?: number;
   readonly status: ServiceInstance['status'];
@@ -37,7 +37,7 @@ export function instanceFactOf(instance: RegisteredInstance, { stat }: Znode): I
   const { address, checks, host, incarnation, lease, port, status, version } = instance;
   const own = checks && withRecord(instance, undefined);
   return {
-    // A keeper may write the znode of a lease anew.
+    // A leased instance is identified by its lease, because a lease keeper may create its znode again.
     registration: lease === undefined ? stat.czxid : hash32(lease.leaseId),
     subject: hash32(subjectOf(instance)),
     status,

@@ -2,7 +2,7 @@ import { decodeRecord } from '@corral/primitives';
 import { EVENT_PATHS, type EventDraft, type JournalEntry } from '@corral/recipes/internal';
 import { intact, type Source } from './source.js';
 
-/** What operators did through the API or the command. */
+/** The source of events about what operators did through the API or the CLI. */
 export const journalSource: Source<readonly JournalEntry[]> = {
   pattern: EVENT_PATHS.journal,
   factOf: ({ data }) => [...(JSON.parse(data.toString('utf8')) as JournalEntry[])],

@@ -46,7 +46,7 @@ export class RegistrySources {
   readonly all: readonly Source[];
   readonly #layout: Layout;
   readonly #departures: Departures;
-  /** By service. Each term of a recorder has its own facts, and so counts anew. */
+  /** The number of healthy instances of each service. Each term of a recorder has its own facts, so it counts again. */
   readonly #healthyCounts = new WeakMap<Facts, Map<string, number>>();
 
   constructor(registry: Registry, departures: Departures) {
@@ -74,7 +74,7 @@ export class RegistrySources {
     const { after, before, names } = change;
     const [service, id] = names as [string, string];
     const record = facts.get<HealthFact>(this.#layout.record(service, 'health', id));
-    // A read may still arrive for a znode that was taken for unread.
+    // A read may still arrive for a znode that was recorded as `UNREAD`. That is the same registration, not a replacement.
     const isSame =
       after !== undefined && [after.registration, UNREAD.registration].includes(before?.registration ?? NaN);
     const same = isSame ? before : undefined;
@@ -154,7 +154,7 @@ function describeFlapping(names: readonly string[]): EventDraft {
   return eventOf(names, { kind: 'check.flapping', text, of: {} });
 }
 
-/** A first pass is expected, so it is no event. */
+/** Returns the event for a change of health. The first passing result is expected, so it causes no event. */
 function checkSteps(of: InstanceFact, before: Health | undefined, { health, reason }: Health): Step[] {
   const isNews = [before?.health, health].some((each) => each === 'failing' || each === 'warning');
   if (!isNews || before?.health === health) return [];

@@ -3,7 +3,7 @@ import { EVENT_PATHS, type EventDraft } from '@corral/recipes/internal';
 import { addressOf, type MemberAnswer } from '../../admin/members/ensemble-survey.js';
 import { intact, type Source } from './source.js';
 
-/** What a platform says in its ephemeral. */
+/** The data that a platform announces in its ephemeral znode. */
 export interface PlatformFact {
   readonly name: string;
   readonly host: string;
@@ -12,9 +12,9 @@ export interface PlatformFact {
 
 export const platformSource: Source<PlatformFact> = {
   pattern: `${EVENT_PATHS.observers}/*`,
-  // With the zxid, each announcement moves the head of the log past it. See `TreeObserver.sinceZxid`.
+  // The zxid makes each announcement a new fact, which moves the head of the log past it. See `TreeObserver.sinceZxid`.
   factOf: ({ data, stat }) => ({ ...intact(decodeRecord<PlatformFact>(data.toString('utf8'))), zxid: stat.mzxid }),
-  // The znode of a lost platform outlives its last write by a session timeout, so only a stop is deleted this soon.
+  // The znode of a lost platform outlives its last write by a session timeout, so a deletion right after a change means a graceful stop.
   lastChange: (before) => ({ ...before, state: 'stopped' }),
   describe({ after, before, isWitnessed }) {
     const { host, name, state } = (after ?? before)!;
@@ -55,7 +55,7 @@ export const memberSource: Pick<Source<MemberFact>, 'describe'> = {
   },
 };
 
-/** Each leader begins a new epoch. It is named only if it still leads in that epoch. */
+/** Describes an election, which each new epoch implies. The leader is named only if it still leads in that epoch. */
 export function leaderEvent(epoch: number, members: readonly MemberAnswer[]): EventDraft {
   const leader = members.find(({ report }) => report?.state === 'leader' && Number(report.zxid >> 32n) === epoch);
   return {

@@ -3,15 +3,15 @@ import type { CallerReportDto } from '@corral/api/internal';
 
 export interface StoredReport extends CallerReportDto {
   readonly service: string;
-  /** The token that has sent it. */
+  /** The name of the token that sent the report. */
   readonly owner: string;
-  /** Names the caller, and includes the owner. Its stream may be at another platform. */
+  /** Identifies the caller, and includes the owner. The caller's stream may be at another platform. */
   readonly key: string;
   readonly untilMs: number;
 }
 
 interface Share {
-  /** The oldest first. */
+  /** The reports of one token, oldest first. */
   readonly reports: Set<StoredReport>;
   weight: number;
 }
@@ -19,15 +19,15 @@ interface Share {
 export const weightOf = ({ released = [] }: CallerReportDto): number => 1 + released.length;
 
 /**
- * What the readers of streams have reported to this platform. The memory for that is limited. When it is full, the token that holds most
- * gives way, so that no token can keep the callers of others from confirming a drain.
+ * Stores what the readers of streams have reported to this platform, in limited memory. When that is full, the token that uses most of it
+ * loses its oldest reports, so that no token can keep other tokens' callers from confirming a drain.
  */
 export class CallerReports {
   readonly #byService = new Map<string, Map<string, StoredReport>>();
   readonly #byOwner = new Map<string, Share>();
   #weight = 0;
 
-  /** `weightMax` counts reports and the instances in them. */
+  /** `weightMax` limits the sum of the number of reports and the number of instances in them. */
   constructor(private readonly weightMax: number) {}
 
   /** @throws ProblemError if the memory is full, and no other token holds more of it */
@@ -51,7 +51,10 @@ export class CallerReports {
     this.#byService.set(service, (this.#byService.get(service) ?? new Map<string, StoredReport>()).set(key, report));
   }
 
-  /** Returns the reports of the tokens that hold least first, because an answer to a survey may have no room for all. */
+  /**
+   * Returns the reports for a service. Those of the tokens that use the least memory come first, because an answer to a survey may have no
+   * room for all.
+   */
   of(service: string): StoredReport[] {
     const shareOf = ({ owner }: StoredReport): number => this.#byOwner.get(owner)!.weight;
     return [...(this.#byService.get(service)?.values() ?? [])].sort((a, b) => shareOf(a) - shareOf(b));

@@ -22,7 +22,10 @@ import type { StreamCaller } from './stream-caller.js';
 
 /** How long a client counts as a caller after it has read the instances. */
 const READ_MS = 60_000;
-/** A caller whose stream or platform has ended may be on its way to another platform, with the instances that it had. */
+/**
+ * A caller stays listed for this long after its stream or platform has ended, because it may be reconnecting to another platform, and still
+ * uses the instances that it had.
+ */
 const RECONNECT_MS = 5000;
 const SERVICES_MAX = 20_000;
 const READERS_MAX = 20;
@@ -31,22 +34,22 @@ const REPORTS_MAX = 100_000;
 
 /** A proxy of the mesh, which follows many services on one stream. */
 export interface ProxyCaller {
-  /** `undefined` if it does not follow the service. */
+  /** Describes the proxy as a caller of the service, or returns `undefined` if it does not follow the service. */
   describe(service: string, question: CallerQuestion): CallerRow | undefined;
-  /** The parts of the service that its traffic policies lead to; none if they lead to all instances alike. */
+  /** Returns the subsets of the service that the proxy's traffic policies route to. The list is empty if they treat all instances alike. */
   usages(service: string): CallerUsage[];
   edges(): CallEdge[];
 }
 
 interface Followed {
   readonly streams: Set<StreamCaller>;
-  /** By name: clients without an open stream that may still use what they have read. */
+  /** The clients without an open stream that may still use what they have read, by name. */
   readonly readers: Map<string, { readonly kind: CallerRow['kind']; untilMs: number }>;
-  /** By selector: the filters of those clients. */
+  /** The filters that the `readers` have used, by selector. */
   readonly readUsages: Map<string, { readonly usage: CallerUsage; readonly untilMs: number }>;
 }
 
-/** The callers that this platform serves. A stream costs one entry, and a change of instances costs nothing. */
+/** Tracks the callers that this platform serves. A stream costs one entry, and a change of instances costs nothing. */
 @Injectable()
 export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   readonly #services = new Map<string, Followed>();
@@ -54,7 +57,10 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   readonly #stopSweeping: () => void;
   /** The TTL of this platform's DNS answers; 0 if it serves none. */
   readonly #dnsTtlMs: number;
-  /** Until then, clients may hold answers of a platform that has stopped. Its TTL is taken to be the same as this platform's. */
+  /**
+   * Until this time, clients may still cache DNS answers of a platform that has stopped. That platform's TTL is assumed to equal this
+   * one's.
+   */
   #foreignAnswersUntilMs = -Infinity;
   readonly #reports = new CallerReports(REPORTS_MAX);
   #doubt = { reason: '', untilMs: -Infinity };
@@ -98,7 +104,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     };
   }
 
-  /** A client has read the instances, and cannot confirm a drain. */
+  /** Records that a client has read the instances. Such a client cannot confirm a drain. */
   sawRead(service: string, kind: CallerRow['kind'], name: string, forMs = READ_MS): void {
     if (this.#services.size >= SERVICES_MAX && !this.#services.has(service)) {
       return this.#doubtFor(forMs, 'clients read more services than a platform keeps track of');
@@ -112,13 +118,16 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     else known.untilMs = Math.max(known.untilMs, untilMs);
   }
 
-  /** A DNS client has asked for a service without instances. Anyone can ask for any name, which must leave room for the real services. */
+  /**
+   * Records that a DNS client has asked for a service without instances. Anyone can ask for any name, so such names may fill only half of
+   * the table, which leaves room for the real services.
+   */
   sawLookupOfMissing(service: string): void {
     if (this.#services.size < SERVICES_MAX / 2 || this.#services.has(service))
       this.sawRead(service, 'dns', 'DNS clients');
   }
 
-  /** A client that `sawRead` has listed has read only a part of the instances. */
+  /** Records that a client which `sawRead` has listed has read only some of the instances. */
   sawFilter(service: string, name: string, selector: InstanceSelector, forMs = READ_MS): void {
     const [usage] = usageOf(name, selector);
     const readUsages = this.#services.get(service)?.readUsages;
@@ -149,7 +158,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
         });
     }
     const listed = new Set(rows.map(({ name }) => name));
-    // Consul's names ignore case.
+    // Consul's names ignore case, so the readers of the lower-case name count too.
     const folded = this.#services.get(service.toLowerCase())?.readers ?? [];
     for (const [name, { kind, untilMs }] of new Map([...folded, ...readers])) {
       if (untilMs <= nowMs || listed.has(name)) continue;
@@ -214,7 +223,8 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
       for (const { key } of streams) if (key !== undefined) open.add(`${service}/${key}`);
       if (readers.size + streams.size === 0) this.#services.delete(service);
     }
-    // A caller repeats a report with released instances. One that it no longer repeats was replaced at another platform.
+    // A caller keeps repeating a report that names released instances. If the repeats have stopped, the report was replaced at another
+    // platform.
     this.#reports.removeWhere(
       (report) => report.untilMs <= nowMs && !(open.has(`${report.service}/${report.key}`) && weightOf(report) === 1),
     );

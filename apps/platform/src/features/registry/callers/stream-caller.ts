@@ -5,19 +5,19 @@ import type { Requester } from '../../../core/security/access.js';
 
 const KINDS = ['stream', 'proxy', 'template', 'observer'] as const;
 
-/** Who reads or watches instances at this platform. An `observer` only shows them, so drains do not wait for it. */
+/** A client that reads or watches instances at this platform. An `observer` only displays them, so drains do not wait for it. */
 export interface StreamCaller extends CallerIdentity {
   readonly kind: (typeof KINDS)[number] | 'poll' | 'pool';
-  /** Set if it reports what it has applied. */
+  /** The key of the caller's reports. It is set only if the caller reports what it has applied. */
   readonly key?: string | undefined;
-  /** Set if it watches only a part of the instances. */
+  /** The selector is set only if the caller watches a subset of the instances. */
   readonly selector?: InstanceSelector | undefined;
 }
 
-/** With the name of the token, so that only that token can confirm for the caller. */
+/** Returns the key of a caller. It includes the name of the token, so that only that token can confirm a drain for the caller. */
 export const callerKey = ({ caller }: Requester, id: string): string => `${caller.name}/${id}`;
 
-/** What the request says in its header, or else its token and address. @throws ProblemError */
+/** Identifies a caller by its caller header or, without one, by its token and address. @throws ProblemError */
 export function streamCallerOf(
   call: Requester & { readonly callerHeader?: string | undefined },
   byDefault: 'poll' | 'stream',
@@ -43,7 +43,7 @@ export function streamCallerOf(
   };
 }
 
-/** A pool watches all instances, so it says in the header which of them it uses. @throws ProblemError */
+/** Parses the selector of a pool. A pool watches all instances, so it says in the header which of them it uses. @throws ProblemError */
 function selectorIn(json: string): InstanceSelector {
   try {
     const given = JSON.parse(json) as PoolOptions;

@@ -66,7 +66,7 @@ export const HISTORY: Feature<HistoryOperations> = {
   },
 };
 
-/** Tells how all services are, and how it came to that. */
+/** Serves the summaries of all services, and the instance history and check results of each. */
 @Injectable()
 export class HistoryService extends ApiService<HistoryOperations> {
   protected readonly operations: Served<HistoryOperations> = {

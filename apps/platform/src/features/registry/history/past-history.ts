@@ -6,7 +6,7 @@ import { HISTORY_EVENTS_MAX, type InstanceEvent } from './service-history.js';
 /** The families of events that change the state of an instance. */
 export const STATE_KINDS = ['instance', 'check', 'preservation'];
 
-/** What the events so far have said of one instance. */
+/** The state of one instance, according to the events so far. */
 interface Known {
   readonly status: 'down' | 'draining' | 'gone' | 'guarded' | 'up';
   readonly isFailing: boolean;
@@ -18,7 +18,7 @@ const CLOCK_SKEW_MS_MAX = 5_000;
 const REGISTERED: Known = { status: 'up', isFailing: false };
 const GONE: Known = { status: 'gone', isFailing: false };
 
-/** The instance histories in these events of the timeline, by service. The events and each history are oldest first. */
+/** Builds the instance history of each service from events of the timeline. Both the events and the histories are ordered oldest first. */
 export function historiesOf(events: readonly TimelineEvent[]): Map<string, InstanceEvent[]> {
   const histories = new Map<string, InstanceEvent[]>();
   const instances = new Map<string, Known>();
@@ -75,8 +75,8 @@ export function historiesAtStart(
 }
 
 /**
- * The history from the timeline, followed by what a platform has seen since `startedAtMs`. Its own earlier entries only stand for the
- * instances that it found, so they are dropped where the timeline has come to the same state.
+ * Joins the history from the timeline with what a platform has seen since `startedAtMs`. The platform's entries from before that time only
+ * represent the instances that it found at its start, so they are dropped where the timeline has reached the same state.
  */
 export function joinHistories(
   past: readonly InstanceEvent[],
@@ -94,7 +94,7 @@ export function joinHistories(
 const shownAs = ({ isFailing, status }: Known): InstanceState | 'gone' =>
   status === 'up' && isFailing ? 'failing' : status;
 
-/** What each kind of event changes. A replacement is missing, because the event of the new registration follows it. */
+/** What each kind of event changes. `instance.replaced` is not listed, because the event of the new registration follows it. */
 const EFFECTS: Partial<Record<EventKind, Partial<Known>>> = {
   'instance.registered': REGISTERED,
   'instance.left': GONE,

@@ -15,15 +15,16 @@ import { type InstanceEvent, ServiceHistory } from './service-history.js';
 
 /** Every service that exists has a history, and so do this many that are gone. */
 const GONE_SERVICES_MAX = 200;
-/** So long a service without instances is still shown, since that is seldom what its owners want. */
+/** A service stays listed for this long after it has lost its last instance, because its owners seldom intend that. */
 const LOST_MS_MAX = 3_600_000;
 
 /** The read of the timeline at the start is bounded by this many events, of all services together. */
 const PAST_EVENTS_MAX = 5_000;
 
 /**
- * What a platform knows of all services. The time before its start comes from the timeline. From then on it follows the watches that leases
- * and checks need anyway, because the timeline is a second behind them, and thins out the changes of an instance that flaps.
+ * Keeps the instance history of all services. The time before the platform's start comes from the timeline. After that, the history follows
+ * the watches that leases and checks need anyway, because the timeline is a second behind them, and thins out the changes of an instance
+ * that flaps.
  */
 @Injectable()
 export class ServiceHistories implements OnApplicationBootstrap, OnApplicationShutdown {
@@ -64,7 +65,7 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
     this.#services?.close();
   }
 
-  /** The oldest first; none of an unknown service. */
+  /** Returns the history of a service, oldest first. It is empty for an unknown service. */
   eventsOf(service: string): readonly InstanceEvent[] {
     const [past, own] = [this.#past.get(service), this.#histories.get(service)?.events ?? []];
     return past === undefined ? own : joinHistories(past, own, this.#startedAtMs);
@@ -80,7 +81,7 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
     for (const view of this.#services?.views ?? []) yield* view.instances;
   }
 
-  /** Counts of all services as they are now, by name, with those that lost their last instance a while ago. */
+  /** Returns the current counts of all services, sorted by name, including services that recently lost their last instance. */
   summaries(): readonly ServiceSummary[] {
     const present = new Map((this.#services?.views ?? []).map(({ service, instances }) => [service, instances]));
     const sinceMs = this.clock.wallClockMs() - LOST_MS_MAX;
@@ -101,14 +102,14 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
     return { service, changedAtMs, instances: instances.length, ...counts, zones, versions };
   }
 
-  /** Calls the listener after every change, until the function that comes back is called. */
+  /** Calls the listener after every change. The returned function removes it. */
   onChange(listener: () => void): () => void {
     return this.#listeners.add(listener);
   }
 
   async #readPast(): Promise<void> {
     const query = { order: 'newest', kinds: STATE_KINDS, expand: true, limit: PAST_EVENTS_MAX } as const;
-    // A reader of its own does not keep the segments in memory afterwards.
+    // The log is read through a separate `EventLog`, so that its segments do not stay in memory afterwards.
     const { events } = await new EventLog(this.ensemble.client).page(query, { signal: this.#stopped.signal });
     await this.loaded();
     this.#past = historiesAtStart(

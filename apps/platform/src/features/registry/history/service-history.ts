@@ -1,11 +1,11 @@
 import type { ServiceInstance } from '@corral/registry';
 import { type InstanceState, stateOf } from './instance-state.js';
 
-/** An instance has another state. */
+/** A change of an instance's state. */
 export interface InstanceEvent {
   readonly atMs: number;
   readonly id: string;
-  /** `gone`: it is not listed any more. */
+  /** The new state. `gone` means that the instance is no longer listed. */
   readonly state: InstanceState | 'gone';
 }
 
@@ -13,26 +13,26 @@ export const HISTORY_EVENTS_MAX = 500;
 
 /** The instance history of a service. */
 export interface InstanceEvents {
-  /** Oldest first, at most 500. A platform takes what happened before its own start from the timeline. */
+  /** The changes, oldest first and at most 500. A platform takes what happened before its own start from the timeline. */
   readonly events: readonly InstanceEvent[];
 }
 
-/** How the instances of a service came, changed and went, as one platform saw it. */
+/** Records how the instances of a service have registered, changed and ended, as one platform saw it. */
 export class ServiceHistory {
   readonly #states = new Map<string, InstanceState>();
   readonly #events: InstanceEvent[] = [];
 
-  /** The oldest first. */
+  /** The events, oldest first. */
   get events(): readonly InstanceEvent[] {
     return this.#events;
   }
 
-  /** When an instance last came, changed or went; 0: never. */
+  /** The time of the last event, or 0 if there is none. */
   get changedAtMs(): number {
     return this.#events.at(-1)?.atMs ?? 0;
   }
 
-  /** Instances that were there before the platform looked: they are listed from their registration on. */
+  /** Adds the instances that existed before the platform began to watch. Each is listed from the time of its registration. */
   begin(instances: readonly ServiceInstance[]): void {
     const oldestFirst = [...instances].sort((a, b) => a.registeredAtMs - b.registeredAtMs);
     for (const instance of oldestFirst) this.see(instance, instance.registeredAtMs);

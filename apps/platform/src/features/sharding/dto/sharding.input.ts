@@ -1,8 +1,8 @@
-/** What the messages of sharding.proto must be, beyond their types. */
+/** These classes validate the messages of sharding.proto beyond their types. */
 import { NameField, PartsField, SHARDS_MAX, TextField, ZNODE_NAME } from '@corral/api/internal';
 import { HeldShardDto, ReportFieldsDto } from './worker.dto.js';
 
-/** `OwnersRequest` */
+/** The gRPC message `OwnersRequest`. */
 export class OwnersInput {
   @NameField({ description: 'group' }, ZNODE_NAME)
   readonly group!: string;
@@ -11,7 +11,7 @@ export class OwnersInput {
   readonly revision?: string;
 }
 
-/** `ReportRequest` */
+/** The gRPC message `ReportRequest`. */
 export class ReportInput extends ReportFieldsDto {
   @NameField({ description: 'group' }, ZNODE_NAME)
   readonly group!: string;
@@ -19,7 +19,7 @@ export class ReportInput extends ReportFieldsDto {
   @NameField({ description: 'lease_id' })
   readonly leaseId!: string;
 
-  /** Proto3 cannot tell an empty list from none. */
+  /** The field is optional, because proto3 cannot tell an empty list from a missing one. */
   @PartsField(() => HeldShardDto, { description: 'shards', optional: true, max: SHARDS_MAX })
   readonly shards?: readonly HeldShardDto[];
 }

@@ -10,7 +10,10 @@ export interface AgentService {
 
 export type IdKind = 'check' | 'service';
 
-/** An instance shares its service id or one of its check ids with another host, or even with another caller on its own `node`. */
+/**
+ * What an instance shares with another: its service id or one of its check ids with another host, or, for `node`, its service id with
+ * another caller on its own node.
+ */
 export type Sharing = IdKind | 'node';
 
 /** `entry` is absent when the instance is gone. */
@@ -34,11 +37,14 @@ const keysOf = ({ instance, record }: AgentService): string[] => [
   ]),
 ];
 
-/** Finds instances by their node and Consul's ids: heartbeats and deregistrations name no service. */
+/** Finds instances by their node and Consul's ids, because Consul's heartbeats and deregistrations name no service. */
 export class AgentIndex {
   readonly #byInstance = new Map<string, AgentService>();
   readonly #byKey = new Map<string, Set<AgentService>>();
-  /** An instance keeps these marks after the other holder of its id has gone, because that one may still send requests for the id. */
+  /**
+   * Records which ids each instance has shared. A mark stays after the other holder of the id has gone, because that holder may still send
+   * requests for the id.
+   */
   readonly #sharings = new Map<string, Set<Sharing>>();
   readonly #listeners: Listener[] = [];
 
@@ -48,7 +54,7 @@ export class AgentIndex {
     for (const [key, entry] of this.#byInstance) listener(key, entry);
   }
 
-  /** By the key that listeners get. */
+  /** Returns the instance with a key that listeners were given. */
   get(key: string): AgentService | undefined {
     return this.#byInstance.get(key);
   }
@@ -66,7 +72,7 @@ export class AgentIndex {
     return [...(this.#byKey.get(`${record.node} ${instance.address}`) ?? [])];
   }
 
-  /** Several, if callers with other tokens or behind one address use the id. */
+  /** Returns the holders of an id on a node. There can be several if callers with different tokens, or behind one address, use the id. */
   find(node: string, kind: IdKind, id: string): AgentService[] {
     return [...(this.#byKey.get(`${node}/${kind}/${id}`) ?? [])];
   }
@@ -113,7 +119,10 @@ export class AgentIndex {
     for (const listener of this.#listeners) listener(instanceKey, entry);
   }
 
-  /** A failing holder does not count, because a replacement is stored just before its dead predecessor is removed. */
+  /**
+   * Marks the ids that an instance shares with others. A failing holder does not count, because a replacement is stored just before its
+   * dead predecessor is removed.
+   */
   #noteSharing(entry: AgentService): void {
     const { instance, record } = entry;
     if (instance.health === 'failing') return;

@@ -20,10 +20,10 @@ import { mayUse, OwnServices } from './own-services.js';
 /** These are the states that Serf gives to a member. */
 const MEMBER_STATUS = { alive: 1, failed: 4 };
 
-/** The release whose behaviour is served. Clients choose features by it. */
+/** The version of Consul whose behaviour is served. Clients choose features by it. */
 const VERSION = '1.14.11';
 
-/** What a caller would read from the agent on its own host. */
+/** Answers the reads that a caller would send to the Consul agent on its own host. */
 @Injectable()
 export class AgentReads {
   constructor(
@@ -38,7 +38,7 @@ export class AgentReads {
     return [this.config.consulDatacenter];
   }
 
-  /** Clients ask for the leader to learn whether the server works. To them that is this platform, while it reaches a quorum. */
+  /** Returns this platform as the leader while it reaches a quorum. Clients ask for the leader only to learn whether the server works. */
   leaders({ request: { socket } }: ConsulCall): string[] {
     return this.ensemble.isConnected ? [formatHost({ host: socket.localAddress!, port: socket.localPort! })] : [];
   }

@@ -2,12 +2,12 @@ import type { ServiceInstance } from '@corral/registry';
 import { AGENT_RECORD } from '@corral/registry/internal';
 import { onceForEach } from '../../../core/feeds/once-for-each.js';
 
-/** What a check has in Consul and not in Corral. Its check in the instance is named by the escaped id. */
+/** The properties that a check has in Consul but not in Corral. The instance's corresponding check has the escaped id as its name. */
 export interface AgentCheck {
   readonly id: string;
   /**
-   * This is the `ID` of a check within a service's registration, under which the check is shown. Release 263d0b71 ignored that field, so
-   * programs that were written against it report to the default `id`. Both ids therefore mean the check.
+   * The `ID` of a check within a service's registration, under which the check is shown. Release 263d0b71 ignored that field, so programs
+   * that were written against it report to the default `id`. Both ids therefore refer to the check.
    */
   readonly alias?: string | undefined;
   readonly name?: string | undefined;
@@ -20,7 +20,7 @@ export interface AgentCheck {
 export interface AgentRecord {
   readonly id: string;
   readonly node: string;
-  /** This is the name of the token that has registered it. It grants nothing, and only tells apart callers that share a node and an id. */
+  /** The name of the token that registered the instance. It grants nothing, and only tells apart callers that share a node and an id. */
   readonly owner?: string | undefined;
   readonly warningWeight?: number | undefined;
   readonly maintenanceReason?: string | undefined;
@@ -38,7 +38,10 @@ const fieldsOf = (value: unknown): Record<string, unknown> => Object(value) as R
 const text = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 const number = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 
-/** `undefined` for an instance that was registered in another way. Any writer can set metadata, so nothing in it is taken on trust. */
+/**
+ * Returns the record of an instance, or `undefined` if it was not registered through Consul's API. Any writer can set metadata, so every
+ * field is validated.
+ */
 export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInstance): AgentRecord | undefined => {
   const stored = metadata[AGENT_RECORD];
   if (stored === undefined || serviceType !== 'PERMANENT') return undefined;

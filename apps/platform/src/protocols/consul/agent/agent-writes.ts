@@ -18,7 +18,10 @@ import { mayUse, OwnServices } from './own-services.js';
 import { Predecessors } from './predecessors.js';
 import { definitionOf, instanceOf, readService, type ServiceDefinition, withChecks } from './service-definition.js';
 
-/** Registrations and check reports. A Consul service has no lease, so it is a static instance. Each write shows in this platform's next read. */
+/**
+ * Serves Consul's registrations and check reports. A Consul service has no lease, so it is stored as a static instance. Each write shows in
+ * this platform's next read.
+ */
 @Injectable()
 export class AgentWrites {
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
@@ -29,7 +32,7 @@ export class AgentWrites {
   @Inject(OwnServices) private readonly own!: OwnServices;
   @Inject(Predecessors) private readonly predecessors!: Predecessors;
   @Inject(IgnoredFieldsLog) private readonly ignoredLog!: IgnoredFieldsLog;
-  /** The last change under way of each instance: changes read the instance and write it whole. */
+  /** The last pending change of each instance. Changes run one after another, because each reads the instance and writes all of it back. */
   readonly #turns = new Map<string, Promise<unknown>>();
 
   async register(call: ConsulCall): Promise<void> {
@@ -43,7 +46,7 @@ export class AgentWrites {
     await this.#inTurn(call, record.id, async () => {
       await this.catalog.catchUp();
       const previous = await this.predecessors.find(call, wanted);
-      // To Consul, maintenance is one more check.
+      // Consul treats maintenance as a check, so it is kept or replaced together with the checks.
       const kept = previous === undefined || replacesChecks ? undefined : definitionOf(previous);
       const next = {
         spec: { ...spec, status: kept?.spec.status },
@@ -139,7 +142,7 @@ export class AgentWrites {
     await this.#startChecks(stored, definition, previous);
   }
 
-  /** Gives new checks their initial status. One that is only defined again keeps its result. */
+  /** Gives new checks their initial status. A check that is only defined again keeps its result. */
   async #startChecks(
     stored: ServiceInstance,
     definition: ServiceDefinition,
@@ -150,9 +153,9 @@ export class AgentWrites {
     for (const { initial, spec } of definition.checks) {
       const { kind, name } = spec;
       const isRunning = running?.some((check) => check.name === name) === true;
-      // A new probe may have its first result already.
+      // A new probe without an initial status is left alone, because it may have its first result already.
       if (isRunning || (initial === undefined && kind !== 'ttl')) continue;
-      // The result of an earlier check of this name must not count.
+      // The status is written even if it is unknown, so that the result of an earlier check of this name does not count.
       const health = initial === undefined || initial === 'failing' ? 'unknown' : initial;
       const writing = writeResult(this.ensemble.client, this.registry.layout, stored, name, (present) => {
         if ((present?.health ?? 'unknown') === health) return undefined;
@@ -168,7 +171,7 @@ export class AgentWrites {
     await this.operations.run(call, 'deregisterStatic', { id, service }).catch(unlessMissing);
   }
 
-  /** If this fails, the change was made all the same. */
+  /** Waits until the catalog shows a write. A failure is ignored, because the write itself has succeeded. */
   #shown(): Promise<void> {
     return this.catalog.catchUp().catch(() => undefined);
   }

@@ -1,4 +1,4 @@
-/** Consul's definition of a check as one of Corral's. Pure. */
+/** These pure functions convert Consul's definition of a check to one of Corral's checks. */
 import { invalidField } from '@corral/api/internal';
 import { isLoopback } from '@corral/primitives';
 import type { CheckReport, HealthCheckSpec, NamedCheckSpec } from '@corral/registry';
@@ -37,7 +37,7 @@ const SERVER_NAME = /^[\w.*:-]{1,255}$/;
 export interface CheckDefinition {
   readonly spec: NamedCheckSpec;
   readonly extras: AgentCheck;
-  /** Its result until the first probe or report. */
+  /** The check's result until its first probe or report. */
   readonly initial?: CheckReport['health'] | undefined;
 }
 
@@ -55,7 +55,10 @@ export function refuseScripts(fields: Fields): void {
     throw invalidField(script, 'is refused: platforms run no scripts; report the result to a TTL check instead');
 }
 
-/** `hosts` are the names by which a check may call its instance: the instance's address first. @throws ProblemError */
+/**
+ * Parses a check. `hosts` are the names by which the check may refer to its instance, starting with the instance's address. @throws
+ * ProblemError
+ */
 export function readCheck(
   fields: Fields,
   id: string,
@@ -160,7 +163,10 @@ function headersOf(fields: Fields, url: URL, address: string): Record<string, st
   return headers.length === 0 ? undefined : checkHeaders('Header', Object.fromEntries(headers));
 }
 
-/** Platforms probe only the address of the instance. On an agent, `localhost` meant the same host. */
+/**
+ * Parses the target of a check, which must be the instance itself, because platforms probe only its address. `localhost` is accepted,
+ * because on a Consul agent it meant the same host.
+ */
 function targetOf(field: string, text: string, hosts: readonly string[]): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isHttp = field === 'HTTP';

@@ -9,7 +9,7 @@ import { Catalog } from '../catalog/catalog.js';
 import type { AgentService } from './agent-index.js';
 
 const SWEEP_MS = 5_000;
-/** As in Consul. */
+/** The minimum of `DeregisterCriticalServiceAfter`, as in Consul. */
 const AFTER_MS_MIN = 60_000;
 
 /** Returns the shortest `DeregisterCriticalServiceAfter` of the critical ones among `checks`, which is infinite without one. */
@@ -49,7 +49,7 @@ interface Countdown {
  */
 @Injectable()
 export class CriticalReaper implements OnModuleDestroy {
-  /** These are keyed by service and id. */
+  /** The countdown of each instance, keyed by service and id. */
   readonly #countdowns = new Map<string, Countdown>();
   readonly #stop: () => void;
 
@@ -73,7 +73,7 @@ export class CriticalReaper implements OnModuleDestroy {
     if (!this.#countdowns.has(key) && !mayBeRemoved(entry)) return;
     const countdown = this.#countdowns.get(key) ?? { criticalMs: -SWEEP_MS, silentMs: -SWEEP_MS, graceMs: 0 };
     this.#countdowns.set(key, countdown);
-    // A recovery or a fault between two sweeps must start the time again, too.
+    // A recovery or a fault between two sweeps must restart the countdown too.
     if (allowanceMsOf(entry) === Infinity) countdown.criticalMs = -SWEEP_MS;
     if (entry.instance.hostProblem === undefined) countdown.silentMs = -SWEEP_MS;
     else countdown.graceMs = longestPeriodMsOf(entry);
@@ -93,7 +93,7 @@ export class CriticalReaper implements OnModuleDestroy {
   #countCritical(entry: AgentService, countdown: Countdown): boolean {
     const { instance } = entry;
     const isReached = instance.hostProblem === undefined;
-    // A probe that cannot get through says nothing about a process. A missing report does, as long as its host is in touch.
+    // A probe that cannot get through says nothing about a process. A missing report does, as long as the host shows signs of life.
     const allowanceMs = allowanceMsOf(
       entry,
       allChecks(instance).filter(({ kind }) => isReached || kind === 'ttl'),
@@ -121,7 +121,8 @@ export class CriticalReaper implements OnModuleDestroy {
     const { checkResults = [], hostProblem } = entry.instance;
     if (hostProblem === undefined || !mayBeRemoved(entry)) return false;
     countdown.silentMs += SWEEP_MS;
-    // The stored time lets the days count across restarts of platforms. The last minute must be seen, in which probes could correct it.
+    // The stored time lets the days count across restarts of platforms. This platform must still have seen the last minute itself, so that
+    // probes had time to correct the record.
     const isLongAgo = this.ensemble.clock.wallClockMs() - hostProblem.sinceMs >= this.config.consulReconnectTimeoutMs;
     const isReporting = checkResults.some(({ health }) => consulStatus(health) !== 'critical');
     return isLongAgo && countdown.silentMs >= AFTER_MS_MIN && !isReporting;

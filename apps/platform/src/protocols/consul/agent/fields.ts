@@ -4,14 +4,17 @@ import { durationMs } from '../http/duration.js';
 const isObject = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Go's zero values, which clients send for every field that their user has not set. */
+/** Whether a value is one of Go's zero values, which clients send for every field that their user has not set. */
 const isZero = (value: unknown): boolean => !value || (typeof value === 'object' && Object.keys(value).length === 0);
 
 /** Go's clients also send a structure that nothing has filled in, such as `Proxy`, with all its zero values. */
 const isBlank = (value: unknown, depth = 0): boolean =>
   isZero(value) || (depth < 4 && isObject(value) && Object.values(value).every((each) => isBlank(each, depth + 1)));
 
-/** A JSON object as Consul reads it: names match in any case, also in snake case, and a zero value is an absent one. Getters throw `ProblemError`. */
+/**
+ * Reads a JSON object as Consul does: names match in any case, also in snake case, and a zero value counts as absent. The getters throw
+ * `ProblemError`.
+ */
 export class Fields {
   readonly #values = new Map<string, unknown>();
   /** Errors name a field as its caller has spelled it. */
@@ -34,12 +37,12 @@ export class Fields {
     return this.#get(name) !== undefined;
   }
 
-  /** Whether the field is there at all, for one whose empty object has a meaning. */
+  /** Whether the field is present at all, even with a zero value. It is for fields whose empty object has a meaning. */
   names(name: string): boolean {
     return this.#values.has(name.toLowerCase());
   }
 
-  /** Unlike `has`, this method takes a structure of zero values for an absent one. */
+  /** Works like `has`, but also treats a structure of only zero values as absent. */
   isSet(name: string): boolean {
     return !isBlank(this.#get(name));
   }
@@ -51,7 +54,7 @@ export class Fields {
       .map((key) => this.#spellings.get(key)!.slice(0, 64));
   }
 
-  /** A misspelled `Check` would otherwise register an instance that always passes. */
+  /** Refuses unknown fields, because a misspelled `Check` would otherwise register an instance that always passes. */
   allowOnly(names: readonly string[]): void {
     const [unknown] = this.unknownNames(names);
     if (unknown !== undefined) throw invalidField(JSON.stringify(unknown), 'is an unknown field');
@@ -76,7 +79,7 @@ export class Fields {
     throw invalidField(name, 'must be a string');
   }
 
-  /** Ports, weights and counts all have this range. */
+  /** Returns a whole number up to 65535, which is the range of ports, weights and counts. */
   whole(name: string): number | undefined {
     const value = this.#get(name) as number | undefined;
     if (value === undefined || (Number.isInteger(value) && value > 0 && value <= 65_535)) return value;

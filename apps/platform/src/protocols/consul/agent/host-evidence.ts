@@ -8,7 +8,7 @@ import { Catalog } from '../catalog/catalog.js';
 import type { AgentService } from './agent-index.js';
 import { mayBeBalanced } from './host-identity.js';
 
-/** A request waits for this probe, so it is short. */
+/** The timeout of the probe is short, because a request waits for it. */
 const PROBE_MS = 1000;
 const NAME_TTL_S = 10;
 
@@ -27,7 +27,10 @@ export class HostEvidence {
     this.#names = new HostAddresses([], NAME_TTL_S, host.clock);
   }
 
-  /** An instance is down if its host is unreachable, or if it fails without a sign of life. It may still be ill, starting or cut off. */
+  /**
+   * An instance is down if its host is unreachable, or if it fails without a sign of life. Its process may still exist, but be unhealthy,
+   * starting or cut off.
+   */
   isDown({ instance }: AgentService): boolean {
     if (instance.hostProblem?.state === 'unreachable') return true;
     return instance.health === 'failing' && !this.catalog.resultsOf(instance).some(isSignOfLife);

@@ -10,7 +10,7 @@ import { isNamed, isNodeCertain } from './host-identity.js';
 
 export const NAME_YOUR_HOST = 'use a unique ID, or name each host: send the token as TOKEN@NAME';
 
-/** What a caller wants to do with an instance decides how far from its own node an id reaches. */
+/** What a caller wants to do with an instance. It determines whether an id may refer to an instance on another node. */
 export type Purpose = 'change' | 'read' | 'report';
 
 /** An instance belongs to all writers of its service, so that it survives the rotation of a token. */
@@ -44,7 +44,10 @@ export class OwnServices {
     return only !== undefined && others.length === 0 && this.#reaches(call, purpose, kind, only) ? only : undefined;
   }
 
-  /** The same as the ensemble has it now: another platform may have taken the registration. @throws ProblemError */
+  /**
+   * Works like `find`, but catches up with the ensemble first, because another platform may have taken the registration. It throws if there
+   * is no such instance. @throws ProblemError
+   */
   async require(call: ConsulCall, purpose: Purpose, kind: IdKind, id: string): Promise<AgentService> {
     if (id === '') throw invalidField(`the ${kind} ID`, 'is required');
     call.authorize(anyGrant());
@@ -63,7 +66,9 @@ export class OwnServices {
     throw new ProblemError('not-found', `Unknown ${kind} ID ${JSON.stringify(id)} on node ${call.node}${hint}`);
   }
 
-  /** The instances of the caller's host that it may read. Clients register again if theirs is missing, so the list must be current. */
+  /**
+   * Returns the instances of the caller's host that it may read. Clients register again if theirs is missing, so the list must be current.
+   */
   async list(call: ConsulCall): Promise<AgentService[]> {
     call.authorize(anyGrant());
     await this.catalog.catchUp();
@@ -90,8 +95,9 @@ export class OwnServices {
   }
 
   /**
-   * A container that has moved may register through one address of a load balancer, and report through the one that its predecessor used.
-   * Those reports must not bring the predecessor back into service. If that one is only cut off, the next answer to a probe ends this.
+   * Returns the instance that should get a report instead of its unreachable holder. A container that has moved may register through one
+   * address of a load balancer, and report through the one that its predecessor used. Those reports must not bring the predecessor back
+   * into service. If the predecessor is only cut off, reports go to it again once it answers a probe.
    */
   #successorOf({ caller }: ConsulCall, holder: AgentService, checkId: string): AgentService | undefined {
     if (holder.instance.hostProblem?.state !== 'unreachable' || isNodeCertain(holder)) return undefined;

@@ -41,7 +41,7 @@ export class Predecessors {
     if (near !== undefined) {
       if (call.nodeName !== undefined || near.instance.address === spec.address) return near;
       if (near.record.owner !== record.owner) return (await this.evidence.isDead(near)) ? near : undefined;
-      // The caller is the same in all but its address, as a container is whose earlier address has vanished with it.
+      // Only the address differs, which happens when a container is recreated and its earlier address vanishes with it.
       if (await this.evidence.isGone(near)) return near;
       throw taken(`the living instance at ${near.instance.address}, which has registered from the same source address`);
     }
@@ -49,7 +49,7 @@ export class Predecessors {
     const holders = agents.findAnywhere('service', record.id).filter((each) => each.instance.service === spec.service);
     if (holders.length !== 1) return undefined;
     const only = holders[0]!;
-    // With the same address and port it is the same instance, whose host has begun or ceased to name itself.
+    // With the same address and port, it is the same instance, whose host has started or stopped sending a node name.
     if (isSameHost(wanted, only) && only.instance.port === spec.port && !LOCAL_NAMES.has(spec.address)) return only;
     // The instance of another host stays even if it is dead, because its process may start again without a new registration.
     const mayBeOwn =

@@ -1,4 +1,4 @@
-/** Consul's definition of a service as a static instance, and back. Pure. */
+/** These pure functions convert Consul's definition of a service to a static instance, and back. */
 import { invalidField } from '@corral/api/internal';
 import type { InstanceSpec } from '@corral/registry';
 import {
@@ -38,7 +38,7 @@ export interface ServiceDefinition {
   readonly checks: readonly CheckDefinition[];
 }
 
-/** Who registers. */
+/** The caller that registers a service. */
 export interface Registrant {
   readonly address: string;
   readonly nodeName: string | undefined;
@@ -136,7 +136,7 @@ function localityOf(locality: Fields): ConsulExtras['locality'] {
   return locality.isEmpty ? undefined : { Region: locality.text('Region') ?? '', Zone: locality.text('Zone') ?? '' };
 }
 
-/** What `instanceOf` has stored. */
+/** Recovers the definition that `instanceOf` has stored in an instance. */
 export function definitionOf({ instance, record }: AgentService): ServiceDefinition {
   const checks = (instance.checks ?? []).map((spec) => ({
     spec,
@@ -145,7 +145,7 @@ export function definitionOf({ instance, record }: AgentService): ServiceDefinit
   return { spec: instance, record, checks };
 }
 
-/** `added` replace those with the same id. */
+/** Merges two lists of checks. A check in `added` replaces the one in `kept` with the same id. */
 export function withChecks(kept: readonly CheckDefinition[], added: readonly CheckDefinition[]): CheckDefinition[] {
   return [...new Map([...kept, ...added].map((check) => [check.spec.name, check])).values()];
 }

@@ -1,9 +1,9 @@
-/** What each list of the catalog and health endpoints makes of the rows that its caller may read. Pure. */
+/** These pure functions compute the answer of each catalog and health endpoint from the rows that its caller may read. */
 import { type Filter, parseFilter } from './filter.js';
 import { catalogRow, type CheckRow, compare, type HealthRow, type NodeRow, SAMPLE_ROW } from './rows.js';
 
 export interface CatalogRequest {
-  /** The end of the path. */
+  /** The last part of the path, such as the name of a service or a node. */
   readonly name: string;
   readonly tags: readonly string[];
   readonly isPassingOnly: boolean;
@@ -11,7 +11,7 @@ export interface CatalogRequest {
 }
 
 export interface CatalogQuery {
-  /** Whether the name is that of a service, whose rows are then the only ones. */
+  /** Whether the path names a service. The query then gets only the rows of that service. */
   readonly isOfService?: true;
   /** @throws ProblemError for an invalid filter */
   readonly select: (rows: readonly HealthRow[], request: CatalogRequest) => unknown;
@@ -67,7 +67,7 @@ function nodeServices(rows: readonly HealthRow[], { filter, name }: CatalogReque
   return { Node: own[0]?.Node ?? null, Services: own.map(({ Service }) => Service).filter(serviceFilter(filter)) };
 }
 
-/** By their paths below `/v1/`. */
+/** The queries, keyed by their paths below `/v1/`. */
 export const CATALOG_QUERIES: Readonly<Record<string, CatalogQuery>> = {
   'health/service/': {
     isOfService: true,

@@ -12,7 +12,7 @@ import type { Indexed } from '../queries/indexed-view.js';
 import type { CatalogQuery } from './catalog-queries.js';
 import { Catalog } from './catalog.js';
 
-/** Longer than the longest blocking query. */
+/** A client counts as a caller for this long after a read, which is longer than the longest blocking query. */
 const CALLER_MS = 660_000;
 
 const render = ({ value }: Indexed<Answer>): Answer => value;
@@ -20,7 +20,10 @@ const render = ({ value }: Indexed<Answer>): Answer => value;
 /** A row stays the same object until its instance changes, so a change costs only the digests of that instance. */
 const digestOf = onceForEach((row: object) => hash('sha256', JSON.stringify(row), 'base64'));
 
-/** A name may be that of a service or of a failover group, in any case. Each row is authorized again under its own name. */
+/**
+ * Returns the subject to authorize for a name, which may be that of a service or of a failover group, in any case. Each row is authorized
+ * again under its own name.
+ */
 function subjectNamed(caller: Caller, name: string): Subject {
   const service: Subject = { kind: 'service', service: name };
   const others: Subject[] = [
@@ -30,7 +33,7 @@ function subjectNamed(caller: Caller, name: string): Subject {
   return [service, ...others].find((subject) => mayDo(caller, 'reader', subject)) ?? service;
 }
 
-/** The catalog and health endpoints. They answer from memory, so also while the ensemble is unreachable. */
+/** Serves the catalog and health endpoints. They answer from memory, so they also work while the ensemble is unreachable. */
 @Injectable()
 export class CatalogService {
   constructor(
@@ -51,7 +54,7 @@ export class CatalogService {
     );
   }
 
-  /** Consul's names and tags ignore case, like those in DNS. */
+  /** Lists Consul's clients as callers of the service. Names and tags are put in lower case, because Consul ignores case, as DNS does. */
   #countAsCaller({ name, query }: ConsulCall): void {
     const service = name.toLowerCase();
     const tags = query.getAll('tag').map((tag) => tag.toLowerCase());
@@ -63,7 +66,7 @@ export class CatalogService {
     const { caller, name, path, query } = call;
     const topic = isOfService ? name.toLowerCase() : EVERYTHING;
     const [tags, isPassingOnly, filter] = [query.getAll('tag'), call.flag('passing'), query.get('filter') ?? ''];
-    // Nodes have no metadata, so none matches.
+    // Nodes have no metadata, so no node matches a `node-meta` filter.
     const isEmpty = query.has('node-meta');
     return {
       key: JSON.stringify([path, tags, isPassingOnly, filter, isEmpty]),

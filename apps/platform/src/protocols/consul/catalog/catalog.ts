@@ -23,16 +23,16 @@ interface Listing {
   readonly source: { readonly instances: readonly ServiceInstance[] };
 }
 
-/** Every instance and failover group, in memory. It shares the watches that health checks need anyway. */
+/** Keeps every instance and failover group in memory. It shares the watches that health checks need anyway. */
 @Injectable()
 export class Catalog implements OnApplicationShutdown, ViewSource {
   readonly agents = new AgentIndex();
-  /** Their topics are the names of services, in lower case. */
+  /** The topics of these views are the names of services, in lower case. */
   readonly views: DerivedViews<Answer>;
   readonly rowOf: (instance: ServiceInstance) => HealthRow;
   readonly #services: AllServices;
   readonly #groups: AllGroups;
-  /** By the name in lower case, since Consul's names match in any case, and then by the subject. */
+  /** The listings by their name in lower case, because Consul's names ignore case, and then by their subject. */
   readonly #listings = new Map<string, Map<string, Listing>>();
   #loading: Promise<unknown> | undefined;
   #changedAtZxid = 0;
@@ -55,12 +55,18 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
     this.#loading = Promise.all([this.#services.loaded, this.#groups.loaded]).then(() => (this.#loading = undefined));
   }
 
-  /** The client learns the zxid of a deletion only with its next reply. */
+  /**
+   * The newest zxid that the catalog reflects. `lastZxid` alone is not enough, because the client learns the zxid of a deletion only with
+   * its next reply.
+   */
   get zxid(): number {
     return Math.max(this.#changedAtZxid, this.ensemble.client.lastZxid);
   }
 
-  /** `undefined` once the catalog is complete. Clients keep their instances after an error, but would drop those that a partial list lacks. */
+  /**
+   * Waits until the catalog is complete, or returns `undefined` if it is. Clients keep their instances after an error, but would drop those
+   * that a partial list lacks.
+   */
   loading(): Promise<unknown> | undefined {
     return this.#loading && this.ensemble.within(this.#loading);
   }
@@ -87,7 +93,7 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
     return instance.hostProblem === undefined && hasHostAnswered(instance, record);
   }
 
-  /** What the caller may read of one service or of `EVERYTHING`, in the same order on every platform. */
+  /** Returns the rows that the caller may read, of one service or of `EVERYTHING`. Their order is the same on every platform. */
   rows(caller: Caller, topic: string): HealthRow[] {
     const named = topic === EVERYTHING ? [...this.#listings.values()] : [this.#listings.get(topic)];
     return named

@@ -1,4 +1,4 @@
-/** Instances in the shapes of Consul's answers. Pure. */
+/** These pure functions convert instances to the rows of Consul's answers. */
 import type { GroupStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import {
@@ -18,10 +18,10 @@ import { isIP } from 'node:net';
 import { endpointsOf } from '../../dns/group-records.js';
 import { agentRecordOf } from '../agent/agent-record.js';
 
-/** Rows must be the same on every platform, and indexes are not. */
+/** Rows carry no indexes, because rows must be the same on every platform, and indexes are not. */
 const NO_INDEXES = { CreateIndex: 0, ModifyIndex: 0 };
 
-/** Without a locale, so that all platforms sort alike. */
+/** Compares without a locale, so that all platforms sort alike. */
 export const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
 
 export type NodeRow = ReturnType<typeof nodeRow>;
@@ -31,7 +31,7 @@ export type CheckRow = ReturnType<typeof checkRow>;
 export interface HealthRow {
   readonly Node: NodeRow;
   readonly Service: ServiceRow;
-  /** The first is that of the node. */
+  /** The first check is that of the node, and the others are the service's. */
   readonly Checks: readonly CheckRow[];
 }
 
@@ -186,7 +186,7 @@ export function agentServiceRow({ Node: { Datacenter }, Service: row }: HealthRo
 
 const PLAIN = { metadata: {}, weight: 1, status: 'UP', health: 'unknown', serviceType: 'DYNAMIC' } as const;
 
-/** The active of a failover group and its healthy standbys, as instances of a service. */
+/** Converts the active of a failover group and its healthy standbys to instances of a service. */
 export function groupInstances(group: string, status: GroupStatus): ServiceInstance[] {
   return (['active', 'standby'] as const).flatMap((role) =>
     endpointsOf(status, role).map(({ address, port }) => ({
@@ -201,5 +201,5 @@ export function groupInstances(group: string, status: GroupStatus): ServiceInsta
   );
 }
 
-/** Has every field that a filter may select. */
+/** A row that has every field that a filter may select. */
 export const SAMPLE_ROW = healthRow({ ...PLAIN, service: 's', id: 's', address: '::1', registeredAtMs: 0 }, 'dc');

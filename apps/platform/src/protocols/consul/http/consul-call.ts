@@ -17,12 +17,12 @@ import { callerAddressOf } from './forwarded-address.js';
 
 const NO_QUERY = new URLSearchParams();
 const NO_BYTES = Buffer.alloc(0);
-/** Answers that some connection has been charged for. Sending their bytes again takes no more memory. */
+/** The answers whose bytes have already been counted as unread on some connection. Sending the same bytes again takes no more memory. */
 const charged = new WeakSet<Answer>();
 
 /** What a route requires of its calls. */
 export interface RoutePolicy {
-  /** One that ends with a slash takes a name, which may have slashes itself. */
+  /** A path that ends with a slash is followed by a name, which may contain slashes itself. */
   readonly path: string;
   readonly admission: Admission;
   /** `ConsulCall.authorize` requires this role. */
@@ -43,10 +43,10 @@ export class ConsulCall implements Call, ArrivingCall {
   route: RoutePolicy | undefined;
   /** Consul's clients do not know `Retry-After`, so they are not slowed down for ignoring it. */
   readonly patienceMs = 0;
-  /** The kind of the error that it was answered with. */
+  /** The kind of problem that the call was answered with, if any. */
   problem: string | undefined;
   readonly address: string;
-  /** Without the query, which may hold a token. */
+  /** The path excludes the query, which may hold a token. */
   readonly path: string;
   readonly query: URLSearchParams;
 
@@ -99,7 +99,10 @@ export class ConsulCall implements Call, ArrivingCall {
     return { port: 'http', operation: `${request.method} ${label}`, path: about, problem };
   }
 
-  /** Requires the role of the route. Its handler calls this, because the subject stands in a body, a key or a registration. @throws ProblemError */
+  /**
+   * Requires the role of the route. The handler calls it, because the subject is named only in a body, a key or a registration. @throws
+   * ProblemError
+   */
   authorize(subject: Subject): void {
     authorize(this.caller, this.route!.role, subject);
   }
@@ -109,7 +112,7 @@ export class ConsulCall implements Call, ArrivingCall {
     return this.nodeName ?? this.address;
   }
 
-  /** A switch of the query; a bare one is on. @throws ProblemError */
+  /** Reads a boolean parameter of the query. A parameter without a value is true. @throws ProblemError */
   flag(name: string): boolean {
     const value = this.query.get(name);
     if (value === null || /^(?:0|f|false)$/i.test(value)) return false;
@@ -137,7 +140,7 @@ export class ConsulCall implements Call, ArrivingCall {
     return work(stream.signal).finally(() => stream.leave());
   }
 
-  /** `headers` alternates names and values, and is added to. */
+  /** Sends an answer. `headers` alternates names and values, and this method appends to it. */
   send(answer: Answer, headers: string[] = []): void {
     const { body, type } = answer;
     // Without `nosniff`, a browser could take a raw value or an echoed name for a page.

@@ -20,15 +20,15 @@ import { ConsulCall } from './consul-call.js';
 import { credentialsOf } from './credentials.js';
 import { findRoute, type Route } from './router.js';
 
-/** Injects the routes. */
+/** The injection token of the routes. */
 export const CONSUL_ROUTES = Symbol('ConsulRoutes');
 
-/** Twice the largest instance. */
+/** The default limit of a body is twice the size of the largest instance. */
 const BODY_BYTES_MAX = 131_072;
 
 /**
- * Passes a request to the Consul port through `AdmissionControl`, and to its route. It is on Node's server, because Consul's paths, bodies
- * and errors follow none of the conventions of the controllers.
+ * Passes each request on the Consul port through `AdmissionControl` to its route. It uses Node's server directly, because Consul's paths,
+ * bodies and errors follow none of the conventions of the controllers.
  */
 @Injectable()
 export class ConsulEdge {
@@ -48,7 +48,7 @@ export class ConsulEdge {
     this.#proxies = consulTrustedProxies.length === 0 ? undefined : new NetworkList(consulTrustedProxies);
   }
 
-  /** Never rejects. */
+  /** Handles a request. The promise never rejects, because errors are sent to the caller. */
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (!this.answers.admits(request.socket, response)) return;
     const call = new ConsulCall(request, response, this.streams, this.unread, this.#proxies);
@@ -64,7 +64,7 @@ export class ConsulEdge {
         call.nodeName = nodeName;
         this.#checkDatacenter(call);
         if (method === 'PUT') call.bytes = await readBody(request, Math.min(bodyBytesMax, this.config.bodyBytesMax));
-        // After its response has closed, nothing would take a write out of the write window.
+        // A closed request must not enter the write window, because nothing would take it out again.
         call.checkConnected();
         const turn = this.control.awaitTurn(call);
         if (turn !== undefined && !(await turn)) throw new WatcherGoneError();

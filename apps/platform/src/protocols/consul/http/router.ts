@@ -3,12 +3,12 @@ import { invalidField } from '@corral/api/internal';
 import { type Answer, NotServedError } from './answer.js';
 import type { ConsulCall, RoutePolicy } from './consul-call.js';
 
-/** Returns nothing if it has answered the call itself. */
+/** A handler returns its answer, or nothing if it has sent the answer itself. */
 export type Handler = (call: ConsulCall) => Answer | Promise<Answer | void> | void;
 
 export interface Route extends RoutePolicy {
   readonly method: 'DELETE' | 'GET' | 'PUT';
-  /** This limit replaces the one that fits a registration. */
+  /** Overrides the default limit of a body, which is sized for a registration. */
   readonly bodyBytesMax?: number;
   readonly handle: Handler;
 }

@@ -9,7 +9,7 @@ import type { ReleaseLoader } from './release-loader.js';
 
 const RETRY_MS = 1_000;
 
-/** This view has the keys of one scope at the release that a feed shows. */
+/** Holds the keys of one scope, at the release that a feed shows. */
 export class ApplicationView {
   readonly changes = new ChangeSignal();
   #state: KeysState | undefined;
@@ -42,7 +42,10 @@ export class ApplicationView {
     return this.#state!;
   }
 
-  /** A read must wait for this first. Without the ensemble, the last release that was loaded stays. */
+  /**
+   * Returns a promise that a read must await if the view is behind its feed. While the ensemble is unreachable, the last loaded release is
+   * served.
+   */
   loading(): Promise<void> | undefined {
     if (this.#revision === this.feed.event!.revision) return undefined;
     return this.#revision === undefined || this.ensemble.isConnected ? this.#update() : undefined;
@@ -55,7 +58,9 @@ export class ApplicationView {
     await this.#update();
   });
 
-  /** Keeps trying for the queries that wait. Any other read reports the failure. */
+  /**
+   * Updates the view after a change, and retries on failure for the sake of blocking queries. Other reads report the failure themselves.
+   */
   #follow(): void {
     const { background } = this.ensemble.clock;
     this.#update().catch(() => {

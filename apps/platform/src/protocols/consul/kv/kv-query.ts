@@ -13,14 +13,14 @@ export interface KvSource {
 }
 
 /**
- * This view serves one request. The index of a result follows from the history of releases, so nothing about it has to be kept between
- * requests. The view only makes sure that the index rises for this client, also when an aborted rollout brings older values back.
+ * The view of one request. The index of a result follows from the history of releases, so nothing about it has to be kept between requests.
+ * The view only makes sure that the index rises for this client, even when an aborted rollout brings older values back.
  */
 export class KvQuery extends IndexedView<KvResult> {
   #result: KvResult;
   #index: bigint;
 
-  /** With `wakesWhileEmpty`, a query for keys that do not exist ends whenever its index moves. Consul's do not. */
+  /** With `wakesWhileEmpty`, a query for keys that do not exist ends whenever its index moves. In Consul, such a query keeps waiting. */
   constructor(
     private readonly source: KvSource,
     private readonly wakesWhileEmpty: boolean,

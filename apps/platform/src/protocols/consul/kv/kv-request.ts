@@ -14,11 +14,11 @@ export interface KvRequest {
   readonly namespace: string | undefined;
   /** The scope is absent if the keys of a list may be in several. */
   readonly scope: Scope | undefined;
-  /** The request reads a whole context of Spring's, as a folder or as a file. */
+  /** Whether the request reads a whole Spring context, as a folder or as a file. */
   readonly isContext: boolean;
 }
 
-/** This is a key as Consul's API shows it. */
+/** A key as Consul's API shows it. */
 export interface KvPair extends KeyStamp {
   readonly key: string;
   readonly flags: string;
@@ -29,7 +29,7 @@ const CONTEXT_ENDING = /^(?:,[^/]*)?(?:\/|\.ya?ml|\.properties)$/;
 
 export const isList = ({ form }: Pick<KvRequest, 'form'>): boolean => form === 'keys' || form === 'recurse';
 
-/** Consul redirects a path with two slashes in a row, so a key that is given with a leading slash has none. */
+/** Removes a leading slash from a key. Consul redirects a path with two slashes in a row, which has the same effect. */
 export const keyOfPath = (path: string): string => path.replace(/^\//, '');
 
 /** @throws ProblemError */

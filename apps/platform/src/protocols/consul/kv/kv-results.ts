@@ -56,7 +56,7 @@ export function resultReader(request: KvRequest, isNamed: boolean): (state: Keys
 function resultInScope(state: KeysState, request: KvRequest, isNamed: boolean): KvResult {
   const { isContext, key } = request;
   const listed = isList(request) ? pairsOf(state, state.keys.list(key)) : [];
-  // Spring watches a file as a prefix.
+  // Spring watches a file with a prefix query, so an empty list falls back to the single key.
   const single = listed.length === 0 ? pairOf(state, key) : undefined;
   const pairs = single === undefined ? listed : [single];
   const answer = kvAnswer(pairs, request);

@@ -14,7 +14,7 @@ const READ_FIELDS =
   ',"Index":1,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":"","NotModified":false,"Backend":0,"ResultsFilteredByACLs":false';
 const READ_HEADERS = ['X-Consul-KnownLeader', 'true', 'X-Consul-LastContact', '0'];
 
-/** This class has the routes that read and write keys. */
+/** Defines the routes that read and write keys. */
 @Injectable()
 export class KvRoutes {
   constructor(

@@ -22,14 +22,20 @@ import { PrefixSource, type ScopeList } from './prefix-source.js';
 import { masksSecrets, ReleaseLoader } from './release-loader.js';
 import { ScopeTree, type VersionedScope } from './scope-tree.js';
 
-/** Spring polls its contexts in turn. While it waits on the shared ones, it must not be away long enough to count as lost. */
+/**
+ * A wait on a shared context ends after this time. Spring polls its contexts in turn, and must return to its own before it counts as a lost
+ * subscriber.
+ */
 const SHARED_WAIT_MS_MAX = 2_000;
-/** A subscriber whose record has ended with the platform's session is back within this time. */
+/** A subscriber's poll ends after this time, so that it soon registers again if its record was lost with the platform's session. */
 const SUBSCRIBER_WAIT_MS_MAX = 20_000;
 /** A plain read waits this long for the writes of other platforms, and then gets the last known state. */
 const CATCH_UP_MS_MAX = 2_000;
 
-/** A feed always belongs to an application, so the keys of the defaults are read through that of the loose keys. */
+/**
+ * Returns the target of the feed for a scope. A feed always belongs to an application, so the keys of the defaults are read through the
+ * application of the loose keys.
+ */
 function targetOf(
   caller: Caller,
   { application = LOOSE_APPLICATION, namespace }: Scope,
@@ -63,7 +69,7 @@ export class KvService {
   /** The views end with their feeds. */
   readonly #viewsOf = onceForEach((_feed: object): { own?: ApplicationView; defaults?: ApplicationView } => ({}));
   readonly #series = new ContextSeries<KeysState>();
-  /** These lists are being read, and all callers who ask for one meanwhile share it. */
+  /** The lists that are being read. All callers that ask for one of them meanwhile share the read. */
   readonly #listing = new Map<ScopeList, Promise<KvResult>>();
 
   read(call: ConsulCall): Promise<void> {
@@ -136,7 +142,10 @@ export class KvService {
     return this.#answer(call, request, source, waiting);
   }
 
-  /** While a shared context is empty, any release of the namespace ends a wait on it. Spring would otherwise sit that wait out. */
+  /**
+   * Answers a read of a shared context. While that is empty, any release in the namespace ends the wait, because Spring would otherwise not
+   * poll its other contexts until the wait is over.
+   */
   async #answerShared(call: ConsulCall, request: KvRequest, own: KvSource): Promise<void> {
     const waitMsMax = call.nodeName === undefined ? undefined : SHARED_WAIT_MS_MAX;
     await this.tree.ready();
@@ -160,12 +169,15 @@ export class KvService {
     });
   }
 
-  /** Such a read names no application to subscribe to, so it takes no part in stages. */
+  /**
+   * Answers a read whose keys may be in several scopes. It names no application to subscribe to, so it takes no part in the stages of a
+   * rollout.
+   */
   async #readAcross(call: ConsulCall, request: KvRequest): Promise<void> {
     const { caller } = call;
     await this.tree.ready();
     if (request.scope === undefined || this.ensemble.isConnected) await this.tree.catchUp();
-    // A key without a namespace is simply missing for a caller without access, until there are such keys.
+    // A key outside any namespace is reported as missing to a caller without access. Once such keys exist, the caller is refused instead.
     if (request.scope !== undefined && this.tree.versionOf(ROOT_SCOPE) !== undefined)
       call.authorize({ kind: 'namespace', namespace: ROOT_SCOPE.namespace });
     const load = (scopes: ScopeList): Promise<KvResult> => {

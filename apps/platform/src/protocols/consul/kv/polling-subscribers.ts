@@ -18,19 +18,19 @@ import { registerUnlessOutage } from '../../../features/config/subscriptions/out
 import { Catalog } from '../catalog/catalog.js';
 import type { ConsulCall } from '../http/consul-call.js';
 
-/** How often the checks of a waiting subscriber are looked at, in memory. */
+/** How often the checks of a waiting subscriber are examined. That reads only memory. */
 const LOOK_MS = 1_000;
 
 /** One blocking query of a named caller. */
 export interface Poll {
-  /** The caller has what it watches of this revision. A later call replaces an earlier one. */
+  /** Records that the caller holds the keys that it watches at this revision. A later call replaces an earlier one. */
   holds(revision: string): void;
   end(): void;
 }
 
 /**
- * Makes named callers subscribers. Consul's clients acknowledge nothing: their next poll proves delivery, and their health checks are
- * the only evidence of what a staged release has done to them.
+ * Registers callers that name their node as subscribers. Consul's clients acknowledge nothing, so their next poll proves delivery, and
+ * their health checks are the only evidence of what a staged release has done to them.
  */
 @Injectable()
 export class PollingSubscribers {
@@ -95,7 +95,10 @@ export class PollingSubscribers {
     return own.rollout?.release === held.release || defaults.rollout?.release === held.defaultsRelease;
   }
 
-  /** The node's instances of the service that is named as the application; without any, all that the caller has registered there. */
+  /**
+   * Returns the instances whose health judges a release. They are the node's instances of the service that has the application's name or,
+   * if there are none, all instances that the caller has registered on the node.
+   */
   #instancesOf({ caller, node }: ConsulCall, { application }: FeedTarget): ServiceInstance[] {
     const onNode = this.catalog.agents.onNode(node);
     const named = onNode.filter(({ instance }) => instance.service === application);
@@ -104,7 +107,7 @@ export class PollingSubscribers {
   }
 }
 
-/** `undefined` while a check has no result. */
+/** Derives an acknowledgement or a rejection from the health of instances. It returns `undefined` while a check has no result. */
 function verdictOn(held: ReleaseNumbers, instances: readonly ServiceInstance[]): Acknowledgement | undefined {
   const failing = instances.find(({ health }) => health === 'failing');
   if (failing !== undefined) return { ...held, error: `a health check fails: ${failing.healthReason ?? failing.id}` };

@@ -6,7 +6,7 @@ import type { VersionedScope } from './scope-tree.js';
 
 export type ScopeList = Indexed<readonly VersionedScope[]>;
 
-/** This source has a list whose keys may be in several scopes. It reads them again whenever one of the scopes has changed. */
+/** The source of a list whose keys may be in several scopes. It reads them again whenever one of the scopes has changed. */
 export class PrefixSource implements KvSource {
   #loaded: { readonly scopes: ScopeList; readonly result: KvResult } | undefined;
 

@@ -16,21 +16,21 @@ const IDLE_MS = 60_000;
 /** Each feed holds at most two histories, so the limit on feeds is normally reached first. */
 const HISTORIES_MAX = 50_000;
 
-/** These are the keys of a scope at its stable release. */
+/** The keys of a scope at its stable release. */
 export interface StableKeys {
   readonly scope: Scope;
   readonly state: KeysState;
   readonly release: number;
   readonly isRemoved: boolean;
-  /** This is the release that is being rolled out, if there is one. */
+  /** The release that is being rolled out, if there is one. */
   readonly candidate: number | undefined;
 }
 
-/** Viewers never get secrets. */
+/** Whether secrets must be masked for the caller, as they always are for viewers. */
 export const masksSecrets = (caller: Caller, namespace: string): boolean =>
   !hasRole(caller, 'reader', { kind: 'namespace', namespace });
 
-/** This class reads the keys of releases. All readers and writers of a scope share one history of it. */
+/** Reads the keys of releases. All readers and writers of a scope share one history of it. */
 @Injectable()
 export class ReleaseLoader implements OnApplicationShutdown {
   readonly #reader: ScopeReader;

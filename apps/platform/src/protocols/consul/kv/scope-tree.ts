@@ -15,10 +15,10 @@ export interface VersionedScope extends Scope {
   readonly version: number;
 }
 
-/** The applications of all namespaces, for reads that name none. It begins to watch at the first such read. */
+/** Tracks the applications of all namespaces, for reads that name no application. It starts to watch at the first such read. */
 @Injectable()
 export class ScopeTree implements OnApplicationShutdown, ViewSource {
-  /** Their topics are namespaces. */
+  /** The topics of these views are namespaces. */
   readonly views: DerivedViews<readonly VersionedScope[]>;
   readonly #root: string;
   #tree: TreeCache | undefined;

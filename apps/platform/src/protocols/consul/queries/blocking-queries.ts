@@ -17,11 +17,11 @@ const WAIT_MS_MAX = 600_000;
 
 export interface Query<T> {
   readonly view: IndexedView<T>;
-  /** Called from within the change for each waiting query, so it must cache what is costly. */
+  /** Renders the answer. It is called synchronously for each waiting query when the view changes, so it must cache what is costly. */
   readonly render: (state: Indexed<T>) => Answer | Promise<Answer>;
   /** Shortens the caller's `wait`. */
   readonly waitMsMax?: number | undefined;
-  /** Called before the wait of a caller that has shown the index of this value. */
+  /** Called before a caller begins to wait, if the index that it sent shows that it already holds this value. */
   readonly onHeld?: ((value: T) => void) | undefined;
 }
 
@@ -84,7 +84,10 @@ export class BlockingQueries {
     call.send(answer, headers);
   }
 
-  /** Without the ensemble, a client that may know more gets an error: it then keeps what it has. */
+  /**
+   * Catches up with a client whose index is ahead of the view's. While the ensemble is unreachable, a client that may know more gets an
+   * error, so that it keeps what it has.
+   */
   async #meet<T>(view: IndexedView<T>, seen: bigint): Promise<void> {
     const own = BigInt(view.read().index);
     if (seen <= own || (!this.ensemble.isConnected && hashOf(seen) === hashOf(own))) return;
@@ -108,7 +111,7 @@ export class BlockingQueries {
         clock.clearTimeout(timer);
         call.response.off('close', gone);
         stream.leave();
-        // Clients take a normal answer for the end of their wait, and ask again without a pause.
+        // A stopping platform sends a normal answer, because clients take that for the end of their wait, and ask again without a pause.
         if (reason !== undefined && !isProblem(reason, 'stopping')) return reject(reason);
         try {
           resolve(respond());

@@ -15,7 +15,10 @@ export interface Reach {
   readonly other: number;
 }
 
-/** An instance as a caller of these endpoints sees it; nothing if that caller cannot reach it. Proxies resolve no host names. */
+/**
+ * Returns an instance as a caller of these endpoints sees it, or an empty list if that caller cannot reach it. An instance with a host name
+ * is left out, because proxies resolve no names.
+ */
 export function meshInstance(instance: ServiceInstance, target: EndpointsTarget, isStrict: boolean): MeshInstance[] {
   const { address, health, status, version, weight, zone = '' } = instance;
   const { isTls, mutualTls, portName } = target;
@@ -28,7 +31,10 @@ export function meshInstance(instance: ServiceInstance, target: EndpointsTarget,
   return [{ address, port, region: regionOf(instance), zone, version, weight, health: state, isMutualTls }];
 }
 
-/** A sidecar leads to one port of its application, so it cannot stand in for the others. */
+/**
+ * Returns the sidecar's port if it serves the wanted port. A sidecar forwards to one port of its application, so it cannot stand in for the
+ * others.
+ */
 function meshPortFor(instance: ServiceInstance, portName: string | undefined): number | undefined {
   const meshPort = portIn(instance, 'meshPort');
   if (portName === undefined) return meshPort;
@@ -53,7 +59,7 @@ function portIn({ metadata }: ServiceInstance, key: 'meshPort' | 'meshAppPort'):
   return port > 0 && port < 65_536 ? port : undefined;
 }
 
-/** Counts the healthy instances; all of them while none is healthy. */
+/** Counts the healthy instances that each transport reaches. If no instance is healthy, all of them count. */
 export function reachOf(instances: readonly ServiceInstance[], target: EndpointsTarget): Reach {
   const secured = instances.flatMap((each) => meshInstance(each, { ...target, mutualTls: 'required' }, true));
   const other = instances.flatMap((each) => meshInstance(each, target, false));
@@ -63,8 +69,9 @@ export function reachOf(instances: readonly ServiceInstance[], target: Endpoints
 }
 
 /**
- * gRPC has one transport for a whole cluster. It takes the one that reaches more instances, so both still work at the moment of the change.
- * Under enforced rules it keeps its identity as long as any instance accepts it, because those would deny it in plaintext.
+ * Decides whether a gRPC client uses mutual TLS, since gRPC has one transport for a whole cluster. It takes the transport that reaches more
+ * instances, so both still work at the moment of the change. Under enforced rules it keeps mutual TLS as long as any instance accepts it,
+ * because the rules would deny a plaintext caller.
  */
 export function prefersMutualTls({ mutualTls, other }: Reach, policy: InboundPolicy): boolean {
   if (policy.mtls === 'strict') return true;

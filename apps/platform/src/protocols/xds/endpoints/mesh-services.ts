@@ -14,23 +14,28 @@ import { isServiceName } from '@corral/registry/internal';
 import { EncodedResource } from '../resources/resource-encoder.js';
 import { meshInstance, type Reach, reachOf } from './mesh-instances.js';
 
-/** Who is told of changes in the registry. */
+/** The callbacks that are told of changes in the registry. */
 export interface ServicesListener {
-  /** A service came or went. */
+  /** Called when a service was added or removed. */
   readonly servicesChanged: () => void;
-  /** The endpoints of a cluster changed. */
+  /** Called when the endpoints of these clusters have changed. */
   readonly endpointsChanged: (clusters: Iterable<string>) => void;
 }
 
-/** Assignments kept for one cluster: one for each zone with a proxy, where the order of zones depends on it. */
+/**
+ * At most this many assignments are cached for one cluster. If the order of zones depends on the proxy's zone, there is one for each such
+ * zone.
+ */
 const ASSIGNMENTS_MAX = 100;
 
-/** The instances of one service, and what was made of them for proxies. */
+/** The instances of one service, and the resources that were built from them for proxies. */
 interface Followed {
   readonly view: ServiceView;
-  /** Of the clusters that have instances, by cluster, and then by what the order of its zones depends on. */
+  /**
+   * The cached assignments of the clusters that have instances, by cluster, and then by the settings that determine the order of its zones.
+   */
   readonly assignments: Map<string, Map<string, EncodedResource>>;
-  /** Of the clusters that have instances, by the name of their endpoints. */
+  /** The cached reach of the clusters that have instances, by the name of their endpoints. */
   readonly reaches: Map<string, Reach>;
 }
 
@@ -40,7 +45,10 @@ interface NamesWatch {
   readonly ready: Promise<void>;
 }
 
-/** The services of the registry as proxies see them. Follows the names of all, and the instances of those that a proxy uses. */
+/**
+ * Provides the services of the registry as proxies see them. It follows the names of all services, and the instances of those that a proxy
+ * uses.
+ */
 export class MeshServices {
   readonly #registry: Registry;
   readonly #listeners = new Listeners<[tell: (listener: ServicesListener) => void]>();
@@ -62,7 +70,7 @@ export class MeshServices {
     return this.#listeners.size;
   }
 
-  /** Calls the listener at every change until the function that comes back is called. Without listeners nothing is followed. */
+  /** Calls the listener at every change. The returned function removes it. When the last listener is removed, all watches end. */
   listen(listener: ServicesListener): () => void {
     const remove = this.#listeners.add((tell) => tell(listener));
     return () => {
@@ -77,7 +85,10 @@ export class MeshServices {
     await this.#watching.ready;
   }
 
-  /** Resolves when the instances of these clusters are known, as far as there are such services; `undefined` when they are. */
+  /**
+   * Waits until the instances of these clusters are known, ignoring services that do not exist. It returns `undefined` if they are known
+   * already.
+   */
   readyFor(clusters: readonly string[]): Promise<void> | undefined {
     const services = new Set(clusters.map((cluster) => clusterTarget(cluster).service));
     const known = [...services].filter((service) => this.names.has(service));
@@ -85,7 +96,9 @@ export class MeshServices {
     return unready.length === 0 ? undefined : Promise.all(unready.map((view) => view.ready())).then(() => undefined);
   }
 
-  /** The endpoints of a cluster, for a proxy in this zone. `isStrict`: a caller with an identity never falls back to plaintext. */
+  /**
+   * Returns the endpoints of a cluster, for a proxy in this zone. With `isStrict`, a caller with an identity never falls back to plaintext.
+   */
   endpoints(cluster: string, { balancing }: ServiceTraffic, ownZone: string, isStrict = false): EncodedResource {
     const target = clusterTarget(cluster);
     const { service, version } = target;
@@ -97,7 +110,7 @@ export class MeshServices {
     const known = ofCluster.get(key);
     if (known !== undefined) return known;
     const instances = view.instances.filter((instance) => version === undefined || instance.version === version);
-    // Proxies may ask for any version, so only those that there are take memory.
+    // An empty cluster is not cached, because proxies may ask for any version, and only existing ones should take memory.
     if (instances.length === 0) return noEndpoints(cluster);
     const message = loadAssignment(
       cluster,
@@ -152,7 +165,7 @@ export class MeshServices {
       this.#listeners.emit(({ endpointsChanged }) => endpointsChanged(clusters));
     };
     view.onChange(changed);
-    // A proxy may have been told meanwhile that there are none.
+    // While the view was loading, a proxy may have been told that there are no instances.
     if (!view.isReady) view.ready().then(changed, () => this.#forget(service));
     return followed;
   }
@@ -168,7 +181,7 @@ export class MeshServices {
       const follow = async (): Promise<void> => {
         for await (const update of this.#registry.watchServices({ signal: abort.signal })) {
           const services = update.services.filter(isServiceName);
-          // The list comes again when the ensemble is away, and when it is back.
+          // The watch repeats an unchanged list when an outage of the ensemble begins or ends.
           if (this.#names?.size === services.length && services.every((name) => this.#names?.has(name))) continue;
           this.#names = new Set(services);
           for (const service of this.#followed.keys()) if (!this.#names.has(service)) this.#forget(service);
@@ -202,7 +215,7 @@ function clustersOf(service: string, instances: readonly ServiceInstance[]): rea
   return [...names, ...names.map(mixedName), ...clusters.map(mutualTlsName)];
 }
 
-/** A cluster without endpoints: its requests fail at once, and its proxy is told of the first endpoint. */
+/** Returns an assignment without endpoints. Requests to the cluster fail at once, and the proxy is told when the first endpoint appears. */
 export function noEndpoints(cluster: string): EncodedResource {
   return new EncodedResource('endpoints', cluster, loadAssignment(cluster, [], { balancing: undefined, ownZone: '' }));
 }

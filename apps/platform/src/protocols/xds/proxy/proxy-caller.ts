@@ -4,7 +4,10 @@ import type { ProxyStream } from '../stream/proxy-stream.js';
 import type { Proxy } from './proxy.js';
 import type { ProxyResources } from './proxy-resources.js';
 
-/** A proxy as a caller. Every change is sent or queued at once, so one that owes no acknowledgement has this platform's revision. */
+/**
+ * Describes a proxy as a caller of services. Every change is sent or queued at once, so a proxy that owes no acknowledgement has this
+ * platform's revision.
+ */
 export function proxyCaller(
   proxy: Proxy,
   stream: ProxyStream,

@@ -13,10 +13,10 @@ import type { ProxySecrets } from '../secrets/proxy-secrets.js';
 import type { Proxy } from './proxy.js';
 
 const RETRY_MS = 2_000;
-/** Longer errors of proxies are cut. */
+/** An error that a proxy reports is truncated to this length. */
 const ERROR_LENGTH_MAX = 1_000;
 
-/** What a proxy made of a release of the traffic documents. */
+/** A proxy's report that it has accepted or rejected a release of the traffic documents. */
 export interface ProxyReport {
   readonly revision: string;
   readonly error: string | undefined;
@@ -30,7 +30,10 @@ export type ProxyFacts = {
   readonly certificateExpiresAtMs: number | undefined;
   readonly certificateError: string | undefined;
   readonly processName: string | undefined;
-  /** Not the incarnation of the record: xDS has no way to leave, so each graceful stop would count as lost and fail a rollout. */
+  /**
+   * This is kept apart from the incarnation of the record. xDS has no way to leave, so with that incarnation each graceful stop would count
+   * as a loss, and fail a rollout.
+   */
   readonly processIncarnation: string | undefined;
 };
 
@@ -57,8 +60,8 @@ export interface ProxySubscription extends SessionlessSubscriber {
 }
 
 /**
- * A proxy as a subscriber of the traffic documents: operators see which release it has, and why it rejected one. A proxy is served while the
- * ensemble is away; what it made of its release is written down once the ensemble is back.
+ * Registers a proxy as a subscriber of the traffic documents, so that operators see which release it has, and why it rejected one. A proxy
+ * is still served while the ensemble is unreachable, and its report is stored once the ensemble is back.
  */
 export class ProxySubscriber {
   readonly #hosted: SessionlessSubscribers;
@@ -78,7 +81,10 @@ export class ProxySubscriber {
     this.#ensemble = ensemble;
   }
 
-  /** Keeps the proxy registered until `close`. Rejects when it may not be: another caller has registered its id. */
+  /**
+   * Keeps the proxy registered until `close`. It rejects if the registration is refused, such as when another caller has registered the
+   * same id.
+   */
   async register(): Promise<void> {
     const { scope, ...subscriber } = this.#subscription;
     while (!this.#end.signal.aborted) {
@@ -89,7 +95,7 @@ export class ProxySubscriber {
         const registration = await this.#ensemble.within(this.#hosted.host(scope, { ...subscriber, facts, request }));
         this.#registration = registration;
         if (this.#end.signal.aborted) registration.end();
-        // A new record knows nothing of the last report.
+        // The record is new, so the last report must be written again.
         this.#written = undefined;
         this.#writtenFacts = facts;
         void this.#write();
@@ -102,7 +108,7 @@ export class ProxySubscriber {
     }
   }
 
-  /** Writes down what the proxy made of a release; of several quick reports the last one counts. */
+  /** Stores the proxy's report on a release. If several arrive in quick succession, the last one counts. */
   report(report: ProxyReport): void {
     if (report.revision === this.#report?.revision && report.error === this.#report.error) return;
     this.#report = report;
@@ -138,7 +144,7 @@ export class ProxySubscriber {
         this.#written = report;
         this.#writtenFacts = facts;
       } catch {
-        // The ensemble is away, or the record is being made anew.
+        // The ensemble is unreachable, or the record is being created again.
         await this.#pause();
       }
     }

@@ -32,21 +32,21 @@ import {
 import { GrpcRoutes } from './grpc-routes.js';
 import { EncodedResource } from './resource-encoder.js';
 
-/** Resources kept at hand. Proxies may ask for any version of a service, whether there is one or not. */
+/** The cache of resources is limited, because proxies may ask for any version of a service, whether it exists or not. */
 const RESOURCES_MAX = 20_000;
 
-/** What follows from the documents of one release, made once for all proxies that follow it. */
+/** Builds the xDS resources that follow from the documents of one release. Each is built once for all proxies on that release. */
 export class MeshRelease {
   /** Says which release of the documents this is. */
   readonly revision: string;
   readonly #traffic: TrafficConfig;
-  /** Those that do not change with the services, the oldest first. */
+  /** The cached resources that do not depend on the list of services, oldest first. */
   readonly #byName = new Map<string, EncodedResource>();
-  /** Those that depend on which services there are, by the names of those. */
+  /** The cached resources that depend on which services exist, keyed by the list of their names. */
   readonly #clusters = new WeakMap<readonly string[], Map<string | undefined, readonly EncodedResource[]>>();
   readonly #routes = new WeakMap<readonly string[], EncodedResource>();
 
-  /** Where the policies of all services lead. */
+  /** The targets that the policies of all services route to. */
   #targets: readonly ClusterTarget[] | undefined;
 
   constructor(revision: string, traffic: TrafficConfig) {
@@ -54,7 +54,7 @@ export class MeshRelease {
     this.#traffic = traffic;
   }
 
-  /** What the documents say of a service. */
+  /** Returns the traffic policy that the documents give a service. */
   trafficTo(service: string): ServiceTraffic {
     return this.#traffic.services?.[service] ?? {};
   }
@@ -73,7 +73,7 @@ export class MeshRelease {
     return inboundPolicy(this.#traffic.meshSecurity, service);
   }
 
-  /** All clusters, for an Envoy; with a trust domain, for one that has an identity. */
+  /** Returns all clusters for an Envoy. An Envoy that has an identity passes its trust domain. */
   clusters(services: readonly string[], trustDomain?: string): readonly EncodedResource[] {
     const variants = this.#clusters.get(services) ?? new Map<string | undefined, readonly EncodedResource[]>();
     const known =
@@ -101,7 +101,7 @@ export class MeshRelease {
     return known;
   }
 
-  /** Where an Envoy listens. */
+  /** Returns the listener on which an Envoy accepts outbound requests. */
   outboundListener(listen: OutboundAddress): EncodedResource {
     return this.#once(`listener ${listen.address} ${listen.port} ${listen.isExclusive === true}`, () => {
       return new EncodedResource('listener', OUTBOUND_LISTENER, outboundListener(listen));

@@ -1,4 +1,7 @@
-/** The OpenAPI document, and a page to read it that needs nothing from the internet. Imported at the first request for one of them. */
+/**
+ * This file serves the OpenAPI document, and a page for reading it that needs nothing from the internet. It is imported at the first
+ * request for either.
+ */
 import { PROBLEMS } from '@corral/api/internal';
 import type { INestApplication } from '@nestjs/common';
 import { FastifyAdapter } from '@nestjs/platform-fastify';

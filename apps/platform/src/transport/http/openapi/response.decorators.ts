@@ -1,4 +1,4 @@
-/** Decorators that say in the OpenAPI document what a handler answers when all is well. */
+/** These decorators describe the successful response of a handler in the OpenAPI document. */
 import { applyDecorators, HttpCode } from '@nestjs/common';
 import { ApiHeader, ApiOkResponse, ApiResponse } from '../../../core/openapi/api.decorators.js';
 
@@ -12,11 +12,11 @@ export function schemaRef(name: SchemaName): { $ref: string } {
   return { $ref: `#/components/schemas/${name}` };
 }
 
-/** A handler by what it returns. */
+/** The property descriptor of a handler that returns `T`. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- only with `any` is what it returns all that is compared
 type Handler<T> = TypedPropertyDescriptor<(...input: any[]) => T>;
 
-/** For handlers that answer exactly this type, now or later; on another it does not compile. */
+/** A decorator that compiles only on a handler that returns exactly this type, or a promise of it. */
 interface ResponseDecorator<T> {
   (target: object, key: string | symbol, handler: Handler<Promise<T>>): void;
   (target: object, key: string | symbol, handler: Handler<T>): void;

@@ -9,7 +9,7 @@ const FIELDS_MAX = 16;
  * of a request that Corral cannot honour, so that the platform can warn of them instead of refusing the request.
  */
 export class IgnoredFields {
-  /** This holds the reason for each field's name. It never holds a value, which may be a secret. */
+  /** The reason for ignoring each field, by the field's name. Values are never kept, because they may be secrets. */
   readonly reasons = new Map<string, string>();
 
   add(name: string, reason: string): void {

@@ -10,7 +10,7 @@ import {
 } from '@corral/live-config/internal';
 import type { KeyIndexes } from './key-indexes.js';
 
-/** These are the indexes of a scope's keys at the releases that were made by the transactions `zxids`. */
+/** The indexes of a scope's keys, as of the releases that the transactions `zxids` made. */
 export interface Checkpoint {
   readonly zxids: readonly number[];
   readonly indexes: KeyIndexes;

@@ -18,7 +18,7 @@ import {
 
 /** This many states cover the stable release and the candidates of the application and of its defaults. */
 const RECENT_MAX = 4;
-/** A release costs 1 to replay, and 1 more for each such share of its documents. */
+/** Replaying a release costs 1, plus 1 for every `COST_BYTES` of its documents. */
 const COST_BYTES = 256 * 1024;
 const CHECKPOINT_COST = 32;
 /** A longer replay would delay a read too much, and would soon reach releases that are no longer retained. */
@@ -26,7 +26,7 @@ const REPLAY_COST_MAX = 160;
 /** A platform that follows a scope may skip this many releases, so they are replayed however large they are. */
 const BURST_MAX = 16;
 
-/** These are the keys of a scope at one moment, with their indexes. */
+/** The keys of a scope at one moment, with their indexes. */
 export interface KeysState {
   readonly moment: Moment;
   readonly keys: ScopeKeys;
@@ -47,8 +47,8 @@ function costOf(moment: Moment): number {
 }
 
 /**
- * This class finds the release in which each key of a scope last changed, by comparing each release with the one before it. That covers
- * every kind of writer, including rollbacks and platforms of earlier releases.
+ * Finds the release in which each key of a scope last changed, by comparing each release with the one before it. That covers every kind of
+ * writer, including rollbacks and platforms of earlier releases.
  *
  * A platform that follows a scope stores a checkpoint now and then, so that another need not replay more than a few releases. If no
  * checkpoint is within reach, no client has been watching, so the history starts anew and every key gets the same index.
@@ -87,7 +87,9 @@ export class KeyHistory {
     this.#recent = [];
   }
 
-  /** The number 0 may stand for a later removal, so only the newest moment vouches for it. */
+  /**
+   * Returns the releases that need not be read again. Release 0 counts only in the newest moment, because it may stand for a later removal.
+   */
   #known(): DatedRelease[] {
     return this.#recent.flatMap(({ moment }, at) =>
       releasesOf(moment).filter(({ record }) => at === 0 || record.release > 0),
@@ -129,7 +131,7 @@ export class KeyHistory {
     return { moment, keys, indexes: indexesFrom(indexOfMoment(moment)), unsavedCost: CHECKPOINT_COST };
   }
 
-  /** An earlier release may have been collected, be damaged, or need a key that is gone. */
+  /** Returns `undefined` if an earlier release cannot be read, because it was collected, is damaged, or needs a key that is gone. */
   async #unlessUnreadable<T>(reading: Promise<T>): Promise<T | undefined> {
     try {
       return await reading;

@@ -11,7 +11,7 @@ import { isSameValue, type KeyEntry, type ScopeKeys } from '@corral/live-config/
 import { hashOf } from '../../queries/query-index.js';
 
 const EMPTY_MARK = 255;
-/** Consul forgets deleted keys too, after which the index of a list may fall. */
+/** At most this many deleted keys are remembered. Consul forgets deleted keys too, after which the index of a list may fall. */
 const DELETED_MAX = 1000;
 
 export interface KeyStamp {
@@ -35,7 +35,9 @@ const indexOf = (zxid: number, mark: number): bigint => (BigInt(zxid) << 8n) | B
 export const indexOfRelease = (zxid: number, release: number, isStaged: boolean): bigint =>
   indexOf(zxid, isStaged ? 1 + (release % (EMPTY_MARK - 1)) : 0);
 
-/** Returns the index of a result that these changes have made. Unless one of them was staged, that is the highest. */
+/**
+ * Returns the index of a result that consists of changes with these indexes. Unless one of them was staged, that is the highest of them.
+ */
 export function combinedIndex(indexes: Iterable<bigint>): bigint {
   let [zxid, marks] = [0, 0];
   for (const index of new Set(indexes)) {
@@ -84,7 +86,7 @@ function isSameEntry(one: KeyEntry, other: KeyEntry): boolean {
   const isSameSources =
     one.sources.length === other.sources.length &&
     one.sources.every((each, at) => isSameValue(each, other.sources[at]!));
-  // A file may have been rendered before, and been written with the same bytes since, or the other way round.
+  // A file may have switched between being rendered and being stored as written, so the bytes decide if the kinds of origin differ.
   return isSameSources || (one.origin?.kind !== other.origin?.kind && isSameValue(one.value(), other.value()));
 }
 

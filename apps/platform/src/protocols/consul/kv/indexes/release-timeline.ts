@@ -14,7 +14,7 @@ import {
 import type { Ensemble } from '../../../../core/ensemble/ensemble.js';
 import { indexOfRelease } from './key-indexes.js';
 
-/** A scope without a release has an empty record. Its zxid is that of its removal, or 0. */
+/** A release with the zxid that made it. A scope without a release has an empty record, and the zxid of its removal, or 0. */
 export interface DatedRelease {
   readonly scope: Scope;
   readonly record: ReleaseRecord;

@@ -20,7 +20,7 @@ export const UNRELEASED = -1n;
 export const isWrite = ({ verb }: KeyOperation): boolean => (WRITE_VERBS as readonly string[]).includes(verb);
 export const isOnTree = ({ verb }: KeyOperation): boolean => verb === 'delete-tree' || verb === 'get-tree';
 
-/** These are the keys before the transaction. */
+/** The keys as they were before the transaction. */
 export interface KeySnapshot {
   get(key: string): KvPair | undefined;
   list(prefix: string): KvPair[];

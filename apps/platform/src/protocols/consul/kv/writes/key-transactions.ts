@@ -51,7 +51,7 @@ const isIn = (scope: Scope, key: string): boolean => isSameScope(scopeOfKey(key)
 interface Transaction {
   readonly caller: Caller;
   readonly operations: readonly KeyOperation[];
-  /** A caller that does not return the results spares the reads that find their indexes. */
+  /** A caller that does not return the results sets this to false, which saves the reads that find their indexes. */
   readonly needsResults: boolean;
 }
 
@@ -66,7 +66,7 @@ export class KeyTransactions {
   @Inject(ReleaseLoader) private readonly loader!: ReleaseLoader;
   @Inject(ScopeTree) private readonly tree!: ScopeTree;
   readonly #joint: JointPublisher;
-  /** Each scope that is being written has the end of its last write here. */
+  /** For each scope that is being written, a promise that resolves when its last queued write has ended. */
   readonly #turns = new Map<string, Promise<unknown>>();
 
   constructor(

@@ -5,7 +5,7 @@
  */
 import type { OpenAPIObject } from '@nestjs/swagger';
 
-/** By operation: its parameters in their released order. */
+/** The parameters of each operation, in their released order. */
 const PARAMETERS: Readonly<Record<string, string>> = {
   listApplications: 'withRemoved namespace',
   listDocuments: 'release namespace application',
@@ -89,7 +89,7 @@ const PARAMETERS: Readonly<Record<string, string>> = {
   listSessions: 'after limit',
 };
 
-/** By released tags: the operations that had them, where those differ from the tag of their row. */
+/** The operations that had each set of released tags, where those differ from the tag in their declaration. */
 const TAGS: Readonly<Record<string, readonly string[]>> = {
   'Api config': [
     'listNamespaces',
