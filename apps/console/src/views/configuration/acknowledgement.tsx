@@ -18,7 +18,10 @@ interface AcknowledgementProps {
   readonly status: ScopeStatus;
 }
 
-/** Who has applied the newest release, and who refused it and why; nothing without subscribers. */
+/**
+ * Shows which instances have applied the newest release, and which rejected it and why. Nothing is shown if there are no subscribers to
+ * report on.
+ */
 export function Acknowledgement({ scope, status }: AcknowledgementProps): React.JSX.Element | null {
   const release = status.rollout?.release ?? status.release;
   const { data: report } = useAnswer<AcknowledgementReport>(

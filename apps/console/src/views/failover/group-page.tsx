@@ -18,7 +18,7 @@ import { TermLine } from './term-line.js';
 import { TransitionList } from './transition-list.js';
 import { useGroup } from './use-group.js';
 
-/** One failover group, live. */
+/** Shows one failover group, and updates the page whenever the group changes. */
 export function GroupPage({ group }: { readonly group: string }): React.JSX.Element {
   const { data, problem } = useGroup(group);
   if (data === undefined) {

@@ -1,6 +1,6 @@
-/** One kind of what can be held. */
+/** A kind of resource that a process can hold: a lock, a semaphore, or the leadership of an election. */
 export interface HoldingKind {
-  /** The part of the path of the API. */
+  /** The segment that names this kind in the paths of the API. */
   readonly name: 'elections' | 'locks' | 'semaphores';
   readonly title: string;
   readonly noun: string;

@@ -11,13 +11,13 @@ import { leads, memberTrouble } from './ensemble.js';
 
 const SHOWN_MAX = 6;
 
-/** One sentence when all is well; otherwise what is wrong, the worst first. */
+/** Shows one sentence when everything is healthy, and otherwise a list of the problems, the worst first. */
 export function Verdict({
   members,
   services,
   problems,
 }: {
-  /** Of configuration, shards and failover; `undefined` if they could not be read. */
+  /** The problems of configuration, shards and failover, or `undefined` if they could not be read. */
   readonly problems: readonly ProblemView[] | undefined;
   readonly members: readonly MemberView[];
   readonly services: readonly ServiceSummary[];
@@ -100,7 +100,7 @@ function ProblemItems({ problems }: { readonly problems: readonly ProblemView[] 
   );
 }
 
-/** What is wrong with the ensemble, and with each member. */
+/** Lists what is wrong with the ensemble and with each member. */
 function troublesOf(members: readonly MemberView[]): { readonly name: string; readonly trouble: string }[] {
   const troubles = members.flatMap((member) => {
     const trouble = memberTrouble(member);

@@ -11,10 +11,10 @@ import { RowLink } from '../../common/ui/link.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { dependenciesOf } from './dependencies.js';
 
-/** The summary is polled, because a page has only two streams. */
+/** The summary is polled, because a page may open only two streams. */
 const REFRESH_MS = 3_000;
 
-/** The services that this one calls, with their state. A service often fails because one of them does. */
+/** Shows the services that this service calls, with their health, because a service often fails when one of them does. */
 export function DependenciesCard({ service }: { readonly service: string }): React.JSX.Element {
   const calls = useCalls();
   const summary = useAnswer<ServiceSummaries>('v1/registry/summary', { refreshMs: REFRESH_MS });

@@ -1,7 +1,7 @@
 import type { ServiceDepartures, ServiceSummary } from '@corral/platform/internal';
 import type { CallEdge } from '@corral/registry';
 
-/** A service that another one calls, and how it is. */
+/** A service that another service calls, with a summary of its health. */
 export interface Dependency {
   readonly name: string;
   readonly color: 'red' | 'yellow' | 'teal';
@@ -10,7 +10,10 @@ export interface Dependency {
 
 const WORST_FIRST: readonly Dependency['color'][] = ['red', 'yellow', 'teal'];
 
-/** What a service calls, the worst first. One that was stopped on purpose is red too, because its callers fail all the same. */
+/**
+ * Returns the services that a service calls, the least healthy first. A dependency that was stopped on purpose is red too, because its
+ * callers fail all the same.
+ */
 export function dependenciesOf(
   service: string,
   edges: readonly CallEdge[],

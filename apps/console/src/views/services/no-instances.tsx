@@ -8,7 +8,10 @@ import { Empty } from '../../common/ui/empty.js';
 const SHOWN_MAX = 10;
 const ENDINGS = 'instance.lost,instance.revoked,instance.gone,instance.left';
 
-/** How the last instances of a service have ended. Only a service that has never had one gets the command that registers one. */
+/**
+ * Shows how the last instances of a service ended. If the timeline has no such events, it shows the command that registers an instance
+ * instead.
+ */
 export function NoInstances({
   service,
   isStopped,
@@ -18,7 +21,7 @@ export function NoInstances({
 }): React.JSX.Element {
   const { data, problem } = useEvents({ service, kinds: ENDINGS, expand: true, limit: 10 * SHOWN_MAX });
   if (data === undefined && problem === undefined) return <Skeleton h={120} />;
-  // Gaps match every filter, and say nothing about this service.
+  // Gap events pass every filter but say nothing about this service, so they are left out.
   const events = data?.events.filter(({ kind }) => kind !== 'timeline.gap').slice(0, SHOWN_MAX) ?? [];
   if (data === undefined || events.length === 0) {
     const url = new URL(path`v1/registry/services/${service}/instances`, document.baseURI).href;

@@ -3,7 +3,7 @@ import { path, request } from '../../common/api/request.js';
 import { type Action, useAction } from '../../common/api/use-action.js';
 import { shortenIds } from '../../common/ui/short-ids.js';
 
-/** What an operator changes of an instance. */
+/** The properties of an instance that an operator can override. */
 export interface InstanceChange {
   readonly status?: 'DOWN' | 'DRAINING' | 'UP';
   readonly weight?: number;
@@ -11,7 +11,10 @@ export interface InstanceChange {
 
 const DONE = { UP: 'is enabled', DRAINING: 'is draining', DOWN: 'is disabled' } as const;
 
-/** To enable an instance ends an operator's override, and nothing else that keeps calls away. */
+/**
+ * Describes the result of a status change. Enabling an instance only removes the operator's override, so its own status or an evacuation of
+ * its host can still keep it out of service.
+ */
 function outcomeOf({ ownStatus, status }: ServiceInstance, asked: keyof typeof DONE): string {
   if (asked !== 'UP' || status === 'UP') return DONE[asked];
   return `is still ${status}, because ${ownStatus === status ? 'its process says so' : 'its host is evacuated'}`;

@@ -5,7 +5,7 @@ import type { Scope } from '../scope.js';
 import { RequestComparison } from './request-comparison.js';
 import { RolloutButtons, type RolloutState } from './rollout-buttons.js';
 
-/** A gradual release that is on its way, with its stages. */
+/** Shows a gradual release that is in progress, with its stages. */
 export function Rollout({
   scope,
   rollout,
