@@ -16,7 +16,7 @@ import { CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
 /** A stop that takes longer has failed. Supervisors kill the process soon after. */
 const STOP_MS_MAX = 10_000;
 
-/** Something else in this process, that works with the member: it ends before the member does. */
+/** A component that runs in the member's process, such as a platform. It is closed before the member stops. */
 export interface Companion {
   close(): Promise<void>;
 }
@@ -24,19 +24,19 @@ export interface Companion {
 /** How a program in the same process reaches the member. */
 export interface MemberPlace {
   readonly connect: string;
-  /** Asked at each connection; undefined: without TLS. */
+  /** Returns the TLS options for each new connection. It is undefined if the member accepts connections without TLS. */
   readonly tls: (() => ConnectionOptions) | undefined;
 }
 
-/** Starts it, once clients are served. */
+/** Starts the companion. It is called once the member serves clients. */
 export type StartCompanion = (member: MemberPlace) => Promise<Companion>;
 
-/** Validates its configuration before the member starts. `undefined`: the configuration has none. */
+/** Validates the companion's configuration before the member starts. Resolves with `undefined` if no companion is configured. */
 export type PrepareCompanion = () => Promise<StartCompanion | undefined>;
 
 /**
- * Serves until a signal ends the process; resolves when everything is up.
- * @throws ConfigurationError and StartFailedError, whose messages are all that a person needs, and what the companion throws.
+ * Runs a member until a signal ends the process. Resolves when everything has started.
+ * @throws ConfigurationError and StartFailedError, whose messages tell an operator what is wrong, and whatever the companion throws.
  */
 export async function serve(
   file: string | undefined,

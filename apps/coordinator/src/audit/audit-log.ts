@@ -5,10 +5,10 @@ import { RepeatedFailures } from './repeated-failures.js';
 export type AuditLogOptions = AuditStreamOptions;
 
 /**
- * Writes audit events as JSON lines to files that only their owner can read: one or more a day. `record` never waits for the disk. When the disk
- * takes nothing for long, events are dropped, and the log says how many.
+ * Writes audit events as JSON lines to files that only their owner can read, at least one file a day. `record` never waits for the disk. If
+ * the disk accepts no writes for a long time, events are dropped, and the log says how many.
  *
- * Callers who have proven who they are have files of their own, `NAME-authenticated-…`: strangers can fill and push out only the others.
+ * Authenticated callers have files of their own, `NAME-authenticated-…`, so that unauthenticated callers cannot push their events out.
  */
 export class AuditLog {
   readonly #failures = new RepeatedFailures();
@@ -20,7 +20,7 @@ export class AuditLog {
     this.#others = new AuditStream(options);
   }
 
-  /** Appends an event, with the time. Of repeated failures of strangers it leaves most out. */
+  /** Appends an event with the current time. Most repeated failures of unauthenticated callers are left out. */
   readonly record: Audit = (given) => {
     const event = this.#failures.toRecord(given);
     if (event !== undefined) (isAuthenticated(event) ? this.#authenticated : this.#others).append(event);

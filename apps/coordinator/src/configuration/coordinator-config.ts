@@ -7,21 +7,21 @@ import { adminTlsProblems, clientTlsProblems, quorumTlsProblems } from './tls-pr
 
 /** The configuration that a member runs with: complete, validated, frozen. */
 export interface CoordinatorConfig extends Readonly<Omit<CoordinatorSettings, ResolvedProperty>> {
-  /** The file that it was read from; `undefined`: the defaults. */
+  /** The file that the configuration was read from, or `undefined` if it consists of the defaults. */
   readonly file: string | undefined;
-  /** Absolute. */
+  /** The absolute path of the data directory. */
   readonly dataDirectory: string;
-  /** Absolute; the data directory unless the file names another. */
+  /** The absolute path of the log directory, which is the data directory unless the file names another. */
   readonly logDirectory: string;
   readonly clientAddress: string;
-  /** Off: a server whose admin port is taken does without admin pages. */
+  /** If this is false, a server whose admin port is taken starts without admin pages. */
   readonly adminRequired: boolean;
   readonly sessionTimeoutMsMin: number;
   readonly sessionTimeoutMsMax: number;
-  /** Without `*`, which stands for all. */
+  /** The four-letter words that are allowed by name. If the configuration has `*`, `fourLetterWordsAll` allows every word. */
   readonly fourLetterWords: ReadonlySet<string>;
   readonly fourLetterWordsAll: boolean;
-  /** Nothing for a member that stands alone. */
+  /** The member's ensemble, or `undefined` for a standalone member. */
   readonly ensemble: EnsembleConfig | undefined;
 }
 

@@ -12,14 +12,15 @@ import { insecureProblems } from './open-ports.js';
 import { readSetting, settings, writeSetting } from './setting.js';
 import { readZooCfg } from './zoo-cfg.js';
 
-/** A configuration, and what the start should say about the file that it came from. */
+/** A configuration, with the remarks about its file that should be logged at the start. */
 export interface LoadedConfiguration {
   readonly config: CoordinatorConfig;
   readonly remarks: readonly ConfigurationRemark[];
 }
 
 /**
- * Reads and validates a zoo.cfg or a corral.yaml; which one it is, the ending `.yaml` or `.yml` tells. Without a file: the defaults.
+ * Reads and validates a zoo.cfg or a corral.yaml. A file that ends in `.yaml` or `.yml` is read as the latter. Without a file, it returns
+ * the defaults.
  * @throws ConfigurationError that lists everything that is wrong.
  */
 export async function loadConfiguration(file?: string): Promise<LoadedConfiguration> {

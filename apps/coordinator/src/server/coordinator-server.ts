@@ -28,12 +28,12 @@ import { type MemberTracing, startWriteTracing } from '../tracing/start-write-tr
 import { StartFailedError } from './start-failure.js';
 
 /**
- * How often the member looks at the clock: half a step of the sessions' expiry, which is then late by less than a tenth of a second. More often if
- * containers and TTLs are to be checked more often.
+ * The longest interval between two ticks of the member. It is half a step of session expiry, so a session expires less than a tenth of a
+ * second late. The member ticks more often if containers and TTLs have a shorter check interval.
  */
 const TURN_MS_MAX = 25;
 
-/** What exists while the member runs. */
+/** The resources that exist only while the member runs. */
 interface Running {
   readonly directories: PreparedDirectories;
   readonly member: ServedMember;
@@ -42,7 +42,7 @@ interface Running {
   readonly tracing: MemberTracing | undefined;
 }
 
-/** A member over files and sockets: builds the parts, starts them in order, stops them in the opposite one. */
+/** Runs a member on real files and sockets. It builds the components, starts them in order, and stops them in reverse order. */
 export class CoordinatorServer implements Coordinator {
   readonly facts: ServerFacts;
   readonly metrics: MemberMetrics;
@@ -120,7 +120,8 @@ export class CoordinatorServer implements Coordinator {
     const isMember = this.#config.ensemble !== undefined;
     const quarantine = new Quarantine(memberFilesOf(layout));
     quarantine.resume();
-    // A member that has moved its tree aside gets the leader's, not the data that Apache ZooKeeper once left here.
+    // A member that has quarantined its tree receives the leader's tree, so it must not import the data that Apache ZooKeeper once left
+    // here.
     if (quarantine.lostData !== undefined) {
       if (isMember) return;
       throw new StartFailedError(
@@ -130,7 +131,7 @@ export class CoordinatorServer implements Coordinator {
     try {
       await importApacheData(layout, isMember, this.#lines.component('storage'));
     } catch (error) {
-      // A member finds the damage again when it opens the tree, and repairs it.
+      // A member of an ensemble can go on, because it finds the damage again when it opens the tree, and repairs it then.
       if (!(isMember && error instanceof TreeFileDamagedError && error.file === layout.treeFile)) throw error;
     }
   }
@@ -142,7 +143,10 @@ export class CoordinatorServer implements Coordinator {
     return this.#openTokens(file, this.#lines.component('tokens'));
   }
 
-  /** The address for clients may be the own host name too, which a new pod waits for. */
+  /**
+   * Opens the client ports. A member of an ensemble retries, because the address may be its own host name, which a new pod cannot resolve
+   * at once.
+   */
   #listen({ member }: Running): Promise<void> {
     const logger = this.#lines.component('clients');
     const listen = (): Promise<void> =>
@@ -193,7 +197,8 @@ export class CoordinatorServer implements Coordinator {
             moveClients: this.#clients.move,
             stopping: this.#stopAsked.signal,
           });
-    // After a stall of the process the clients' pings lie in the sockets; they are read before the clock is looked at.
+    // After the process has stalled, the clients' pings are waiting in the sockets. The tick runs in `setImmediate`, so that those pings
+    // are read before sessions are checked for expiry.
     const idleMemory = new IdleMemory();
     const tick = (): void => {
       member.tick();
@@ -214,7 +219,7 @@ export class CoordinatorServer implements Coordinator {
   }
 
   async #stop(): Promise<void> {
-    // A start under way ends first; whether it failed is its caller's business.
+    // A start in progress must finish first. If it fails, the caller of `start` gets the error.
     await this.#starting?.catch(() => undefined);
     const running = this.#running;
     this.#phase = 'stopping';
@@ -222,7 +227,7 @@ export class CoordinatorServer implements Coordinator {
       const { audit, directories, member, timer, tracing } = running;
       this.#clients.listener.stopAccepting();
       clearInterval(timer);
-      // Connections get what is due to them before the files close.
+      // The member stops first, so that connections get their pending responses before the files close.
       await member.stop();
       await this.#clients.listener.close();
       await audit?.close();

@@ -5,7 +5,7 @@ import { closeSync, constants, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorCodeOf } from '@corral/primitives';
 
-/** Another process works in the directory. */
+/** Another process holds the lock of the directory. */
 export class DirectoryInUseError extends Error {
   override readonly name = 'DirectoryInUseError';
 
@@ -14,7 +14,7 @@ export class DirectoryInUseError extends Error {
   }
 }
 
-/** The file system or the machine has no file locks, so the directory stays without one. */
+/** The directory cannot be locked, because the file system or the machine has no file locks. */
 export class LockUnsupportedError extends Error {
   override readonly name = 'LockUnsupportedError';
 }
@@ -33,8 +33,9 @@ const LOCK_COMMANDS = [
 ] as const;
 
 /**
- * An exclusive lock (`flock`) on the file `lock` of a directory. The system releases it when the process ends, however it ends, so nothing
- * is left over after a crash. It holds between containers that share a volume. The file is empty and ordinary: copying tools take it along.
+ * An exclusive lock (`flock`) on the file `lock` of a directory. The system releases it however the process ends, so nothing is left over
+ * after a crash. It also holds between containers that share a volume. The file is an ordinary empty one, so tools that copy the directory
+ * can copy it too.
  */
 export class DirectoryLock {
   #fd: number | undefined;
@@ -58,7 +59,7 @@ export class DirectoryLock {
     }
   }
 
-  /** Gives it up. The file stays: a successor that has opened it must lock the same one. */
+  /** Releases the lock. The file is not deleted, because a successor that has already opened it must lock the same file. */
   release(): void {
     if (this.#fd !== undefined) closeSync(this.#fd);
     this.#fd = undefined;

@@ -9,7 +9,9 @@ export interface DiskSpace {
   readonly sizeBytes: number;
 }
 
-/** Leaves out a directory that does not exist, or whose file system reports no size. */
+/**
+ * Measures the file systems of a member's directories. A directory is left out if it does not exist, or if its file system reports no size.
+ */
 export function diskSpaceOf(directories: Pick<ConfigurationFacts, 'dataDirectory' | 'logDirectory'>): DiskSpace[] {
   const { dataDirectory, logDirectory } = directories;
   return [...measure('data', dataDirectory), ...(logDirectory === dataDirectory ? [] : measure('log', logDirectory))];

@@ -15,7 +15,7 @@ export function memberListenHostOf(hosts: readonly string[]): string | undefined
   return hosts.length === 1 ? listenHostOf(hosts[0]!) : undefined;
 }
 
-/** How a program on this machine reaches a server that listens on `address`. */
+/** Returns the host at which a program on this machine reaches a server that listens on `address`. */
 export function localHostOf(address: string): string {
   return EVERY_ADDRESS.has(address) ? '127.0.0.1' : address;
 }

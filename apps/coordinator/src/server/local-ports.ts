@@ -13,14 +13,14 @@ export interface LocalPort {
   readonly tls: ConnectionOptions | undefined;
 }
 
-/** The port for admins. @throws TlsFilesError */
+/** Returns how a program on this machine reaches the admin port. @throws TlsFilesError */
 export function localAdminPort(config: CoordinatorConfig): LocalPort {
   const { adminAddress, adminHttpsEnabled, adminPort } = config;
   const tls = adminHttpsEnabled ? ownCertificate(adminTlsOf(config)) : undefined;
   return { host: localHostOf(adminAddress), port: adminPort, tls };
 }
 
-/** The port for clients. @throws TlsFilesError */
+/** Returns how a program on this machine reaches the client port. @throws TlsFilesError */
 export function localClientPort(config: CoordinatorConfig): LocalPort {
   const {
     clientAddress,

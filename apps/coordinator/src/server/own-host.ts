@@ -1,11 +1,14 @@
-/** The machine of this member. Clients name theirs by the same rules in `@corral/recipes`, which a server may not import. */
+/**
+ * Returns the name of this member's machine. Clients name their machines by the same rules in `@corral/recipes`, which a server may not
+ * import.
+ */
 import { hostname, networkInterfaces } from 'node:os';
 
 export function ownHostName(): string {
   return process.env['CORRAL_HOST_NAME'] || hostname();
 }
 
-/** The addresses at which other machines may know this one, so neither loopback nor link-local ones. */
+/** Returns the addresses by which other machines may know this one, which excludes loopback and link-local addresses. */
 export function ownHostAddresses(): string[] {
   try {
     return Object.values(networkInterfaces())

@@ -13,7 +13,7 @@ import {
 import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
 import { DirectoryInUseError } from './directory-lock.js';
 
-/** The server could not start, for a reason that a person can do something about. */
+/** The server could not start, for a reason that an operator can fix. */
 export class StartFailedError extends Error {
   override readonly name = 'StartFailedError';
 }
@@ -33,8 +33,8 @@ const CLEAR_ERRORS = [
 ];
 
 /**
- * What went wrong, in a sentence for the person at the terminal; `place` is named where the error names none. `undefined`: a bug, which needs
- * its stack.
+ * Describes an error in a sentence for an operator. `place` is the address or path to name if the error names none. Returns `undefined` for
+ * an internal error, which should be shown with its stack.
  */
 export function faultInWords(error: unknown, place: string): string | undefined {
   if (error instanceof StartFailedError) return error.message;

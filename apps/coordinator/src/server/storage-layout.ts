@@ -5,11 +5,11 @@ import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
 
 /** Paths below the configured directories. Apache's `version-2` lies beside them and is only read. */
 export interface StorageLayout {
-  /** Ours in the data directory: lock, secret, tree. */
+  /** Corral's own folder in the data directory, which holds the lock, the secret and the tree. */
   readonly homeDirectory: string;
   readonly treeFile: string;
   readonly logDirectory: string;
-  /** Apache ZooKeeper's snapshots and logs, when it worked here before. */
+  /** The directories of Apache ZooKeeper's snapshots and logs, if it ran here before. */
   readonly apacheSnapshotDirectory: string;
   readonly apacheLogDirectory: string;
 }
