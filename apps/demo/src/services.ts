@@ -1,4 +1,4 @@
-/** How each service of the mesh is started, in the foreground, as a process of its own. */
+/** This file starts one service of the demo mesh in the foreground, as a process of its own. */
 import 'reflect-metadata';
 import { ServiceRegistrar } from '@corral/nest';
 import { type INestMicroservice, Logger, type Type } from '@nestjs/common';
@@ -16,10 +16,10 @@ import { VisitsModule } from './visits/visits.module.js';
 
 const STOREFRONT_PORT = 3000;
 
-// Started by `mesh.ts` and left alone: there is no mesh any more.
+// If `mesh.ts` started this process and has exited, the rest of the mesh is gone, so this service stops too.
 process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
 
-/** By the name that the command line knows. */
+/** The function that starts each service, keyed by the service's name on the command line. */
 export const services = {
   catalog: () => listen(CatalogModule),
   orders: () => startOrders(),
@@ -28,10 +28,13 @@ export const services = {
   storefront: () => startHttp(StorefrontModule),
 } as const;
 
-/** A name of a service. */
+/** The name of a demo service. */
 export type ServiceName = keyof typeof services;
 
-/** The registry finds out where others reach this instance; its failover group needs to know. */
+/**
+ * Starts the orders service. It joins its failover group after it has registered, because the registration determines the address at which
+ * others reach it.
+ */
 async function startOrders(): Promise<void> {
   const app = await listen(OrdersModule);
   const registration = await app.get(ServiceRegistrar).whenRegistered;
@@ -39,7 +42,7 @@ async function startOrders(): Promise<void> {
   app.get(OrdersCandidate).takePart(`${address.includes(':') ? `[${address}]` : address}:${port}`);
 }
 
-/** Starts Nest's TCP transport on a free port. The service registers itself when that listens. */
+/** Starts Nest's TCP transport on a free port. The service registers itself once the transport listens. */
 async function listen(module: Type): Promise<INestMicroservice> {
   const app = await NestFactory.createMicroservice<MicroserviceOptions>(module, {
     abortOnError: false,
@@ -52,7 +55,7 @@ async function listen(module: Type): Promise<INestMicroservice> {
   return app;
 }
 
-/** HTTP registers itself when it listens. */
+/** Starts an HTTP service, which registers itself once it listens. */
 async function startHttp(module: Type): Promise<void> {
   const app = await NestFactory.create<NestFastifyApplication>(module, new FastifyAdapter(), {
     abortOnError: false,

@@ -11,7 +11,7 @@ export interface Product {
   readonly listPriceCents: number;
 }
 
-/** The answer, and which instance gave it. */
+/** The products, and the instance that answered. */
 export interface ProductList {
   readonly products: readonly Product[];
   readonly servedBy: string;

@@ -1,6 +1,6 @@
 /** The messages of orders: the only file of it that other services import. */
 
-/** The message that places an order. Sent again with the same id, it is the same order. */
+/** The message that places an order. Sending it again with the same id does not place a second order. */
 export const PLACE_ORDER = 'orders.place';
 
 /** The message that asks for all orders. */
@@ -8,7 +8,7 @@ export const LIST_ORDERS = 'orders.list';
 
 /** What a customer has bought. */
 export interface Order {
-  /** Chosen by the storefront. */
+  /** The id of the order, which the storefront chooses. */
   readonly id: string;
   readonly sku: string;
 }

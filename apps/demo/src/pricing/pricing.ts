@@ -6,9 +6,9 @@ export const PRICE = 'pricing.price';
 /** List prices in cents, by product. */
 export type PriceRequest = Readonly<Record<string, number>>;
 
-/** Prices, and why they are so. */
+/** The prices of products, with the configuration that determined them. */
 export interface PriceList {
-  /** In cents, by product. */
+  /** The price of each product, in cents. */
   readonly prices: Readonly<Record<string, number>>;
   readonly discountPercent: number;
   readonly label: string;
