@@ -1,4 +1,4 @@
-/** For Corral's own packages: it may change in any release. */
+/** This entry point is for Corral's own packages only, and may change in any release. */
 
 export { StoredLeases } from './clock/stored-leases.js';
 export { WorkingTime } from './clock/working-time.js';

@@ -2,7 +2,7 @@ import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import type { OpCode } from '@corral/model';
 
-/** What a call has come to so far. */
+/** The result or the error of a call, once it has one. */
 export interface Outcome<T> {
   value?: T;
   error?: unknown;
@@ -23,7 +23,7 @@ export class LeaseStage {
     return stage;
   }
 
-  /** Cuts the first client off, until it is healed, when its next request of this type has arrived and before the reply. */
+  /** Cuts the first client off between its next request of this type and the reply, until it is healed. */
   cutAtRequest(type: OpCode): void {
     this.#unanswered = type;
   }
@@ -36,10 +36,10 @@ export class LeaseStage {
     });
   }
 
-  /** Settles and gives what the promise gives. */
+  /** Runs the ensemble until it settles, and returns the result of the promise. */
   readonly done = <T>(promise: Promise<T>): Promise<T> => this.ensemble.result(promise);
 
-  /** Begins a call, settles, and gives what the call has come to, then and later. */
+  /** Runs the ensemble until it settles, and returns an outcome that is filled in whenever the call ends. */
   async begin<T>(call: Promise<T>): Promise<Outcome<T>> {
     const outcome: Outcome<T> = {};
     call.then(
@@ -50,7 +50,7 @@ export class LeaseStage {
     return outcome;
   }
 
-  /** The names of the children, none if there is no such znode. */
+  /** Returns the names of a znode's children, or none if it does not exist. */
   async children(path: string): Promise<string[]> {
     const reader = this.clients.at(-1)!;
     const exists = await this.done(reader.sync().then(() => reader.exists(path)));

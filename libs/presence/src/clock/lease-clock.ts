@@ -13,23 +13,26 @@
  * | `lost`    | The time is over, and the lease is being ended                                |
  */
 
-/** A process is not asked about before its longest gap between two renewals has passed so many times. */
+/** A process is not asked about until it has been silent for this multiple of its longest gap between two renewals. */
 const GAPS_BEFORE_ASKING = 1.5;
-/** After so many platforms have left without a sign of life, a lease is asked about at once, or a crash loop would keep it for ever. */
+/**
+ * After this many platforms have left without a sign of life from the process, its lease is asked about at once. Otherwise a platform in a
+ * crash loop would keep the lease alive forever.
+ */
 const RESTARTS_BEFORE_ASKING = 2;
 
 /** One point in time, by two clocks of a platform. */
 export interface Moment {
-  /** Leases run by this time, which stands still while the platform could not have heard anyone. */
+  /** Leases run on this clock, which stands still while the platform cannot receive renewals. */
   readonly workingMs: number;
-  /** Platforms compare their signs of life by this time, because their outages differ. */
+  /** Platforms compare their signs of life on this clock, because their outages differ. */
   readonly monotonicMs: number;
 }
 
 interface TimedLease {
   ttlMs: number;
   stage: 'running' | 'asked' | 'silent' | 'lost';
-  /** The time to live runs from here. This is the last sign of life, plus the time that was given back since. */
+  /** The working time from which the time to live runs. It is that of the last sign of life, plus the time that was given back since. */
   fromMs: number;
   /**
    * The monotonic time of the last sign of life, or `-Infinity` if there was none. It does not move when the time starts again, so a lease
@@ -38,15 +41,21 @@ interface TimedLease {
   signAtMs: number;
   /** The monotonic time at which the time to live has last started, with or without a sign of life. */
   startedAtMs: number;
-  /** Whether the next roll call names it, however much time it has left. */
+  /** Whether the next roll call names the lease, however much time it has left. */
   isSuspected: boolean;
   /** When the process last renewed the lease at this platform. Only such a renewal is a reason for others to stop timing the lease. */
   heardAtMs: number | undefined;
-  /** The longest time between two renewals here, which tells a slow process from a silent one. `undefined` until it has been heard here. */
+  /**
+   * The longest time between two renewals at this platform, which tells a slow process from a silent one. It is `undefined` until the
+   * process has been heard here.
+   */
   longestGapMs: number | undefined;
   /** How often the time has started again since the last sign of life, because a platform has left. */
   restarts: number;
-  /** The number of the last roll call that has found no later sign of life; 0 if none has since the last one. */
+  /**
+   * The number of the last roll call that found no later sign of life, or 0 if there has been no such roll call since the last sign of
+   * life.
+   */
   silentInRollCall: number;
   /** How much time outages have given back since the last sign of life. */
   refundedMs: number;
@@ -61,13 +70,16 @@ export type Absence = readonly [leaseId: string, silenceMs: number, usedMs: numb
 /** How many leases one roll call may name. */
 export interface RollCallLimits {
   readonly absencesMax: number;
-  /** The limit for those whose time is not over yet. */
+  /** The limit for leases whose time is not over yet. */
   readonly earlyAbsencesMax: number;
 }
 
-/** What a platform that has left has said before. */
+/** Which roll calls a platform had answered before it left. */
 export interface Testimony {
-  /** It has answered every roll call that was settled after so many; infinite if it answers none. */
+  /**
+   * How many roll calls had been settled when the platform joined. It has answered all later ones. The value is infinite if it answers
+   * none.
+   */
   readonly joinedAtRollCall: number;
   readonly hasAnsweredOpenRollCall: boolean;
 }
@@ -102,7 +114,7 @@ export class LeaseClock {
     return this.#leases.has(leaseId);
   }
 
-  /** The process has renewed its lease at this platform. */
+  /** Records that the process has renewed its lease at this platform. */
   hear(leaseId: string, ttlMs: number, now: Moment): void {
     const lease = this.#leases.get(leaseId) ?? this.#add(leaseId, ttlMs, now);
     // A gap that is longer than the time to live was spent at another platform.
@@ -114,7 +126,7 @@ export class LeaseClock {
     this.#expect(lease);
   }
 
-  /** A renewal was stored, here or at another platform. */
+  /** Records that a renewal was stored, here or at another platform. */
   sawRenewal(leaseId: string, now: Moment): void {
     const lease = this.#leases.get(leaseId);
     if (lease === undefined) return;
@@ -122,7 +134,10 @@ export class LeaseClock {
     this.#expect(lease);
   }
 
-  /** Times a lease that perhaps no other platform does. One that is timed already keeps its time. @returns whether it is new */
+  /**
+   * Starts to time a lease that perhaps no other platform times. A lease that is timed already keeps its time. @returns whether the lease
+   * is new here
+   */
   adopt(leaseId: string, ttlMs: number, from: Moment): boolean {
     if (this.#leases.has(leaseId)) return false;
     this.#add(leaseId, ttlMs, from);
@@ -153,11 +168,12 @@ export class LeaseClock {
     return this.#leases.get(leaseId)?.heardAtMs;
   }
 
-  /** Whether this platform has heard the process later than the platform that asks. That one then leaves the lease to this one. */
+  /** Whether this platform has heard the process later than the platform that asks. The asker then leaves the lease to this platform. */
   vouchesFor([leaseId, silenceMs, , timedMs]: Absence, now: Moment): boolean {
     const lease = this.#leases.get(leaseId);
     if (lease?.heardAtMs === undefined || now.workingMs - lease.fromMs >= lease.ttlMs) return false;
-    // Leases stood still here without a session. If the asker has allowed for this sign of life already, taking over would only add time.
+    // Leases stood still while this platform had no session. If the asker has allowed for this sign of life already, taking the lease over
+    // would only prolong it.
     return now.monotonicMs - lease.signAtMs < (lease.signAtMs < this.#sessionLostAtMs ? timedMs : silenceMs);
   }
 
@@ -189,7 +205,7 @@ export class LeaseClock {
     if (now.workingMs - patienceMs < this.#quietUntilMs) return [];
     this.#quietUntilMs = Infinity;
     const named: [string, TimedLease][] = [];
-    // Another platform probably hears these. They join a roll call that happens anyway, so that each does not need one of its own.
+    // Another platform probably hears these leases. They join a roll call that happens anyway, so that each does not need one of its own.
     const adopted: [string, TimedLease][] = [];
     let earlyLeft = limits.earlyAbsencesMax;
     for (const [leaseId, lease] of this.#leases) {
@@ -218,12 +234,15 @@ export class LeaseClock {
     });
   }
 
-  /** Another platform has heard the process later, and times its lease. */
+  /** Stops timing a lease, because another platform has heard the process later and times it. */
   handOver(leaseId: string): void {
     if (this.#leases.get(leaseId)?.stage === 'asked') this.#leases.delete(leaseId);
   }
 
-  /** Every platform has answered. A renewal that was up to `durationMs` later than the asker's may have looked earlier to its platform. */
+  /**
+   * Ends a roll call that every platform has answered. The leases get its duration back, because a renewal that was up to `durationMs`
+   * later than the asker's may have looked earlier to its platform.
+   */
   settle(absences: readonly Absence[], durationMs: number, now: Moment): void {
     this.#settledCount += 1;
     for (const [leaseId] of absences) {
@@ -236,7 +255,10 @@ export class LeaseClock {
     }
   }
 
-  /** Replaces a roll call where no other platform can have a later sign of life: this one is alone, or every renewal is stored. */
+  /**
+   * Settles a roll call without asking. That is safe where no other platform can have a later sign of life, because this one is alone, or
+   * every renewal is stored.
+   */
   settleAlone(now: Moment, patienceMs: number): Absence[] {
     const absences = this.ask(now, patienceMs, { absencesMax: Infinity, earlyAbsencesMax: 0 });
     this.settle(absences, 0, now);
@@ -262,7 +284,7 @@ export class LeaseClock {
     return this.#leases.get(leaseId)?.stage === 'lost';
   }
 
-  /** The end of a lost lease could not be written. */
+  /** Returns a lost lease to `running`, because its end could not be written. */
   askAgain(leaseId: string): void {
     const lease = this.#leases.get(leaseId);
     if (lease?.stage !== 'lost') return;
@@ -270,7 +292,7 @@ export class LeaseClock {
     this.#expect(lease);
   }
 
-  /** Stored renewals may have been missed, so the answers to earlier roll calls no longer hold. */
+  /** Discards the answers to earlier roll calls. They no longer hold once stored renewals may have been missed. */
   forgetAnswers(): void {
     this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) {
@@ -283,13 +305,19 @@ export class LeaseClock {
     this.#sessionLostAtMs = now.monotonicMs;
   }
 
-  /** A new platform has not been asked, and confirms any renewal from memory. An open roll call waits for it too. */
+  /**
+   * Reopens the settled leases, because a new platform has not been asked about them, and may confirm any renewal from memory. An open roll
+   * call waits for the new platform too.
+   */
   platformJoined(): void {
     this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) if (lease.stage !== 'asked') lease.stage = 'running';
   }
 
-  /** A platform has left. It may have confirmed a renewal of any lease until now, unless it has answered a roll call about that lease. */
+  /**
+   * Restarts the time of leases after a platform has left. It may have confirmed a renewal of any lease until now, unless it has answered a
+   * roll call about that lease.
+   */
   platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }: Testimony, now: Moment): void {
     this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) {
@@ -304,9 +332,9 @@ export class LeaseClock {
   }
 
   /**
-   * The connection to the ensemble is back after `outageMs` without contact. The outage may have cut off the processes too. The working time
-   * ran on until it was noticed, and they need a while to reconnect, so each lease gets that much time back. Between two renewals it gets at
-   * most `refundMsMax`, or frequent outages would keep a dead process for ever.
+   * Gives time back to each lease when the ensemble is reachable again after `outageMs`. The outage may have cut off the processes too, the
+   * working time ran on until it was noticed, and they need a while to reconnect. Between two renewals a lease gets at most `refundMsMax`
+   * back, because frequent outages would otherwise keep a dead process forever.
    */
   reconnected(now: Moment, outageMs: number, refundMsMax: number): void {
     this.#quietUntilMs = -Infinity;

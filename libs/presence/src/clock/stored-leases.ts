@@ -2,7 +2,7 @@ import { LeaseClock } from './lease-clock.js';
 import { WorkingTime, type WorkingTimeOptions } from './working-time.js';
 
 export interface StoredLeasesOptions extends Pick<WorkingTimeOptions, 'isBehind' | 'isWorking' | 'timers'> {
-  /** The time of a lease is over. The lease stays lost until the owner calls `renew` or `forget`. */
+  /** Called when the time of a lease is over. The lease stays lost until the owner calls `renew` or `forget`. */
   onLost(leaseId: string): void;
 }
 

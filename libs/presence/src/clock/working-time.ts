@@ -17,7 +17,10 @@ export interface WorkingTimeOptions {
   onTick(): void;
 }
 
-/** The time in which a platform could hear renewals. It stands still during outages and stalls, so that no lease pays for those. */
+/**
+ * Counts the time in which a platform can receive renewals. It stands still during outages and stalls, so that those do not make leases
+ * expire.
+ */
 export class WorkingTime {
   readonly #options: WorkingTimeOptions;
   #workedMs = 0;
@@ -35,7 +38,7 @@ export class WorkingTime {
     return { workingMs: this.#workedMs + stepMs, monotonicMs };
   }
 
-  /** How long a judgement must be overdue before it is made. */
+  /** How long a lease must be overdue before the platform acts on that. */
   get patienceMs(): number {
     return this.#options.isBehind() ? PATIENCE_MS_WHILE_BEHIND : 0;
   }
@@ -44,7 +47,7 @@ export class WorkingTime {
     return this.#timer !== undefined && this.#options.isWorking();
   }
 
-  /** Starting again is no error. */
+  /** Starts the ticks. The method is idempotent. */
   start(): void {
     if (this.#timer !== undefined) return;
     this.#timer = this.#options.timers.setTimeout(() => {

@@ -9,7 +9,7 @@ import { type GrantLease, LeaseEndedError } from './lease.js';
 
 const PATH = '/locks/report';
 const TTL_MS = 20_000;
-/** How long after the time of a lease it is ended at the latest: the time for a reply, and what a lagging follower adds. */
+/** A lease ends at most this long after its time is over. That covers the time for a reply, and the delay of a lagging follower. */
 const LATE_MS_MAX = 1_500;
 
 let stage: LeaseStage;

@@ -15,18 +15,17 @@ import {
 } from './lease.js';
 import { LeaseWrites, ORPHANED_MS } from './lease-writes.js';
 
-/** A lease is kept so much longer than its holder was told, for the time that the reply takes to the holder. */
+/** A lease is kept this much longer than its holder was told, to allow for the time that the reply takes to reach the holder. */
 const REPLY_MS_MAX = 1_000;
 
 const RETRY_MS = 1000;
 
-/** A revoked owner's lease lasts so long, in which a holder whose token was rotated renews it with the new one. */
+/** The lease of a revoked token lasts this long, so that a holder whose token was rotated can renew it with the new one. */
 export const REVOKED_GRACE_MS = 25_000;
 
-/** Every process keeps all leases in memory. */
+/** The number of leases is limited, because every process keeps all of them in memory. */
 const LEASES_MAX = 100_000;
 
-/** Options of `GrantLeases`. */
 export interface GrantLeasesOptions {
   /** The znode below which the records of leases are; `/corral/leases` by default. */
   readonly root?: string;
@@ -37,33 +36,34 @@ export interface GrantLeasesOptions {
 
 const OPTIONS: OptionNames<GrantLeasesOptions> = { root: true, logger: true, isBehind: true };
 
-/** What the znode of a holder is to have. */
+/** The data to store in the znode of a lease's holder. */
 export interface HolderData {
   readonly data: Buffer;
-  /** The last one that the caller knows of. */
+  /** The last version of the znode that the caller knows of. */
   readonly version: number;
-  /** Whether it has the data already, as the caller has read. */
+  /** Whether the caller has read that the znode already has this data. */
   readonly isStored?: boolean;
 }
 
 interface KnownLease {
   record: LeaseRecord;
-  /** Of the znode of the record. Each renewal raises it. */
+  /** The version of the record's znode. Each renewal raises it. */
   version: number;
-  /** Whether it was granted or renewed here. */
+  /** Whether this process has granted or renewed the lease. */
   isOwn: boolean;
-  /** When this process has written the znode of the holder last. */
+  /** When this process last wrote the holder's znode. */
   touchedAtMs: number;
-  /** What it has written there, if that was more than the `id`. */
+  /** What this process wrote to the holder's znode, if that was more than the `id`. */
   holder?: HolderData | undefined;
 }
 
 /**
  * Holds grants for processes without a session, which renew a lease instead. Every process with a `GrantLeases` can renew and release every
- * lease, and ends those that were not renewed in time. So a grant survives the process that has obtained it. While none of them runs, the
- * servers end leases, `ORPHANED_MS` after their time; without TTL znodes, they end when one runs again.
+ * lease, and ends those that were not renewed in time. So a grant survives the process that obtained it. While no such process runs, the
+ * servers end a lease `ORPHANED_MS` after its time is over. On servers without TTL znodes, it ends when such a process runs again.
  *
- * A lease never ends early: its time begins anew when a process learns of a renewal, and it is deleted on the condition that there was no other.
+ * A lease never ends early. Its time starts again whenever a process learns of a renewal, and it is deleted only on the condition that
+ * there was no further one.
  */
 export class GrantLeases {
   readonly #client: Client;
@@ -115,7 +115,7 @@ export class GrantLeases {
     });
   }
 
-  /** Leaves the leases to other processes. */
+  /** Stops timing the leases, and leaves them to other processes. */
   stop(): void {
     this.#cache?.close();
     this.#cache = undefined;
@@ -123,7 +123,9 @@ export class GrantLeases {
     for (const leaseId of this.#known.keys()) this.#forget(leaseId);
   }
 
-  /** Has a lease hold what the grant holds. The grant ends in any case. @throws GrantLostError, TooManyLeasesError */
+  /**
+   * Transfers what a grant holds to a new lease. The grant ends, whether or not that succeeds. @throws GrantLostError, TooManyLeasesError
+   */
   async keep(grant: Grant, terms: LeaseTerms): Promise<GrantLease> {
     if (!(grant instanceof HeldGrant)) throw new TypeError('a lease takes a grant of its own, not one that is shared');
     if (this.#known.size >= LEASES_MAX) {
@@ -159,8 +161,8 @@ export class GrantLeases {
   }
 
   /**
-   * The lease has its full time again.
-   * @param holder what the znode of the holder is to have; the `id` by default
+   * Gives a lease its full time again.
+   * @param holder the data for the znode of the holder; the `id` by default
    * @returns the version of that znode, if `holder` was given
    * @throws LeaseEndedError; BadVersionError if the znode of the holder has another version by now, and then nothing is renewed
    */
@@ -174,7 +176,7 @@ export class GrantLeases {
     const change = touches ? ops.set(fence.path, holder?.data ?? id, version) : ops.check(fence.path, version);
     const versions = await this.#writes.renew(leaseId, lease, change);
     if (versions === undefined) {
-      // An operator may have deleted the znode of the holder alone.
+      // An operator may have deleted only the holder's znode, so the record is deleted too.
       await this.#writes.end(leaseId, lease);
       throw new LeaseEndedError(leaseId);
     }
@@ -185,9 +187,10 @@ export class GrantLeases {
     return known.holder?.version;
   }
 
-  /** Ends the grant: the next process in line gets it. Ending it again does nothing. */
+  /** Ends the grant, so that the next process in line gets it. The method is idempotent. */
   async release(lease: GrantLease): Promise<void> {
-    // Its deletion must not be undone. It stays known until then, so that it still expires if the write fails.
+    // Clearing `isOwn` keeps `#removed` from restoring the record. The lease stays known until the write succeeds, so that it still expires
+    // if the write fails.
     const known = this.#known.get(lease.leaseId);
     if (known !== undefined) known.isOwn = false;
     await this.#writes.end(lease.leaseId, lease);
@@ -195,8 +198,8 @@ export class GrantLeases {
   }
 
   /**
-   * Ends the grants of these owners after a grace; a later call replaces this one. A holder may go on until its time is over, so the next
-   * in line still waits for that.
+   * Ends the grants of these owners after a grace period. A later call replaces this one. A holder may go on until its lease's time is
+   * over, so the next in line still waits that long.
    */
   revoke(owners: ReadonlySet<string>): void {
     this.#timers.clearTimeout(this.#revocationTimer);
@@ -271,7 +274,10 @@ export class GrantLeases {
     return lease;
   }
 
-  /** The lease was released at another process, or its record was deleted by hand. */
+  /**
+   * Handles the deletion of a record. Either another process has released the lease, or the record was deleted by hand, in which case it is
+   * restored.
+   */
   #removed(leaseId: string): void {
     const lease = this.#forget(leaseId);
     if (lease?.isOwn !== true) return;
@@ -303,10 +309,10 @@ export class GrantLeases {
       this.#expiredCount += 1;
       this.#logger('info', 'ended lease that was not renewed', { path, ttlMs: lease.record.ttlMs });
     } catch (error) {
-      // It was renewed: the cache will tell.
+      // The lease was renewed meanwhile, which the cache will report.
       if (error instanceof BadVersionError) return;
       this.#logger('warn', 'failed to end lease, will retry', { path, cause: String(error) });
-      // A renewal that has arrived meanwhile has given it its full time.
+      // A retry is needed only if the lease is still lost, because a renewal may have given it its full time meanwhile.
       if (this.#timed.isLost(leaseId)) this.#timed.renew(leaseId, RETRY_MS);
     }
   }

@@ -16,22 +16,22 @@ import { type HeldGrant, leasedPath, leave, revokedPath } from '@corral/recipes/
 import { decodeLease, encodeLease, type LeaseRecord, type LeaseTerms } from './lease.js';
 
 /**
- * While no process ends leases, the servers do so, this long after their time. An Apache ZooKeeper leader goes by its wall clock alone,
- * so the clocks of its servers must not differ by more.
+ * While no process ends leases, the servers delete a lease this long after its time is over. An Apache ZooKeeper leader goes by its wall
+ * clock alone, so the clocks of its servers must not differ by more than this.
  */
 export const ORPHANED_MS = 600_000;
 
-/** The versions of the znodes of a lease; that of the holder only if it was written. */
+/** The versions of the znodes of a lease. That of the holder is known only if its znode was written. */
 export interface RenewedVersions {
   readonly record: number;
   readonly holder: number | undefined;
 }
 
-/** The znodes of leases: a record for each, and the holder's place in line, which come and go together. */
+/** Writes the two znodes of each lease: its record, and the holder's place in line. They are created and deleted together. */
 export class LeaseWrites {
   readonly #client: Client;
   readonly #root: string;
-  /** Apache ZooKeeper has TTL znodes only where it is configured to. */
+  /** Whether the servers have TTL znodes. Apache ZooKeeper has them only if it is configured to. */
   #hasTtl = true;
 
   constructor(client: Client, root: string) {
@@ -43,7 +43,7 @@ export class LeaseWrites {
     return childPath(this.#root, leaseId);
   }
 
-  /** Puts a znode that outlives this session in the place of the holder's. @throws GrantLostError */
+  /** Replaces the holder's znode with one that outlives this session. @throws GrantLostError */
   async take(leaseId: string, { fence }: HeldGrant, terms: LeaseTerms): Promise<LeaseRecord> {
     const record = { ...terms, fence: { path: leasedPath(fence), token: fence.token } };
     for (;;) {
@@ -56,7 +56,7 @@ export class LeaseWrites {
         return record;
       } catch (error) {
         const missing = missingIn(error);
-        // Without the reply, the next attempt finds out.
+        // If the reply was lost, the next attempt finds out whether the write took effect.
         if (error instanceof ConnectionLossError || this.#mustDoWithoutTtl(error)) continue;
         if (missing === 2) {
           await this.#client.ensurePath(this.#root, { mode: 'persistent', parents: 'persistent' });
@@ -101,7 +101,7 @@ export class LeaseWrites {
     return this.#hasTtl ? { mode: 'ttl', ttlMs: ttlMs + ORPHANED_MS } : { mode: 'persistent' };
   }
 
-  /** Whether the servers have no TTL znodes, which was not known before. */
+  /** Whether this error is the first to show that the servers have no TTL znodes. Later writes then do without them. */
   #mustDoWithoutTtl(error: unknown): boolean {
     if (!this.#hasTtl || !(error instanceof MultiError && error.cause instanceof UnimplementedError)) return false;
     this.#hasTtl = false;
@@ -134,7 +134,7 @@ export class LeaseWrites {
     }
   }
 
-  /** Writes a record again that was deleted by hand. @throws FencedError if the grant has ended too */
+  /** Recreates a record that was deleted by hand. @throws FencedError if the grant has ended too */
   async restore(leaseId: string, record: LeaseRecord): Promise<void> {
     const { fence, ttlMs } = record;
     for (;;) {
@@ -142,14 +142,14 @@ export class LeaseWrites {
         await this.#client.create(this.recordPath(leaseId), encodeLease(record), { ...this.#lasting(ttlMs), fence });
         return;
       } catch (error) {
-        // Every process that has renewed the lease tries to.
+        // Every process that has renewed the lease tries to restore it, so another may have been first.
         if (error instanceof NodeExistsError) return;
         if (!(error instanceof ConnectionLossError)) throw error;
       }
     }
   }
 
-  /** Ends the grant, if the record has still this version, and has a lease without an owner keep its place in line for `ttlMs`. */
+  /** Ends the grant if the record still has this version. A lease without an owner then keeps the holder's place in line for `ttlMs`. */
   async revoke(leaseId: string, { fence, id }: LeaseRecord, version: number, ttlMs: number): Promise<void> {
     const record = { id, ttlMs, fence: { path: revokedPath(fence.path), token: fence.token } };
     await this.#client.multi([
@@ -160,7 +160,7 @@ export class LeaseWrites {
     ]);
   }
 
-  /** Ends the grant, if the record has still this version. A lease that has ended is no error. @throws BadVersionError */
+  /** Ends the grant if the record still has this version. It is no error if the lease has ended already. @throws BadVersionError */
   async end(leaseId: string, { fence }: LeaseRecord, version = -1): Promise<void> {
     const record = ops.delete(this.recordPath(leaseId), version);
     for (let changes = [record, ops.delete(fence.path)]; ;) {

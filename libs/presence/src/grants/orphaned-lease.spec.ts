@@ -9,7 +9,7 @@ const TTL_MS = 60_000;
 const CHECK_MS = 60_000;
 
 it('a lease is ended by the server, much later, when no process is left that could end it', async () => {
-  // The time is long, and what other members do meanwhile does not matter.
+  // One member is enough, because a long time passes, and other members would not matter.
   const ensemble = new TestEnsemble({}, { memberCount: 1 });
   const client = await ensemble.connect({ sessionTimeoutMs: 40_000 });
   const lock = new Mutex(client, '/locks/report');

@@ -5,7 +5,7 @@ import { Election } from '@corral/recipes';
 
 const RETRY = { minMs: 1000, maxMs: 60_000 };
 
-/** The time for which a job runs on this platform. */
+/** One period during which a job runs on this platform. */
 export interface Term {
   /** A write that carries this fence is rejected once another platform may have the job. */
   readonly fence: Fence;
@@ -40,7 +40,7 @@ export class PlatformJob {
     this.#options = options;
   }
 
-  /** Stands for election until `stop`. Starting again is no error. */
+  /** Stands for election until `stop`. The method is idempotent. */
   start(): void {
     if (this.#standing !== undefined) return;
     this.#stopped = new AbortController();

@@ -10,9 +10,9 @@ const RETRY_MS = 5000;
 const MARK = { knowsRollCalls: true };
 
 export interface PlatformDescription {
-  /** Its host name and HTTP port. */
+  /** The platform's host name and HTTP port. */
   readonly name: string;
-  /** Such as `0.2.0+1a2b3c4d`. */
+  /** The platform's version and build, such as `0.2.0+1a2b3c4d`. */
   readonly version: string;
 }
 
@@ -22,12 +22,12 @@ interface Layout {
 }
 
 /**
- * Which platforms are alive. Each has an ephemeral, and work is divided among them by rendezvous hashing. The leases, checks and probes of
- * this platform share one membership, which ends with the last `stop`.
+ * Tracks which platforms are alive. Each has an ephemeral znode, and work is divided among them by rendezvous hashing. The leases, checks
+ * and probes of this platform share one membership, which ends with the last `stop`.
  */
 export class PlatformMembership {
   readonly id: string;
-  /** For `corral status`. Set it before `start`. */
+  /** The description that `corral status` shows. Set it before `start`. */
   description: PlatformDescription | undefined;
   readonly #client: Client;
   readonly #layout: Layout;
@@ -37,10 +37,10 @@ export class PlatformMembership {
   #report: object | undefined;
   #users = 0;
   #cache: TreeCache | undefined;
-  /** Asked for once for each lease and check, so it is sorted once for each change. */
+  /** The sorted list is cached until the next change, because it is read for every lease and check. */
   #living: readonly string[] | undefined;
   #earlier: readonly string[] | undefined;
-  /** A report can have thousands of leases, and several features read it. */
+  /** Parsed reports are cached, because a report can have thousands of leases, and several features read it. */
   readonly #parsed = new WeakMap<Znode, unknown>();
   readonly #path: string;
   #stopListening = (): void => undefined;
@@ -90,7 +90,7 @@ export class PlatformMembership {
     if (this.#cache === undefined) {
       this.#cache = new TreeCache(this.#client, this.#layout.platforms, { maxDepth: 1, logger: this.#logger });
       this.#cache.onChange(({ type, path }) => {
-        // An operator deleted it, or it belonged to an earlier session.
+        // This platform's znode is recreated if an operator deleted it, or if it belonged to an earlier session.
         if (type === 'removed' && path === this.#path) void this.#announce();
         if (type !== 'updated') this.#tell();
         else this.#reportListeners.emit();
@@ -130,12 +130,12 @@ export class PlatformMembership {
     await this.#client.set(this.#path, this.#entry());
   }
 
-  /** Calls the listener when a platform's report changes; the function that comes back removes it. */
+  /** Calls the listener when a platform's report changes. The returned function removes it. */
   onReport(listener: () => void): () => void {
     return this.#reportListeners.add(listener);
   }
 
-  /** What a platform last reported; `undefined` if nothing readable. */
+  /** Returns what a platform last reported, or `undefined` if there is no readable report. */
   reportOf(id: string): unknown {
     const znode = this.#cache?.get(`${this.#layout.platforms}/${id}`);
     if (znode === undefined) return undefined;
@@ -147,7 +147,7 @@ export class PlatformMembership {
     }
   }
 
-  /** Calls the listener when platforms come or go; the function that comes back removes it. */
+  /** Calls the listener when platforms join or leave. The returned function removes it. */
   onChange(listener: () => void): () => void {
     return this.#listeners.add(listener);
   }
@@ -176,7 +176,8 @@ export class PlatformMembership {
       if (this.#report !== undefined) await this.report({});
     } catch (error) {
       const { lifetime, state } = this.#client;
-      // A member that throttles requests refuses this one without ending the connection. Otherwise the next connection tries again.
+      // A member that throttles requests may refuse this one without ending the connection, so it is retried. If the connection has ended,
+      // the next one announces the platform anyway.
       if (isConnected(state) && this.#cache !== undefined)
         lifetime.host.clock.background.after(RETRY_MS, () => void (this.#cache && this.#announce()));
       const platform = nodeName(this.#path);

@@ -7,11 +7,14 @@ import { type Doubt, RollCalls } from './roll-calls.js';
 import { WorkingTime } from '../clock/working-time.js';
 
 const RETRY_MS = 1000;
-/** So long after the time to live, a platform has acted on its question, even if it had to be patient. */
+/**
+ * A doubt is dropped this long after the time to live. By then the asker has acted on its question, even if it was behind with its
+ * requests.
+ */
 const DOUBT_MS_AFTER_TTL = 600_000;
 const SWEEP_MS = 60_000;
 
-/** How a role hands over the leases that perhaps no platform times any more. */
+/** The interface through which a role hands over the leases that perhaps no platform times any more. */
 export interface LeaseSearch {
   /** The platforms divide a search among them. The key names a lease or a group of leases, and falls to exactly one platform. */
   fallsHere(key: string): boolean;
@@ -19,7 +22,7 @@ export interface LeaseSearch {
   adopt(leaseId: string, ttlMs: number): void;
 }
 
-/** A kind of leases, and what the end of one means. */
+/** One kind of lease, with the callbacks that find such leases and end them. */
 export interface PresenceRole {
   /** The field of a platform's report that has the roll calls about these leases. */
   readonly name: string;
@@ -33,9 +36,12 @@ export interface PresenceRole {
   isBehind(): boolean;
   /** This platform has begun to time a lease that it has not heard of itself. */
   onAdopted?(leaseId: string): void;
-  /** The time of a lease is over. The role ends it if `isLost` still holds, and then calls `forget`; after a failure, it calls `askAgain`. */
+  /**
+   * Called when the time of a lease is over. The role ends the lease if `isLost` still holds, and then calls `forget`. After a failure, it
+   * calls `askAgain`.
+   */
   onLost(leaseId: string): void;
-  /** Is called several times a second while this platform works, with its working time. */
+  /** Called several times a second while this platform works, with its working time. */
   onTick(nowMs: number): void;
 }
 
@@ -67,7 +73,7 @@ export class Presence {
   #witnesses: ReadonlySet<string> = new Set();
   /** Whether the others can see that this platform takes part, if only as a bystander. */
   #isListed = false;
-  /** Whether they can see that it is no bystander. */
+  /** Whether the others can see that this platform is no longer a bystander. */
   #hasJoined = false;
   #onJoined: (() => void)[] = [];
   #isStopped = false;
@@ -78,8 +84,9 @@ export class Presence {
   #sweptAtMs = 0;
 
   /**
-   * The membership must have been started. The platform begins as a bystander, which times leases but confirms none. When any other
-   * platform leaves, all leases get their time anew, so one that keeps crashing before it serves would keep dead processes for ever.
+   * The membership must have been started. The platform begins as a bystander, which times leases but confirms no renewal from memory. When
+   * a platform that is not a bystander leaves, all leases get their full time again, so one that keeps crashing before it serves would
+   * otherwise keep dead processes forever.
    */
   constructor(dependencies: PresenceDependencies, role: PresenceRole) {
     const { client, membership, timers } = (this.#dependencies = dependencies);
@@ -126,13 +133,13 @@ export class Presence {
     this.#clock.hear(leaseId, ttlMs, this.#time.now);
   }
 
-  /** Some platform has stored a sign of life. An attempt to end the lease fails on that write. */
+  /** Records that some platform has stored a sign of life. That write makes any attempt to end the lease fail. */
   stored(leaseId: string): void {
     this.#clock.sawRenewal(leaseId, this.#time.now);
     this.#rollCalls.endDoubt(leaseId);
   }
 
-  /** A lease has appeared. The platform that has granted it may be gone already. */
+  /** Adopts a new lease if it falls to this platform, because the platform that granted it may be gone already. */
   notice(leaseId: string, ttlMs: number): void {
     if (this.#fallsHere(leaseId, this.#participants)) this.#adopt(leaseId, ttlMs, this.#time.now);
   }
@@ -142,7 +149,7 @@ export class Presence {
     this.#search(new Map());
   }
 
-  /** The lease has ended, or this platform is not the one to end it. */
+  /** Stops timing a lease that has ended, or that this platform is not the one to end. */
   forget(leaseId: string): void {
     this.#clock.forget(leaseId);
     this.#rollCalls.endDoubt(leaseId);
@@ -167,7 +174,7 @@ export class Presence {
     this.#clock.cutShort(leaseId, this.#time.now);
   }
 
-  /** Whether no platform has heard the process for so long. The first call only begins the roll call that finds that out. */
+  /** Whether no platform has heard the process for `silenceMs`. The first call only begins the roll call that finds this out. */
   isSilentFor(leaseId: string, ttlMs: number, silenceMs: number): boolean {
     this.#clock.suspect(leaseId, ttlMs, silenceMs, this.#time.now);
     return this.#clock.isSilent(leaseId);
@@ -186,12 +193,12 @@ export class Presence {
     this.#clock.askAgain(leaseId);
   }
 
-  /** Earlier answers no longer suffice, because `stored` may have been missed. */
+  /** Discards the answers to earlier roll calls, because a call of `stored` may have been missed. */
   askAllAgain(): void {
     this.#rollCalls.startOver();
   }
 
-  /** The other platforms then give every lease its time anew. */
+  /** Leaves the roll calls. The other platforms then give every lease its full time again. */
   stop(): void {
     this.#isStopped = true;
     this.#isListed = this.#hasJoined = false;
@@ -218,7 +225,10 @@ export class Presence {
     this.#role.onTick(now.workingMs);
   }
 
-  /** A platform that is still loading answers too, because the others wait for it. @returns whether it takes part now */
+  /**
+   * Exchanges questions and answers with the other platforms. A platform that is still loading answers too, because the others wait for it.
+   * @returns whether this platform takes part now
+   */
   #exchange(): boolean {
     const { client, membership } = this.#dependencies;
     if (!this.#isListed || !membership.isCurrent || !isConnected(client.state)) return false;
@@ -226,7 +236,7 @@ export class Presence {
     return true;
   }
 
-  /** Takes in who has come or gone, and what the others have published. */
+  /** Processes the platforms that have joined or left, and the reports that the others have published. */
   #follow(): void {
     const { membership } = this.#dependencies;
     if (!membership.isCurrent) return;

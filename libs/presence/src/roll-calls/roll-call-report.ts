@@ -1,4 +1,4 @@
-/** What a platform publishes about roll calls, in its entry in the list of platforms. Pure. */
+/** This file defines what a platform publishes about roll calls, in its entry in the list of platforms. It does no I/O. */
 import type { Absence } from '../clock/lease-clock.js';
 
 export interface Question {
@@ -15,7 +15,7 @@ export interface Answer {
 }
 
 export interface RollCallReport {
-  /** The platform has never confirmed a renewal without a write. No roll call waits for it, and its end gives no lease more time. */
+  /** Set if the platform has never confirmed a renewal without a write. No roll call waits for it, and its end gives no lease more time. */
   readonly isBystander?: true | undefined;
   readonly question?: Question | undefined;
   /** The last answer to each other platform, by its id. */
@@ -36,7 +36,7 @@ export function heardIn({ absences }: Question, { heard }: Answer): string[] {
   return absences.filter((_, index) => ((bits[index >> 3] ?? 0) >> (index & 7)) & 1).map(([leaseId]) => leaseId);
 }
 
-/** `undefined` if the platform takes no part in these roll calls, or if someone has damaged its entry. */
+/** Validates a published report. Returns `undefined` if the platform takes no part in these roll calls, or if its entry is damaged. */
 export function rollCallReportIn(value: unknown): RollCallReport | undefined {
   const { answers, isBystander, question } = Object(value) as Partial<RollCallReport>;
   if (typeof answers !== 'object' || answers === null) return undefined;

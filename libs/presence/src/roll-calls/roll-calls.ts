@@ -1,4 +1,7 @@
-/** One platform's part in the roll calls of all platforms. Pure: it gets their reports, and says what to publish. */
+/**
+ * This file has one platform's part in the roll calls of all platforms. It does no I/O: it is given their reports, and says what to
+ * publish.
+ */
 import { largeFleet } from './large-fleet.js';
 import type { LeaseClock, Moment } from '../clock/lease-clock.js';
 import { type Answer, answerTo, heardIn, type Question, type RollCallReport } from './roll-call-report.js';
@@ -6,7 +9,7 @@ import { type Answer, answerTo, heardIn, type Question, type RollCallReport } fr
 /** A lease that a platform has asked about, and that no platform has vouched for. Both times are working time. */
 export interface Doubt {
   readonly askedAtMs: number;
-  /** This is the time of the last sign of life that the asker has had, or `-Infinity` if that is not known. */
+  /** The time of the last sign of life that the asker has had, or `-Infinity` if that is not known. */
   lastLifeMs: number;
 }
 
@@ -22,14 +25,14 @@ interface Asker {
 export class RollCalls {
   readonly #id: string;
   readonly #clock: LeaseClock;
-  /** By platform, including this one. */
+  /** The last question of each platform, including this one. */
   readonly #askers = new Map<string, Asker>();
   readonly #answers = new Map<string, Answer>();
-  /** By platform: since when it has been waiting for an answer of this one. */
+  /** The time since which each platform has been waiting for this one's answer. */
   readonly #waitingSinceMs = new Map<string, number>();
-  /** By platform: how many own roll calls had been settled when it joined. */
+  /** For each platform, how many of this one's roll calls had been settled when it joined. */
   readonly #joinedAtRollCall = new Map<string, number>();
-  /** The own question that is still open. */
+  /** This platform's question that is still open. */
   #open: { readonly question: Question; readonly askedAtMs: number } | undefined;
   #questionCount = 0;
   /** Whether `report` differs from what `takeReport` has returned last. */
@@ -57,7 +60,7 @@ export class RollCalls {
     return false;
   }
 
-  /** A renewal of the lease was stored, or the lease has ended. */
+  /** Ends all doubts about a lease, because a renewal was stored or the lease has ended. */
   endDoubt(leaseId: string): void {
     for (const { doubted } of this.#askers.values()) doubted.delete(leaseId);
   }
@@ -75,8 +78,8 @@ export class RollCalls {
   }
 
   /**
-   * Gives leases their time anew as far as the platform may have renewed them, which a bystander has not, and forgets it.
-   * @returns the leases that it has doubted
+   * Forgets a platform, and restarts the time of the leases that it may have renewed. A bystander has renewed none.
+   * @returns the leases that the platform has doubted
    */
   platformLeft(id: string, now: Moment, wasBystander: boolean): ReadonlyMap<string, Doubt> {
     const hasAnsweredOpenRollCall = this.#askers.get(this.#id)?.answeredBy.delete(id) === true;
@@ -89,7 +92,7 @@ export class RollCalls {
     return own;
   }
 
-  /** Every lease must be asked about anew, because this platform may have missed something. */
+  /** Starts to ask about every lease again, because this platform may have missed something. */
   startOver(): void {
     this.#clock.forgetAnswers();
     this.#withdraw();
