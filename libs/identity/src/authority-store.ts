@@ -8,10 +8,13 @@ export const AUTHORITIES_PATH = '/corral/identity';
 
 const RETRY_MS = 1000;
 
-/** Authenticated encryption. It covers the whole record, so write access to the tree is not enough to add a root. */
+/**
+ * The authenticated encryption of the stored authorities. It covers the whole record, so write access to the tree is not enough to add a
+ * root.
+ */
 export interface Cipher {
   encrypt(text: string): string;
-  /** `undefined` if the text was altered, or is not encrypted. @throws if its key is missing */
+  /** Decrypts a text. Returns `undefined` if the text was altered, or is not encrypted. @throws if its key is missing */
   decrypt(text: string): string | undefined;
 }
 

@@ -10,13 +10,13 @@ import { type Authority, nextStepMs, rotated, signingAt, trustedAt } from './rot
 import { spiffeIdOf } from './spiffe-id.js';
 import type { Signer } from './x509.js';
 
-/** Timers do not follow a clock that is set, so a long wait is checked again. */
+/** Timers do not follow a wall clock that is adjusted, so a long wait is checked again at this interval. */
 const STEP_CHECK_MS = 60_000;
 const QUEUE_LENGTH_MAX = 20_000;
 
 export interface CertificateAuthorityOptions {
   readonly trustDomain: string;
-  /** Of the certificates that it issues. */
+  /** The lifetime of the certificates that the authority issues. */
   readonly lifetimeMs: number;
   readonly cipher: Cipher;
   readonly logger?: Logger;
@@ -44,7 +44,9 @@ export interface AuthorityStatus {
   readonly subject: string;
   /** False if an operator imported it. */
   readonly isBuiltIn: boolean;
-  /** `pending`: trusted, and signs later. `retiring`: trusted until its certificates have expired. */
+  /**
+   * A `pending` authority is trusted, and will sign later. A `retiring` one is trusted until the certificates that it signed have expired.
+   */
   readonly state: 'pending' | 'signing' | 'retiring';
   readonly expiresAtMs: number;
   readonly signsFromMs: number;
@@ -52,7 +54,7 @@ export interface AuthorityStatus {
 }
 
 export interface RotateOptions {
-  /** An operator's CA in PEM: its chain up to the root, and its key. By default, a new built-in root. */
+  /** An operator's CA in PEM, with its chain up to the root, and its key. Without it, a new built-in root is created. */
   readonly intermediate?: { readonly certificate: string; readonly key: string } | undefined;
   /** Confirms that a built-in root is to replace an operator's CA. */
   readonly builtIn?: boolean | undefined;
@@ -150,7 +152,10 @@ export class CertificateAuthority {
     return this.#inTurn(() => this.#sign(spiffeId, publicKey));
   }
 
-  /** Also generates the private key, for Envoy, which cannot send a request. @throws as `issue`, or the reason of the signal */
+  /**
+   * Works like `issue`, but also generates the private key, because Envoy cannot send a signing request. @throws as `issue`, or the reason
+   * of the signal
+   */
   async issueWithKey(service: string, signal?: AbortSignal): Promise<IssuedCertificate & { readonly key: string }> {
     const spiffeId = spiffeIdOf(this.#trustDomain, service);
     return this.#inTurn(async () => {
@@ -190,7 +195,7 @@ export class CertificateAuthority {
     // X.509 counts in seconds.
     const expiresAtMs = endMs - (endMs % 1000);
     const validity = { notBefore: new Date(issuedAtMs - CLOCK_SKEW_MS), notAfter: new Date(expiresAtMs) };
-    // No common name: some clients would take a service's name for a host name.
+    // The subject has no common name, because some clients would take a service's name for a host name.
     const subject = { name: { O: 'Corral' }, altNames: [{ type: 'url', value: spiffeId } as const] };
     const leaf = await (await this.#signerOf(issuer))(subject, publicKey, validity);
     const certificate = [leaf, ...issuer.chain.slice(0, -1)].join('');

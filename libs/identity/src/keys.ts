@@ -6,7 +6,7 @@ const RSA_BITS = { min: 2048, max: 8192 };
 
 export const SUPPORTED_KEYS = `P-256, P-384, or RSA with ${RSA_BITS.min} to ${RSA_BITS.max} bits`;
 
-/** A P-256 key. */
+/** Generates a P-256 private key. */
 export async function generatePrivateKey(): Promise<KeyObject> {
   return (await offLoop(promisify(generateKeyPair)('ec', { namedCurve: 'P-256' }))).privateKey;
 }

@@ -1,4 +1,7 @@
-/** When to renew a certificate: shortly before half of its lifetime. The jitter spreads out workloads that started together. */
+/**
+ * Returns how long after its issue a certificate should be renewed, which is shortly before half of its lifetime. The jitter spreads out
+ * workloads that started together.
+ */
 export function renewalDelayMs(
   { expiresAtMs, issuedAtMs }: { readonly expiresAtMs: number; readonly issuedAtMs: number },
   random: number = Math.random(),

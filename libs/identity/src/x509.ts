@@ -1,4 +1,4 @@
-/** Everything that needs the X.509 library. Import it dynamically, so that processes without identities never load it. */
+/** This file has everything that needs the X.509 library. Import it dynamically, so that processes without identities never load it. */
 // @peculiar/x509 requires it to be loaded first.
 import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
@@ -18,12 +18,12 @@ export interface Subject {
   readonly altNames: readonly { readonly type: 'dns' | 'ip' | 'url'; readonly value: string }[];
 }
 
-/** Signs a certificate that holds for servers and clients, and returns it in PEM. */
+/** Signs a certificate that is valid for both servers and clients, and returns it in PEM. */
 export type Signer = (subject: Subject, publicKey: KeyObject, validity: Validity) => Promise<string>;
 
 type SigningAlgorithm = webcrypto.Algorithm & { readonly hash?: string; readonly namedCurve?: string };
 
-/** By OpenSSL's name of the curve, or of the key type if it has none. */
+/** The signing algorithms, keyed by OpenSSL's name of the curve, or of the key type if it has no curve. */
 const ALGORITHMS: Readonly<Record<string, SigningAlgorithm>> = {
   rsa: { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' },
   prime256v1: { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' },
@@ -50,7 +50,7 @@ export async function signerOf(certificatePem: string, keyPem: string): Promise<
     signingAlgorithm: algorithmOf(key),
     signingKey: await signingKeyOf(key),
   };
-  // Verifiers compare it with the identifier in the CA's certificate, however that was derived.
+  // The key id is copied from the CA's certificate, because verifiers compare the two, however that one was derived.
   const keyId = certificate.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const common = [
     new x509.BasicConstraintsExtension(false, undefined, true),
@@ -107,7 +107,10 @@ export async function signingRequest(key: KeyObject): Promise<string> {
   return `${request.toString('pem')}\n`;
 }
 
-/** The key of a signing request whose sender has the private key. Names and extensions are ignored. @throws InvalidIdentityInputError */
+/**
+ * Returns the public key of a signing request, after verifying that its sender has the private key. Names and extensions are ignored.
+ * @throws InvalidIdentityInputError
+ */
 export async function requestedKey(pem: string): Promise<KeyObject> {
   let request: x509.Pkcs10CertificateRequest;
   let key: KeyObject;
