@@ -2,19 +2,19 @@ import { ClusterWarming } from './cluster-warming.js';
 import { RESOURCE_TYPES, type ResourceType } from './resource-type.js';
 import { type ResourceSource, Subscription, type VersionedResource } from './subscription.js';
 
-/** A message of a proxy, of either variant of the protocol. */
+/** A message from a proxy, in either variant of the xDS protocol. */
 export interface ProxyRequest {
   readonly type: ResourceType;
-  /** The answer that it accepts or rejects; empty in the first message of a kind. */
+  /** The nonce of the answer that the proxy accepts or rejects. It is empty in the first message for a kind of resource. */
   readonly nonce: string;
-  /** Why it rejects the answer. */
+  /** Why the proxy rejects the answer. */
   readonly error?: string | undefined;
-  /** State of the world: all names that it wants. */
+  /** In the state-of-the-world variant, all names that the proxy wants. */
   readonly names?: readonly string[];
-  /** Incremental: names that it wants from now on, and no longer. */
+  /** In the incremental variant, the names that the proxy adds to its subscription. `unsubscribe` has those that it removes. */
   readonly subscribe?: readonly string[];
   readonly unsubscribe?: readonly string[];
-  /** Incremental: the versions that it has from its last stream, by name. */
+  /** In the incremental variant, the versions that the proxy has from its last stream, by name. */
   readonly brought?: Readonly<Record<string, string>>;
 }
 
@@ -27,7 +27,7 @@ export interface ProxyAnswer<R> {
   readonly removed: readonly string[];
 }
 
-/** What a proxy makes of all that it was sent. */
+/** A proxy's verdict on everything that it was sent. Without an error, it has accepted all of it. */
 export type ProxyVerdict = { readonly error?: string | undefined };
 
 interface Followed<R extends VersionedResource> {
@@ -39,8 +39,9 @@ interface Followed<R extends VersionedResource> {
 }
 
 /**
- * The stream of one proxy as a state machine. There is one answer of a kind on its way at a time, so a slow proxy skips what is outdated.
- * Requests never fail for an order of changes: clusters and their endpoints come before the routes that lead to them, and go after.
+ * The state machine of one proxy's stream. At most one answer of each kind is unacknowledged at a time, so a slow proxy skips outdated
+ * states. The order of changes never makes requests fail, because clusters and their endpoints are added before the routes that lead to
+ * them, and removed after them.
  */
 export class ProxySession<R extends VersionedResource> {
   readonly #variant: 'state-of-the-world' | 'incremental';
@@ -60,7 +61,7 @@ export class ProxySession<R extends VersionedResource> {
     this.#variant = variant;
   }
 
-  /** Takes a message. One that refers to an outdated answer changes nothing: the proxy sends another for the newest one. */
+  /** Processes a message. One that refers to an outdated answer is ignored, because the proxy will send another for the newest answer. */
   receive(request: ProxyRequest): void {
     const { type, nonce, error, names } = request;
     const known = this.#followed.get(type);
@@ -86,7 +87,7 @@ export class ProxySession<R extends VersionedResource> {
     return followed;
   }
 
-  /** Whether the message is the one that an answer waits for: a proxy cannot send more of these than it gets answers. */
+  /** Whether the message acknowledges or rejects the pending answer. A proxy cannot send more such messages than it gets answers. */
   isAwaited({ type, nonce }: ProxyRequest): boolean {
     return nonce !== '' && this.#followed.get(type)?.awaited === nonce;
   }
@@ -106,19 +107,19 @@ export class ProxySession<R extends VersionedResource> {
     return !this.#isAwaiting('endpoints') && this.#followed.get('endpoints')?.error === undefined;
   }
 
-  /** A resource may have changed; without a name, all of the kind. */
+  /** Marks a resource as possibly changed. Without a name, it marks all resources of the kind. */
   touch(type: ResourceType, name?: string): void {
     const subscription = this.#followed.get(type)?.subscription;
     if (name === undefined) subscription?.touchAll();
     else subscription?.touch(name);
   }
 
-  /** All resources may have changed. */
+  /** Marks all resources as possibly changed. */
   touchAll(): void {
     for (const { subscription } of this.#followed.values()) subscription.touchAll();
   }
 
-  /** The next answer, which then counts as sent; `undefined` when there is none, or when the proxy has to answer first. */
+  /** Returns the next answer, which then counts as sent. Returns `undefined` if there is none, or if the proxy has to respond first. */
   next(source: ResourceSource<R>): ProxyAnswer<R> | undefined {
     // Secrets wait for nothing: Envoy does not acknowledge a cluster before it has them.
     const added =
@@ -132,19 +133,24 @@ export class ProxySession<R extends VersionedResource> {
     return this.#hasRoutes() ? this.#answer('cluster', source) : undefined;
   }
 
-  /** Whether new routes wait until the proxy has connected to their clusters. It may never do so: call `endWarming` after a while. */
+  /**
+   * Whether new routes are held back until the proxy has connected to their clusters. It may never do so, so call `endWarming` after a
+   * while.
+   */
   get isWarming(): boolean {
     return this.#warming.isUnderWay || (this.#isHeld && !this.#isAwaiting('cluster') && !this.#isAwaiting('endpoints'));
   }
 
-  /** Sends the routes that wait. */
+  /** Stops holding routes back, so that `next` returns them. */
   endWarming(): void {
     if (this.#isHeld) for (const { name } of this.#clustersWithoutEndpoints()) this.#ignoredClusters.add(name);
     this.#warming.touch(this.#followed.get('routes')?.subscription);
     this.#warming.end();
   }
 
-  /** What the proxy makes of what it has; `undefined` while it has to answer something, and before it has asked for anything. */
+  /**
+   * The proxy's verdict on what it has. It is `undefined` before the proxy has asked for anything, and while a response from it is pending.
+   */
   get verdict(): ProxyVerdict | undefined {
     const isWaiting = this.#isHeld || this.isWarming;
     if (this.#followed.size === 0 || isWaiting || RESOURCE_TYPES.some((type) => this.#isAwaiting(type)))

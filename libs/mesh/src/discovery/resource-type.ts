@@ -12,7 +12,7 @@ const TYPE_URLS: Readonly<Record<ResourceType, string>> = {
   routes: 'type.googleapis.com/envoy.config.route.v3.RouteConfiguration',
 };
 
-/** How the protocol names the kind. */
+/** Returns the type URL by which xDS names a kind of resource. */
 export function typeUrlOf(type: ResourceType): string {
   return TYPE_URLS[type];
 }
@@ -22,7 +22,7 @@ export function resourceTypeOf(typeUrl: string): ResourceType | undefined {
   return RESOURCE_TYPES.find((type) => TYPE_URLS[type] === typeUrl);
 }
 
-/** Whether a proxy may ask for all, and takes a list in a state-of-the-world answer for complete. */
+/** Whether a proxy may ask for all resources of this kind, and treats the list in a state-of-the-world answer as complete. */
 export function isListedWhole(type: ResourceType): boolean {
   return type === 'cluster' || type === 'listener';
 }

@@ -1,22 +1,22 @@
 import { isListedWhole, type ResourceType } from './resource-type.js';
 
-/** A resource with the version that tells it from what it was before. */
+/** A resource with a version that changes whenever its content does. */
 export interface VersionedResource {
   readonly name: string;
   readonly version: string;
-  /** Of a cluster: the name of its endpoints; its own name by default. */
+  /** For a cluster, the name of its endpoints. The default is the cluster's own name. */
   readonly endpoints?: string | undefined;
-  /** Of the routes of proxyless gRPC: the clusters that they name. */
+  /** For the routes of proxyless gRPC, the clusters that they name. */
   readonly clusters?: readonly string[] | undefined;
 }
 
-/** What a proxy can get. */
+/** Provides the resources that one proxy can get. */
 export interface ResourceSource<R extends VersionedResource> {
-  /** What a proxy gets that asks for all of a kind. */
+  /** Returns the resources for a proxy that asks for all of a kind. */
   all(type: ResourceType): readonly R[];
-  /** What it gets by name; `undefined` when there is no such resource. */
+  /** Returns a resource by name, or `undefined` if there is no such resource. */
   get(type: ResourceType, name: string): R | undefined;
-  /** The same routes, which also name these clusters, without a request for them. */
+  /** Returns the same routes, extended so that they name these clusters without sending any request to them. */
   warming(routes: R, clusters: readonly string[]): R;
 }
 

@@ -4,15 +4,18 @@ import type { ServiceTraffic } from '../traffic/traffic.js';
 export interface ClusterTarget {
   readonly service: string;
   readonly version?: string | undefined;
-  /** The instances are called at their port of this name. */
+  /** If this is set, the instances are called at their port of this name. */
   readonly portName?: string | undefined;
 }
 
 /** What the name of endpoints stands for. */
 export interface EndpointsTarget extends ClusterTarget {
-  /** Whether they are the ports for TLS. */
+  /** Whether the endpoints are the instances' TLS ports. */
   readonly isTls: boolean;
-  /** For callers with an identity. `preferred`: mutual TLS to the instances that accept it. `required`: only those instances. */
+  /**
+   * This is set for callers with an identity. With `preferred`, they use mutual TLS to the instances that accept it. With `required`, they
+   * call only those instances.
+   */
   readonly mutualTls?: 'preferred' | 'required';
   /** Whether the only endpoint is the active of the failover group that is named like the service. */
   readonly isFailover?: true;
@@ -37,8 +40,8 @@ export function clusterName({ portName, service, version }: ClusterTarget): stri
 }
 
 /**
- * The name of a cluster's endpoints. Those for TLS have another one: a proxy that rejects the new cluster, or is not ready with it, goes on without
- * TLS at the old ports.
+ * The name of a cluster's endpoints. Endpoints for TLS have a different name, so that a proxy that rejects the new cluster, or is not ready
+ * with it yet, keeps calling the old ports without TLS.
  */
 export function endpointsName(cluster: string, { tls }: ServiceTraffic): string {
   return tls === undefined ? cluster : TLS_PREFIX + cluster;
@@ -59,7 +62,7 @@ export function failoverName(group: string): string {
   return FAILOVER_PREFIX + group;
 }
 
-/** What a name of a cluster, or of endpoints, stands for. */
+/** Parses the name of a cluster, or of endpoints, into what it stands for. */
 export function clusterTarget(name: string): EndpointsTarget {
   if (name.startsWith(MIXED_PREFIX)) return { ...plainTarget(name.slice(MIXED_PREFIX.length)), mutualTls: 'preferred' };
   if (name.startsWith(MUTUAL_TLS_PREFIX)) {

@@ -6,7 +6,7 @@ import type { Reader } from './reader.js';
 import { transportSocket } from './tls.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
-/** The default of Envoy and gRPC. */
+/** The default limit of concurrent requests in Envoy and gRPC. */
 const REQUESTS_MAX = 1_024;
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 const PLAINTEXT: Message = {
@@ -23,7 +23,7 @@ export function cluster(name: string, traffic: ServiceTraffic, reader: Reader): 
     edsClusterConfig: { edsConfig: FROM_THIS_SERVER, serviceName: endpointsName(name, traffic) },
     connectTimeout: duration(connectTimeoutMs),
     lbPolicy: lbPolicy(balancing, reader),
-    // Instances that drain or fail get nothing, however many they are.
+    // Panic mode is off, so draining and failing instances get no requests, however many they are.
     commonLbConfig: { healthyPanicThreshold: { value: 0 } },
     outlierDetection: ejection && outlierDetection(ejection),
     circuitBreakers: { thresholds: [thresholds(limits)] },
@@ -32,13 +32,16 @@ export function cluster(name: string, traffic: ServiceTraffic, reader: Reader): 
   });
 }
 
-/** The same for an Envoy that closes each HTTP connection when it has been idle for this long. */
+/** Works like `cluster`, for an Envoy that closes each HTTP connection when it has been idle for `idleMs`. */
 export function idleClosingCluster(name: string, traffic: ServiceTraffic, idleMs: number): Message {
   const options = httpOptions(traffic, { commonHttpProtocolOptions: { idleTimeout: duration(idleMs) } });
   return { ...cluster(name, traffic, 'envoy'), typedExtensionProtocolOptions: { [HTTP_OPTIONS]: options } };
 }
 
-/** The same for an Envoy with an identity. It uses mutual TLS for each endpoint that is not marked as unmigrated, which lets instances migrate one by one. */
+/**
+ * Works like `cluster`, for an Envoy with an identity. It uses mutual TLS for each endpoint that is not marked as unmigrated, which lets
+ * instances migrate one by one.
+ */
 export function mixedCluster(name: string, traffic: ServiceTraffic, trustDomain: string): Message {
   const unmigrated = traffic.tls === undefined ? PLAINTEXT : transportSocket(traffic.tls, 'envoy');
   return {
@@ -49,7 +52,7 @@ export function mixedCluster(name: string, traffic: ServiceTraffic, trustDomain:
   };
 }
 
-/** The variant for mutual TLS of a cluster of proxyless gRPC, by its `mutualTlsName`. */
+/** The mutual TLS variant of a cluster, for proxyless gRPC. `name` is the cluster's `mutualTlsName`. */
 export function mutualTlsCluster(name: string, traffic: ServiceTraffic, trustDomain: string): Message {
   return {
     ...cluster(name, { ...traffic, tls: undefined }, 'grpc'),
@@ -57,7 +60,10 @@ export function mutualTlsCluster(name: string, traffic: ServiceTraffic, trustDom
   };
 }
 
-/** Every request may be a retry. Envoy's default of three at a time lets a dead instance fail requests under load. */
+/**
+ * Builds the circuit breaker. By default every request may be a retry, because Envoy's default of three at a time lets a dead instance fail
+ * requests under load.
+ */
 function thresholds(limits: CircuitLimits = {}): Message {
   return given({
     maxConnections: wrapped(limits.connectionsMax),
@@ -67,7 +73,7 @@ function thresholds(limits: CircuitLimits = {}): Message {
   });
 }
 
-/** gRPC takes turns unless it is told to hash. */
+/** Chooses the load balancing policy. gRPC uses round robin unless the strategy is consistent hashing. */
 function lbPolicy({ strategy }: BalancingPolicy = {}, reader: Reader): string {
   if (strategy === 'consistent-hash') return 'RING_HASH';
   if (reader === 'grpc') return 'ROUND_ROBIN';

@@ -26,7 +26,7 @@ interface Assignment {
   }[];
 }
 
-/** `zone:priority address=health*weight …` */
+/** Formats each locality as `zone:priority address=health*weight …`. */
 const shown = (instances: readonly MeshInstance[], order = ORDER): string[] =>
   (loadAssignment('tea', instances, order) as unknown as Assignment).endpoints.map(
     ({ locality, priority, lbEndpoints }) =>

@@ -4,13 +4,13 @@ import { UNMIGRATED_MARK } from './mutual-tls.js';
 
 /** An instance as proxies need to know it. */
 export interface MeshInstance {
-  /** An IP address: proxies resolve no names of endpoints. */
+  /** The address must be an IP address, because proxies do not resolve the names of endpoints. */
   readonly address: string;
   readonly port: number;
   readonly region?: string | undefined;
   readonly zone: string;
   readonly version: string | undefined;
-  /** Its share of the load beside the others; 0 is none. */
+  /** The instance's share of the load, relative to the others. With 0 it gets none. */
   readonly weight: number;
   readonly health: 'healthy' | 'draining' | 'unhealthy';
   /** Whether Envoy is to call the port with mutual TLS; absent for callers that have no choice. */
@@ -20,9 +20,9 @@ export interface MeshInstance {
 /** What the order of zones depends on. */
 export interface ZoneOrder {
   readonly balancing: BalancingPolicy | undefined;
-  /** Where the proxy is. */
+  /** The zone that the proxy is in. */
   readonly ownZone: string;
-  /** With it, the zones of this region come before all others. */
+  /** If this is set, the zones of this region come before all others. */
   readonly ownRegion?: string | undefined;
   /** Whether the other regions may be unreachable. */
   readonly isCutOff?: boolean;
@@ -30,7 +30,7 @@ export interface ZoneOrder {
 
 /** The sum of the weights of a zone must fit into 32 bits. */
 const WEIGHT_SUM_MAX = 4_294_967_295;
-/** What the heaviest instance gets when weights have to be scaled. */
+/** The weight that the heaviest instance gets when weights have to be scaled. */
 const SCALED_WEIGHT_MAX = 100_000;
 
 const UNMIGRATED_METADATA: Message = { filterMetadata: { 'envoy.transport_socket_match': UNMIGRATED_MARK } };
@@ -50,7 +50,7 @@ export function loadAssignment(name: string, instances: readonly MeshInstance[],
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, members]) => ({ region: members[0]!.region, zone: members[0]!.zone, members }));
   const ranks = localities.map((locality) => rankOf(locality, order));
-  // Priorities have no gaps from 0.
+  // Priorities must start at 0 and have no gaps.
   const priorities = [...new Set(ranks)].sort((a, b) => a - b);
   return {
     clusterName: name,
@@ -74,7 +74,10 @@ function reachable(instances: MeshInstance[], { isCutOff, ownRegion }: ZoneOrder
   return own.some(takesWork) && !own.every(takesWork) ? own : instances;
 }
 
-/** Each address once, in order: gRPC rejects a list that names one twice. Of two registrations the one that takes work counts. */
+/**
+ * Returns each address once, sorted, because gRPC rejects a list that names one twice. Of two registrations with one address, the healthy
+ * one counts.
+ */
 function distinct(instances: readonly MeshInstance[]): MeshInstance[] {
   const byAddress = new Map<string, MeshInstance>();
   for (const instance of instances) {
@@ -107,7 +110,10 @@ function takesWork({ health, weight }: MeshInstance): boolean {
   return health === 'healthy' && weight > 0;
 }
 
-/** Weights as whole numbers from 1, scaled when they are fractions or too large together. */
+/**
+ * Returns a function that gives each instance a whole weight of at least 1. Weights are scaled if they are fractions, or if their sum is
+ * too large.
+ */
 function weights(instances: readonly MeshInstance[]): (instance: MeshInstance) => number {
   const all = instances.map(({ weight }) => weight);
   if (all.every(Number.isInteger) && sum(all) <= WEIGHT_SUM_MAX) return ({ weight }) => Math.max(1, weight);
@@ -119,7 +125,10 @@ function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** The lowest comes first: the own region before the others, and within each the own zone, the named zones, and the rest. */
+/**
+ * Ranks a locality, the lowest first. The proxy's own region comes before the others, and within each come its own zone, the named zones,
+ * and then the rest.
+ */
 function rankOf({ region, zone }: Pick<MeshInstance, 'region' | 'zone'>, order: ZoneOrder): number {
   const { ownZoneFirst = false, zones: inOrder = [] } = order.balancing ?? {};
   const isNear = order.ownRegion === undefined || region === order.ownRegion;

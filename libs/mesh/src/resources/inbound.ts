@@ -17,7 +17,7 @@ export interface Inbound extends ListenAddress {
   readonly protocol: 'http' | 'tcp';
 }
 
-/** No name of a service has a slash. */
+/** These names begin with a slash, so that they cannot collide with the name of a service. */
 export const INBOUND_LISTENER = '/inbound';
 export const INBOUND_ROUTES = '/inbound/routes';
 export const APPLICATION_CLUSTER = '/inbound/application';
@@ -26,12 +26,14 @@ const HTTP_RBAC = 'envoy.filters.http.rbac';
 const NETWORK_RBAC = 'envoy.filters.network.rbac';
 const HTTP_RBAC_TYPES = 'envoy.extensions.filters.http.rbac.v3';
 const TLS_INSPECTOR = 'envoy.extensions.filters.listener.tls_inspector.v3.TlsInspector';
-/** A TCP caller that stays silent for so long is a plaintext one that waits for the server's greeting. */
+/** A TCP caller that stays silent for this long is taken for a plaintext caller that waits for the server's greeting. */
 const SILENCE_MS = 3_000;
-/** Callers have their own circuit breakers. */
+/** The sidecar sets no limits towards its application, because callers have their own circuit breakers. */
 const UNLIMITED = 4_294_967_295;
 
-/** The `Listener` of a sidecar. A change of mode leaves the chain for mutual TLS as it is, and so its connections. */
+/**
+ * The `Listener` of a sidecar. A change of the mTLS mode leaves the filter chain for mutual TLS unchanged, so its connections stay open.
+ */
 export function inboundListener(inbound: Inbound, policy: InboundPolicy, trustDomain: string): Message {
   const isTcp = inbound.protocol === 'tcp';
   const { filters, acceptsPlaintext, transportSocket } = (isTcp ? forTcp : forHttp)(policy, trustDomain);
@@ -52,8 +54,9 @@ export function inboundListener(inbound: Inbound, policy: InboundPolicy, trustDo
 }
 
 /**
- * Envoy checks a WebSocket or a stream only when it opens, and ends it only with its filter chain. With the rules in its name, a change of them
- * replaces the chain. The name depends on nothing else, so a sidecar that moves to another platform keeps its connections.
+ * Returns the suffix that puts the enforced rules into the name of a filter chain. Envoy checks a WebSocket or a stream only when it opens,
+ * and ends it only with its filter chain, so a change of the rules must replace the chain. The name depends on nothing else, so a sidecar
+ * that moves to another platform keeps its connections.
  */
 function enforcedRules(policy: InboundPolicy): string {
   if (policy.audit || !hasRules(policy)) return '';
@@ -67,7 +70,10 @@ interface Chains {
   readonly acceptsPlaintext: boolean;
 }
 
-/** The rules are in the routes: these apply to open connections at once, whereas a replaced chain keeps serving while it drains. */
+/**
+ * Builds the filters for HTTP. The rules are in the routes, because routes apply to open connections at once, whereas a replaced chain
+ * keeps serving while it drains.
+ */
 function forHttp(_policy: InboundPolicy, trustDomain: string): Chains {
   const denyAll = anyOf(`${HTTP_RBAC_TYPES}.RBAC`, { rules: { action: 'ALLOW' } });
   const filter = connectionManagerFilter({
@@ -84,7 +90,10 @@ function forHttp(_policy: InboundPolicy, trustDomain: string): Chains {
   return { filters: [filter], transportSocket, acceptsPlaintext: true };
 }
 
-/** Envoy's filter decides only at the caller's first byte. So that a server's greeting reaches no denied caller, the handshake also applies the rules. */
+/**
+ * Builds the filters for TCP. Envoy's RBAC filter decides only at the caller's first byte, so the handshake applies the rules too.
+ * Otherwise a server's greeting could reach a denied caller.
+ */
 function forTcp(policy: InboundPolicy, trustDomain: string): Chains {
   const rules = forConnections({ ...policy, mtls: 'permissive' });
   const rbac = { statPrefix: 'inbound', ...rbacRules(rules, { trustDomain, reader: 'envoy' }) };
@@ -101,7 +110,7 @@ function forTcp(policy: InboundPolicy, trustDomain: string): Chains {
   );
   return {
     filters,
-    // Without a matcher Envoy accepts every certificate; no service has an empty name.
+    // Without a matcher, Envoy accepts every certificate. So if no caller is allowed, the matcher has an empty name, which no service has.
     transportSocket: sidecarSocket(peers.length > 0 ? peers : [identityMatcher(trustDomain, '')], []),
     acceptsPlaintext: deny.length === 0 && allow.some(({ plaintext }) => plaintext),
   };

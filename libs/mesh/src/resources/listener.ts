@@ -1,7 +1,7 @@
 import { anyOf, duration, emptyAny, FROM_THIS_SERVER, type Message } from './messages.js';
 import { FAULT_FILTER } from './route.js';
 
-/** Where an Envoy takes the requests of the programs beside it. */
+/** An address at which an Envoy accepts requests. */
 export interface ListenAddress {
   readonly address: string;
   readonly port: number;
@@ -9,13 +9,13 @@ export interface ListenAddress {
 
 export interface OutboundAddress extends ListenAddress {
   /**
-   * No other Envoy may bind the port, and carry some of the calls under its own identity. The bootstrap file says so, because a running Envoy
-   * rejects a change of this.
+   * Keeps other Envoys from binding the port, which would let them carry some of the calls under their own identity. It is set in the
+   * bootstrap file, because a running Envoy rejects a change of it.
    */
   readonly isExclusive?: boolean;
 }
 
-/** The listener of an Envoy, and its routes. The slash keeps the name of the routes apart from those of services. */
+/** The names of an Envoy's outbound listener and its routes. The slash keeps the name of the routes apart from those of services. */
 export const OUTBOUND_LISTENER = 'outbound';
 export const OUTBOUND_ROUTES = 'outbound/services';
 
@@ -50,7 +50,7 @@ export function connectionManagerFilter(config: Message): Message {
   return { name: 'envoy.filters.network.http_connection_manager', typedConfig: anyOf(CONNECTION_MANAGER, config) };
 }
 
-/** The `Listener` of an Envoy: HTTP/1, WebSockets and HTTP/2, for all services by their `Host`. */
+/** The outbound `Listener` of an Envoy. It accepts HTTP/1, WebSockets and HTTP/2 for all services, which it tells apart by `Host`. */
 export function outboundListener(listen: OutboundAddress): Message {
   return {
     name: OUTBOUND_LISTENER,

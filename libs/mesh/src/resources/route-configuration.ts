@@ -21,8 +21,8 @@ export function outboundRoutes(services: readonly string[], { services: traffic 
 }
 
 /**
- * The `RouteConfiguration` that proxyless gRPC uses for one service. `warming` are clusters that get no request yet: their routes come after the one for
- * all requests. gRPC connects to them all the same. `secured` are the clusters to call with mutual TLS.
+ * The `RouteConfiguration` that proxyless gRPC uses for one service. The `warming` clusters get no requests yet, because their routes come
+ * after the catch-all route, but gRPC connects to them all the same. The `secured` clusters are called with mutual TLS.
  */
 export function serviceRoutes(
   service: string,

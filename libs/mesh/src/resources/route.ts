@@ -50,7 +50,7 @@ export function routesOf(
   ];
 }
 
-/** The clusters that these routes lead to. */
+/** Returns the clusters that the routes of a service lead to. */
 export function calledClusters(service: string, traffic: ServiceTraffic): readonly string[] {
   const policies = [...(traffic.routes ?? []).map((route) => inherited(route, traffic)), traffic];
   const shares = policies.flatMap((policy) => sharesOf(service, policy));

@@ -25,8 +25,8 @@ export function upstreamListenerName({ port }: ListenAddress): string {
 }
 
 /**
- * The `Listener` on a local port that leads to a cluster. Envoy keeps connections to an endpoint that was removed, but closes those of a replaced
- * filter chain: another `generation` ends all open connections.
+ * The `Listener` on a local port that leads to a cluster. A new `generation` ends all open connections, because Envoy closes those of a
+ * replaced filter chain, whereas it keeps those to an endpoint that was removed.
  */
 export function upstreamListener(listen: ListenAddress, cluster: string, generation = ''): Message {
   const filter = tcpProxyFilter(`upstream_${listen.port}`, cluster, {

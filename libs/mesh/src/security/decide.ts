@@ -12,16 +12,16 @@ import {
 
 /** A request, or a TCP connection. */
 export interface AccessRequest {
-  /** `undefined`: a caller without an identity. */
+  /** The calling service, or `undefined` for a caller without an identity. */
   readonly caller: string | undefined;
   readonly service: string;
-  /** Absent for a TCP connection. The path may have a query. */
+  /** The method and the path, which may include a query. They are absent for a TCP connection. */
   readonly http?: { readonly method: string; readonly path: string } | undefined;
 }
 
 /** What the proxies of the called service do with a request. */
 export interface AccessDecision {
-  /** `audited`: allowed, and counted as one that the rules would deny. */
+  /** An `audited` request is allowed, but counted as one that the rules would deny. */
   readonly verdict: 'allowed' | 'audited' | 'denied';
   readonly reason: string;
   /** JSON pointer to the rule that decided, if one did. */

@@ -11,8 +11,8 @@ export interface CheckedSecurity {
 export const DENY_ALL: MeshSecurity = { mtls: 'strict', defaultDeny: true };
 
 /**
- * The rules that a proxy applies if it has no earlier release to keep. Older versions of Corral store them unchecked, so they may be invalid:
- * a service whose own policy is invalid then denies everything, and other services keep theirs.
+ * Returns the rules that a proxy applies if it has no earlier release to keep. Older versions of Corral store rules unchecked, so they may
+ * be invalid. A service whose own policy is invalid then denies everything, while other services keep theirs.
  */
 export function securityOf<Tree extends Readonly<Record<string, unknown>>>(
   values: Tree,

@@ -5,9 +5,9 @@ export type MtlsMode = 'permissive' | 'strict';
 
 /** Matches requests by their caller, and optionally by method and path. */
 export interface AccessRule {
-  /** Calling services; `*` is every service with an identity. */
+  /** The calling services. `*` matches every service with an identity. */
   readonly from?: readonly string[];
-  /** Matches callers without an identity. Only for `allow`: such a caller matches every `deny` rule. */
+  /** Matches callers without an identity. It applies only to `allow` rules, because such a caller matches every `deny` rule anyway. */
   readonly plaintext?: boolean;
   readonly methods?: readonly string[];
   /** Exact paths, or prefixes that end in `*`. */
@@ -32,7 +32,7 @@ export interface MeshSecurity {
   readonly audit?: boolean;
   /** Denies all requests to services without an `allow` list. */
   readonly defaultDeny?: boolean;
-  /** By the name of the called service. */
+  /** The policy of each service, by the name of the called service. */
   readonly services?: Readonly<Record<string, ServiceSecurity>>;
 }
 
@@ -40,7 +40,7 @@ export interface MeshSecurity {
 export interface InboundPolicy {
   readonly mtls: MtlsMode;
   readonly audit: boolean;
-  /** `undefined`: every request that is not denied is allowed. */
+  /** If this is `undefined`, every request that no rule denies is allowed. */
   readonly allow: readonly AccessRule[] | undefined;
   readonly deny: readonly AccessRule[];
 }

@@ -3,16 +3,16 @@ import type { TrafficConfig } from './traffic.js';
 
 /** A mistake in the documents. */
 export interface TrafficIssue {
-  /** JSON pointer. */
+  /** A JSON pointer to the mistake. */
   readonly path: string;
-  /** What would be right. */
+  /** The message, which says what would be valid. */
   readonly message: string;
 }
 
-/** The versions of a service that instances run now; `undefined` when there is no such service. */
+/** Returns the versions that the instances of a service run, or `undefined` if there is no such service. */
 export type VersionsOf = (service: string) => ReadonlySet<string> | undefined;
 
-/** What would send requests nowhere: services and versions without instances, and shares that add up to nothing. */
+/** Finds the policies that would send requests nowhere: services and versions without instances, and weights that are all 0. */
 export function checkTargets(config: TrafficConfig, versionsOf: VersionsOf): readonly TrafficIssue[] {
   const issues: TrafficIssue[] = emptyShares(config);
   for (const { path, service, version } of routeTargets(config)) {

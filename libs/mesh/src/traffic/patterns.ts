@@ -3,13 +3,16 @@ import type { Route, TrafficConfig } from './traffic.js';
 
 /** A regular expression of the documents. */
 export interface PlacedPattern {
-  /** In the syntax of RE2. */
+  /** The expression, in the syntax of RE2. */
   readonly pattern: string;
-  /** JSON pointer. */
+  /** A JSON pointer to the expression. */
   readonly path: string;
 }
 
-/** All regular expressions of the documents. A proxy that gets an invalid one rejects the routes to all services; gRPC for Node even ends its process. */
+/**
+ * Returns all regular expressions of the documents, so that they can be validated. A proxy that gets an invalid one rejects the routes to
+ * all services, and gRPC for Node even ends its process.
+ */
 export function patternsIn(config: TrafficConfig): readonly PlacedPattern[] {
   return policiesIn(config).flatMap(({ path, policy }) => {
     const { headers = {}, pathPattern } = (policy as Partial<Route>).match ?? {};

@@ -143,7 +143,7 @@ const SERVICE = object({
   ),
 });
 
-/** Draft 2020-12. Documents of an application `mesh` are held to it before a release. */
+/** The JSON Schema (draft 2020-12) against which the documents of an application `mesh` are validated before a release. */
 export const trafficSchema: Readonly<Record<string, unknown>> = {
   $schema: 'https://json-schema.org/draft/2020-12/schema',
   title: 'Traffic of a mesh: routes and policies of services',

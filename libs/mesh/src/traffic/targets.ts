@@ -9,12 +9,12 @@ export interface PlacedPolicy {
   readonly path: string;
 }
 
-/** Something that gets requests by the documents. */
+/** A service or a version that the documents send requests to. */
 export interface RouteTarget {
   readonly service: string;
-  /** Absent: all its instances. */
+  /** If the version is absent, all instances of the service get requests. */
   readonly version?: string | undefined;
-  /** JSON pointer to the place that says so. */
+  /** A JSON pointer to the place that names the target. */
   readonly path: string;
 }
 
@@ -27,7 +27,7 @@ export function policiesIn({ services = {} }: TrafficConfig): readonly PlacedPol
   });
 }
 
-/** Everything that gets requests by the documents. A version with weight 0 gets none. */
+/** Returns every service and version that the documents send requests to. A version with weight 0 gets none, and is left out. */
 export function routeTargets(config: TrafficConfig): readonly RouteTarget[] {
   return policiesIn(config).flatMap(({ policy, service: called, path }) => {
     const { mirror, service = called, versions = {} } = policy;

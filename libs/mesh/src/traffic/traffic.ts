@@ -2,26 +2,26 @@
 
 import type { MeshSecurity } from '../security/security.js';
 
-/** The tree that the documents of the application `mesh` make together. */
+/** The merged documents of the application `mesh`. */
 export interface TrafficConfig {
-  /** By the name of the service that is called. */
+  /** The policy of each service, by the name of the called service. */
   readonly services?: Readonly<Record<string, ServiceTraffic>>;
-  /** Not a part of `services`, where an unknown key makes older platforms reject the whole release. */
+  /** The security rules. They are not part of `services`, because an unknown key there makes older platforms reject the whole release. */
   readonly meshSecurity?: MeshSecurity;
 }
 
 /** Where requests go, and what is done with them on the way. */
 export interface RoutePolicy {
-  /** Another service gets the requests. */
+  /** Sends the requests to this service instead. */
   readonly service?: string;
   /** How the requests are divided among versions of the service, by weight. Without it, every instance may get them. */
   readonly versions?: Readonly<Record<string, number>>;
   /** Instances are called at their port of this name; those without it get no requests. */
   readonly portName?: string;
-  /** For the whole request with its retries; no limit by default. */
+  /** The timeout of the whole request, including its retries. There is no limit by default. */
   readonly timeoutMs?: number;
   readonly retries?: RetryPolicy;
-  /** Gets a copy of the requests; its answers are thrown away. */
+  /** Sends a copy of the requests to another target, whose answers are discarded. */
   readonly mirror?: MirrorPolicy;
   /** Faults to test the callers with. */
   readonly fault?: FaultPolicy;
@@ -37,30 +37,30 @@ export interface RetryPolicy {
 
 /** Where copies of requests go. */
 export interface MirrorPolicy {
-  /** The service itself by default. */
+  /** The service that gets the copies. The default is the called service itself. */
   readonly service?: string;
   readonly version?: string;
-  /** 100 by default. */
+  /** The percentage of requests that are copied, 100 by default. */
   readonly percent?: number;
 }
 
 /** Delays and errors that proxies add. */
 export interface FaultPolicy {
   readonly delayMs?: number;
-  /** 100 by default. */
+  /** The percentage of requests that are delayed, 100 by default. */
   readonly delayPercent?: number;
   /** An HTTP status from 200 to 599. */
   readonly abortStatus?: number;
-  /** 100 by default. */
+  /** The percentage of requests that are aborted, 100 by default. */
   readonly abortPercent?: number;
 }
 
-/** The policy for some of the requests. What it does not say, the service's own policy says. */
+/** The policy for the requests that match. Fields that it leaves out are taken from the service's own policy. */
 export interface Route extends RoutePolicy {
   readonly match: RouteMatch;
 }
 
-/** Which requests a route is for: all that is named must match. */
+/** Selects the requests of a route. All given conditions must match. */
 export interface RouteMatch {
   readonly path?: string;
   readonly pathPrefix?: string;
@@ -81,9 +81,9 @@ export type HeaderMatch =
 export interface ServiceTraffic extends RoutePolicy {
   /** The first route that matches decides. */
   readonly routes?: readonly Route[];
-  /** How instances are spoken to; as the caller speaks by default. */
+  /** The protocol towards the instances. By default it is the one that the caller uses. */
   readonly protocol?: 'http1' | 'http2';
-  /** 5,000 by default. */
+  /** The timeout for connecting to an instance, 5,000 by default. */
   readonly connectTimeoutMs?: number;
   readonly balancing?: BalancingPolicy;
   readonly ejection?: EjectionPolicy;
@@ -96,22 +96,22 @@ export interface BalancingPolicy {
   readonly strategy?: 'round-robin' | 'least-outstanding' | 'random' | 'consistent-hash';
   /** The header whose value is the key for `consistent-hash`. */
   readonly hashHeader?: string;
-  /** Whether instances in the caller's zone come first, and others only get what those cannot take. */
+  /** Whether instances in the caller's zone are preferred. Other zones then get only the load that those cannot take. */
   readonly ownZoneFirst?: boolean;
   /** Zones in the order in which they take over; those that are not named come last. */
   readonly zones?: readonly string[];
 }
 
-/** When a failing instance is left out for a while. The names are those of the registry's pools. */
+/** When a failing instance is ejected for a while. The fields have the same names as in the registry's pools. */
 export interface EjectionPolicy {
   readonly consecutiveFailures?: number;
-  /** From 0 to 1. */
+  /** The share of failed requests at which an instance is ejected, from 0 to 1. */
   readonly errorRate?: number;
   readonly callsMin?: number;
   readonly windowMs?: number;
   readonly baseMs?: number;
   readonly maxMs?: number;
-  /** From 0 to 1. */
+  /** The largest share of the instances that may be ejected, from 0 to 1. */
   readonly shareMax?: number;
 }
 
@@ -123,14 +123,14 @@ export interface CircuitLimits {
   readonly retriesMax?: number;
 }
 
-/** TLS to the instances, which are then called at their `sslPort`. Files are files of the proxy. */
+/** TLS to the instances, which are then called at their `sslPort`. The paths of files refer to the proxy's machine. */
 export interface TlsPolicy {
   readonly serverName?: string;
   readonly caFile?: string;
   readonly certificateFile?: string;
   readonly keyFile?: string;
-  /** Names of which the instance's certificate must have one. */
+  /** The instance's certificate must have one of these names. */
   readonly names?: readonly string[];
-  /** For proxyless gRPC: the certificate provider of its bootstrap file; `default` by default. */
+  /** The certificate provider in the bootstrap file of proxyless gRPC. The default is `default`. */
   readonly certificateProvider?: string;
 }
