@@ -4,18 +4,18 @@ import { addressOf, type Probe, type TcpTarget, UnhealthyStatusError } from './p
 
 /** `grpc.health.v1.HealthCheckResponse.ServingStatus`, by its numbers. */
 const STATUSES = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
-/** A byte for compression, and four for the length of the message. */
+/** The prefix of a message has one byte for compression, and four for the length. */
 const PREFIX_SIZE_BYTES = 5;
-/** Tag of field 1: of type string in the request, and a number in the response. */
+/** The tags of field 1, which is a string in the request and a number in the response. */
 const SERVICE_TAG = 0x0a;
 const STATUS_TAG = 0x08;
 /** A health response has a few bytes; the rest of a longer answer is dropped. */
 const RESPONSE_SIZE_BYTES_MAX = 1024;
 
 export interface GrpcTarget extends TcpTarget {
-  /** A name that the server knows. By default, the server answers for all of its services. */
+  /** The name of a service that the server knows. By default, the server answers for all of its services. */
   readonly service?: string;
-  /** The certificate is not verified: the check is about availability. */
+  /** Whether to connect over TLS. The certificate is not verified, because the check is only about availability. */
   readonly tls?: boolean | undefined;
   /** The probe asks for this name in the TLS handshake. Default: `host`. */
   readonly tlsServerName?: string | undefined;
@@ -59,7 +59,7 @@ function explained(failure: Error, isTls: boolean): Error {
 /** Resolves with the status that the server has answered. */
 function check(session: ClientHttp2Session, request: Buffer, signal: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
-    // Stays after the answer: an error without a listener would end the process.
+    // The listener stays after the answer, because an error without a listener would end the process.
     session.on('error', reject);
     const headers = {
       ':method': 'POST',
@@ -73,7 +73,7 @@ function check(session: ClientHttp2Session, request: Buffer, signal: AbortSignal
     const note = (received: IncomingHttpHeaders): void => {
       if (received['grpc-status'] !== undefined) outcome = received;
     };
-    // An error comes without a message, and then in the headers.
+    // An error comes without a message, so its status is in the headers instead of the trailers.
     stream.on('response', note).on('trailers', note);
     stream.on('data', (chunk: Buffer) => {
       if (response.length < RESPONSE_SIZE_BYTES_MAX) response = Buffer.concat([response, chunk]);

@@ -13,7 +13,7 @@ const REDIRECTS_MAX = 10;
 
 export interface HttpTarget extends TcpTarget {
   readonly path: string;
-  /** The certificate is not verified: the check is about availability. */
+  /** Whether to connect over TLS. The certificate is not verified, because the check is only about availability. */
   readonly tls?: boolean | undefined;
   /** The probe asks for this name in the TLS handshake. Default: the name in the `Host` header. */
   readonly tlsServerName?: string | undefined;

@@ -3,7 +3,7 @@ import { addressOf } from './probe.js';
 
 /** A hop is one request of a probe. It has no host, because a probe never leaves that of its target. */
 export interface Hop {
-  /** This is the value of the `Host` header, unless the address and the port serve as that. */
+  /** The value of the `Host` header. If it is undefined, the address and the port are used. */
   readonly authority: string | undefined;
   readonly method: string;
   readonly path: string;

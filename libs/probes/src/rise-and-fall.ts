@@ -6,16 +6,16 @@ export interface Thresholds {
   readonly fall: number;
 }
 
-/** A verdict, and how many checks in a row speak against it. */
+/** A verdict, and how many checks in a row have contradicted it. */
 export interface HealthState {
   readonly health: Health;
   readonly against: number;
 }
 
-/** Before the first check. */
+/** The state before the first check. */
 export const UNCHECKED: HealthState = { health: 'unknown', against: 0 };
 
-/** The state after one more check. Of an instance that was never checked, the first check decides. */
+/** Returns the state after one more check. If the health is still unknown, that check alone decides. */
 export function stepHealth(state: HealthState, isGood: boolean, { rise, fall }: Thresholds): HealthState {
   const found = isGood ? 'passing' : 'failing';
   if (state.health === 'unknown') return { health: found, against: 0 };

@@ -1,4 +1,4 @@
-/** Whether an instance gets calls. Every view of the registry asks this function, so that they cannot disagree. Pure. */
+/** These pure functions decide whether an instance gets calls. Every view of the registry uses them, so that the views cannot disagree. */
 
 type Status = 'UP' | 'DOWN' | 'DRAINING';
 
