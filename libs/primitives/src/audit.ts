@@ -7,22 +7,22 @@ export interface AuditEvent {
   /** The IP address of the caller; absent for what the server does itself. */
   readonly address?: string | undefined;
   readonly session?: string | undefined;
-  /** The client's number of the request, for a write. With the session it is in the span of the request, too. */
+  /** The client's number for a write request. It is also in the request's span, together with the session. */
   readonly xid?: number | undefined;
   /** The transaction that a write has become: `0x100000003`. */
   readonly zxid?: string | undefined;
-  /** As the protocol names it: `create`, `setData`, `auth`, `publishRelease`. */
+  /** The operation as the protocol names it, such as `create`, `setData`, `auth` or `publishRelease`. */
   readonly operation: string;
   /** The znode, or the path of the resource. */
   readonly path?: string | undefined;
   /** Who the caller claims to be, in an attempt to authenticate: `digest:alice`. */
   readonly login?: string | undefined;
   readonly result: 'success' | 'failure';
-  /** Why it failed, as the caller was told: `noAuth`, `badVersion`. */
+  /** The error that the caller was given, such as `noAuth` or `badVersion`. */
   readonly error?: string | undefined;
-  /** How often it has happened so far, for repeated events that are not all recorded. */
+  /** How often the event has happened so far. It is set for repeated events that are not all recorded. */
   readonly times?: number | undefined;
-  /** Why the server did it: `sessionExpired`, `ttlExpired`, `containerEmpty`. */
+  /** Why the server acted by itself: `sessionExpired`, `ttlExpired` or `containerEmpty`. */
   readonly cause?: string | undefined;
 }
 

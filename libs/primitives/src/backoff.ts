@@ -9,7 +9,10 @@ export function backoffMs(doublings: number, { minMs, maxMs }: BackoffLimits): n
   return Math.min(minMs * 2 ** doublings, maxMs);
 }
 
-/** Spreads a delay over a range of its multiples, so that those who failed together do not return together. `draw` is from 0 to 1. */
+/**
+ * Scales a delay by a factor between `from` and `to`, so that clients that failed together do not retry together. `draw` is a random number
+ * from 0 to 1.
+ */
 export function jitteredMs(ms: number, draw: number, from = 0.5, to = 1): number {
   return ms * (from + draw * (to - from));
 }
@@ -33,7 +36,7 @@ export class Backoff {
     return jitteredMs(delayMs, this.#random());
   }
 
-  /** An attempt succeeded: the next delay is `minMs` again. */
+  /** Resets the delay to `minMs`. Call it after an attempt has succeeded. */
   reset(): void {
     this.#failures = 0;
   }

@@ -11,9 +11,10 @@ const IP_ADDRESS = /^(\[[\da-f:.]+\]|\d{1,3}(\.\d{1,3}){3})$/i;
 const READS: ReadonlySet<string | undefined> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 /**
- * Whether a `Host` header is a name of this server. A page can point a name of its own at any address (DNS rebinding), so names in public
- * domains count only if `names` has them: `corral.example.net`, `.example.net` for all names below it, or `*` for any. IP addresses,
- * `localhost` and names without a dot cannot be such names. Programs without the header are no browsers.
+ * Whether a `Host` header is a name of this server. A web page can point a name of its own at any address (DNS rebinding), so a name in a
+ * public domain counts only if `names` has it: `corral.example.net`, `.example.net` for all names below it, or `*` for any. IP addresses,
+ * `localhost` and names without a dot always count, because a page cannot rebind them. A request without the header is not from a browser,
+ * and is accepted.
  */
 export function isOwnHost(host: string | undefined, names: readonly string[]): boolean {
   if (host === undefined || names.includes('*')) return true;
@@ -25,7 +26,7 @@ export function isOwnHost(host: string | undefined, names: readonly string[]): b
   });
 }
 
-/** Whether a browser sends a request that changes something for a page of another origin. */
+/** Whether a request changes something, and was sent by a browser for a page of another origin. */
 export function isForeignWrite(method: string | undefined, headers: BrowserHeaders): boolean {
   if (READS.has(method)) return false;
   const site = headers['sec-fetch-site'];

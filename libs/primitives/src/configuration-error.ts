@@ -1,14 +1,14 @@
 /** One thing that is wrong with a configuration. */
 export interface ConfigurationProblem {
-  /** Where it is written, if not in the file that the error names: `environment`, `command line`. */
+  /** Where the setting is written, if that is not the file that the error names, such as `environment` or `command line`. */
   readonly place?: string;
-  /** Counts from 1. */
+  /** The line in the file, counted from 1. */
   readonly line?: number | undefined;
-  /** As it is written there; empty when the problem is the file as a whole. */
+  /** The key as it is written. It is empty if the problem concerns the file as a whole. */
   readonly key: string;
-  /** Names the value and what is allowed. */
+  /** A sentence that names the value and what is allowed. */
   readonly sentence: string;
-  /** Of the system error behind it, such as `EACCES`. */
+  /** The code of the underlying system error, such as `EACCES`. */
   readonly code?: string | undefined;
 }
 

@@ -29,8 +29,8 @@ class Entry<Connection> {
 }
 
 /**
- * Keeps the number of connections within a bound, and the port open: a new connection takes the place of the one that has been idle for longest.
- * Only while every connection has a request under way, new ones are closed.
+ * Limits the number of connections while keeping the port usable. At the limit, a new connection replaces the one that has been idle the
+ * longest. New connections are closed only while every connection has a request in progress.
  */
 export class ConnectionRoom<Connection extends ClosableConnection> {
   readonly #connectionsMax: number;

@@ -2,7 +2,7 @@ import type { LogFields, LogLevel } from './logger.js';
 
 /** What a log line says. */
 export interface LogEntry {
-  /** ISO 8601. */
+  /** The time in ISO 8601. */
   readonly time: string;
   readonly level: LogLevel;
   readonly component: string;
@@ -10,7 +10,10 @@ export interface LogEntry {
   readonly fields?: LogFields | undefined;
 }
 
-/** A log line for people: time, level, component, message, then fields as key=value. It stays one line whatever a client put into it. */
+/**
+ * Formats a log line for people: time, level, component, message, then fields as key=value. Control characters are escaped, so it stays one
+ * line whatever a client put into it.
+ */
 export function formatLogLine({ time, level, component, message, fields = {} }: LogEntry): string {
   const shown = Object.entries(fields)
     .filter(([, value]) => value !== undefined)

@@ -31,7 +31,7 @@ export function decodeRecord<T extends object = Record<string, unknown>>(text: s
   return formatVersion === RECORD_VERSION ? (fields as T) : undefined;
 }
 
-/** Tells a record of a later release from a damaged one. */
+/** Returns an error if the text is a record of a later release, and otherwise `undefined`. This tells such a record from a damaged one. */
 export function newerRecordError(path: string, text: string): NewerRecordError | undefined {
   const version = parseObject(text)?.['formatVersion'];
   return typeof version === 'number' && version > RECORD_VERSION ? new NewerRecordError(path, version) : undefined;

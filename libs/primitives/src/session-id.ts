@@ -26,7 +26,10 @@ export function firstSessionId(serverId: ServerId, wallClockMs: number): Session
   return id === BigInt.asIntN(64, 1n << 63n) ? sessionIdOf(id + 1n) : id;
 }
 
-/** The session id that comes `count` after this one. After the last id of the member its first ones follow, which are decades old. */
+/**
+ * Returns the session id that comes `count` after this one. After the member's last id it wraps around to the first ones, which are decades
+ * old.
+ */
 export function nextSessionId(id: SessionId, count = 1): SessionId {
   const next = id + BigInt(count);
   if (next >> 56n === id >> 56n) return sessionIdOf(next);
@@ -34,7 +37,7 @@ export function nextSessionId(id: SessionId, count = 1): SessionId {
   return sessionIdOf(next - (1n << 56n) + 1n);
 }
 
-/** ZooKeeper's notation: `0x10000abcd0000`. */
+/** Formats a session id as ZooKeeper does, such as `0x10000abcd0000`. */
 export function formatSessionId(id: SessionId): string {
   return `0x${BigInt.asUintN(64, id).toString(16)}`;
 }

@@ -1,10 +1,10 @@
 /** What settings may be, in the words of error messages. Every program that reads a configuration has the same rules. */
 
-/** What a value must be. */
+/** The rule that parses and validates the value of a setting. */
 export interface SettingRule {
-  /** What would be right. */
+  /** Describes the allowed values, for error messages. */
   readonly allowed: string;
-  /** The typed value of a text. A text that is no such value comes back as it is, and is not accepted. */
+  /** Converts a text to the typed value. A text that cannot be converted is returned as it is, and `accepts` then rejects it. */
   readonly fromText: (text: string) => unknown;
   readonly accepts: (value: unknown) => boolean;
 }
@@ -28,7 +28,7 @@ export function integerRule({ min, max }: { readonly min: number; readonly max: 
   };
 }
 
-/** A switch. Apache writes some as true and false and some as yes and no. */
+/** The rule for a boolean. It also reads yes and no, because Apache ZooKeeper writes some switches that way. */
 export const flagRule: SettingRule = {
   allowed: 'true or false',
   fromText: (text) => FLAGS.get(text.toLowerCase()) ?? text,
@@ -62,7 +62,7 @@ export function choiceRule(choices: readonly string[]): SettingRule {
   };
 }
 
-/** An address to listen on. `isIp` is Node's, which this package does not have. */
+/** The rule for an address to listen on. Pass an `isIp` that is based on Node's, because this package does not import Node's modules. */
 export function addressRule(isIp: (text: string) => boolean): SettingRule {
   return {
     allowed: 'an IP address or a host name; 0.0.0.0 means every address of this machine',
@@ -72,7 +72,7 @@ export function addressRule(isIp: (text: string) => boolean): SettingRule {
   };
 }
 
-/** Whether only programs on this machine reach an address. A name is not looked up: its address may change. */
+/** Whether only programs on this machine can reach an address. A name is not looked up, because its address may change. */
 export function isLoopback(address: string): boolean {
   return address === 'localhost' || address === '::1' || /^127(\.\d{1,3}){3}$/.test(address);
 }

@@ -3,7 +3,7 @@ import { nearest } from './nearest.js';
 /** The names of all options of a type. The compiler reports a missing name and an unknown one. */
 export type OptionNames<Options> = Readonly<Record<keyof Options, true>>;
 
-/** The names of options; and names that other libraries have, with what to write instead. */
+/** Maps the name of each option to `true`. A name that other libraries use may map to the text that says what to write instead. */
 export type KnownNames = Readonly<Record<string, true | string>>;
 
 /**
@@ -21,14 +21,17 @@ export function unknownOption(
   return undefined;
 }
 
-/** Returns the options if all their names are known. `above` is the option that contains them, such as `wait`, or a prefix that ends in a space. */
+/**
+ * Returns the options if all their names are known, and throws otherwise. `above` is the option that contains them, such as `wait`, or a
+ * prefix that ends in a space.
+ */
 export type OptionChecker = <Options extends object | undefined>(
   options: Options,
   known: KnownNames,
   above?: string,
 ) => Options;
 
-/** The check of option names, throwing a package's own error. */
+/** Creates an `OptionChecker` that throws the errors that `errorOf` makes, so that each package can use its own error class. */
 export function optionChecker(errorOf: (option: string, problem: string, isUnknown?: true) => Error): OptionChecker {
   return (options, known, above = '') => {
     if (options === undefined) return options;

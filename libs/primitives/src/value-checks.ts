@@ -4,7 +4,7 @@ export function kindOf(value: unknown): string {
   return Array.isArray(value) ? 'a list' : typeof value;
 }
 
-/** A value as an error shows it: short, and nothing of an object. */
+/** Formats a value for an error message. A string is truncated, and of an object only the kind is shown. */
 export function shownValue(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value).slice(0, 80);
   return typeof value === 'number' || typeof value === 'boolean' ? String(value) : kindOf(value);
@@ -12,9 +12,9 @@ export function shownValue(value: unknown): string {
 
 /** Checks of single options. Each returns the value, or throws an error that names the option, what is allowed and the value. */
 export interface ValueChecks {
-  /** Bounds are inclusive. */
+  /** Checks for a whole number. The bounds are inclusive. */
   readonly whole: (option: string, value: unknown, min: number, max?: number) => number;
-  /** A finite number. Bounds are inclusive. */
+  /** Checks for a finite number. The bounds are inclusive. */
   readonly number: (option: string, value: unknown, min: number, max?: number) => number;
   readonly flag: (option: string, value: unknown) => boolean;
   readonly oneOf: <T extends string>(option: string, value: unknown, allowed: readonly T[]) => T;
@@ -22,7 +22,7 @@ export interface ValueChecks {
   readonly callable: <T>(option: string, value: T) => T;
 }
 
-/** The checks, throwing a package's own error. */
+/** Creates checks that throw the errors that `errorOf` makes, so that each package can use its own error class. */
 export function valueChecks(errorOf: (option: string, problem: string) => Error): ValueChecks {
   const fail = (option: string, allowed: string, given: string): never => {
     throw errorOf(option, `must be ${allowed}, not ${given}`);

@@ -8,7 +8,8 @@ export interface SpanPlace {
 }
 
 /**
- * Where members trace a write. ZooKeeper's protocol carries no trace, so its id is the session and the zxid, which the client and every member know.
+ * Returns the trace and span under which members trace a write. ZooKeeper's protocol carries no trace context, so the ids are derived from
+ * the session and the zxid, which the client and every member know.
  */
 export function writeTraceOf(sessionId: SessionId, zxid: Zxid): SpanPlace {
   const spanId = zxid.toString(16).padStart(16, '0');

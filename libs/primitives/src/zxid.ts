@@ -13,13 +13,16 @@ const EPOCH_UNIT = 0x1_0000_0000;
 /** The highest epoch that a Zxid can carry (2^21 - 1). */
 export const EPOCH_MAX = 0x1f_ffff;
 
-/** Elections that a lost ensemble may have held after its newest known epoch. A restore skips at least so many, so such a jump reveals it. */
+/**
+ * The most elections that a lost ensemble is assumed to have held after its newest known epoch. A restore skips at least this many epochs,
+ * so such a jump reveals a restore.
+ */
 export const ELECTIONS_UNSEEN_MAX = 1000;
 
 /** The highest counter of an epoch. After it there must be a new election. */
 export const COUNTER_MAX = 0xffff_ffff;
 
-/** Before any transaction. */
+/** The zxid before any transaction. */
 export const ZXID_ZERO = 0 as Zxid;
 
 /** @throws RangeError if epoch or counter is out of range. */
@@ -49,7 +52,7 @@ export function nextZxid(zxid: Zxid): Zxid {
   return (zxid + 1) as Zxid;
 }
 
-/** ZooKeeper's notation: `0x100000003`. */
+/** Formats a zxid as ZooKeeper does, such as `0x100000003`. */
 export function formatZxid(zxid: Zxid): string {
   return `0x${zxid.toString(16)}`;
 }
