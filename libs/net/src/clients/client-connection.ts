@@ -31,7 +31,10 @@ export interface ConnectionInputs {
 export class ClientConnection {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** Of the client's certificate, verified, as `subjectOf` writes it; undefined without TLS, or if the client has sent none. */
+  /**
+   * The subject of the client's verified certificate, as `subjectOf` writes it. It is undefined without TLS, or if the client has sent no
+   * certificate.
+   */
   readonly certificateSubject: string | undefined;
   readonly isSecure: boolean;
   #socket: Socket;
@@ -94,7 +97,7 @@ export class ClientConnection {
     }, this.#in.limits.handshakeTimeoutMs);
   }
 
-  /** For log lines. */
+  /** The client's address and port, for log lines. */
   get name(): string {
     return formatHostPort(this.remoteAddress, this.remotePort);
   }
@@ -146,7 +149,7 @@ export class ClientConnection {
     this.#handler!.onFrame(buffer, start, end);
   };
 
-  /** Replies and events of this turn. */
+  /** Returns the writer for the replies and events of this turn, which are sent at the next `flush`. */
   outgoing(): RecordWriter {
     if (this.#writer !== undefined) return this.#writer;
     this.#writer = this.#in.pool.take();

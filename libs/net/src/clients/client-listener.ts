@@ -11,10 +11,10 @@ import { WriterPool } from './writer-pool.js';
 
 /** A port for clients. */
 export interface ClientPort {
-  /** Undefined listens on all interfaces. */
+  /** The address to listen on, or undefined for all interfaces. */
   readonly host: string | undefined;
   readonly port: number;
-  /** With `both`, the client's first byte tells. */
+  /** With `both`, the client's first byte decides whether the connection uses TLS. */
   readonly accepts: 'plain' | 'tls' | 'both';
 }
 
@@ -61,7 +61,7 @@ export class ClientListener {
     this.#logger = logger;
   }
 
-  /** Rejects when an address is not available. */
+  /** Opens all ports. Rejects if an address is not available. */
   async listen(ports: ClientListenerPorts): Promise<void> {
     const inputs: ConnectionInputs = {
       limits: this.#options.limits,
@@ -99,7 +99,10 @@ export class ClientListener {
     });
   }
 
-  /** Replaces the port at this place of the options. Its connections stay. Rejects when the new address is not available; the old port then stays open. */
+  /**
+   * Moves the port with this index in the options to another address. Its connections stay open. If the new address is not available, it
+   * rejects, and the old port stays open.
+   */
   async move(at: number, to: Omit<ClientPort, 'accepts'>): Promise<void> {
     const place = { ...this.#places[at]!, ...to };
     const server = this.#newServer(place);

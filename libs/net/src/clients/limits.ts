@@ -10,9 +10,9 @@ export interface ClientLimits {
   readonly handshakeTimeoutMs: number;
   /** How long a closing connection waits for the client to read its last replies. */
   readonly closeTimeoutMs: number;
-  /** A client that reads nothing for so long is disconnected. */
+  /** A client that reads nothing for this long is disconnected. */
   readonly stallTimeoutMs: number;
-  /** Unsent bytes from which on no requests are read from the connection. */
+  /** While a connection has more unsent bytes than this, no requests are read from it. */
   readonly unsentBytesPause: number;
   /** A connection with more unsent bytes is closed. A single reply may be larger. */
   readonly unsentBytesMax: number;

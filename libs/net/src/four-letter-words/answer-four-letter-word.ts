@@ -10,14 +10,14 @@ import { answerSrvr, answerStat } from './stat.js';
 import { answerWchc, answerWchp, answerWchs } from './watches.js';
 
 export interface FourLetterWordContext {
-  /** `undefined` as long as the member does not serve. */
+  /** The member's figures, or `undefined` while the member does not serve. */
   readonly source: ReportSource | undefined;
   readonly facts: ServerFacts;
   readonly metrics: ActivityFigures;
-  /** The words that the configuration allows. */
+  /** Whether the configuration allows the word. */
   isEnabled(word: string): boolean;
   nowMs(): number;
-  /** Listed at the end of `srvr`, whether the member serves or not. */
+  /** Returns the problems that `srvr` lists at its end, whether or not the member serves. */
   problems?(): readonly MemberProblem[];
 }
 
@@ -60,7 +60,9 @@ export const TIME_WORD = 'time';
 /** Every word of ZooKeeper that is known, allowed or not. */
 export const fourLetterWords: readonly string[] = [...Object.keys(answersWithoutMember), ...Object.keys(answers)];
 
-/** Answers a word, or refuses it if it is not allowed. Returns undefined for an unknown word: the bytes are a request. */
+/**
+ * Answers a word, or refuses it if it is not allowed. Returns undefined for an unknown word, whose bytes are then the start of a request.
+ */
 export function answerFourLetterWord(word: string, context: FourLetterWordContext): string | undefined {
   if (word === TIME_WORD) return `${context.nowMs()}\n`;
   if (!fourLetterWords.includes(word)) return undefined;

@@ -4,8 +4,8 @@ import { zookeeperNodeCount } from './node-count.js';
 import type { ActivityFigures, DurationFigures, ServerFigures } from './report-source.js';
 
 /**
- * The figures that monitoring reads, as names without the prefix `zk_`. Values are texts, ready to print.
- * Names are Apache's; those of its threads and internal queues are left out, because Corral has nothing behind them.
+ * Returns the figures of `mntr` as pairs of a name, without the prefix `zk_`, and a formatted value. The names are Apache ZooKeeper's.
+ * Those of its threads and internal queues are left out, because Corral has no equivalent.
  */
 export function monitorValues({ source, facts, metrics, nowMs }: WordContext): (readonly [string, string])[] {
   const status = source.status();

@@ -1,6 +1,6 @@
 /** Corral's additions to `srvr`. A healthy member has none, so its answer is the same as ZooKeeper's. */
 
-/** Something that an operator has to repair. Strangers can read it, so it names no file, znode or host. */
+/** Something that an operator has to repair. Unauthenticated clients can read it, so it names no file, znode or host. */
 export interface MemberProblem {
   /** One sentence, without the full stop. */
   readonly cause: string;

@@ -41,7 +41,7 @@ export interface ServerFigures {
 export interface EnsembleFigures {
   readonly voterCount: number;
   readonly pendingSyncs: number;
-  /** Of a leader. */
+  /** The learners that are connected to this member, if it is the leader. */
   readonly learners: readonly {
     readonly role: 'follower' | 'observer';
     readonly isVoter: boolean;
@@ -53,7 +53,7 @@ export interface EnsembleFigures {
 export interface ActivityFigures {
   /** Syncs of the transaction log. */
   readonly logSyncs: DurationFigures;
-  /** Writes of the tree to disk, which ZooKeeper's snapshots are here. */
+  /** Writes of the tree to disk, which take the place of ZooKeeper's snapshots. */
   readonly treeFlushes: DurationFigures;
   readonly elections: DurationFigures;
   /** How often the member began to look for a leader. */
@@ -89,7 +89,7 @@ export interface LatencyFigures {
 export interface ConnectionFigures {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** 0 before the handshake. */
+  /** The session id is 0 before the handshake. */
   readonly sessionId: SessionId;
   readonly timeoutMs: number;
   readonly establishedAtMs: number;
@@ -108,7 +108,7 @@ export interface ConnectionFigures {
 export interface SessionFigures {
   readonly sessionId: SessionId;
   readonly timeoutMs: number;
-  /** Wall clock. */
+  /** When the session expires, by the wall clock. */
   readonly expiresAtMs: number;
   readonly ephemerals: readonly string[];
 }

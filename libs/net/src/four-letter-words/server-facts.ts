@@ -1,21 +1,24 @@
 /** Version, configuration and environment of the server. */
 export interface ServerFacts {
-  /** As in `3.8.0-corral-0.1.0, built on 2026-01-31 12:00 UTC`: parsers expect ZooKeeper's version at the front. */
+  /**
+   * The version, such as `3.8.0-corral-0.1.0, built on 2026-01-31 12:00 UTC`. It begins with ZooKeeper's version, because parsers expect
+   * that.
+   */
   readonly version: string;
   readonly startedAtMs: number;
   readonly configuration: ConfigurationFacts;
   /** Bytes on disk, measured when asked. */
   directorySizes(): DirectorySizes;
   openFiles(): FileDescriptors;
-  /** Keys and values for `envi`, in order, the version aside. */
+  /** Returns the keys and values that `envi` prints after the version, in order. */
   environment(): Iterable<readonly [string, string]>;
 }
 
 /** What `conf` prints. */
 export interface ConfigurationFacts {
-  /** -1 if clients connect by TLS only. */
+  /** The client port, or -1 if clients connect only by TLS. */
   readonly clientPort: number;
-  /** -1 without a port for TLS alone. */
+  /** The port that accepts only TLS, or -1 if there is none. */
   readonly clientTlsPort: number;
   readonly dataDirectory: string;
   readonly logDirectory: string;

@@ -9,7 +9,7 @@ export interface WatchSummary {
   readonly watches: number;
 }
 
-/** Counts what the two lists show, and not `status()`, which counts every kind of watch. */
+/** Counts the watches that `wchp` and `wchc` list. The result may differ from `status()`, which counts every kind of watch. */
 export function summarizeWatches(source: Pick<ReportSource, 'watchesByPath'>): WatchSummary {
   const sessions = new Set<SessionId>();
   let paths = 0;

@@ -38,7 +38,7 @@ export class AllowList {
     return this.#options.allowsAll || this.#allowed.has(plainAddress(address));
   }
 
-  /** Looks the names up if the address is unknown. */
+  /** Checks an address, and looks the host names up again if it is unknown. */
   async allows(address: string): Promise<boolean> {
     if (this.isKnown(address)) return true;
     const nowMs = this.#options.monotonicMs();

@@ -16,10 +16,10 @@ export interface ElectionNetworkOptions {
   readonly members: readonly PeerEndpoint[];
   /** Whether members that have yet to join may connect. */
   readonly acceptsUnknown?: boolean;
-  /** Undefined listens on all interfaces. */
+  /** The address to listen on, or undefined for all interfaces. */
   readonly listenHost: string | undefined;
   readonly limits: PeerLimits;
-  /** Numbers from 0 to 1. */
+  /** Returns random numbers from 0 to 1. */
   readonly random: () => number;
 }
 
@@ -43,8 +43,8 @@ const PEERS_MAX = 256;
 const UNHEARD_MAX = 3;
 
 /**
- * The connections on the election port, one for each other member. As in ZooKeeper the member with the larger id opens it. A member with a
- * smaller id connects only to ask for that: the other one closes this connection and opens its own.
+ * The connections on the election port, one for each other member. As in ZooKeeper, the member with the larger id opens the connection. A
+ * member with a smaller id connects only to ask for that, and the other one then closes this connection and opens its own.
  */
 export class ElectionNetwork {
   readonly #options: ElectionNetworkOptions;
@@ -83,7 +83,7 @@ export class ElectionNetwork {
     return peer;
   }
 
-  /** These are the members now. Connections to others stay as long as those want them. */
+  /** Replaces the list of members. A connection to a former member stays open until that member closes it. */
   reconfigure(members: readonly PeerEndpoint[]): void {
     for (const peer of this.#peers.values()) peer.isMember = false;
     for (const endpoint of members) {
@@ -95,7 +95,7 @@ export class ElectionNetwork {
     }
   }
 
-  /** Listens at these election ports from now on, and tells others the last one. */
+  /** Listens at these election ports from now on, and announces the last of them to other members. */
   listenAt(ports: readonly number[]): void {
     const { addresses, serverId } = this.#hello;
     const port = ports.at(-1)!;

@@ -9,13 +9,16 @@ export interface PeerLimits {
   readonly notificationBytesMax: number;
   /** The longest packet on the quorum port: one transaction, or the heartbeats in one ping. */
   readonly packetBytesMax: number;
-  /** The longest first packet, by which a member introduces itself. It is all that a connection can keep in memory before. */
+  /** The longest first packet, by which a member introduces itself. Until then, a connection can hold no more than this in memory. */
   readonly introductionBytesMax: number;
-  /** Unsent bytes from which on the synchronization of a learner waits. */
+  /** While a learner has more unsent bytes than this, its synchronization waits. */
   readonly unsentBytesPause: number;
   /** A peer with more unsent bytes is disconnected. It reconnects and is synchronized again. */
   readonly unsentBytesMax: number;
-  /** Accepted connections without a hello. With more, the oldest is closed, so that silent ones do not keep members out. */
+  /**
+   * The most accepted connections that have not sent a hello. Beyond that, the oldest is closed, so that silent ones do not keep members
+   * out.
+   */
   readonly strangersMax: number;
 }
 

@@ -6,7 +6,7 @@ import type { PeerLimits } from './peer-limits.js';
 
 export interface QuorumLinkHandler {
   onMessage(message: QuorumMessage): void;
-  /** All messages of a chunk were passed on. */
+  /** Called after all messages of a chunk have been passed on. */
   onTurnEnd(): void;
   /** The unsent bytes are below the limit again. */
   onDrained(): void;
@@ -96,7 +96,7 @@ export class QuorumLink {
     this.#takeMessages();
   }
 
-  /** The packets of this turn. */
+  /** Returns the writer for the packets of this turn, which are sent at the next `flush`. */
   outgoing(): RecordWriter {
     return this.#writer;
   }

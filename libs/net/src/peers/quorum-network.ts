@@ -10,7 +10,7 @@ import { QuorumLink, type QuorumLinkHandler } from './quorum-link.js';
 export interface QuorumNetworkOptions {
   readonly serverId: ServerId;
   readonly members: readonly PeerEndpoint[];
-  /** Undefined listens on all interfaces. */
+  /** The address to listen on, or undefined for all interfaces. */
   readonly listenHost: string | undefined;
   readonly limits: PeerLimits;
 }
@@ -52,7 +52,7 @@ export class QuorumNetwork {
     });
   }
 
-  /** These are the members now. */
+  /** Replaces the list of members. */
   reconfigure(members: readonly PeerEndpoint[]): void {
     this.#members = members;
   }
@@ -62,7 +62,7 @@ export class QuorumNetwork {
     this.#server.listenAt(ports);
   }
 
-  /** Rejects when the address is not available. */
+  /** Opens the quorum port. Rejects if the address is not available. */
   listen(): Promise<void> {
     return this.#server.listen();
   }

@@ -13,7 +13,7 @@ export class Repeats {
   readonly #keysMax: number;
   readonly #nowMs: () => number;
 
-  /** With more distinct messages than `keysMax` all counts start again. `nowMs` is monotonic. */
+  /** With more distinct messages than `keysMax`, all counts start again. `nowMs` is monotonic. */
   constructor({ keysMax = KEYS_MAX, nowMs = () => performance.now() }: RepeatsOptions = {}) {
     this.#keysMax = keysMax;
     this.#nowMs = nowMs;

@@ -1,6 +1,9 @@
 import { getCiphers } from 'node:tls';
 
-/** `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`, as Java writes it, is `ECDHE-RSA-AES128-GCM-SHA256` for OpenSSL. Suites of TLS 1.3 have one name. */
+/**
+ * Converts Java's name of a cipher suite to OpenSSL's, such as `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` to `ECDHE-RSA-AES128-GCM-SHA256`.
+ * Suites of TLS 1.3 have the same name in both. Returns `undefined` for a suite that Node does not support.
+ */
 export function openSslCipherOf(suite: string): string | undefined {
   const candidate = suite
     .replace(/^(TLS|SSL)_(?=.*_WITH_)/, '')

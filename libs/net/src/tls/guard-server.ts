@@ -4,7 +4,7 @@ import { plainAddress } from '../peers/peer-endpoint.js';
 import { rejectedSocketOf, rejectionReasonOf } from './tls-acceptor.js';
 import type { OnRejected, TlsIdentity } from './tls-identity.js';
 
-/** Tells of clients that a listening server rejects in the handshake, and closes connections when their certificate is revoked. */
+/** Reports the clients that a listening server rejects in the handshake, and closes connections when their certificate is revoked. */
 export function guardServer(server: Server, identity: TlsIdentity, rejected: OnRejected): void {
   // An address that was read once stays known when the socket is closed.
   server.on('connection', (socket: Socket) => void socket.remoteAddress);

@@ -9,32 +9,35 @@ export interface TlsFiles {
   readonly certFile: string;
   readonly keyFile?: string | undefined;
   readonly password?: string | undefined;
-  /** Read if there is no `password`. */
+  /** A file with the password. It is read only if `password` is not set. */
   readonly passwordFile?: string | undefined;
   /** The CAs whose certificates are accepted from the other side. */
   readonly caFile?: string | undefined;
   readonly caPassword?: string | undefined;
   readonly caPasswordFile?: string | undefined;
-  /** The revocation lists of all CAs, PEM or DER. With them, a certificate is accepted only while its list is valid and does not have it. */
+  /**
+   * The revocation lists of all CAs, in PEM or DER. With them, a certificate is accepted only while its CA's list is valid and does not
+   * name it.
+   */
   readonly crlFile?: string | undefined;
 }
 
-/** As `node:tls` and `node:https` take it. */
+/** A key with its certificates, in the form that `node:tls` and `node:https` accept. */
 export interface TlsCredentials {
-  /** PEM, like all of them. */
+  /** The private key. It is in PEM, like the other fields. */
   readonly key: string;
-  /** The own certificate first, then its chain. */
+  /** The port's own certificate, followed by its chain. */
   readonly cert: string;
   readonly ca?: string[];
-  /** One list each: Node reads only the first of a text. */
+  /** The revocation lists, one in each string, because Node reads only the first list of a string. */
   readonly crl?: string[];
 }
 
-/** Credentials, and until when they hold. */
+/** The credentials that were loaded, and when they expire. */
 export interface LoadedTlsFiles {
   readonly credentials: TlsCredentials;
   readonly certificate: X509Certificate;
-  /** When the first certificate of the own chain expires, in milliseconds since 1970. */
+  /** When the first certificate of the port's own chain expires, in milliseconds since 1970. */
   readonly expiresAtMs: number;
 }
 

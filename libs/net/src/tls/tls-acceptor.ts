@@ -19,13 +19,13 @@ export interface TlsRules {
 export interface TlsAcceptorOptions {
   readonly identity: TlsIdentity;
   readonly rules: TlsRules;
-  /** `need` rejects connections without a certificate of a trusted CA, `want` only those with another one. */
+  /** `need` rejects every connection without a certificate of a trusted CA. `want` rejects only those that present an untrusted one. */
   readonly clientAuth: 'none' | 'want' | 'need';
-  /** Tells why a certificate of a trusted CA is rejected nevertheless; undefined accepts it. */
+  /** Returns a reason to reject a certificate although its CA is trusted, or undefined to accept it. */
   readonly refuses?: (certificate: X509Certificate) => string | undefined;
   readonly handshakeTimeoutMs: number;
   readonly logger: Logger;
-  /** Hears of every rejected connection. The log has repeated ones now and then only. */
+  /** Called for every rejected connection, whereas the log leaves out most repeats. */
   readonly rejected?: OnRejected | undefined;
 }
 
@@ -35,7 +35,7 @@ export type OnAccepted = (socket: Socket | undefined) => void;
 /** The first byte of a TLS connection. A frame that begins with it would be 350 MB long. */
 const TLS_HANDSHAKE = 0x16;
 
-/** Does the server's part of TLS on sockets that others have accepted. */
+/** Performs the server's side of the TLS handshake, on sockets that another server has accepted. */
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #server: Server;
@@ -82,7 +82,7 @@ export class TlsAcceptor {
     this.#server.emit('connection', socket);
   }
 
-  /** The same for a port that takes plain connections as well: the first byte tells. */
+  /** Works like `secure`, for a port that also accepts plain connections. The first byte decides which kind it is. */
   detect(socket: Socket, done: OnAccepted): void {
     socket.on('error', () => undefined);
     firstByteOf(socket, this.#options.handshakeTimeoutMs, (byte) => {

@@ -9,22 +9,22 @@ import { type LoadedTlsFiles, loadTlsFiles, namesOf, type TlsCredentials, type T
 
 const CHECK_INTERVAL_MS = 5_000;
 const DAY_MS = 86_400_000;
-/** Operators hear of a certificate this long before it expires, once a day. */
+/** A warning is logged once a day, from this long before a certificate expires. */
 const EXPIRY_WARNING_MS = 30 * DAY_MS;
 
 export interface TlsIdentityOptions {
-  /** For log lines and metrics, such as `client port`. */
+  /** The name of the port in log lines and metrics, such as `client port`. */
   readonly name: string;
   readonly logger: Logger;
   readonly checkIntervalMs?: number;
 }
 
-/** Gets the IP address of the other side, why it was rejected, and the subject of its certificate if that was accepted before. */
+/** Called with the IP address of a rejected peer, the reason, and the subject of its certificate if that had been accepted before. */
 export type OnRejected = (address: string, reason: string, subject?: string) => void;
 
 /**
- * The key, certificates and trusted CAs of a port. They are loaded again when their files change; while new files cannot be used, the old ones
- * hold.
+ * The key, certificates and trusted CAs of a port. They are loaded again when their files change. While the new files are unusable, the old
+ * ones stay in effect.
  */
 export class TlsIdentity {
   readonly name: string;
@@ -38,7 +38,7 @@ export class TlsIdentity {
   >();
   readonly #timer: NodeJS.Timeout;
   #loaded: LoadedTlsFiles;
-  /** The state of the files that were loaded last, or could not be. */
+  /** The state of the files at the last attempt to load them, whether or not it succeeded. */
   #stamp: string;
   #warnedAtMs = -Infinity;
 
@@ -55,24 +55,25 @@ export class TlsIdentity {
     }, checkIntervalMs).unref();
   }
 
-  /** For `tls.createServer`, `https.createServer`, `tls.connect`. */
+  /** The options for `tls.createServer`, `https.createServer` and `tls.connect`. */
   get credentials(): TlsCredentials {
     return this.#loaded.credentials;
   }
 
-  /** When the first certificate of the own chain expires, in milliseconds since 1970. */
+  /** When the first certificate of the port's own chain expires, in milliseconds since 1970. */
   get expiresAtMs(): number {
     return this.#loaded.expiresAtMs;
   }
 
-  /** Calls `listener` with new credentials, which belong into `server.setSecureContext`. */
+  /** Calls `listener` with the new credentials after each reload. Pass them to `server.setSecureContext`. */
   onReload(listener: (credentials: TlsCredentials) => void): void {
     this.#listeners.add(listener);
   }
 
   /**
-   * Closes the connection as soon as changed files no longer accept the certificate of the other side: its CA is gone, or has revoked it.
-   * `rejected` hears of that. `certificate` is what the first call of `getPeerX509Certificate` has returned: later ones leave out its chain.
+   * Closes the connection, and calls `rejected`, as soon as changed files no longer accept the peer's certificate, because its CA is gone
+   * or has revoked it. `certificate` must be the result of the first call of `getPeerX509Certificate`, because later calls leave out the
+   * chain.
    */
   follow(socket: TLSSocket, rejected?: OnRejected, certificate = socket.getPeerX509Certificate()): void {
     if (!socket.authorized || certificate === undefined) return;
@@ -87,7 +88,8 @@ export class TlsIdentity {
     ];
     for (const [socket, { certificate, rejected }] of this.#followed) {
       const reason = trust.refusalOf(certificate);
-      // A client that resumes a TLS session does not send the chain again. What was unknown before was accepted with it.
+      // A client that resumes a TLS session does not send its chain again. So a refusal that the earlier files would have given too does
+      // not count, because the full chain was accepted under them.
       if (reason === undefined || reason === earlier.refusalOf(certificate)) continue;
       const address = plainAddress(socket.remoteAddress);
       const client = formatHostPort(address, socket.remotePort ?? 0);
@@ -150,7 +152,9 @@ export class TlsIdentity {
 
 const trustOf = ({ ca, crl }: TlsCredentials): string => JSON.stringify([ca, crl]);
 
-/** Changes when one of the files does. A mounted secret is replaced by a link to other files, which `stat` follows. */
+/**
+ * Returns a text that changes whenever one of the files does. A mounted secret is replaced by a link to other files, which `stat` follows.
+ */
 function stampOf(files: TlsFiles): string {
   return namesOf(files)
     .map((file) => statSync(file, { throwIfNoEntry: false }))

@@ -13,9 +13,9 @@ export interface PeerTls {
   readonly acceptor: TlsAcceptor;
   readonly identity: TlsIdentity;
   readonly rules: TlsRules;
-  /** Off: other members are connected to without TLS, while it is introduced. */
+  /** Whether this member uses TLS when it connects to others. It is off while TLS is being introduced. */
   readonly isDialed: boolean;
-  /** On: connections without TLS are accepted as well. */
+  /** Whether connections without TLS are accepted as well. */
   readonly acceptsPlain: boolean;
   /** Whether the certificate of a member has to name the host at which it is reached. */
   readonly checksHosts: boolean;
@@ -24,19 +24,19 @@ export interface PeerTls {
 /** The secret that members prove to know. */
 export interface PeerSecret {
   readonly key: Buffer;
-  /** Off: members without it are accepted and connected to, while it is introduced. */
+  /** If this is false, members without the secret are still accepted and connected to, which allows introducing it. */
   readonly isRequired: boolean;
 }
 
 export interface PeerSecurityOptions {
-  /** This member. */
+  /** The id of this member. */
   readonly serverId: ServerId;
   readonly port: 'quorum' | 'election';
   readonly tls?: PeerTls | undefined;
   readonly secret?: PeerSecret | undefined;
   readonly timeoutMs: number;
   readonly logger: Logger;
-  /** Hears of every member that does not prove to know the secret. */
+  /** Called for every member that fails to prove that it knows the secret. */
   readonly rejected?: OnRejected | undefined;
 }
 
@@ -65,7 +65,7 @@ export class PeerSecurity {
     this.#options = options;
   }
 
-  /** Takes an accepted, paused socket. */
+  /** Secures a socket that was accepted and is paused. `done` gets the socket to use, or undefined if it was rejected. */
   accept(socket: Socket, done: OnAccepted): void {
     const { tls } = this.#options;
     const next: OnAccepted = (secured) => {
